@@ -16,6 +16,7 @@
 #include "processes/common.hpp"
 #include "processes/event_log.hpp"
 #include "processes/history.hpp"
+#include "processes/last_messages.hpp"
 #include "processes/learnings.hpp"
 #include "processes/maelstrom.hpp"
 #include "processes/nodes.hpp"
@@ -31,25 +32,6 @@ constexpr Duration kToAnswer = 5 * kSecond;  // at the last read
 constexpr Duration kBusy = kSecond;          // a node that needs longer has too many messages to read
 constexpr Duration kBetweenReads = 50 * kMillisecond;
 constexpr std::size_t kMostShown = 100;  // of a wrong name
-
-/// The last message that a node got. If the node crashes, that message may be the reason.
-struct LastWord {
-  NodeId from = 0;
-  std::string line = {};
-  std::optional<Slot> told = {};
-  bool is_again = false;
-  Tick again = -kHour;  // when a message last repeated a version
-
-  /// ", after node 4 sent it version 5 again"
-  std::string text() const {
-    if (line.empty()) return "";
-    const Json body = parse(line)["body"];
-    if (body.contains("in_reply_to"))
-      return fmt::format(", after node {} answered it: {}", from, shown(body.dump()));
-    if (!told) return fmt::format(", after node {} sent it {}", from, shown(body.dump()));
-    return fmt::format(", after node {} sent it version {}{}", from, *told + 1, is_again ? " again" : "");
-  }
-};
 
 class World final : private faults::NodeControl {
  public:
@@ -71,7 +53,7 @@ class World final : private faults::NodeControl {
                transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs"))),
         post_(scenario, nodes_.faults(), network_, ledger_, history_, events_),
         clients_(scenario.programs, nodes_, history_),
-        told_(nodes_.count()),
+        last_messages_(transcript != nullptr ? 1 : 500 * kMillisecond),
         complaints_(nodes_.count()),
         speaks_(nodes_.count()) {}
 
@@ -147,7 +129,7 @@ class World final : private faults::NodeControl {
     const bool reads = published_ == scenario_.publish.versions || is_sum_;
     if (reads && now() >= next_read_ && clients_.all_answered()) {
       clients_.read_all();
-      if (transcript_ != nullptr) told_.assign(nodes_.count(), {});  // earlier messages caused no crash
+      if (transcript_ != nullptr) last_messages_.clear();  // earlier messages caused no crash
       was_read_ = true;
       next_read_ = now() + kBetweenReads;
     }
@@ -339,7 +321,7 @@ class World final : private faults::NodeControl {
     if (!runs_) throw CannotRun(fmt::format("node {} {} before it answered \"init\"{}", node, how, log));
     found_.crashes.push_back(
         {.text = fmt::format("node {} {} at {}{}{}", node, how,
-                             scenario::format_duration(now() / 1000 * 1000), told_[node].text(), log),
+                             scenario::format_duration(now() / 1000 * 1000), last_messages_.text(node), log),
          .should = how == Process::kHangs ? "a node should finish its work, and wait for messages"
                                           : "a node should keep running, whatever it receives"});
     if (is_up(node)) note_down(node);
@@ -377,19 +359,8 @@ class World final : private faults::NodeControl {
     post_.send(std::move(letter), now());
   }
 
-  /// Remembers the last message to a node, in case it crashes. A repeated version is a likelier reason than a
-  /// new one, so later messages do not replace it for a moment. In virtual time a crash follows at once.
-  void note_told(const Letter& letter) {
-    const Duration soon = transcript_ != nullptr ? 1 : 500 * kMillisecond;
-    LastWord& last = told_[letter.to];
-    const auto told = letter.told.empty() ? std::nullopt : std::optional(letter.told.back());
-    const bool is_again = told && history_.was_told(*told, letter.to);
-    if (!is_again && now() - last.again < soon) return;
-    last = {letter.from, letter.line, told, is_again, is_again ? now() : last.again};
-  }
-
   void hand_over(const Letter& letter) {
-    note_told(letter);
+    last_messages_.note(letter, history_, now());
     for (const Slot slot : letter.told) history_.told(slot, letter.from, letter.to, now());
     nodes_.send(letter.to, letter.line);
   }
@@ -500,7 +471,7 @@ class World final : private faults::NodeControl {
   std::uint64_t published_ = 0;
   Tick next_read_ = 0;
   Tick next_watch_ = 0;
-  std::vector<LastWord> told_;
+  LastMessages last_messages_;
   std::vector<std::uint32_t> complaints_;
   std::vector<bool> speaks_;  // whether each node wrote something since the last read
   measure::Programs found_;
