@@ -22,11 +22,6 @@ std::string in_words(double seconds) {
   return fmt::format("{} h {} min", whole / 3600, whole % 3600 / 60);
 }
 
-std::string Stopwatch::time_for(std::uint64_t left, std::uint64_t done) const {
-  const std::chrono::duration<double> spent = std::chrono::steady_clock::now() - begin_;
-  return in_words(spent.count() * static_cast<double>(left) / static_cast<double>(done));
-}
-
 ProgressLine::ProgressLine(bool show) : show_(show && isatty(STDERR_FILENO) == 1) {}
 
 ProgressLine::~ProgressLine() {
@@ -38,8 +33,7 @@ void ProgressLine::say(const std::string& text, double done) {
   constexpr auto kShowEvery = std::chrono::milliseconds(50);
   if (!show_ || (shown_ && Clock::now() < *shown_ + kShowEvery)) return;
   shown_ = Clock::now();
-  const double spent = std::chrono::duration<double>(*shown_ - begin_).count();
-  tell_progress(text + (done > 0 ? fmt::format(", {} left", in_words(spent / done * (1 - done))) : ""));
+  tell_progress(text + (done > 0 ? fmt::format(", {} left", stopwatch_.time_for(1 - done, done)) : ""));
 }
 
 Progress::Progress(bool show, std::optional<Duration> limit, std::uint32_t runs, const std::string& what)

@@ -17,7 +17,10 @@ std::string in_words(double seconds);
 class Stopwatch {
  public:
   /// The time for `left` units of work, in words, if `done` units are done. `done` must not be 0.
-  std::string time_for(std::uint64_t left, std::uint64_t done) const;
+  std::string time_for(auto left, auto done) const {
+    const std::chrono::duration<double> spent = std::chrono::steady_clock::now() - begin_;
+    return in_words(spent.count() * static_cast<double>(left) / static_cast<double>(done));
+  }
 
  private:
   std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
@@ -40,7 +43,7 @@ class ProgressLine {
   using Clock = std::chrono::steady_clock;
 
   bool show_;
-  Clock::time_point begin_ = Clock::now();
+  Stopwatch stopwatch_;
   std::optional<Clock::time_point> shown_ = {};  // when the line last changed
 };
 
