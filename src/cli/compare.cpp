@@ -127,7 +127,18 @@ void check(const std::vector<Variant>& variants, const CompareOptions& options) 
   options.rows.outputs.check(files);
 }
 
+/// Throws if `--set KEY=3,4` was meant as `--vary`.
+void refuse_lists(const std::vector<std::string>& settings) {
+  for (const std::string& setting : settings) {
+    const std::string value = setting.substr(setting.find('=') + 1);
+    if (value.find(',') != std::string::npos &&
+        value.find_first_not_of("0123456789,.%usmh") == std::string::npos)
+      throw InputError(fmt::format("--set takes one value; write --vary {}", shell_word(setting)));
+  }
+}
+
 int compare(const CompareOptions& options) {
+  if (options.paths.size() == 1 && options.grid.rows().size() == 1) refuse_lists(options.overrides.set);
   const std::vector<Variant> all = variants(options.paths, options.overrides, options.grid.rows());
   check(all, options);
   const std::size_t reference = reference_of(all, options.rows.reference);

@@ -65,7 +65,7 @@ std::string with_plot(const Comparison& comparison, const TextStyle& style, std:
   const std::string text = table.text("", style.width);
   return text + "\n" +
          (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
-         legend(text.find("..") != std::string::npos);
+         legend(text.find("  interval") != std::string::npos);
 }
 
 }  // namespace

@@ -45,6 +45,8 @@ TEST(Slips, InOptions) {
   EXPECT_THAT(advice_on("", {"--fanout", "3"}), HasSubstr("--set gossip.fanout="));
   EXPECT_THAT(advice_on("", {"--set", "loss=30%"}), HasSubstr("write --loss"));
   EXPECT_THAT(advice_on("", {"--start-port", "0"}), HasSubstr("--set cluster.start_port="));
+  EXPECT_THAT(hearsay({"compare", HEARSAY_SCENARIOS "/loss-30.toml", "--set", "gossip.fanout=3,4"}).err,
+              HasSubstr("write --vary gossip.fanout=3,4"));
 }
 
 }  // namespace
