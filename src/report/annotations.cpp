@@ -43,8 +43,9 @@ std::string annotations(const std::vector<TestSuite>& suites) {
   for (const TestSuite& suite : suites)
     for (const TestCase& test : suite.cases)
       if (test.end != End::pass && test.end != End::skipped)
-        text += command(test.end == End::warned ? "warning" : "error", test.where, suite.name,
-                        fmt::format("{}: {}: {}", test.name, test.type, test.message));
+        text +=
+            command(test.end == End::warned || test.type == "inconclusive" ? "warning" : "error", test.where,
+                    suite.name, fmt::format("{}: {}: {}", test.name, test.type, test.message));
   return text;
 }
 

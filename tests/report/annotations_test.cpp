@@ -19,9 +19,9 @@ Result lossy_at_line(unsigned line) {
 
 TEST(Annotations, PointAtWhatDidNotPass) {
   EXPECT_EQ(annotations(test_suites(Results{.results = {lossy_at_line(30)}})),
-            "::error file=scenarios/loss-30.toml,title=thirty percent loss::"
+            "::warning file=scenarios/loss-30.toml,title=thirty percent loss::"
             "evidence: inconclusive: fault \"late\" never hit: its window never opened\n"
-            "::error file=a.toml,line=30,col=9,title=thirty percent loss::"
+            "::warning file=a.toml,line=30,col=9,title=thirty percent loss::"
             "commit_rate >= 99%25: inconclusive: 19 of 20 versions committed\n"
             "::error file=a.toml,line=31,col=9,title=thirty percent loss::"
             "commit_latency.max <= 8s: fail: it is infinite, since a version was lost\n");
