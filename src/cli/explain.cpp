@@ -160,7 +160,7 @@ void explain_version(const Scenario& scenario, Version version, const ExplainOpt
   const std::optional<Event>& last = witness.last();
   if (last && record->holding < record->required && last->at > record->published + scenario.publish.deadline)
     text += " before it counted as lost";
-  if (last)
+  if (last && (record->holding > 0 || !outcome.programs))
     text += fmt::format("; {} learned it last, from {} at {}", node(last->to, scenario),
                         node(last->from, scenario), scenario::format_duration(last->at));
   options.outputs.say_line(text);

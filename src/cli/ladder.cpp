@@ -65,7 +65,7 @@ nodes = 2
 at = "300ms"
 for = "1s"
 )"},
-      {"all at once", "Clients send all versions at the same time.", "", "0s"},
+      {"many writes", "Clients send all versions at the same time.", "", "0s"},
   };
   if (crash)
     rungs.push_back(

@@ -18,6 +18,7 @@
 #include "cli/variants.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/limit.hpp"
+#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -59,11 +60,15 @@ std::string what_would_help(const report::Limit& limit, const LimitOptions& opti
 
 /// Says which other searches a user should make before relying on this one.
 void suggest_searches(const scenario::Scenario& scenario, const std::string& key, const Outputs& outputs) {
+  if (!scenario.programs.command.empty() && key != "publish.deadline")
+    outputs.say_line(
+        fmt::format("A version is lost if it needs more than {}. To change that, set publish.deadline.",
+                    scenario::format_duration(scenario.publish.deadline)));
   if (scenario.publish.entries > 0 && scenario.publish.versions > 1)
     outputs.say_line(
         "Later writes of a key repair missed ones. For a single write, add --set publish.versions=1.");
   if (scenario.gossip.has("retransmit") && key == kLossKey)
-    outputs.say_line(fmt::format("To bear more loss, try --set gossip.retransmit={}.",
+    outputs.say_line(fmt::format("To survive more loss, try --set gossip.retransmit={}.",
                                  2 * scenario.gossip.get<std::uint64_t>("retransmit")));
 }
 

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
-#include <set>
 #include <sstream>
 #include <string_view>
 #include <utility>
 
 #include "base/errors.hpp"
+#include "cli/chronicle.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/progress.hpp"
@@ -24,12 +24,10 @@
 namespace hearsay::cli {
 namespace {
 
-using measure::Event;
 using measure::Outcome;
 using scenario::Scenario;
 using scenario::Table;
 
-constexpr std::size_t kMostSentences = 14;  // without the last ones, which say how it ends
 constexpr std::size_t kStoryWidth = 76;
 constexpr Duration kSlower = 3;     // times as much time
 constexpr std::int64_t kSeeds = 4;  // seeds to try if a smaller run needs other random numbers
@@ -38,82 +36,6 @@ std::string sentence_of(std::string text) {
   text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   return text + '.';
 }
-
-/// Keeps only the first and the last of many sentences.
-std::vector<std::string> abridged(std::vector<std::string> all) {
-  if (all.size() <= kMostSentences) return all;
-  const std::size_t left_out = all.size() - kMostSentences + 1;
-  const auto middle = all.begin() + kMostSentences / 2;
-  *middle = fmt::format("{:>7}  {} more like these", "…", left_out);
-  all.erase(middle + 1, middle + static_cast<std::ptrdiff_t>(left_out));
-  return all;
-}
-
-/// Records the events of a run.
-class Chronicle final : public run::Observer, private measure::EventSink {
- public:
-  measure::EventSink* events() override { return this; }
-  bool interrupted() override { return cli::interrupted(); }
-
-  /// All events if there are few, else only those of this version.
-  std::vector<std::string> story(const Scenario& scenario, Version version) const {
-    std::vector<std::string> all = sentences(scenario, 0);
-    return version == 0 || all.size() <= kMostSentences ? abridged(std::move(all))
-                                                        : abridged(sentences(scenario, version));
-  }
-
- private:
-  /// Version 0 stands for all versions.
-  std::vector<std::string> sentences(const Scenario& scenario, Version version) const {
-    std::vector<std::string> all;
-    std::set<NodeId> down;
-    for (Event event : events_) {
-      if (event.kind == Event::Kind::down) down.insert(event.to);
-      if (event.kind == Event::Kind::up) down.erase(event.to);
-      if (std::ranges::find(event.more, version) != event.more.end()) event.version = version;
-      const bool is_message = event.kind == Event::Kind::send || event.kind == Event::Kind::learn;
-      if (version != 0 && is_message && event.version != version) continue;
-      const std::string what = sentence(event, scenario, down.contains(event.to));
-      const Duration at = event.at / kMillisecond * kMillisecond;
-      if (!what.empty()) all.push_back(fmt::format("{:>7}  {}", scenario::format_duration(at), what));
-    }
-    return all;
-  }
-
-  static std::string sentence(const Event& event, const Scenario& scenario, bool is_down) {
-    switch (event.kind) {
-      case Event::Kind::learn:
-        if (event.from != kInitiator) return "";
-        return fmt::format("node {} gets version {} from a client", event.to, event.version);
-      case Event::Kind::send:
-        if (event.from == kInitiator) return "";
-        return fmt::format("node {} sends {} to node {}: {}", event.from, what_is_told(event), event.to,
-                           event.fate == kGoesOn
-                               ? (is_down ? "that node is down" : "it arrives")
-                               : scenario::quote(scenario.faults.at(event.fate - 1U).name) + " drops it");
-      case Event::Kind::down:
-        return fmt::format("node {} goes down", event.to);
-      case Event::Kind::up:
-        return fmt::format("node {} is up again", event.to);
-      default:
-        return "";
-    }
-  }
-
-  static std::string what_is_told(const Event& event) {
-    if (event.version == 0) return "a message without a version";
-    if (event.more.empty()) return fmt::format("version {}", event.version);
-    return fmt::format("versions {}, {}", event.version, fmt::join(event.more, ", "));
-  }
-
-  void happened(const Event& event) override {
-    constexpr std::size_t kMost = 100'000;
-    if (events_.size() < kMost) events_.push_back(event);
-  }
-  void reached(Tick) override {}
-
-  std::vector<Event> events_;
-};
 
 /// Interrupts a run at `end`. Even a small run may take minutes if its nodes never stop sending.
 class TimeLimit final : public run::Observer {

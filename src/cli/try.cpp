@@ -78,7 +78,9 @@ std::string waste(const measure::Outcome& calm) {
 std::string failed(const measure::Programs& programs, const verdict::Judgement& judgement) {
   for (const auto* findings : {&programs.crashes, &programs.gone, &programs.missing}) {
     if (findings->empty()) continue;
-    const std::size_t more = findings->size() - 1;
+    std::set<std::string_view> different;
+    for (const measure::Finding& finding : *findings) different.insert(finding.text);
+    const std::size_t more = different.size() - 1;
     return findings->front().text + (more == 0 ? "" : fmt::format("; {} more like this", more));
   }
   for (const verdict::Judged& judged : judgement.expectations)
@@ -149,7 +151,7 @@ class ProgramTrial {
     const std::string runs = has_time_ ? fmt::format(" in {} runs", runs_) : "";
     if (!first_) {
       if (workload_ == "g-counter")
-        print("\nNot tested: old values from seq-kv. Hearsay's store always returns the newest.");
+        print("\nIf it uses seq-kv: Hearsay never returns old values from it, but Maelstrom does.");
       const std::string untested =
           untested_.empty() ? "" : fmt::format(", but not all was tested: {}", fmt::join(untested_, ", "));
       print(fmt::format("\nNo failure was found{}{}.{}\n", runs, untested,

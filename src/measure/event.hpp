@@ -3,6 +3,7 @@
 // What happens in a run, event by event: what `--trace` writes, in every world alike.
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "base/batch.hpp"
@@ -40,6 +41,7 @@ struct Event {
   std::uint32_t copy = 0;      ///< send: the number of a copy that a fault made; 0: an original
   Marks marks = 0;             ///< send: the marks that faults set; deliver: kGarbled if it was rejected
   Tick left = 0;               ///< learn: when the message that told the version left
+  std::string type = {};       ///< send: the "type" that a user's program gave the message
 
   friend auto operator<=>(const Event&, const Event&) = default;
 };

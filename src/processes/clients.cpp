@@ -83,6 +83,7 @@ Clients::Heard Clients::hear(NodeId node, const Json& body, Tick now) {
       if (!wrong_in_answer(workload_, body).empty()) return Heard::unreadable;
       const std::vector<Version> held = versions_read(workload_, body, history_.versions());
       history_.read(node, held, now);
+      if (workload_.is_sum) history_.read_sum(node, body.at(std::string(workload_.values)), now);
       const bool is_wrong = !workload_.is_sum && !wrong_in_set(held, history_.versions()).empty();
       return is_wrong ? Heard::wrong : Heard::nothing_new;
     }

@@ -3,22 +3,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
-#include "scenario/text.hpp"
 #include "scenario/units.hpp"
 
 namespace hearsay::processes {
 namespace {
 
 constexpr std::string_view kKeep = "a node should keep every version that it receives";
-constexpr std::string_view kAddOnce =
-    "a node should add each number exactly once, and never replace a newer sum by an older one";
-constexpr std::string_view kRightSum = "each number should reach every node, and be added there exactly once";
-constexpr std::string_view kWrongSum =
-    ": its sum became wrong, as happens if a number is added twice, or an old value replaces a newer one";
 
 std::string span(Duration time) {
   return scenario::format_duration(std::max<Duration>(time / 1000 * 1000, 0));
+}
+
+/// For a node that lost a version without any fault.
+measure::Finding lost_alive(const std::string& who, Tick kept, Tick lacked) {
+  return {.text = fmt::format("{} still had it at {}, and no longer at {}", who, span(kept), span(lacked)),
+          .should = kKeep};
+}
+
+measure::Finding after(const std::string& words, measure::Finding finding) {
+  finding.text.insert(0, words);
+  return finding;
 }
 
 }  // namespace
@@ -62,6 +68,7 @@ void History::refused(Slot slot, NodeId from, NodeId to) {
 void History::killed(NodeId node, bool wiped, Tick at) {
   killed_[node] = at;
   wiped_[node] = wiped;
+  sums_.erase(node);
   for (Slot slot = 0; slot < versions(); ++slot) {
     Trail& own = trail(slot, node);
     own.held = false;
@@ -89,6 +96,15 @@ void History::read(NodeId node, const std::vector<Version>& held, Tick at) {
   }
 }
 
+void History::read_sum(NodeId node, double sum, Tick at) {
+  Sum& own = sums_[node];
+  if (sum >= own.greatest)
+    own = {.greatest = sum};
+  else
+    own.fell = std::min(own.fell, at);
+  own.value = sum;
+}
+
 Tick History::learned(Slot slot, NodeId node) const {
   const Trail& own = trail(slot, node);
   if (!own.held) return kNever;
@@ -114,8 +130,10 @@ void History::conclude(const std::vector<NodeId>& live, Tick end,
     const auto lacking = std::ranges::count_if(live, lacks);
     if (lacking == 0) continue;
     if (lacking == std::ssize(live)) {
-      programs.gone.push_back(why_gone(slot));
-      programs.gone.back().text += log_of(versions_[slot].node);
+      const NodeId writer = versions_[slot].node;
+      const NodeId node = sums_.empty() || std::ranges::count(live, writer) > 0 ? writer : live.front();
+      programs.gone.push_back(sums_.contains(node) ? why_wrong_sum(slot, node) : why_gone(slot));
+      programs.gone.back().text += log_of(node);
       programs.gone.back().version = versions_[slot].version;
       continue;
     }
@@ -128,11 +146,12 @@ void History::conclude(const std::vector<NodeId>& live, Tick end,
     auto first = std::ranges::find_if(live, dropped);
     if (first == live.end()) first = std::ranges::find_if(live, missed);
     if (first == live.end()) first = std::ranges::find_if(live, lacks);
-    programs.missing.push_back(why_missing(slot, *first, end));
+    const bool is_sum = sums_.contains(*first);
+    programs.missing.push_back(is_sum ? why_wrong_sum(slot, *first) : why_missing(slot, *first, end));
     programs.missing.back().version = versions_[slot].version;
     std::string& text = programs.missing.back().text;
-    if (lacking == 2) text += "; another node lacks it, too";
-    if (lacking > 2) text += fmt::format("; {} other nodes lack it, too", lacking - 1);
+    if (!is_sum && lacking == 2) text += "; another node lacks it, too";
+    if (!is_sum && lacking > 2) text += fmt::format("; {} other nodes lack it, too", lacking - 1);
     text += log_of(witness(slot, *first));
   }
 }
@@ -159,12 +178,22 @@ bool History::forgets_all() const {
   return knew_for_long;
 }
 
-/// For a node that lost a version without any fault.
-measure::Finding History::why_lost_alive(std::string_view who, const Trail& own) const {
-  const std::string when =
-      fmt::format("{} still had it at {}, and no longer at {}", who, span(own.kept), span(own.lacked));
-  return is_sum_ ? measure::Finding{.text = when + std::string(kWrongSum), .should = kAddOnce}
-                 : measure::Finding{.text = when, .should = kKeep};
+measure::Finding History::why_wrong_sum(Slot slot, NodeId node) const {
+  double added = 0;
+  for (Slot each = 0; each < versions(); ++each) added += is_acknowledged(each) ? std::exp2(each) : 0;
+  const Sum& sum = sums_.at(node);
+  const std::string wrong =
+      fmt::format("node {} has the sum {} in the end, instead of {}", node, sum.value, added);
+  if (sum.value >= std::exp2(versions()))
+    return {.text = wrong + ": it counts too much",
+            .should = "a node should add each number only once, even if a message arrives twice"};
+  if (sum.fell != kNever)
+    return {.text = fmt::format("{}: its sum was {}, and fell at {}", wrong, sum.greatest, span(sum.fell)),
+            .should = "a node should never replace a newer sum by an older one"};
+  if (trail(slot, node).told_before != kNever)
+    return after(fmt::format("{}: it acknowledged {}; probably ", wrong, std::exp2(slot)),
+                 why_forgotten(slot, node));
+  return {.text = wrong, .should = "each number should reach every node, and be added there exactly once"};
 }
 
 /// For a node that had a version, was killed, and came back without it.
@@ -187,16 +216,9 @@ measure::Finding History::why_gone(Slot slot) const {
   const std::string said =
       fmt::format("node {} acknowledged version {} at {}, and in the end no node has it; ", known.node,
                   known.version, span(known.acknowledged));
-  if (own.lost_alive()) {
-    measure::Finding lost = why_lost_alive("that node", own);
-    lost.text = said + lost.text;
-    return lost;
-  }
-  if (killed_[known.node] != kNever && known.acknowledged <= killed_[known.node]) {
-    measure::Finding forgotten = why_forgotten(slot, known.node);
-    forgotten.text = said + forgotten.text;
-    return forgotten;
-  }
+  if (own.lost_alive()) return lost_alive(said + "that node", own.kept, own.lacked);
+  if (killed_[known.node] != kNever && known.acknowledged <= killed_[known.node])
+    return after(said, why_forgotten(slot, known.node));
   if (own.lacked == kNever)
     return {.text = said + "no read showed what that node has",
             .should = "a node should keep running, whatever it receives"};
@@ -204,7 +226,7 @@ measure::Finding History::why_gone(Slot slot) const {
       .text = said +
               fmt::format("that node was not killed, but it lacked the version at {}, when it was first read",
                           span(own.lacked)),
-      .should = is_sum_ ? kAddOnce : kKeep};
+      .should = kKeep};
 }
 
 measure::Finding History::why_missing(Slot slot, NodeId node, Tick end) const {
@@ -212,11 +234,7 @@ measure::Finding History::why_missing(Slot slot, NodeId node, Tick end) const {
   const Known& known = versions_[slot];
   const Trail& own = trail(slot, node);
   const std::string lacks = fmt::format("node {} lacks version {} in the end: ", node, known.version);
-  if (own.lost_alive()) {
-    measure::Finding lost = why_lost_alive("it", own);
-    lost.text = lacks + lost.text;
-    return lost;
-  }
+  if (own.lost_alive()) return lost_alive(lacks + "it", own.kept, own.lacked);
   if (own.told != kNever && own.was_passed_on())
     return {.text = lacks + fmt::format("it received the version at {} and passed it on, but its answer to "
                                         "\"read\" lacks the version",
@@ -225,23 +243,16 @@ measure::Finding History::why_missing(Slot slot, NodeId node, Tick end) const {
   if (own.told != kNever)
     return {.text = lacks + fmt::format("it received the version at {} and did not keep it", span(own.told)),
             .should = kKeep};
-  if (own.told_before != kNever) {
-    measure::Finding forgotten = why_forgotten(slot, node);
-    forgotten.text = lacks + forgotten.text;
-    return forgotten;
-  }
+  if (own.told_before != kNever) return after(lacks, why_forgotten(slot, node));
   if (own.taken > 0) {
     const std::string messages = own.taken == 1 ? "the only message that carried it"
                                                 : fmt::format("all {} messages that carried it", own.taken);
-    return {.text = lacks + fmt::format("{}{} dropped {}, and nobody sent it again",
-                                        scenario::quote(faults_.at(own.by - 1U)),
+    return {.text = lacks + fmt::format("{}{} dropped {}, and nobody sent it again", faults_.at(own.by - 1U),
                                         own.by_several ? " and other faults" : "", messages),
             .should = kAgain};
   }
   if (own.refused > 0)
     return {.text = lacks + "it was down when the version came, and nobody sent it again", .should = kAgain};
-  if (is_sum_)
-    return {.text = lacks + "its sum is wrong: a number was left out, or added twice", .should = kRightSum};
   if (!known.sent && !sends_other_[known.node])
     return {.text = lacks + fmt::format("node {} acknowledged it at {} and sent it to no other node",
                                         known.node, span(known.acknowledged)),

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,11 +20,10 @@ namespace hearsay::processes {
 
 class History {
  public:
-  /// `faults`: the names of the faults, by fate. `is_sum`: nodes add numbers up.
-  History(NodeId nodes, std::vector<std::string> faults, bool is_sum)
+  /// `faults`: the names of the faults in quotes, by fate.
+  History(NodeId nodes, std::vector<std::string> faults)
       : nodes_(nodes),
         faults_(std::move(faults)),
-        is_sum_(is_sum),
         killed_(nodes, kNever),
         wiped_(nodes),
         sends_other_(nodes) {}
@@ -46,6 +46,9 @@ class History {
 
   /// A node answered a read: it holds exactly these versions. Numbers that are not versions are ignored.
   void read(NodeId node, const std::vector<Version>& held, Tick at);
+
+  /// A counter answered a read with this sum. Version n adds 2^(n - 1), so `read` gets the bits of the sum.
+  void read_sum(NodeId node, double sum, Tick at);
 
   bool is_version(Version number) const {
     return number >= 1 && number <= static_cast<Version>(versions_.size());
@@ -111,11 +114,16 @@ class History {
     /// Whether the node told others. One answer to each message that told it does not count.
     bool was_passed_on() const { return sends > tells; }
   };
+  struct Sum {
+    double value = 0;     // at the last read
+    double greatest = 0;  // of all reads
+    Tick fell = kNever;   // since when it is below that
+  };
 
   const Trail& trail(Slot slot, NodeId node) const { return trails_[std::size_t{slot} * nodes_ + node]; }
   Trail& trail(Slot slot, NodeId node) { return trails_[std::size_t{slot} * nodes_ + node]; }
   bool forgets_all() const;
-  measure::Finding why_lost_alive(std::string_view who, const Trail& own) const;
+  measure::Finding why_wrong_sum(Slot slot, NodeId node) const;
   measure::Finding why_gone(Slot slot) const;
   measure::Finding why_missing(Slot slot, NodeId node, Tick end) const;
   NodeId witness(Slot slot, NodeId node) const;
@@ -123,10 +131,10 @@ class History {
 
   NodeId nodes_;
   std::vector<std::string> faults_;
-  bool is_sum_;
   std::vector<Tick> killed_;  // for each node, when it was last killed
   std::vector<bool> wiped_;   // whether that kill wiped it
   std::vector<bool> sends_other_;
+  std::map<NodeId, Sum> sums_;  // only for counters, since each was last killed
   std::vector<Known> versions_;
   std::vector<Trail> trails_;  // by version and node
 };

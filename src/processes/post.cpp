@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/digest.hpp"
+#include "scenario/text.hpp"
 
 namespace hearsay::processes {
 namespace {
@@ -11,6 +12,17 @@ namespace {
 constexpr Slot kNoneOrSeveral = kMaxVersions;
 
 }  // namespace
+
+std::vector<std::string> names_to_blame(const std::vector<scenario::Fault>& faults) {
+  std::vector<std::string> all;
+  for (const scenario::Fault& fault : faults) {
+    std::string& names = all.emplace_back(scenario::quote(fault.name));
+    if (fault.kind != "corrupt" && fault.kind != "reset") continue;
+    for (const scenario::Fault& other : faults)
+      if (other.kind == fault.kind && &other != &fault) names += " or " + scenario::quote(other.name);
+  }
+  return all;
+}
 
 Post::Post(const scenario::Scenario& scenario, const run::Nodes& nodes, run::Network& network,
            measure::Ledger& ledger, History& history, EventLog& events)
@@ -61,7 +73,8 @@ void Post::note_sent(const Batch& batch, Tick now) {
                          .fate = fate,
                          .duration = fate == kGoesOn ? batch.delay()[i] : 0,
                          .copy = batch.copy(),
-                         .marks = batch.marks(i)},
+                         .marks = batch.marks(i),
+                         .type = letter.type},
                         letter.told);
   }
   if (batch.marked()) network_.faults().holds().keep(batch);

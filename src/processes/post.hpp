@@ -32,7 +32,12 @@ struct Letter {
   NodeId to = 0;
   std::string line = {};
   std::vector<Slot> told = {};
+  std::string type = {};
 };
+
+/// The name of each fault, in quotes. A garbled or cut message does not show which fault of that kind hit it.
+/// So such a fault gets the names of all: "a" or "b".
+std::vector<std::string> names_to_blame(const std::vector<scenario::Fault>& faults);
 
 class Post {
  public:

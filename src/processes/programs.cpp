@@ -48,7 +48,7 @@ class World final : private faults::NodeControl {
         heal_(run::heal_of(scenario)),
         outage_(faults::outage(scenario)),
         entries_(scenario.seed, "entries"),
-        history_(scenario.cluster.nodes, scenario::names(scenario.faults), is_sum_),
+        history_(scenario.cluster.nodes, names_to_blame(scenario.faults)),
         nodes_(scenario.programs, scenario.cluster.nodes,
                transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs"))),
         post_(scenario, nodes_.faults(), network_, ledger_, history_, events_),
@@ -354,7 +354,11 @@ class World final : private faults::NodeControl {
   void relay(NodeId from, NodeId to, std::string line, const Json& body) {
     const std::set<Slot> told = is_sum_ ? std::set<Slot>() : versions_in(body, from);
     if (told.empty()) history_.sent_other(from);
-    Letter letter = {from, to, std::move(line), {told.begin(), told.end()}};
+    Letter letter = {from,
+                     to,
+                     std::move(line),
+                     {told.begin(), told.end()},
+                     body["type"].get<std::string>().substr(0, kMostShown)};
     if (!runs_) return early_.push_back(std::move(letter));  // its receiver may need longer to start
     post_.send(std::move(letter), now());
   }
@@ -439,8 +443,10 @@ class World final : private faults::NodeControl {
     outcome.world = transcript_ == nullptr ? "processes" : "processes in virtual time";
     if (transcript_ == nullptr) outcome.lag = post_.lag();
     if (post_.told_several() || is_sum_) outcome.unit = measure::Unit::run;  // versions share messages
-    if (found_.busy)
-      for (measure::VersionRecord& version : outcome.versions) version.unsure = true;
+    for (measure::VersionRecord& version : outcome.versions) {
+      if (version.never_entered()) version.learnings = 1;  // the node that acknowledged it has lost it
+      version.unsure |= found_.busy;
+    }
     outcome.programs = std::move(found_);
     events_.tell();
     return outcome;

@@ -64,6 +64,9 @@ constexpr std::string_view kNothingSettled = "no version has settled";
 std::string commit_rate(const Outcome& outcome) {
   const verdict::CommitRate rate(outcome);
   if (!rate.value()) return std::string(kNothingSettled);
+  if (outcome.unit == measure::Unit::run && outcome.runs == 1)
+    return rounded_share(*rate.value()) +
+           " in this run; its versions depend on each other, so only more runs (--repeat) show the true rate";
   const verdict::Interval interval = rate.interval();
   return fmt::format("{} (the true rate is within {}..{} in 19 of 20 cases)", rounded_share(*rate.value()),
                      rounded_share(interval.low), rounded_share(interval.high));
@@ -134,14 +137,17 @@ std::string staleness(const measure::Served& served) {
   return text;
 }
 
-/// Our figures under the names that Maelstrom gives them. Maelstrom's clients also read.
-std::string as_maelstrom(const Summary& summary) {
-  std::string text = fmt::format("msgs-per-op {:.4g} if half of the operations are reads; lost-count {}",
-                                 summary.per_version / 2, summary.lost);
+/// Our figures under the names that Maelstrom gives them. Maelstrom's clients also read, and have no
+/// deadline.
+std::string as_maelstrom(const Outcome& outcome, const Summary& summary) {
+  std::string text =
+      fmt::format("msgs-per-op {:.4g} if half of the operations are reads; lost-count {}",
+                  summary.per_version / 2, summary.lost - std::ranges::count_if(outcome.versions, is_late));
   const auto median = measure::latency(summary, 0.5);
   const auto most = measure::latency(summary, 1);
   if (median) text += fmt::format("; stable-latencies: median {} ms", *median / kMillisecond);
   if (most) text += fmt::format(", maximum {} ms", *most / kMillisecond);
+  if (most && outcome.unit == measure::Unit::run) text += ", or more if nodes start at different times";
   return text;
 }
 
@@ -157,7 +163,7 @@ std::string figures(const Result& result, const TextStyle& style) {
   table.add({"messages", balance(outcome.messages)});
   table.add({"", further_messages(outcome.messages, summary)});
   if (outcome.served) table.add({"staleness", staleness(*outcome.served)});
-  if (outcome.programs) table.add({"Maelstrom", as_maelstrom(summary)});
+  if (outcome.programs) table.add({"Maelstrom", as_maelstrom(outcome, summary)});
   if (outcome.lag) table.add({"lag", lag(*outcome.lag)});
   return table.text("  ", style.width);
 }

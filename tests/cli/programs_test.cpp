@@ -191,7 +191,40 @@ for line in sys.stdin:
     return hearsay({"run", file, "--set", "publish.deadline=1s"}).exit_code;
   };
   EXPECT_EQ(exit_code_with("calm"), 0);
-  EXPECT_EQ(exit_code_with("all at once"), 1);
+  EXPECT_EQ(exit_code_with("many writes"), 1);
+}
+
+// This counter sends each number once, and adds all that arrives. So a copy counts twice, and a loss not at
+// all.
+TEST(Programs, ThatCountWrongAreToldTheRightSum) {
+  const Folder folder;
+  const std::string node = folder.write("node.py", R"(
+import json, sys
+def say(to, **body): print(json.dumps({"src": got["dest"], "dest": to, "body": body}), flush=True)
+value = 0
+for line in sys.stdin:
+    got = json.loads(line)
+    body = got["body"]
+    value += body.get("delta", 0)
+    if body["type"] == "add": say("n1" if got["dest"] == "n0" else "n0", type="plus", delta=body["delta"])
+    if body["type"] != "plus": say(got["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], value=value)
+)");
+  const auto story_with = [&](const std::string& fault) {
+    const std::string scenario = fmt::format(R"(
+cluster.nodes = 2
+nodes = {{ command = "python3 {}", workload = "g-counter" }}
+publish = {{ versions = 1, interval = "20ms", deadline = "200ms" }}
+fault = [{{ name = "it", kind = "{}", probability = 1.0 }}]
+)",
+                                             node, fault);
+    return hearsay({"shrink", folder.write("it.toml", scenario)}).out;
+  };
+  EXPECT_THAT(story_with("duplicate"),
+              AllOf(HasSubstr("a client adds 1 at node"), HasSubstr("sends \"plus\" to node"),
+                    HasSubstr("a copy arrives"),
+                    HasSubstr("has the sum 2 in the end, instead of 1: it counts too much")));
+  EXPECT_THAT(story_with("corrupt"),
+              AllOf(HasSubstr("it is garbled"), HasSubstr("has the sum 0 in the end, instead of 1.")));
 }
 
 /// A counter of one node. `does` is Python code that handles unknown requests.
@@ -527,7 +560,7 @@ TEST(Programs, FailInTheSmallestScenario) {
       folder.write("three.toml", "extends = \"it.toml\"\ncluster.nodes = 3\npublish.versions = 5\n");
   const Ended small = Process({"shrink", file}).wait();
   EXPECT_EQ(small.exit_code, 0) << small.err;
-  for (const char* part : {"nodes = 2\n", "versions = 1\n", "limit = 1\n", "sends version 1 to node",
+  for (const char* part : {"nodes = 2\n", "versions = 1\n", "limit = 1\n", "with version 1 to node",
                            "A node should send a version again"})
     EXPECT_THAT(small.out, HasSubstr(part));
   EXPECT_THAT(small.out, Not(HasSubstr("\"kill\"")));
@@ -541,8 +574,8 @@ TEST(Programs, ThatFailWhenTwoMessagesCrossAreShrunkToThose) {
   const Ended small = Process({"shrink", folder.write("it.toml", with_program(program, kMuchLost))}).wait();
   EXPECT_THAT(small.out, HasSubstr("nodes = 2\n"));
   EXPECT_THAT(small.out, HasSubstr("versions = 2\n"));
-  EXPECT_THAT(small.out, HasSubstr("sends version 1 to node"));
-  EXPECT_THAT(small.out, HasSubstr("sends version 2 to node"));
+  EXPECT_THAT(small.out, HasSubstr("with version 1 to node"));
+  EXPECT_THAT(small.out, HasSubstr("with version 2 to node"));
 }
 
 // If a node is killed soon after it learned a version, it may only have answered too early: another mistake.
