@@ -168,7 +168,7 @@ class Search {
     }
   }
 
-  /// Of a row and its neighbours, the one with the fewest runs. If few runs decided a neighbour by chance,
+  /// Returns the row or neighbour that has the fewest runs. If few runs decided a neighbour by chance,
   /// the row between seems to break the pattern.
   std::size_t least_known_around(const std::vector<std::size_t>& rows, std::size_t i) const {
     const auto first = rows.begin() + static_cast<std::ptrdiff_t>(i > 0 ? i - 1 : 0);

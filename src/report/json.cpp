@@ -61,7 +61,7 @@ Json messages_object(const measure::Messages& messages, const Summary& summary) 
           {"bytes", messages.bytes}};
 }
 
-/// Of faults on nodes.
+/// Only faults on nodes have this.
 Json times(const measure::Evidence& fault) {
   if (!fault.on_nodes) return nullptr;
   Json all = Json::array();

@@ -151,7 +151,7 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
     case Metric::commit_rate:
       break;
   }
-  HEARSAY_CHECK(false, "a rate is no fact");
+  HEARSAY_CHECK(false, "a single run cannot show a rate");
 }
 
 }  // namespace hearsay::verdict

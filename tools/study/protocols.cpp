@@ -56,7 +56,7 @@ void run_protocols(const std::vector<NodeId>& clusters) {
   using report::Align;
   std::vector<report::Table::Column> columns = {{"nodes", Align::right}, {"protocol", Align::left}};
   for (const int loss : kLosses) columns.push_back({fmt::format("{}% loss", loss), Align::right});
-  columns.insert(columns.end(), {{"messages a node", Align::right}, {"bytes a node", Align::right}});
+  columns.insert(columns.end(), {{"messages per node", Align::right}, {"bytes per node", Align::right}});
   report::Table table(columns);
   for (const NodeId nodes : clusters)
     for (const protocol::Kind& kind : protocol::protocols()) {
