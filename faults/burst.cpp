@@ -45,17 +45,17 @@ bool by_runs(const scenario::Fault& rule) { return rule.has("burst_length"); }
 
 class Burst final : public MessageFault {
  public:
-  explicit Burst(const Setting& setting)
-      : key_(setting.key),
-        scope_(setting.rule.get<std::string>("scope")),
-        length_(by_runs(setting.rule) ? setting.rule.get<double>("burst_length") : 0),
-        loss_(setting.rule, "probability"),
-        p_(setting.rule, "p"),
-        r_(setting.rule, "r"),
-        bad_loss_(setting.rule, "1-h", 1),
-        good_loss_(setting.rule, "1-k"),
-        ramped_(setting.rule.ramp.has_value()),
-        model_(model_at(setting.rule.window.at)) {}
+  explicit Burst(const Context& context)
+      : key_(context.key),
+        scope_(context.rule.get<std::string>("scope")),
+        length_(by_runs(context.rule) ? context.rule.get<double>("burst_length") : 0),
+        loss_(context.rule, "probability"),
+        p_(context.rule, "p"),
+        r_(context.rule, "r"),
+        bad_loss_(context.rule, "1-h", 1),
+        good_loss_(context.rule, "1-k"),
+        ramped_(context.rule.ramp.has_value()),
+        model_(model_at(context.rule.window.at)) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
     std::uint64_t hits = 0;
@@ -167,8 +167,8 @@ Kind burst() {
                .lasting = true,
                .ramps = {"probability", "p", "r", "1-h", "1-k"},
                .check = check_burst},
-          .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Burst>(setting);
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Burst>(context);
           },
           .on_nodes = nullptr};
 }

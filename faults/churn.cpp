@@ -17,10 +17,10 @@ namespace {
 /// draw of gap n is keyed by (fault, n).
 class Departures {
  public:
-  Departures(const Setting& setting, Window window)
+  Departures(const Context& context, Window window)
       : window_(window),
-        key_(setting.key),
-        mean_(static_cast<double>(kSecond) / setting.rule.get<double>("rate")),
+        key_(context.key),
+        mean_(static_cast<double>(kSecond) / context.rule.get<double>("rate")),
         gap_({.shape = DurationModel::Shape::exponential, .high = kNever, .mean = kUnit}) {
     draw();
   }
@@ -59,14 +59,14 @@ class Departures {
 
 class Churn final : public NodeFault {
  public:
-  explicit Churn(const Setting& setting)
-      : window_(setting.rule.window),
-        departures_(setting, window_),
-        nodes_(setting.rule.get<scenario::Selector>("nodes"), setting, "nodes"),
-        restart_after_(setting.rule, kRestart),
-        wipe_(setting.rule.get<std::string>("state") == "wipe"),
-        limit_(setting.rule.limit) {
-    while (departures_.next() < setting.since) departures_.pass();
+  explicit Churn(const Context& context)
+      : window_(context.rule.window),
+        departures_(context, window_),
+        nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
+        restart_after_(context.rule, kRestart),
+        wipe_(context.rule.get<std::string>("state") == "wipe"),
+        limit_(context.rule.limit) {
+    while (departures_.next() < context.since) departures_.pass();
   }
 
   Tick next() const override { return std::min(next_departure(), restarts_.next()); }
@@ -154,8 +154,8 @@ Kind churn() {
                     .lasting = true,
                     .ramps = {kRestart}},
           .on_messages = nullptr,
-          .on_nodes = [](const Setting& setting) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Churn>(setting);
+          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+            return std::make_unique<Churn>(context);
           }};
 }
 

@@ -25,8 +25,8 @@ Kind corrupt() {
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},
-          .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Corrupt>(setting);
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Corrupt>(context);
           },
           .on_nodes = nullptr};
 }

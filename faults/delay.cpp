@@ -12,8 +12,8 @@ namespace {
 
 class Delay final : public MessageFault {
  public:
-  explicit Delay(const Setting& setting)
-      : key_(setting.key), delay_(setting.rule.get<DurationModel>("delay")) {}
+  explicit Delay(const Context& context)
+      : key_(context.key), delay_(context.rule.get<DurationModel>("delay")) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
     if (!delay_.constant()) batch.draw(key_);
@@ -32,7 +32,7 @@ class Delay final : public MessageFault {
 /// A delay that changes with time. All messages that are sent at the same time have the same delay.
 class RampedDelay final : public MessageFault {
  public:
-  explicit RampedDelay(const Setting& setting) : delay_(Ramping::of_duration(setting.rule)) {}
+  explicit RampedDelay(const Context& context) : delay_(Ramping::of_duration(context.rule)) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
     for (std::size_t i = 0; i < batch.size(); ++i)
@@ -47,18 +47,18 @@ class RampedDelay final : public MessageFault {
   Ramping delay_;
 };
 
-double correlation(const Setting& setting) { return Strength(setting.rule, "correlation").most(); }
+double correlation(const Context& context) { return Strength(context.rule, "correlation").most(); }
 
 /// A random word gives each message its delay. With the chance `correlation`, a message takes the word of the
 /// message before it on its link, instead of its own. So messages that are k apart have the k-th power of
 /// this correlation, for any distribution, and the distribution itself does not change.
 class CorrelatedDelay final : public MessageFault {
  public:
-  explicit CorrelatedDelay(const Setting& setting)
-      : key_(setting.key),
-        repeat_key_(setting.key.with("correlation")),
-        repeat_(correlation(setting)),
-        delay_(setting.rule.get<DurationModel>("delay")) {}
+  explicit CorrelatedDelay(const Context& context)
+      : key_(context.key),
+        repeat_key_(context.key.with("correlation")),
+        repeat_(correlation(context)),
+        delay_(context.rule.get<DurationModel>("delay")) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
     batch.draw(repeat_key_);
@@ -88,11 +88,11 @@ class CorrelatedDelay final : public MessageFault {
   Memory<std::uint32_t> last_words_;
 };
 
-std::unique_ptr<MessageFault> make(const Setting& setting) {
-  if (setting.rule.ramps("delay")) return std::make_unique<RampedDelay>(setting);
-  const bool constant = RandomDuration(setting.rule.get<DurationModel>("delay")).constant();
-  if (constant || correlation(setting) == 0) return std::make_unique<Delay>(setting);
-  return std::make_unique<CorrelatedDelay>(setting);
+std::unique_ptr<MessageFault> make(const Context& context) {
+  if (context.rule.ramps("delay")) return std::make_unique<RampedDelay>(context);
+  const bool constant = RandomDuration(context.rule.get<DurationModel>("delay")).constant();
+  if (constant || correlation(context) == 0) return std::make_unique<Delay>(context);
+  return std::make_unique<CorrelatedDelay>(context);
 }
 
 }  // namespace

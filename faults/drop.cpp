@@ -13,9 +13,9 @@ namespace {
 /// its sender never hears of that.
 class Drop final : public MessageFault {
  public:
-  explicit Drop(const Setting& setting)
-      : request_key_(setting.key), response_key_(setting.key.with("response")), probability_(setting) {
-    const auto& what = setting.rule.get<std::string>("what");
+  explicit Drop(const Context& context)
+      : request_key_(context.key), response_key_(context.key.with("response")), probability_(context) {
+    const auto& what = context.rule.get<std::string>("what");
     requests_ = what != "response";
     responses_ = what != "request";
   }
@@ -74,8 +74,8 @@ Kind drop() {
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},
-          .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Drop>(setting);
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Drop>(context);
           },
           .on_nodes = nullptr};
 }

@@ -8,9 +8,9 @@ namespace {
 
 class Duplicate final : public ChanceFault {
  public:
-  explicit Duplicate(const Setting& setting)
-      : ChanceFault(setting),
-        copies_(static_cast<std::uint32_t>(setting.rule.get<std::uint64_t>("copies"))) {}
+  explicit Duplicate(const Context& context)
+      : ChanceFault(context),
+        copies_(static_cast<std::uint32_t>(context.rule.get<std::uint64_t>("copies"))) {}
 
  private:
   void hit(Batch& batch, Picked hits, Fate, Effects& effects) override {
@@ -34,8 +34,8 @@ Kind duplicate() {
                 .lasting = true,
                 .ramps = {"probability"}},
       .takes = false,
-      .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Duplicate>(setting);
+      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+        return std::make_unique<Duplicate>(context);
       },
       .on_nodes = nullptr};
 }

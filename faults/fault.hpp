@@ -21,7 +21,7 @@
 namespace hearsay::faults {
 
 /// The arguments for making a fault: its rule in the scenario, and facts about the run.
-struct Setting {
+struct Context {
   const scenario::Fault& rule;
   Key key;  ///< the key of all random draws of this fault, made from seed and name
   NodeId nodes;
@@ -29,8 +29,8 @@ struct Setting {
   Tick since = 0;  ///< the fault does nothing to nodes before this instant
 };
 
-/// The setting of a rule in the run of `seed`.
-inline Setting setting_of(const scenario::Fault& rule, std::uint64_t seed, NodeId nodes, Tick since = 0) {
+/// The context of a rule in the run of `seed`.
+inline Context context_of(const scenario::Fault& rule, std::uint64_t seed, NodeId nodes, Tick since = 0) {
   return {rule, Key(seed, "fault " + rule.name), nodes, seed, since};
 }
 
@@ -126,8 +126,8 @@ struct Kind {
   Longest (*longest_delay)(const scenario::Fault& rule) = nullptr;
   /// The keys that set this delay. Errors are placed at the first of them that is written.
   std::vector<std::string_view> delay_keys = {};
-  std::unique_ptr<MessageFault> (*on_messages)(const Setting& setting);
-  std::unique_ptr<NodeFault> (*on_nodes)(const Setting& setting);
+  std::unique_ptr<MessageFault> (*on_messages)(const Context& context);
+  std::unique_ptr<NodeFault> (*on_nodes)(const Context& context);
 };
 
 }  // namespace hearsay::faults

@@ -54,7 +54,7 @@ Tick last_restart(const scenario::Scenario& scenario) {
   std::vector<const NodeFault*> healing;
   for (const scenario::Fault& rule : scenario.faults) {
     if (kind_of(rule).on_nodes == nullptr) continue;
-    all.push_back(kind_of(rule).on_nodes(setting_of(rule, scenario.seed, scenario.cluster.nodes)));
+    all.push_back(kind_of(rule).on_nodes(context_of(rule, scenario.seed, scenario.cluster.nodes)));
     if (all.back()->off())
       all.pop_back();
     else if (restarts_nodes(rule) && closing(rule))

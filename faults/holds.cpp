@@ -3,7 +3,7 @@
 namespace hearsay::faults {
 
 Holds::Number Holds::hold(Batch& batch, std::size_t i, Tick until) {
-  batch.mark(i, kHeld);
+  batch.mark(i, kHeldBack);
   judged_.push_back({i, ++last_, until});
   return last_;
 }
@@ -41,7 +41,7 @@ bool Holds::depart(Batch& into) {
     into.be_copy(held.copy);
     into.to()[0] = held.to;
     into.delay()[0] = held.delay;
-    if (const auto marks = static_cast<Marks>(held.marks & ~kHeld)) into.mark(0, marks);
+    if (const auto marks = static_cast<Marks>(held.marks & ~kHeldBack)) into.mark(0, marks);
     return true;
   }
   released_.clear();

@@ -51,7 +51,7 @@ class Holds {
     Tick until;
   };
   struct Held {
-    Slot what;
+    Content what;
     Version version;
     Round round;
     std::uint32_t copy;

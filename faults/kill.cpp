@@ -12,13 +12,13 @@ namespace {
 
 class Kill final : public NodeFault {
  public:
-  explicit Kill(const Setting& setting)
-      : window_(setting.rule.window),
-        nodes_(setting.rule.get<scenario::Selector>("nodes"), setting, "nodes"),
-        wipe_(setting.rule.get<std::string>("state") == "wipe"),
-        limit_(setting.rule.limit),
-        opening_(window_.first_from(setting.since)) {
-    if (setting.rule.has(kRestart)) restart_after_ = setting.rule.get<Duration>(kRestart);
+  explicit Kill(const Context& context)
+      : window_(context.rule.window),
+        nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
+        wipe_(context.rule.get<std::string>("state") == "wipe"),
+        limit_(context.rule.limit),
+        opening_(window_.first_from(context.since)) {
+    if (context.rule.has(kRestart)) restart_after_ = context.rule.get<Duration>(kRestart);
   }
 
   Tick next() const override { return std::min(next_opening(), restarts_.next()); }
@@ -71,8 +71,8 @@ Kind kill() {
                 .on_messages = false,
                 .lasting = false},
       .on_messages = nullptr,
-      .on_nodes = [](const Setting& setting) -> std::unique_ptr<NodeFault> {
-        return std::make_unique<Kill>(setting);
+      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+        return std::make_unique<Kill>(context);
       }};
 }
 

@@ -4,18 +4,18 @@
 
 namespace hearsay::faults {
 
-Lasting::Lasting(const Setting& setting)
-    : window_(setting.rule.window),
-      nodes_(setting.rule.get<scenario::Selector>("nodes"), setting, "nodes"),
-      limit_(setting.rule.limit),
-      opening_(window_.opening(setting.since).value_or(window_.first_from(setting.since))) {}
+Lasting::Lasting(const Context& context)
+    : window_(context.rule.window),
+      nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
+      limit_(context.rule.limit),
+      opening_(window_.opening(context.since).value_or(window_.first_from(context.since))) {}
 
 Tick Lasting::next() const { return std::min(closes_, next_opening()); }
 
 void Lasting::heal(Tick now, NodeControl& control) {
   if (closes_ > now) return;
-  for (const NodeId node : held_) end(node, control);
-  held_.clear();
+  for (const NodeId node : affected_) end(node, control);
+  affected_.clear();
   acted_ = 0;
   closes_ = kNever;
 }
@@ -26,7 +26,7 @@ std::uint64_t Lasting::act(Tick now, NodeControl& control) {
   for (const NodeId node : nodes_.nodes(opening_++)) {
     if (limit_.spent()) break;
     limit_.count();
-    held_.push_back(node);
+    affected_.push_back(node);
     acted_ += control.is_up(node);
     begin(node, control);
   }

@@ -14,7 +14,7 @@ namespace hearsay::faults {
 /// they are up or down.
 class Lasting : public NodeFault {
  public:
-  explicit Lasting(const Setting& setting);
+  explicit Lasting(const Context& context);
 
   Tick next() const final;
   void heal(Tick now, NodeControl& control) final;
@@ -30,10 +30,10 @@ class Lasting : public NodeFault {
   Window window_;
   Selection nodes_;
   Limit limit_;
-  std::uint64_t opening_;     // the number of the next opening
-  Tick closes_ = kNever;      // when the present opening ends
-  std::vector<NodeId> held_;  // the nodes that it affects
-  std::uint64_t acted_ = 0;   // how many of them were up when it opened
+  std::uint64_t opening_;         // the number of the next opening
+  Tick closes_ = kNever;          // when the present opening ends
+  std::vector<NodeId> affected_;  // the nodes that it affects
+  std::uint64_t acted_ = 0;       // how many of them were up when it opened
 };
 
 }  // namespace hearsay::faults

@@ -44,7 +44,7 @@ Layer::Layer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, Nod
 }
 
 void Layer::add(const scenario::Fault& rule, Tick since) {
-  const Setting setting = setting_of(rule, seed_, nodes_, since);
+  const Context context = context_of(rule, seed_, nodes_, since);
   const Kind& kind = kind_of(rule);
   const std::size_t index = find_evidence(rule.name);
   if (index == evidence_.size()) {
@@ -55,12 +55,12 @@ void Layer::add(const scenario::Fault& rule, Tick since) {
   evidence.kind = rule.kind;
   evidence.on_nodes = kind.on_nodes != nullptr;
   if (kind.on_messages != nullptr) {
-    MessageRule made(kind.on_messages(setting), setting, index);
+    MessageRule made(kind.on_messages(context), context, index);
     evidence.off = made.fault().off();
     evidence.shared |= !evidence.off && made.shared();
     if (!evidence.off) message_rules_.push_back(std::move(made));
   } else {
-    NodeRule made{kind.on_nodes(setting), index};
+    NodeRule made{kind.on_nodes(context), index};
     evidence.off = made.fault->off();
     evidence.shared |= !evidence.off && made.fault->shared();
     if (!evidence.off) node_rules_.push_back(std::move(made));

@@ -14,14 +14,14 @@ HEARSAY_WIDE void mark_going_on(std::size_t count, const Fate* fate, std::uint8_
 
 }  // namespace
 
-MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Setting& setting, std::size_t index)
+MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& context, std::size_t index)
     : fault_(std::move(fault)),
       index_(index),
-      window_(setting.rule.window),
-      from_(setting.rule.from, setting, "from"),
-      to_(setting.rule.to, setting, "to"),
+      window_(context.rule.window),
+      from_(context.rule.from, context, "from"),
+      to_(context.rule.to, context, "to"),
       narrows_(fault_->narrows()),
-      limit_(setting.rule.limit.value_or(kNoLimit)) {}
+      limit_(context.rule.limit.value_or(kNoLimit)) {}
 
 bool MessageRule::shared() const { return fault_->shared() || remembers(); }
 

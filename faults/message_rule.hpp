@@ -17,7 +17,7 @@ namespace hearsay::faults {
 class MessageRule {
  public:
   /// `index` is the rule's index in the evidence.
-  MessageRule(std::unique_ptr<MessageFault> fault, const Setting& setting, std::size_t index);
+  MessageRule(std::unique_ptr<MessageFault> fault, const Context& context, std::size_t index);
 
   /// Judges those messages of a batch that go on and match the selectors. All must be sent in `opening` of
   /// the window. Returns how many were hit.

@@ -30,12 +30,12 @@ struct Pair {
   Selection b;
 };
 
-std::vector<Pair> pairs_of(const Setting& setting) {
+std::vector<Pair> pairs_of(const Context& context) {
   std::vector<Pair> pairs;
-  for (const scenario::Sides& sides : setting.rule.get<std::vector<scenario::Sides>>("between")) {
+  for (const scenario::Sides& sides : context.rule.get<std::vector<scenario::Sides>>("between")) {
     const std::size_t number = pairs.size();
-    pairs.push_back({Selection(sides.a, setting, fmt::format("a{}", number)),
-                     Selection(sides.b, setting, fmt::format("b{}", number))});
+    pairs.push_back({Selection(sides.a, context, fmt::format("a{}", number)),
+                     Selection(sides.b, context, fmt::format("b{}", number))});
   }
   return pairs;
 }
@@ -43,8 +43,8 @@ std::vector<Pair> pairs_of(const Setting& setting) {
 /// Drops every message that crosses from one side of a pair to the other.
 class Partition final : public MessageFault {
  public:
-  explicit Partition(const Setting& setting)
-      : both_ways_(setting.rule.get<std::string>("direction") == "both"), pairs_(pairs_of(setting)) {}
+  explicit Partition(const Context& context)
+      : both_ways_(context.rule.get<std::string>("direction") == "both"), pairs_(pairs_of(context)) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
     take(batch, eligible, mine);
@@ -96,7 +96,7 @@ std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& 
                                                          NodeId nodes) {
   std::vector<std::array<std::vector<NodeId>, 2>> all;
   if (rule.kind != "partition") return all;
-  for (Pair& pair : pairs_of(setting_of(rule, seed, nodes))) {
+  for (Pair& pair : pairs_of(context_of(rule, seed, nodes))) {
     all.push_back({pair.a.nodes(0), pair.b.nodes(0)});
     std::erase_if(all.back()[1], [&](NodeId node) { return pair.a.matches(node, 0); });
   }
@@ -116,8 +116,8 @@ Kind partition() {
                     .on_messages = true,
                     .lasting = true,
                     .on_links = false},
-          .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Partition>(setting);
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Partition>(context);
           },
           .on_nodes = nullptr};
 }

@@ -26,8 +26,8 @@ Kind pause() {
                     .on_messages = false,
                     .lasting = true},
           .on_messages = nullptr,
-          .on_nodes = [](const Setting& setting) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Pause>(setting);
+          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+            return std::make_unique<Pause>(context);
           }};
 }
 

@@ -21,8 +21,8 @@ HEARSAY_WIDE void give(std::size_t count, const std::uint8_t* hits, Fate mine, F
 
 }  // namespace
 
-Probability::Probability(const Setting& setting)
-    : share_(setting.rule, "probability"), chance_(share_.most()) {}
+Probability::Probability(const Context& context)
+    : share_(context.rule, "probability"), chance_(share_.most()) {}
 
 std::uint64_t Probability::draw(Batch& batch, const Key& key, Picked eligible,
                                 std::vector<std::uint8_t>& hits) const {

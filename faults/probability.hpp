@@ -15,7 +15,7 @@ namespace hearsay::faults {
 class Probability {
  public:
   /// Reads the rule's parameter "probability".
-  explicit Probability(const Setting& setting);
+  explicit Probability(const Context& context);
 
   /// Draws under `key` which eligible messages are hit, and marks them in `hits`. Returns their number.
   std::uint64_t draw(Batch& batch, const Key& key, Picked eligible, std::vector<std::uint8_t>& hits) const;
@@ -34,7 +34,7 @@ class Probability {
 /// A fault that hits each eligible message with its `probability`. Its subclasses say what a hit does.
 class ChanceFault : public MessageFault {
  public:
-  explicit ChanceFault(const Setting& setting) : key_(setting.key), probability_(setting) {}
+  explicit ChanceFault(const Context& context) : key_(context.key), probability_(context) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) final;
   bool off() const override { return probability_.never(); }

@@ -15,10 +15,10 @@ namespace {
 /// Delays messages, so that others overtake them.
 class ReorderByTime final : public ChanceFault {
  public:
-  explicit ReorderByTime(const Setting& setting)
-      : ChanceFault(setting),
-        delay_key_(setting.key.with("delay")),
-        delay_(setting.rule.get<DurationModel>("delay")) {}
+  explicit ReorderByTime(const Context& context)
+      : ChanceFault(context),
+        delay_key_(context.key.with("delay")),
+        delay_(context.rule.get<DurationModel>("delay")) {}
 
   bool off() const override { return ChanceFault::off() || delay_.most() == 0; }
   bool delays() const override { return true; }
@@ -36,12 +36,12 @@ class ReorderByTime final : public ChanceFault {
 /// Holds a message until `behind` later messages of its scope have come, but no longer than `at_most`.
 class ReorderBehind final : public MessageFault {
  public:
-  explicit ReorderBehind(const Setting& setting)
-      : key_(setting.key),
-        probability_(setting),
-        scope_(setting.rule.get<std::string>("scope")),
-        behind_(setting.rule.get<std::uint64_t>("behind")),
-        at_most_(setting.rule.get<Duration>("at_most")) {}
+  explicit ReorderBehind(const Context& context)
+      : key_(context.key),
+        probability_(context),
+        scope_(context.rule.get<std::string>("scope")),
+        behind_(context.rule.get<std::uint64_t>("behind")),
+        at_most_(context.rule.get<Duration>("at_most")) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects& effects) override {
     const std::uint64_t count = probability_.draw(batch, key_, eligible, hits_);
@@ -64,7 +64,7 @@ class ReorderBehind final : public MessageFault {
   bool narrows() const override { return true; }
   void narrow(const Batch& batch, std::uint64_t, const Effects&, std::span<std::uint8_t> eligible) override {
     for (std::size_t i = 0; batch.marked() && i < batch.size(); ++i)
-      if ((batch.marks(i) & kHeld) != 0) eligible[i] = 0;
+      if ((batch.marks(i) & kHeldBack) != 0) eligible[i] = 0;
   }
 
  private:
@@ -132,9 +132,9 @@ Kind reorder() {
         return rule.has("delay") ? Longest::of(rule.get<DurationModel>("delay")) : Longest{};
       },
       .delay_keys = {"delay"},
-      .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-        if (setting.rule.has("behind")) return std::make_unique<ReorderBehind>(setting);
-        return std::make_unique<ReorderByTime>(setting);
+      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+        if (context.rule.has("behind")) return std::make_unique<ReorderBehind>(context);
+        return std::make_unique<ReorderByTime>(context);
       },
       .on_nodes = nullptr};
 }

@@ -29,8 +29,8 @@ Kind reset() {
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},
-          .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Reset>(setting);
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Reset>(context);
           },
           .on_nodes = nullptr};
 }

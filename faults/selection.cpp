@@ -51,12 +51,12 @@ std::uint64_t rank_of(double share) {
 
 }  // namespace
 
-Selection::Selection(const scenario::Selector& selector, const Setting& setting, std::string_view field)
+Selection::Selection(const scenario::Selector& selector, const Context& context, std::string_view field)
     : selector_(selector),
-      key_(setting.key.with(fold(field))),
-      seed_(setting.seed),
-      nodes_(setting.nodes),
-      chosen_(setting.nodes),
+      key_(context.key.with(fold(field))),
+      seed_(context.seed),
+      nodes_(context.nodes),
+      chosen_(context.nodes),
       resolved_(kNoOpening) {}
 
 bool Selection::matches(NodeId node, std::uint64_t opening) {

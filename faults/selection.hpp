@@ -19,8 +19,8 @@ namespace hearsay::faults {
 /// greater count includes all nodes of a smaller one. A random group is keyed by its name alone.
 class Selection {
  public:
-  /// A selector of the fault of `setting`; `field` is the name of the parameter.
-  Selection(const scenario::Selector& selector, const Setting& setting, std::string_view field);
+  /// A selector of the fault of `context`; `field` is the name of the parameter.
+  Selection(const scenario::Selector& selector, const Context& context, std::string_view field);
 
   /// `everyone`: whether all nodes and the initiator are always selected. `random`: whether the selection is
   /// random.

@@ -6,7 +6,7 @@ namespace {
 
 class Skew final : public Lasting {
  public:
-  explicit Skew(const Setting& setting) : Lasting(setting), factor_(setting.rule.get<double>("factor")) {}
+  explicit Skew(const Context& context) : Lasting(context), factor_(context.rule.get<double>("factor")) {}
 
   bool off() const override { return factor_ == 1; }
 
@@ -30,8 +30,8 @@ Kind skew() {
                     .on_messages = false,
                     .lasting = true},
           .on_messages = nullptr,
-          .on_nodes = [](const Setting& setting) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Skew>(setting);
+          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+            return std::make_unique<Skew>(context);
           }};
 }
 

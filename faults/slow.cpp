@@ -9,8 +9,8 @@ namespace {
 
 class Slow final : public Lasting, private Slowness {
  public:
-  explicit Slow(const Setting& setting)
-      : Lasting(setting), key_(setting.key), delay_(setting.rule, "delay") {}
+  explicit Slow(const Context& context)
+      : Lasting(context), key_(context.key), delay_(context.rule, "delay") {}
 
   bool off() const override { return delay_.zero(); }
   bool shared() const override { return true; }  // versions wait for each other
@@ -46,8 +46,8 @@ Kind slow() {
                     .lasting = true,
                     .ramps = {"delay"}},
           .on_messages = nullptr,
-          .on_nodes = [](const Setting& setting) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Slow>(setting);
+          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+            return std::make_unique<Slow>(context);
           }};
 }
 

@@ -14,7 +14,7 @@ namespace {
 /// not a plain version, every version counts as older.
 class Stale final : public ChanceFault {
  public:
-  explicit Stale(const Setting& setting) : ChanceFault(setting), which_key_(setting.key.with("which")) {}
+  explicit Stale(const Context& context) : ChanceFault(context), which_key_(context.key.with("which")) {}
 
   /// Which versions have not settled depends on all that happened before.
   bool remembers() const override { return true; }
@@ -56,8 +56,8 @@ Kind stale() {
                     .lasting = true,
                     .ramps = {"probability"}},
           .takes = false,
-          .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Stale>(setting);
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Stale>(context);
           },
           .on_nodes = nullptr};
 }

@@ -57,11 +57,11 @@ Longest longest_wait(const scenario::Fault& rule) {
 /// A server that messages pass one after the other, at a constant rate, with a queue before it.
 class Throttle final : public MessageFault {
  public:
-  explicit Throttle(const Setting& setting)
-      : scope_(setting.rule.get<std::string>("scope")),
-        by_bytes_(by_bytes(setting.rule)),
-        each_(time_of_one(rate_of(setting.rule))),
-        room_(setting.rule.get<std::uint64_t>("queue")) {}
+  explicit Throttle(const Context& context)
+      : scope_(context.rule.get<std::string>("scope")),
+        by_bytes_(by_bytes(context.rule)),
+        each_(time_of_one(rate_of(context.rule))),
+        room_(context.rule.get<std::uint64_t>("queue")) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
     const std::uint64_t units = by_bytes_ ? batch.bytes() : 1;
@@ -131,8 +131,8 @@ Kind throttle() {
                 .check = check_throttle},
       .longest_delay = longest_wait,
       .delay_keys = {"queue", "rate", "bytes"},
-      .on_messages = [](const Setting& setting) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Throttle>(setting);
+      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+        return std::make_unique<Throttle>(context);
       },
       .on_nodes = nullptr};
 }

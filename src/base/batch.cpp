@@ -14,7 +14,7 @@ constexpr std::uint32_t kWords = 4;  // so many messages of a sender share one b
 }  // namespace
 
 /// Sets what all batches need. Does not clear the columns.
-void Batch::start(Slot what, Version version, Round round, std::size_t senders, std::size_t size) {
+void Batch::start(Content what, Version version, Round round, std::size_t senders, std::size_t size) {
   rename(what, version);
   round_ = round;
   senders_ = senders;
@@ -34,7 +34,7 @@ void Batch::start(Slot what, Version version, Round round, std::size_t senders, 
   drawn_.resize(size + kWords);  // room for whole blocks
 }
 
-void Batch::start(Slot what, Version version, Round round, std::uint32_t fanout, NodeId from, Life life,
+void Batch::start(Content what, Version version, Round round, std::uint32_t fanout, NodeId from, Life life,
                   Tick at) {
   start(what, version, round, 1, std::size_t{fanout});
   for (std::uint32_t i = 0; i < fanout; ++i) {
@@ -46,8 +46,8 @@ void Batch::start(Slot what, Version version, Round round, std::uint32_t fanout,
   }
 }
 
-void Batch::start(Slot what, Version version, Round round, std::uint32_t fanout, std::span<const NodeId> from,
-                  std::span<const Life> life, std::span<const Tick> at) {
+void Batch::start(Content what, Version version, Round round, std::uint32_t fanout,
+                  std::span<const NodeId> from, std::span<const Life> life, std::span<const Tick> at) {
   start(what, version, round, from.size(), fanout * from.size());
   for (std::size_t row = 0; row < size_; row += senders_) {
     std::ranges::copy(from, from_.begin() + static_cast<std::ptrdiff_t>(row));
@@ -74,7 +74,7 @@ void Batch::copy(const Batch& of, std::span<const std::uint8_t> picked, std::uin
     delay_[row] = of.delay_[i];
     fate_[row] = kGoesOn;
     index_[row] = of.index(i);
-    if (const auto marks = static_cast<Marks>(of.marks(i) & ~kHeld)) mark(row, marks);
+    if (const auto marks = static_cast<Marks>(of.marks(i) & ~kHeldBack)) mark(row, marks);
     ++row;
   });
 }
@@ -95,7 +95,7 @@ Key Batch::keyed(const Key& key) const {
 void Batch::draw(const Key& key) {
   const Key mine = keyed(key);
   if (!index_.empty()) return draw_copies(mine);
-  if (senders_ == 1) return draw_burst(mine);
+  if (senders_ == 1) return draw_for_one_sender(mine);
   for (std::size_t first = 0; first * senders_ < size_; first += kWords) {
     std::array<std::uint32_t*, kWords> columns = {};
     for (std::size_t word = 0; word < kWords && (first + word) * senders_ < size_; ++word)
@@ -105,7 +105,7 @@ void Batch::draw(const Key& key) {
   }
 }
 
-void Batch::draw_burst(const Key& key) {
+void Batch::draw_for_one_sender(const Key& key) {
   for (std::uint32_t first = 0; first < size_; first += kWords)
     std::ranges::copy(key.block(from_[0], life_[0], round_, first / kWords), drawn_.begin() + first);
 }

@@ -22,18 +22,19 @@ using Marks = std::uint8_t;
 inline constexpr Marks kGarbled = 1;     ///< its receiver rejects it
 inline constexpr Marks kUnanswered = 2;  ///< its response is dropped
 inline constexpr Marks kCut = 4;         ///< its connection is cut on the way
-inline constexpr Marks kHeld = 8;        ///< it waits until others have passed
+inline constexpr Marks kHeldBack = 8;    ///< it waits until others have passed
 
 /// Messages with the same content that one or more nodes send in the same round, one row for each message.
 /// The rows are in order of time, unless several nodes send several messages each.
 class Batch {
  public:
   /// Makes a batch of `fanout` messages from one node. They are not yet addressed, and go on without delay.
-  void start(Slot what, Version version, Round round, std::uint32_t fanout, NodeId from, Life life, Tick at);
+  void start(Content what, Version version, Round round, std::uint32_t fanout, NodeId from, Life life,
+             Tick at);
 
   /// Makes a batch of `fanout` messages from each of several nodes. The first message of every node comes
   /// first, then the second of every node, and so on.
-  void start(Slot what, Version version, Round round, std::uint32_t fanout, std::span<const NodeId> from,
+  void start(Content what, Version version, Round round, std::uint32_t fanout, std::span<const NodeId> from,
              std::span<const Life> life, std::span<const Tick> at);
 
   /// Sets the length of each message's body. By default, a message contains only its version number.
@@ -55,14 +56,14 @@ class Batch {
   void be_copy(std::uint32_t number) { copy_ = number; }
 
   /// Makes these messages tell another version.
-  void rename(Slot what, Version version) {
+  void rename(Content what, Version version) {
     what_ = what;
     version_ = version;
     bytes_ = digits_of(version);
   }
 
   std::size_t size() const { return size_; }
-  Slot what() const { return what_; }  ///< the content: see run::Sayings
+  Content what() const { return what_; }  ///< the content: see run::Sayings
   Version version() const { return version_; }
   Round round() const { return round_; }
   std::uint32_t copy() const { return copy_; }  ///< 0: originals
@@ -98,13 +99,13 @@ class Batch {
   Key keyed(const Key& key) const;
 
  private:
-  void start(Slot what, Version version, Round round, std::size_t senders, std::size_t size);
-  void draw_burst(const Key& key);
+  void start(Content what, Version version, Round round, std::size_t senders, std::size_t size);
+  void draw_for_one_sender(const Key& key);
   void draw_copies(const Key& key);
 
   std::size_t size_ = 0;
   std::size_t senders_ = 1;
-  Slot what_ = 0;
+  Content what_ = 0;
   Version version_ = 0;
   Round round_ = 0;
   std::uint32_t copy_ = 0;

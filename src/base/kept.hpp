@@ -12,28 +12,28 @@ template <typename Thing>
 class Kept {
  public:
   /// Keeps a thing for one user, and returns its number.
-  Slot keep(Thing&& thing) {
+  Content keep(Thing&& thing) {
     if (free_.empty()) {
-      free_.push_back(static_cast<Slot>(places_.size()));
+      free_.push_back(static_cast<Content>(places_.size()));
       places_.emplace_back();
     }
-    const Slot number = free_.back();
+    const Content number = free_.back();
     free_.pop_back();
     places_[number].thing = std::move(thing);
     places_[number].users = 1;
     return number;
   }
 
-  void use(Slot number) { ++places_[number].users; }
+  void use(Content number) { ++places_[number].users; }
 
   /// Returns whether this was the last user. The thing stays valid until the next call of `keep`.
-  bool drop(Slot number) {
+  bool drop(Content number) {
     if (--places_[number].users != 0) return false;
     free_.push_back(number);
     return true;
   }
 
-  const Thing& operator[](Slot number) const { return places_[number].thing; }
+  const Thing& operator[](Content number) const { return places_[number].thing; }
 
  private:
   struct Place {
@@ -42,7 +42,7 @@ class Kept {
   };
 
   std::vector<Place> places_;
-  std::vector<Slot> free_;
+  std::vector<Content> free_;
 };
 
 }  // namespace hearsay

@@ -87,7 +87,7 @@ std::string Chronicle::fate_of(const Event& sent, const scenario::Scenario& scen
   if (sent.fate != kGoesOn) return scenario::quote(scenario.faults.at(sent.fate - 1U).name) + " drops it";
   if ((sent.marks & kCut) != 0) return "its connection breaks";
   if ((sent.marks & kGarbled) != 0) return "it is garbled";
-  if ((sent.marks & kHeld) != 0) return "a fault holds it back";
+  if ((sent.marks & kHeldBack) != 0) return "a fault holds it back";
   // A node that goes down at the instant of arrival may have crashed on this message.
   const auto before_arrival = [&](Event::Kind kind) {
     return std::ranges::count_if(events_, [&](const Event& event) {

@@ -43,7 +43,7 @@ Slot Ledger::open(Version version, Tick published, std::shared_ptr<const Write> 
   entry.held = Bits(nodes_);
   entry.lacking = required_nodes();
   unsettled_.push_back(slot);
-  held_.push_back(slot);
+  unreleased_.push_back(slot);
   if (write == nullptr) return slot;
   entry.record.write = write;
   if (!state_.add(slot, std::move(write), published))
@@ -119,7 +119,7 @@ bool Ledger::commit(Entry& entry, Tick at) {
 void Ledger::down(NodeId node) {
   HEARSAY_CHECK(!down_.test(node), "a node went down twice");
   if (required_ == Required::nodes_up)
-    for (const Slot slot : held_)
+    for (const Slot slot : unreleased_)
       if (entries_[slot].lacked_by(node)) --entries_[slot].lacking;
   recovery_.hold(lacked(node));
   down_.set(node);
@@ -129,7 +129,7 @@ void Ledger::down(NodeId node) {
 void Ledger::up(NodeId node) {
   HEARSAY_CHECK(down_.test(node), "a node came up twice");
   if (required_ == Required::nodes_up)
-    for (const Slot slot : held_)
+    for (const Slot slot : unreleased_)
       if (entries_[slot].lacked_by(node)) ++entries_[slot].lacking;
   recovery_.lack(lacked(node));
   down_.clear(node);
@@ -138,7 +138,7 @@ void Ledger::up(NodeId node) {
 
 void Ledger::wiped(NodeId node) {
   lives_.put(node, lives_[node] + 1);
-  for (const Slot slot : held_) {
+  for (const Slot slot : unreleased_) {
     Entry& entry = entries_[slot];
     if (entry.lacked_by(node)) continue;
     recovery_.wiped(slot);
@@ -153,7 +153,7 @@ void Ledger::wiped(NodeId node) {
 /// How many of the versions that count for recovery a node lacks.
 std::uint64_t Ledger::lacked(NodeId node) const {
   std::uint64_t lacked = 0;
-  for (const Slot slot : held_)
+  for (const Slot slot : unreleased_)
     if (recovery_.counts(slot)) lacked += entries_[slot].lacked_by(node) ? 1 : 0;
   return lacked;
 }
@@ -168,7 +168,7 @@ NodeId Ledger::lacking_nodes(const Entry& entry) const {
 
 void Ledger::healed(Tick at, std::optional<Slot> before) {
   recovery_.heal(at, before.value_or(opened()));
-  for (const Slot slot : held_)
+  for (const Slot slot : unreleased_)
     if (recovery_.counts(slot)) recovery_.lack(lacking_nodes(entries_[slot]));
   if (up_ > 0) recovery_.look(at);
 }
@@ -304,7 +304,7 @@ void Ledger::release(Slot slot) {
   HEARSAY_CHECK(entries_[slot].settled, "a version that has not settled was released");
   if (recovery_.needs(slot)) return;
   entries_[slot].held = Bits();
-  std::erase(held_, slot);
+  std::erase(unreleased_, slot);
 }
 
 /// Which faults dropped the messages that would have told the version to the nodes that lack it.

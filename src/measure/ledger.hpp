@@ -195,7 +195,7 @@ class Ledger {
   std::vector<Entry> entries_;               // by slot
   std::unordered_map<Version, Slot> slots_;  // looked up only, never iterated
   std::vector<Slot> unsettled_;              // also versions that settled since commit_due
-  std::vector<Slot> held_;                   // versions that are not released
+  std::vector<Slot> unreleased_;             // versions that are not released
   Sparse<Life> lives_;
   Tick last_settled_ = 0;
   std::size_t settled_ = 0;  // how many are settled or foreign

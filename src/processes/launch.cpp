@@ -90,14 +90,14 @@ std::mutex& new_process() {
   return mutex;
 }
 
-pid_t start(const Launch& launch, const std::array<int, 3>& files, const HeldStart* held) {
+pid_t start(const Launch& launch, const std::array<int, 3>& files, const TrappedStart* trapped) {
   const std::vector<char*> arguments = pointers_to(launch.arguments);
   const std::vector<char*> environment = pointers_to(launch.environment);
   const rlimit& open_files = file_limit();
   const pid_t process = fork();
   if (process == 0) {
     begin_anew(files, open_files);
-    if (held != nullptr) held->hold_calls();
+    if (trapped != nullptr) trapped->trap_calls();
     if (launch.folder.empty() || chdir(launch.folder.c_str()) == 0)
       execve(launch.path.c_str(), arguments.data(), environment.data());
     _exit(127);

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "processes/held_start.hpp"
+#include "processes/trapped_start.hpp"
 
 namespace hearsay::processes {
 
@@ -30,9 +30,9 @@ Launch launch_of_script(const std::string& script);
 std::mutex& new_process();
 
 /// Starts a program in a process group of its own. `files` become its standard input, output and error. If
-/// `held` is not null, its system calls are held from the start. Throws CannotRun if no process can be
+/// `trapped` is not null, its system calls are trapped from the start. Throws CannotRun if no process can be
 /// started.
-pid_t start(const Launch& launch, const std::array<int, 3>& files, const HeldStart* held);
+pid_t start(const Launch& launch, const std::array<int, 3>& files, const TrappedStart* trapped);
 
 /// The Launch that would start the program which `process` runs now. Its NODE_DIR is `folder`. Returns
 /// nothing if the path of `folder` is also elsewhere in its arguments or environment, if it has other limits

@@ -36,7 +36,7 @@ Post::Post(const scenario::Scenario& scenario, const run::Nodes& nodes, run::Net
 
 void Post::send(Letter letter, Tick now) {
   told_several_ |= letter.told.size() > 1;
-  const Slot place = letters_.keep(std::move(letter));
+  const Content place = letters_.keep(std::move(letter));
   name(letters_[place], place, now);
   network_.judge(batch_);
   note_sent(batch_, now);
@@ -48,7 +48,7 @@ void Post::send(Letter letter, Tick now) {
 /// Gives a letter its identity, which decides whether a fault drops it. The identity does not depend on time.
 /// If the letter tells a single version, it depends on that version. So the same letters are dropped in every
 /// run, whatever else the program sends.
-void Post::name(const Letter& letter, Slot place, Tick now) {
+void Post::name(const Letter& letter, Content place, Tick now) {
   const Slot about = letter.told.size() == 1 ? letter.told[0] : kNoneOrSeveral;
   const std::uint64_t link = std::uint64_t{letter.from} << 32 | letter.to;
   const Round round = ++times_[{link, about}];
@@ -85,16 +85,16 @@ void Post::leave(const Batch& batch, Tick now) {
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (batch.fate()[i] != kGoesOn) continue;
     letters_.use(batch.what());
-    if ((batch.marks(i) & kHeld) == 0)
+    if ((batch.marks(i) & kHeldBack) == 0)
       due_.push({now + batch.delay()[i], ++numbers_, batch.what(), batch.marks(i)});
   }
 }
 
 void Post::release(Tick now) {
   network_.faults().holds().pass(now);
-  while (network_.faults().holds().depart(held_)) {
-    leave(held_, now);
-    letters_.drop(held_.what());
+  while (network_.faults().holds().depart(held_back_)) {
+    leave(held_back_, now);
+    letters_.drop(held_back_.what());
   }
 }
 

@@ -75,7 +75,7 @@ class Post {
   struct Due {
     Tick at;
     std::uint64_t number;
-    Slot letter;
+    Content letter;
     Marks marks;
     bool waited = false;  // it already waited at a paused or slow node
     friend bool operator>(const Due& a, const Due& b) {
@@ -83,7 +83,7 @@ class Post {
     }
   };
 
-  void name(const Letter& letter, Slot place, Tick now);
+  void name(const Letter& letter, Content place, Tick now);
   void note_sent(const Batch& batch, Tick now);
   void leave(const Batch& batch, Tick now);
   void take_in(const Due& due, Tick at) { due_.push({at, ++numbers_, due.letter, due.marks, true}); }
@@ -104,7 +104,7 @@ class Post {
   std::uint64_t numbers_ = 0;
   Letter arrived_;
   Batch batch_;
-  Batch held_;
+  Batch held_back_;
   measure::LagMeter lag_;
   bool told_several_ = false;
 };

@@ -22,9 +22,9 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "processes/held_start.hpp"
 #include "processes/launch.hpp"
 #include "processes/times.hpp"
+#include "processes/trapped_start.hpp"
 #include "scenario/text.hpp"
 
 namespace hearsay::processes {
@@ -123,17 +123,18 @@ void Process::launch(Tick now) {
   input_ = in[1];
   output_ = out[0];
   for (const int descriptor : {input_, output_}) fcntl(descriptor, F_SETFL, O_NONBLOCK);
-  const std::unique_ptr<HeldStart> held = chance_ ? std::make_unique<HeldStart>() : nullptr;
+  const std::unique_ptr<TrappedStart> trapped = chance_ ? std::make_unique<TrappedStart>() : nullptr;
   // A script may start a node that finds files in its folder in another way.
   std::error_code removed;
-  const bool is_first = held && std::filesystem::is_empty(folder_, removed);
+  const bool is_first = trapped && std::filesystem::is_empty(folder_, removed);
   const std::optional<Launch> shortcut = is_first ? shortcuts().find(script_of(program_, "")) : std::nullopt;
   process_ = processes::start(
       shortcut ? with_folder(*shortcut, folder_) : launch_of_script(script_of(program_, folder_)),
-      {in[0], out[1], log}, held.get());
+      {in[0], out[1], log}, trapped.get());
   for (const int descriptor : {in[0], out[1], log}) close(descriptor);
-  if (!held) return;
-  const int listener = held->listener_of(process_);  // by now the process has closed the files it inherited
+  if (!trapped) return;
+  const int listener =
+      trapped->listener_of(process_);  // by now the process has closed the files it inherited
   lock.unlock();
   supervisor_ =
       std::make_unique<Supervisor>(process_, listener, chance_->with(starts_++), [this] { make_room(); });

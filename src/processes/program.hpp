@@ -57,7 +57,7 @@ class Program {
   /// Opens one of its files in this process, and returns our descriptor. -1 if it has no such file.
   int borrow(int file) const;
 
-  /// Whether the process is new or called exec, and has made no held system call since.
+  /// Whether the process is new or called exec, and has made no trapped system call since.
   bool may_be_new() const { return may_be_new_; }
   void changes() { may_be_new_ = true; }
 

@@ -26,7 +26,7 @@ namespace {
 constexpr int kPatience = 10;  // milliseconds to wait for a call before we look why none comes
 
 /// Each limit is a number of silences in a row. After it we assume: the sleeping thread waits for one that
-/// has no turn yet; it waits in a call that we do not hold; a started thread has ended unseen; no call will
+/// has no turn yet; it waits in a call that we do not trap; a started thread has ended unseen; no call will
 /// ever come.
 constexpr int kForAnother = 3;
 constexpr int kForUnknown = 200;
@@ -97,7 +97,7 @@ void Supervisor::run(Tick now) {
 Tick Supervisor::next() const {
   Nanos next = kForever;
   for (const auto& thread : threads_)
-    if (thread->state == Thread::State::held) next = std::min(next, thread->until);
+    if (thread->state == Thread::State::trapped) next = std::min(next, thread->until);
   for (const Timer& timer : timers_) next = std::min(next, timer.at);
   return next == kForever ? kNever : (next - kUpAtZero + 999) / 1000;
 }
@@ -129,7 +129,7 @@ void Supervisor::hear(const seccomp_notif& call) {
   Thread& thread = is_new ? add_thread(id) : **known;
   const bool was_replaced = thread.state == Thread::State::replaced;
   const bool is_interrupted =
-      (thread.state == Thread::State::held || thread.left_by_signal) && thread.repeats(call.data);
+      (thread.state == Thread::State::trapped || thread.left_by_signal) && thread.repeats(call.data);
   thread.left_by_signal = false;
   if (!is_new) {  // a signal may have ended the call before this one
     std::erase(queue_, &thread);
@@ -140,7 +140,7 @@ void Supervisor::hear(const seccomp_notif& call) {
   // A thread that starts another one goes on first, whichever makes the first call.
   if (is_new) expected_ = std::max(expected_ - 1, 0);
   if (is_new || expected_ > 0 || was_replaced) return queue_unseen(thread, !is_new);
-  // After some signal handlers the kernel repeats every held call. Those that wait for a time must not
+  // After some signal handlers the kernel repeats every trapped call. Those that wait for a time must not
   // repeat.
   if (is_interrupted && ends_by_signal(thread)) return send(thread, Answer::give(-EINTR));
   treat(thread);
@@ -184,7 +184,7 @@ void Supervisor::treat(Thread& thread) {
     for (Thread* other : gone) forget(*other);
     if (wake_replaced(*thread.program) || !queue_.empty()) return queue_unseen(thread, false);
   }
-  const auto how = std::ranges::find(table(), thread.number(), &HeldCall::number);
+  const auto how = std::ranges::find(table(), thread.number(), &TrappedCall::number);
   settle(thread, how == table().end() ? Answer::go_on() : (this->*how->treat)(thread));
 }
 
@@ -193,7 +193,7 @@ void Supervisor::treat(Thread& thread) {
 void Supervisor::settle(Thread& thread, const Answer& answer) {
   if (answer.others_first && !queue_.empty()) return queue(thread, answer);
   if (answer.kind != Answer::Kind::wait) return send(thread, answer);
-  thread.state = Thread::State::held;
+  thread.state = Thread::State::trapped;
   thread.until = answer.until;
 }
 
@@ -244,7 +244,7 @@ void Supervisor::give_turn() {
 void Supervisor::end_waits() {
   std::vector<Thread*> over;
   for (const auto& thread : threads_)
-    if (thread->state == Thread::State::held && thread->until <= now_) over.push_back(thread.get());
+    if (thread->state == Thread::State::trapped && thread->until <= now_) over.push_back(thread.get());
   std::ranges::stable_sort(over, {}, &Thread::until);
   for (Thread* thread : over) queue(*thread, time_over(*thread));
   for (Timer& timer : timers_)
@@ -279,17 +279,18 @@ bool Supervisor::look_again() {
   for (std::size_t i = 1; i <= threads_.size() && queue_.empty() && !is_running(); ++i) {
     const std::size_t place = (last_look_ + i) % threads_.size();
     Thread& thread = *threads_[place];
-    if (thread.state != Thread::State::held || thread.looked_after == calls_ || !can_go_on(thread)) continue;
+    if (thread.state != Thread::State::trapped || thread.looked_after == calls_ || !can_go_on(thread))
+      continue;
     last_look_ = place;
     queue(thread, thread.number() == SYS_futex ? Answer::give(0) : let_go(thread, thread.until));
   }
   return !queue_.empty() || is_running();
 }
 
-/// Finds the threads that left their held call because of a signal.
+/// Finds the threads that left their trapped call because of a signal.
 void Supervisor::find_interrupted() {
   for (const auto& thread : threads_) {
-    if (thread->state != Thread::State::held) continue;
+    if (thread->state != Thread::State::trapped) continue;
     const bool sleeps = state_of(thread->id) == 'S';
     if (sleeps && ioctl(listener_, SECCOMP_IOCTL_NOTIF_ID_VALID, &thread->call.id) == 0) continue;
     thread->state = Thread::State::running;
@@ -299,8 +300,8 @@ void Supervisor::find_interrupted() {
 
 // ---- No call comes.
 
-/// No held call came for a while. The running thread computes, or waits for room to write, or has ended. Or
-/// it waits in a call that is not held.
+/// No trapped call came for a while. The running thread computes, or waits for room to write, or has ended.
+/// Or it waits in a call that is not trapped.
 void Supervisor::bear_silence() {
   read_output_();
   Nanos computed = this->computed();

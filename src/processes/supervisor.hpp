@@ -3,26 +3,26 @@
 // Virtual time for a program that knows nothing of it: the user's own, in any language, unchanged.
 //
 // In virtual time, computing takes no time; only waiting does. A thread can wait only inside a system call.
-// So the kernel holds every call that could wait: it reports the call to us, and the thread stops until we
+// So the kernel traps every call that could wait: it reports the call to us, and the thread stops until we
 // answer. That gives this law:
 //
-//     A thread is blocked exactly when its call is held here.
+//     A thread is blocked exactly when its call is trapped here.
 //
 // We let a call go on only when it cannot block: there is input to read, or the lock is free. So we always
-// know whether a node still works. When the calls of all its threads are held, the node rests. When all nodes
-// rest, the clock may jump to the next event: a message arrives, or a thread's sleep ends.
+// know whether a node still works. When the calls of all its threads are trapped, the node rests. When all
+// nodes rest, the clock may jump to the next event: a message arrives, or a thread's sleep ends.
 //
-// A held call ends in one of three ways. The kernel executes it. Or we make up its result, such as a timeout
-// or the virtual time. Or its program is killed.
+// A trapped call ends in one of three ways. The kernel executes it. Or we make up its result, such as a
+// timeout or the virtual time. Or its program is killed.
 //
 // Only one thread of a node runs at a time. The threads that can run take turns in a fixed order. So the same
 // seed gives the same run, even on a busy machine.
 //
-// A thread may wait in a call that is not held, such as for a lock on a file. That breaks the law: the thread
-// sleeps although we hold no call of it. Then virtual time is wrong for this program, and we throw
+// A thread may wait in a call that is not trapped, such as for a lock on a file. That breaks the law: the
+// thread sleeps although we trapped no call of it. Then virtual time is wrong for this program, and we throw
 // NotVirtual.
 //
-// `held_calls.cpp` has the table of all held calls, and how each is handled.
+// `trapped_calls.cpp` has the table of all trapped calls, and how each is handled.
 
 #include <deque>
 #include <functional>
@@ -41,8 +41,8 @@ namespace hearsay::processes {
 /// Runs one node: a process, and all that it starts.
 class Supervisor {
  public:
-  /// The calls of `process` are held already, and `listener` reports them. `read_output` must read what the
-  /// node wrote, so that the node can write more.
+  /// The calls of `process` are trapped already, and `listener` reports them. `read_output` must read what
+  /// the node wrote, so that the node can write more.
   Supervisor(pid_t process, int listener, const Key& chance, std::function<void()> read_output);
   ~Supervisor();
   Supervisor(const Supervisor&) = delete;
@@ -57,15 +57,15 @@ class Supervisor {
   /// Whether the node has one process left, and others have ended.
   bool is_left_by_others() const { return programs_.size() == 1 && !ended_.empty(); }
 
-  /// The system calls that are to be held.
-  static std::vector<int> held_calls();
+  /// The system calls that are to be trapped.
+  static std::vector<int> trapped_calls();
 
  private:
-  struct HeldCall {
+  struct TrappedCall {
     int number;
     Answer (Supervisor::*treat)(Thread& thread);
   };
-  static const std::vector<HeldCall>& table();
+  static const std::vector<TrappedCall>& table();
 
   static constexpr int kSignals = -1;
   /// An alarm clock that a program set.
@@ -103,7 +103,7 @@ class Supervisor {
   void forget_ended();
   bool wake_replaced(const Program& program);
 
-  // ---- What becomes of calls (held_calls.cpp).
+  // ---- What becomes of calls (trapped_calls.cpp).
 
   Answer pass(Thread& thread);
   Answer show_one_processor(Thread& thread);
@@ -135,7 +135,7 @@ class Supervisor {
   Answer look(Thread& thread, Nanos takes, const Answer& answer);
   Answer set_timer(const Timer& timer);
 
-  // ---- Whether calls that wait can go on (held_calls.cpp).
+  // ---- Whether calls that wait can go on (trapped_calls.cpp).
 
   bool ends_by_signal(const Thread& thread) const;
   Answer let_go(const Thread& thread, Nanos until) const;
@@ -147,7 +147,7 @@ class Supervisor {
   std::function<void()> read_output_;
   Nanos now_ = 0;
   Nanos began_ = 0;               // when `run` was last called
-  std::uint64_t calls_ = 0;       // how many held calls were reported
+  std::uint64_t calls_ = 0;       // how many trapped calls were reported
   std::uint64_t first_call_ = 0;  // the first call of this `run`
   Nanos computed_in_calls_ = 0;   // CPU time after the first 10,000 of them
   std::vector<std::unique_ptr<Program>> programs_;
@@ -157,8 +157,8 @@ class Supervisor {
   std::vector<Timer> timers_;
   std::set<pid_t> repeating_;          // programs after whose signal handlers the kernel repeats calls
   std::set<std::string> own_sockets_;  // local addresses that the node bound
-  int expected_ = 1;                   // threads that were started and have made no held call yet
-  bool signalled_ = false;             // a signal may have ended a held call
+  int expected_ = 1;                   // threads that were started and have made no trapped call yet
+  bool signalled_ = false;             // a signal may have ended a trapped call
   int silence_ = 0;                    // how often we waited in vain for a call since the last one
   Nanos computed_ = 0;                 // CPU time of the node's programs when the silence began
   std::size_t last_look_ = 0;          // the thread that `look_again` last let go on

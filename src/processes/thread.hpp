@@ -1,6 +1,6 @@
 #pragma once
 
-// The state of a thread whose calls are held.
+// The state of a thread whose calls are trapped.
 
 #include <linux/seccomp.h>
 #include <sys/types.h>
@@ -18,13 +18,13 @@ class Program;
 using Nanos = std::int64_t;
 inline constexpr Nanos kForever = std::numeric_limits<Nanos>::max();
 
-/// How a held call ends.
+/// How a trapped call ends.
 struct Answer {
   enum class Kind {
     go_on,  ///< the kernel executes it
     end,    ///< the kernel executes it, and it never returns
     give,   ///< it returns `result`, and the kernel never sees it
-    wait,   ///< it stays held until `until`, or until it can go on
+    wait,   ///< it stays trapped until `until`, or until it can go on
   } kind = Kind::go_on;
   std::int64_t result = 0;  ///< negative: the number of an error
   Nanos until = kForever;
@@ -45,17 +45,17 @@ struct Thread {
   Program* program = nullptr;
   enum class State {
     running,
-    held,      ///< its call waits
+    trapped,   ///< its call waits
     queued,    ///< it goes on when its turn comes
     replaced,  ///< it called vfork: it sleeps until its child runs a program of its own
   } state = State::running;
   seccomp_notif call = {};            ///< the thread's last call
   std::optional<Answer> answer = {};  ///< for a queued thread; none: its call was not handled yet
-  Nanos until = kForever;             ///< when a held call ends by itself
+  Nanos until = kForever;             ///< when a trapped call ends by itself
   int looks = 0;                      ///< how often it waited because it polled, since its last real wait
   std::uint64_t looked_after = 0;     ///< value of `calls_` when its files were last not ready
 
-  bool left_by_signal = false;  ///< a signal ended its last held call
+  bool left_by_signal = false;  ///< a signal ended its last trapped call
 
   /// Whether `other` has the same number and arguments as the last call.
   bool repeats(const seccomp_data& other) const {

@@ -161,7 +161,7 @@ void TraceWriter::append_fate(const Event& event) {
 
 void TraceWriter::append_marks(Marks marks) {
   static constexpr std::pair<Marks, std::string_view> kNames[] = {
-      {kGarbled, "garbled"}, {kUnanswered, "unanswered"}, {kCut, "cut"}, {kHeld, "held"}};
+      {kGarbled, "garbled"}, {kUnanswered, "unanswered"}, {kCut, "cut"}, {kHeldBack, "held"}};
   for (const auto& [mark, name] : kNames)
     if ((marks & mark) != 0) add(text_, FMT_COMPILE(R"(,"{}":true)"), name);
 }

@@ -32,9 +32,9 @@ Network::Network(const scenario::Scenario& scenario, const World& world)
       key_(scenario.seed, "latency"),
       faults_(scenario.faults, scenario.seed, scenario.cluster.nodes, !scenario.network.groups.empty()) {
   const scenario::Fault nothing = {};
-  const faults::Setting setting = faults::setting_of(nothing, scenario.seed, scenario.cluster.nodes);
+  const faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
   for (const scenario::LatencyGroup& group : scenario.network.groups) {
-    groups_.push_back({faults::Selection(group.a, setting, {}), faults::Selection(group.b, setting, {}),
+    groups_.push_back({faults::Selection(group.a, context, {}), faults::Selection(group.b, context, {}),
                        at_least(world.least_latency, group.latency)});
     drawn_ = drawn_ || !groups_.back().latency.constant();
   }
@@ -58,7 +58,7 @@ Batch* Network::next_copies() {
 void Network::leave(Batch& batch, bool delayed) {
   if (delayed) batch.count_delayed(count_late(batch.size(), batch.fate().data(), batch.delay().data()));
   for (std::size_t i = 0; delayed && batch.marked() && i < batch.size(); ++i)
-    if (batch.fate()[i] == kGoesOn && batch.delay()[i] == 0 && (batch.marks(i) & kHeld) != 0)
+    if (batch.fate()[i] == kGoesOn && batch.delay()[i] == 0 && (batch.marks(i) & kHeldBack) != 0)
       batch.count_delayed(1);
   if (!phases_.empty()) count_by_phase(batch);
   add_latency(batch);
@@ -69,7 +69,7 @@ void Network::count_by_phase(const Batch& batch) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (!phases_[phase].open(batch.at()[i])) continue;
       const bool goes_on = batch.fate()[i] == kGoesOn;
-      const bool late = batch.delay()[i] > 0 || (batch.marks(i) & kHeld) != 0;
+      const bool late = batch.delay()[i] > 0 || (batch.marks(i) & kHeldBack) != 0;
       measure::PhaseMessages& messages = by_phase_[phase];
       ++messages.sent;
       messages.duplicated += batch.copy() != 0 ? 1 : 0;

@@ -93,8 +93,8 @@ std::optional<Version> Engine::publish_now(Tick now) {
 std::vector<NodeId> Engine::writers_of(const scenario::Scenario& scenario) {
   if (scenario.publish.entries == 0) return {};
   const scenario::Fault nothing = {};
-  const faults::Setting setting = faults::setting_of(nothing, scenario.seed, scenario.cluster.nodes);
-  return faults::Selection(scenario.publish.writers, setting, "writers").nodes(0);
+  const faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
+  return faults::Selection(scenario.publish.writers, context, "writers").nodes(0);
 }
 
 /// Draws a node to write the version. If this node cannot write now, the next one that can does it. If no

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "scenario/fields.hpp"
-#include "scenario/kinds.hpp"
 #include "scenario/scenario.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 

@@ -12,7 +12,7 @@
 namespace hearsay::scenario {
 namespace {
 
-Kind<std::string> phase(const std::vector<std::string>& names) {
+ValueType<std::string> phase(const std::vector<std::string>& names) {
   const std::string allowed = "the name of a fault, or \"warmup\" or \"settle\" if [run] sets them";
   return {allowed, [allowed, names](const Node& node) -> Reading<std::string> {
             const auto* text = node.as<Text>();
@@ -48,7 +48,7 @@ class ExpectationReader {
   }
 
   void read_that() {
-    Kind<Text> text = placed_text("commit_rate >= 99%");
+    ValueType<Text> text = placed_text("commit_rate >= 99%");
     Text that;
     if (fields_.find("that") == nullptr && fields_.find("after_heal") != nullptr) return;
     text.allowed += "; or \"after_heal\" with a duration";

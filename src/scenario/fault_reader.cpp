@@ -34,11 +34,11 @@ std::string title_of(const Table& table, std::size_t index) {
 /// Reads one [[fault]].
 class FaultReader {
  public:
-  FaultReader(const Table& table, const Location& where, const std::string& title, const Setting& setting,
-              std::vector<Problem>& problems)
+  FaultReader(const Table& table, const Location& where, const std::string& title,
+              const FaultContext& context, std::vector<Problem>& problems)
       : table_(table),
         title_(title),
-        setting_(setting),
+        context_(context),
         problems_(problems),
         fields_(table, where, " in " + title, problems) {
     fault_.where = where;
@@ -48,11 +48,11 @@ class FaultReader {
   Fault read() {
     const std::size_t before = problems_.size();
     if (fields_.require("name", fault_name(), fault_.name)) refuse_names_of_phases();
-    fields_.require("kind", choice(names_of(setting_.kinds)), fault_.kind);
-    const auto kind = std::find_if(setting_.kinds.begin(), setting_.kinds.end(), [&](const FaultKind& known) {
+    fields_.require("kind", choice(names_of(context_.kinds)), fault_.kind);
+    const auto kind = std::find_if(context_.kinds.begin(), context_.kinds.end(), [&](const FaultKind& known) {
       return known.declaration.name == fault_.kind;
     });
-    if (kind == setting_.kinds.end()) {
+    if (kind == context_.kinds.end()) {
       read_window(true);
       fields_.accept_others();
     } else {
@@ -80,8 +80,8 @@ class FaultReader {
   }
 
   void refuse_names_of_phases() {
-    const bool warmup = fault_.name == kWarmup && setting_.course.opens > 0;
-    const bool settle = fault_.name == kSettle && setting_.course.closes != kNever;
+    const bool warmup = fault_.name == kWarmup && context_.course.opens > 0;
+    const bool settle = fault_.name == kSettle && context_.course.closes != kNever;
     if (warmup || settle)
       fields_.refuse(*fields_.find("name"), "is already the name of a phase in [run]", "another name");
   }
@@ -102,15 +102,15 @@ class FaultReader {
           fields_.refuse(*member, "is already set by \"ramp\": remove one of them",
                          fmt::format("one of {} and \"ramp\"", quote(parameter.name)));
       } else {
-        read_parameter(parameter, setting_.members, fields_, fault_);
+        read_parameter(parameter, context_.members, fields_, fault_);
       }
     }
   }
 
   void read_selectors(const FaultKind& kind) {
     if (kind.on_messages && kind.on_links) {
-      fields_.read("from", selector(Selects::senders, setting_.members), fault_.from);
-      fields_.read("to", selector(Selects::receivers, setting_.members), fault_.to);
+      fields_.read("from", selector(Selects::senders, context_.members), fault_.from);
+      fields_.read("to", selector(Selects::receivers, context_.members), fault_.to);
     } else {
       const std::string why =
           fault_.kind + (kind.on_messages ? " uses \"between\" instead" : " acts on nodes, not on messages");
@@ -120,7 +120,7 @@ class FaultReader {
     }
   }
 
-  void read_window(bool lasting) { fault_.window = scenario::read_window(fields_, lasting, setting_.course); }
+  void read_window(bool lasting) { fault_.window = scenario::read_window(fields_, lasting, context_.course); }
 
   void read_limit() {
     std::uint64_t limit = 0;
@@ -138,7 +138,7 @@ class FaultReader {
 
   const Table& table_;
   const std::string& title_;
-  const Setting& setting_;
+  const FaultContext& context_;
   std::vector<Problem>& problems_;
   Fields fields_;
   Fault fault_;
@@ -163,7 +163,8 @@ void refuse_duplicates(const Array& tables, std::vector<Problem>& problems) {
 
 }  // namespace
 
-std::vector<Fault> read_faults(const Array& tables, const Setting& setting, std::vector<Problem>& problems) {
+std::vector<Fault> read_faults(const Array& tables, const FaultContext& context,
+                               std::vector<Problem>& problems) {
   std::vector<Fault> faults;
   if (tables.size() > kMostFaults) {
     problems.push_back({tables[kMostFaults].where,
@@ -175,7 +176,7 @@ std::vector<Fault> read_faults(const Array& tables, const Setting& setting, std:
   for (std::size_t index = 0; index < tables.size(); ++index) {
     const Node& node = tables[index];
     const Table& table = std::get<Table>(node.value);
-    faults.push_back(FaultReader(table, node.where, title_of(table, index), setting, problems).read());
+    faults.push_back(FaultReader(table, node.where, title_of(table, index), context, problems).read());
   }
   return faults;
 }

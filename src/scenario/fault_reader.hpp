@@ -4,21 +4,22 @@
 
 #include <vector>
 
-#include "scenario/kinds.hpp"
 #include "scenario/reader.hpp"
 #include "scenario/tree.hpp"
+#include "scenario/types.hpp"
 #include "scenario/window_reader.hpp"
 
 namespace hearsay::scenario {
 
 /// The parts of a scenario that are read before its faults. Invalid values count as unknown.
-struct Setting {
+struct FaultContext {
   const std::vector<FaultKind>& kinds;
   const Members& members;
   Course course;
 };
 
 /// Reads the faults in `tables`. Adds what is wrong with them to `problems`.
-std::vector<Fault> read_faults(const Array& tables, const Setting& setting, std::vector<Problem>& problems);
+std::vector<Fault> read_faults(const Array& tables, const FaultContext& context,
+                               std::vector<Problem>& problems);
 
 }  // namespace hearsay::scenario

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "scenario/kinds.hpp"
 #include "scenario/tree.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 
@@ -24,11 +24,11 @@ class Fields {
 
   /// Sets `into` if the key has a valid value, and reports an invalid value. Returns whether `into` was set.
   template <typename T, typename Into>
-  bool read(std::string_view key, const Kind<T>& kind, Into& into);
+  bool read(std::string_view key, const ValueType<T>& type, Into& into);
 
   /// The same for a key that must be written; finish() reports one that is not.
   template <typename T, typename Into>
-  bool require(std::string_view key, const Kind<T>& kind, Into& into);
+  bool require(std::string_view key, const ValueType<T>& type, Into& into);
 
   /// The tables [[path]] in `key`. If any of them is not a table, reports that and returns none.
   const Array& tables(std::string_view key, std::string_view path);
@@ -65,13 +65,13 @@ class Fields {
 };
 
 template <typename T, typename Into>
-bool Fields::read(std::string_view key, const Kind<T>& kind, Into& into) {
+bool Fields::read(std::string_view key, const ValueType<T>& type, Into& into) {
   const Member* member = find(key);
   if (member == nullptr) return false;
-  Reading<T> reading = kind.read(member->node);
+  Reading<T> reading = type.read(member->node);
   if (!reading.value) {
     problems_.insert(problems_.end(), reading.inside.begin(), reading.inside.end());
-    if (!reading.why.empty()) refuse(*member, reading.why, kind.allowed);
+    if (!reading.why.empty()) refuse(*member, reading.why, type.allowed);
     return false;
   }
   into = static_cast<Into>(*std::move(reading.value));
@@ -79,12 +79,12 @@ bool Fields::read(std::string_view key, const Kind<T>& kind, Into& into) {
 }
 
 template <typename T, typename Into>
-bool Fields::require(std::string_view key, const Kind<T>& kind, Into& into) {
+bool Fields::require(std::string_view key, const ValueType<T>& type, Into& into) {
   if (find(key) == nullptr) {
-    missing_.push_back({key, kind.allowed});
+    missing_.push_back({key, type.allowed});
     return false;
   }
-  return read(key, kind, into);
+  return read(key, type, into);
 }
 
 }  // namespace hearsay::scenario

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "scenario/gossip_reader.hpp"
-#include "scenario/kinds.hpp"
 #include "scenario/text.hpp"
 #include "scenario/toml.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 namespace {

@@ -14,7 +14,7 @@ constexpr std::size_t kMostLatencyGroups = 100;
 void read_group(const Node& node, const Members& members, std::vector<LatencyGroup>& groups,
                 std::vector<Problem>& problems) {
   Fields fields(std::get<Table>(node.value), node.where, " in [[network.group]]", problems);
-  Kind<Selector> side = selector(Selects::latencies, members);
+  ValueType<Selector> side = selector(Selects::latencies, members);
   std::vector<Sides> all(1);
   DurationModel latency;
   const Member* between = fields.find("between");

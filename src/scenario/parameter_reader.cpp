@@ -38,7 +38,7 @@ Value default_of(const Parameter& declared, const Members& members) {
 
 void read_parameter(const Parameter& declared, const Members& members, Fields& fields,
                     Parameters& parameters) {
-  const Kind<Value> kind = value_of(declared, members);
+  const ValueType<Value> kind = value_of(declared, members);
   Value value;
   if (declared.fallback.empty()) {
     if (!fields.require(declared.name, kind, value)) return;

@@ -4,8 +4,8 @@
 
 #include "base/parameter.hpp"
 #include "scenario/fields.hpp"
-#include "scenario/kinds.hpp"
 #include "scenario/scenario.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 

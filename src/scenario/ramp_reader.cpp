@@ -17,9 +17,9 @@ const Parameter& parameter_of(const FaultKind& kind, std::string_view name) {
 }
 
 /// A share, or microseconds.
-Kind<double> strength(bool is_share) {
+ValueType<double> strength(bool is_share) {
   if (is_share) return share();
-  Kind<Duration> span = duration(0, "50ms");
+  ValueType<Duration> span = duration(0, "50ms");
   return {span.allowed, [read = std::move(span.read)](const Node& node) -> Reading<double> {
             Reading<Duration> reading = read(node);
             if (!reading.value) return {{}, std::move(reading.why)};
@@ -41,7 +41,7 @@ class RampReader {
     });
     ramp_.parameter = likely != kind_.ramps.end() ? *likely : kind_.ramps.front();
     fields_.read("of", choice(kind_.ramps), ramp_.parameter);
-    const Kind<double> kind = strength(is_share(ramp_.parameter));
+    const ValueType<double> kind = strength(is_share(ramp_.parameter));
     fields_.require("from", kind, ramp_.from);
     fields_.require("to", kind, ramp_.to);
     fields_.require("over", duration(1, "10s"), ramp_.over);

@@ -54,8 +54,8 @@ class ScenarioReader {
     read_publish(section("publish"));
     if (has_programs) check_programs(scenario_, top_, problems_);
     read_run(section("run"));
-    scenario_.faults =
-        read_faults(top_.tables("fault", "fault"), Setting{known_.faults, members_, course()}, problems_);
+    scenario_.faults = read_faults(top_.tables("fault", "fault"),
+                                   FaultContext{known_.faults, members_, course()}, problems_);
     for (const Node& node : top_.tables("expect", "expect"))
       scenario_.expectations.push_back(read_expectation(node, names_of_phases(), problems_));
     if (has_programs) expect_of_programs(scenario_, top_.find("nodes")->node.where);
@@ -221,7 +221,7 @@ std::vector<Fault> read_faults(const Array& rules, const Scenario& scenario, con
   std::vector<Problem> problems;
   const Members members{scenario.cluster.nodes, scenario.cluster.groups};
   const Course course = course_of(scenario);
-  std::vector<Fault> faults = read_faults(rules, Setting{known.faults, members, course}, problems);
+  std::vector<Fault> faults = read_faults(rules, FaultContext{known.faults, members, course}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   return faults;
 }

@@ -74,9 +74,9 @@ TEST(Batch, MarksAddUp) {
   Batch batch = batch_of({{1}}, {.fanout = 3});
   EXPECT_EQ(batch.marks(1), 0);
   batch.mark(1, kGarbled);
-  batch.mark(1, kHeld);
+  batch.mark(1, kHeldBack);
   EXPECT_EQ(batch.marks(0), 0);
-  EXPECT_EQ(batch.marks(1), kGarbled | kHeld);
+  EXPECT_EQ(batch.marks(1), kGarbled | kHeldBack);
 }
 
 TEST(Batch, EveryPartOfAMessagesIdentityChangesItsDraw) {
@@ -146,7 +146,7 @@ class CopiesTest : public ::testing::Test {
       original_.delay()[row] = 100 + row;
     }
     original_.mark(2, kGarbled);
-    original_.mark(3, kHeld);
+    original_.mark(3, kHeldBack);
     original_.fate()[5] = 7;
     copies_.copy(original_, std::vector<std::uint8_t>{0, 0, 1, 1, 0, 1}, 9);
   }

@@ -44,7 +44,7 @@ TEST(Limit, TheFirstOnesThatWouldBeHitAreAndNoMore) {
 TEST(Limit, WhatIsHeldStillGoesWhenTheLimitIsUsedUp) {
   Layer layer({limited(a_fault("reorder", "probability = 1\nbehind = 2\nscope = \"all\""), 1)}, 1, kNodes);
   Stream stream(layer);
-  EXPECT_EQ(stream.message({.to = {1}}).marks, kHeld);
+  EXPECT_EQ(stream.message({.to = {1}}).marks, kHeldBack);
   for (NodeId to = 2; to < 4; ++to) EXPECT_EQ(stream.message({.to = {to}}).marks, 0);
   Batch batch;
   EXPECT_TRUE(layer.holds().depart(batch));

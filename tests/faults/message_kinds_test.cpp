@@ -66,7 +66,7 @@ const std::map<std::string, Law, std::less<>> kLaws = {
     {"drop", {"probability = 0", "probability = 1", of_each(is_dropped)}},
     {"duplicate", {"probability = 0", "probability = 1", every_one_twice}},
     {"partition", {"", "between = [\"0..9\", \"10..19\"]", of_each(is_dropped)}},
-    {"reorder", {"probability = 0\nbehind = 1", "probability = 1\nbehind = 1", marked(kHeld)}},
+    {"reorder", {"probability = 0\nbehind = 1", "probability = 1\nbehind = 1", marked(kHeldBack)}},
     {"reset", {"probability = 0", "probability = 1", of_each([](const Message& message) {
                  return message.dropped() && message.marks == kCut;
                })}},

@@ -28,7 +28,7 @@ std::string first_behind(int behind) {
 TEST(Reorder, BehindHoldsUntilSoManyLaterOnesCame) {
   Layer layer = layer_of(first_behind(2));
   Stream stream(layer);
-  EXPECT_EQ(stream.message({.to = {1}}).marks, kHeld);
+  EXPECT_EQ(stream.message({.to = {1}}).marks, kHeldBack);
   EXPECT_EQ(departed(layer), Receivers{});
   stream.send({.at = 10, .to = {2}});
   EXPECT_EQ(departed(layer), Receivers{});

@@ -22,7 +22,7 @@ const Key kKey(1, "fault wifi");
 Selection selection(const Selector& selector, NodeId nodes = 10, const Key& key = kKey,
                     std::string_view field = "from", std::uint64_t seed = 1) {
   static const scenario::Fault rule;
-  return Selection(selector, Setting{rule, key, nodes, seed}, field);
+  return Selection(selector, Context{rule, key, nodes, seed}, field);
 }
 
 Selector count(std::uint32_t number) { return {.kind = Selector::Kind::count, .count = number}; }

@@ -20,7 +20,7 @@ struct Common {
   std::uint32_t fanout = 1;
   Version version = 1;
   Round round = 1;
-  Slot what = 0;
+  Content what = 0;
 };
 
 /// First the first message of each sender, then the second of each, and so on.

@@ -82,27 +82,27 @@ class Load {
   Tick now_ = 0;
 };
 
-/// Nanoseconds for each message that `work` takes on batches of `bursts` senders: the least of several
+/// Nanoseconds for each message that `work` takes on batches of `senders` senders: the least of several
 /// measurements.
 template <typename Work>
-double nanoseconds(std::uint32_t bursts, Work work) {
-  const std::uint64_t batches = std::max<std::uint64_t>(2'000, 400'000 / bursts);
+double nanoseconds(std::uint32_t senders, Work work) {
+  const std::uint64_t batches = std::max<std::uint64_t>(2'000, 400'000 / senders);
   double least = 1e9;
   for (int time = 0; time < kTimes; ++time) {
-    Load load(bursts);
+    Load load(senders);
     const double begin = cpu_seconds();
     for (std::uint64_t i = 0; i < batches; ++i) work(load.next());
-    least = std::min(least, (cpu_seconds() - begin) * 1e9 / static_cast<double>(batches * bursts * kFanout));
+    least = std::min(least, (cpu_seconds() - begin) * 1e9 / static_cast<double>(batches * senders * kFanout));
   }
   return least;
 }
 
 /// What a fault layer with these rules adds to the cost of a batch.
-double cost(const std::vector<Fault>& rules, std::uint32_t bursts) {
+double cost(const std::vector<Fault>& rules, std::uint32_t senders) {
   faults::Layer layer(rules, 1, kNodes);
-  const double alone = nanoseconds(bursts, [](Batch&) {});
+  const double alone = nanoseconds(senders, [](Batch&) {});
   Batch gone;
-  const double judged = nanoseconds(bursts, [&](Batch& batch) {
+  const double judged = nanoseconds(senders, [&](Batch& batch) {
     layer.judge(batch);
     if (batch.marked()) layer.holds().keep(batch);
     while (layer.next_copies() != nullptr) continue;
@@ -144,7 +144,7 @@ void run_faults() {
   fmt::print("{:<52}{:>12}{:>14}\n", "a message, of batches that are full", "measured", "demanded");
   show("no rule is open", cost(closed(), kFull), 1);
   for (const Fault& each : without_memory()) show(each.kind, cost({each}, kFull), 10);
-  fmt::print("\na message, of batches of one burst\n");
+  fmt::print("\na message, in batches of one sender\n");
   show("no rule is open", cost(closed(), 1), 100);
   for (const Fault& each : without_memory()) show(each.kind, cost({each}, 1), 100);
   for (const Fault& each : with_memory()) show(each.kind + ", with a memory", cost({each}, 1), 100);

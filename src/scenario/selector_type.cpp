@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "scenario/kinds.hpp"
 #include "scenario/text.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -193,7 +193,7 @@ class SelectorReader {
 
 }  // namespace
 
-Kind<Selector> selector(Selects what, const Members& members) {
+ValueType<Selector> selector(Selects what, const Members& members) {
   const SelectorReader reader(what, members);
   return {reader.allowed(), [reader](const Node& node) { return reader.read(node); }};
 }

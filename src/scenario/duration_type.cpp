@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "scenario/fields.hpp"
-#include "scenario/kinds.hpp"
 #include "scenario/text.hpp"
+#include "scenario/types.hpp"
 #include "scenario/units.hpp"
 
 namespace hearsay::scenario {
@@ -32,9 +32,9 @@ bool is_bare_number(const Node& node) {
          text->text.find_first_not_of("0123456789.") == std::string::npos;
 }
 
-/// A kind that `parse` reads from a text with units of time.
+/// A type that `parse` reads from a text with units of time.
 template <typename T, typename Parse>
-Kind<T> span_of(std::string allowed, Parse parse) {
+ValueType<T> span_of(std::string allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) -> Reading<T> {
             const auto* text = node.as<Text>();
             std::optional<T> span;
@@ -53,11 +53,11 @@ std::optional<DurationModel> parse_uniform(std::string_view text) {
   return DurationModel{.low = *low, .high = *high};
 }
 
-Kind<Shape> shape() {
+ValueType<Shape> shape() {
   std::vector<std::string_view> names;
   names.reserve(std::size(kShapes));
   for (const auto& [name, shape] : kShapes) names.push_back(name);
-  Kind<std::string> named = choice(std::move(names));
+  ValueType<std::string> named = choice(std::move(names));
   return {named.allowed, [read = std::move(named.read)](const Node& node) -> Reading<Shape> {
             Reading<std::string> reading = read(node);
             if (!reading.value) return {{}, std::move(reading.why)};
@@ -89,14 +89,14 @@ class DistributionReader {
   bool right() const { return reading_.inside.empty() && reading_.why.empty(); }
 
   void read_jitter(bool shaped) {
-    const Kind<Duration> kind = duration(1, "5ms");
+    const ValueType<Duration> type = duration(1, "5ms");
     const Member* jitter = fields_.find("jitter");
     if (jitter != nullptr && model_.shape == Shape::exponential)
       fields_.refuse(*jitter, "cannot be set for \"exponential\": its jitter is always its mean");
     else if (shaped && model_.shape != Shape::exponential)
-      fields_.require("jitter", kind, model_.jitter);
+      fields_.require("jitter", type, model_.jitter);
     else
-      fields_.read("jitter", kind, model_.jitter);
+      fields_.read("jitter", type, model_.jitter);
   }
 
   void check() {
@@ -126,7 +126,7 @@ class DistributionReader {
 
 }  // namespace
 
-Kind<Duration> duration(Duration least, std::string_view example) {
+ValueType<Duration> duration(Duration least, std::string_view example) {
   const std::string_view bound = least > 0 ? " above 0" : "";
   return span_of<Duration>(fmt::format("a duration{}, such as \"{}\" ({})", bound, example, kDurations),
                            [least](std::string_view text) {
@@ -135,8 +135,8 @@ Kind<Duration> duration(Duration least, std::string_view example) {
                            });
 }
 
-Kind<DurationModel> duration_model() {
-  Kind<DurationModel> written = span_of<DurationModel>(
+ValueType<DurationModel> duration_model() {
+  ValueType<DurationModel> written = span_of<DurationModel>(
       fmt::format("a duration, a range from low to high or a distribution, such as \"10ms\", "
                   "\"10ms..50ms\" or {{ distribution = \"normal\", mean = \"20ms\", jitter = \"5ms\" }} ({})",
                   kDurations),

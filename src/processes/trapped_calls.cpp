@@ -1,4 +1,4 @@
-// The system calls that are held, and how each is handled.
+// The system calls that are trapped, and how each is handled.
 
 #include <errno.h>
 #include <linux/futex.h>
@@ -25,8 +25,8 @@
 
 namespace hearsay::processes {
 
-const std::vector<Supervisor::HeldCall>& Supervisor::table() {
-  static const std::vector<HeldCall> table = {
+const std::vector<Supervisor::TrappedCall>& Supervisor::table() {
+  static const std::vector<TrappedCall> table = {
       // They read the clock, which is virtual.
       {SYS_clock_gettime, &Supervisor::tell_clock},
       {SYS_gettimeofday, &Supervisor::tell_day},
@@ -76,7 +76,7 @@ const std::vector<Supervisor::HeldCall>& Supervisor::table() {
       {SYS_set_robust_list, &Supervisor::pass},
       {SYS_rseq, &Supervisor::pass},
       {SYS_sigaltstack, &Supervisor::pass},
-      // A signal may end a held call.
+      // A signal may end a trapped call.
       {SYS_kill, &Supervisor::send_signal},
       {SYS_tkill, &Supervisor::send_signal},
       {SYS_tgkill, &Supervisor::send_signal},
@@ -97,9 +97,9 @@ const std::vector<Supervisor::HeldCall>& Supervisor::table() {
   return table;
 }
 
-std::vector<int> Supervisor::held_calls() {
+std::vector<int> Supervisor::trapped_calls() {
   std::vector<int> numbers;
-  for (const HeldCall& call : table()) numbers.push_back(call.number);
+  for (const TrappedCall& call : table()) numbers.push_back(call.number);
   return numbers;
 }
 
@@ -280,13 +280,13 @@ Answer Supervisor::let_go(const Thread& thread, Nanos until) const {
   return ready ? Answer::give(*ready) : Answer::go_on();
 }
 
-/// Whether the event that a held call waits for has happened.
+/// Whether the event that a trapped call waits for has happened.
 bool Supervisor::can_go_on(const Thread& thread) const {
   if (thread.number() == SYS_wait4 || thread.number() == SYS_waitid) return has_child_that_ended(thread);
   if (thread.number() == SYS_futex)
     return thread.program->at<std::uint32_t>(thread.argument(0)) !=
            static_cast<std::uint32_t>(thread.argument(2));
-  const auto how = std::ranges::find(table(), thread.number(), &HeldCall::number);
+  const auto how = std::ranges::find(table(), thread.number(), &TrappedCall::number);
   return how->treat == &Supervisor::wait_for_files && has_ready_file(thread);
 }
 
@@ -301,11 +301,11 @@ bool Supervisor::has_child_that_ended(const Thread& thread) const {
   return children.empty() || std::ranges::any_of(children, has_ended);
 }
 
-/// The result of a held call after its timeout.
+/// The result of a trapped call after its timeout.
 Answer Supervisor::time_over(Thread& thread) {
   if (thread.number() == SYS_futex) return Answer::give(-ETIMEDOUT);
   if (thread.number() == SYS_time) return seconds(thread);
-  const auto how = std::ranges::find(table(), thread.number(), &HeldCall::number);
+  const auto how = std::ranges::find(table(), thread.number(), &TrappedCall::number);
   if (how->treat == &Supervisor::wait_for_files) tell_no_file_is_ready(thread);
   return Answer::give(0);
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// The kinds of values that the keys of a scenario may hold. Each kind says how to read a value, and what an
+// The types of values that the keys of a scenario may hold. Each type says how to read a value, and what an
 // error names as allowed.
 
 #include <cstdint>
@@ -27,7 +27,7 @@ struct Reading {
 };
 
 template <typename T>
-struct Kind {
+struct ValueType {
   std::string allowed;  ///< "a whole number of at least 1, such as 3"
   std::function<Reading<T>(const Node&)> read;
 };
@@ -36,40 +36,40 @@ struct Kind {
 std::string mismatch(std::string_view allowed, const Node& node);
 
 /// From `least` to `most`.
-Kind<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example);
+ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example);
 
 /// From `least` (0 or 1 us) to kLongest.
-Kind<Duration> duration(Duration least, std::string_view example);
+ValueType<Duration> duration(Duration least, std::string_view example);
 
 /// A constant, a range or a distribution. A distribution that can exceed 1h needs a `max`.
-Kind<DurationModel> duration_model();
+ValueType<DurationModel> duration_model();
 
 /// "30%", 0.3, or 0 and 1: from 0 to 1.
-Kind<double> share();
+ValueType<double> share();
 
 /// From 1; may have a fraction.
-Kind<double> number();
+ValueType<double> number();
 
 /// From 0.01 to 100.
-Kind<double> factor();
+ValueType<double> factor();
 
 /// "2/s", "30/m", "5/h", or a number, per second: from 0.001/h to 10^9/s.
-Kind<double> rate();
+ValueType<double> rate();
 
 /// true or false.
-Kind<bool> yes_or_no();
+ValueType<bool> yes_or_no();
 
-Kind<std::string> choice(std::vector<std::string_view> words);
+ValueType<std::string> choice(std::vector<std::string_view> words);
 
 /// Not empty, no control characters, so at most one line.
-Kind<std::string> plain_text(std::string_view example);
+ValueType<std::string> plain_text(std::string_view example);
 
 /// The same, with its place.
-Kind<Text> placed_text(std::string_view example);
+ValueType<Text> placed_text(std::string_view example);
 
 /// 1 to 64 letters, digits, spaces, - and _: the name of a fault or a group.
 bool is_name(std::string_view text);
-Kind<std::string> fault_name();
+ValueType<std::string> fault_name();
 
 /// Where a selector stands: in a fault, in [[network.group]], in [cluster.groups].
 enum class Selects { senders, receivers, nodes, side, latencies, group };
@@ -80,27 +80,27 @@ struct Members {
   Groups groups = {};
 };
 
-/// From `least` to the number of nodes. `members` must outlive the kind.
-Kind<std::int64_t> count_of_nodes(std::int64_t least, const Members& members, std::int64_t example);
+/// From `least` to the number of nodes. `members` must outlive the type.
+ValueType<std::int64_t> count_of_nodes(std::int64_t least, const Members& members, std::int64_t example);
 
-/// Checks ids and counts against `members`, and knows its groups. `members` must outlive the kind.
-Kind<Selector> selector(Selects what, const Members& members);
+/// Checks ids and counts against `members`, and knows its groups. `members` must outlive the type.
+ValueType<Selector> selector(Selects what, const Members& members);
 
 /// [A, B], or pairs [[A, B], [C, D]]: an array that has only arrays is a list of pairs. `what` is `latencies`
 /// or `side`. With `side`, no node is on both sides, and only the second side may be "*", all others.
-Kind<std::vector<Sides>> sides(Selects what, const Members& members);
+ValueType<std::vector<Sides>> sides(Selects what, const Members& members);
 
-/// Makes a kind of Value from a kind of T. Its values hold the alternative `As`.
+/// Makes a type of Value from a type of T. Its values hold the alternative `As`.
 template <typename As, typename T>
-Kind<Value> as_value(Kind<T> kind) {
-  return {kind.allowed, [read = std::move(kind.read)](const Node& node) -> Reading<Value> {
+ValueType<Value> as_value(ValueType<T> type) {
+  return {type.allowed, [read = std::move(type.read)](const Node& node) -> Reading<Value> {
             Reading<T> reading = read(node);
             if (!reading.value) return {{}, std::move(reading.why), std::move(reading.inside)};
             return {Value(std::in_place_type<As>, *std::move(reading.value)), {}};
           }};
 }
 
-/// What `parameter` may hold in the cluster of `members`, which must outlive the kind.
-Kind<Value> value_of(const Parameter& parameter, const Members& members);
+/// What `parameter` may hold in the cluster of `members`, which must outlive the type.
+ValueType<Value> value_of(const Parameter& parameter, const Members& members);
 
 }  // namespace hearsay::scenario

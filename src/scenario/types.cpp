@@ -1,4 +1,4 @@
-#include "scenario/kinds.hpp"
+#include "scenario/types.hpp"
 
 #include <fmt/format.h>
 
@@ -16,9 +16,9 @@ namespace {
 
 constexpr std::size_t kMostName = 64;
 
-/// A kind whose every error is a mismatch: `parse` gives the value of a node, or nothing.
+/// A type whose every error is a mismatch: `parse` gives the value of a node, or nothing.
 template <typename T, typename Parse>
-Kind<T> kind_of(std::string allowed, Parse parse) {
+ValueType<T> type_of(std::string allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) {
             Reading<T> reading{parse(node), {}};
             if (!reading.value) reading.why = mismatch(allowed, node);
@@ -39,8 +39,8 @@ std::optional<double> no_text(std::string_view) { return {}; }
 
 /// A number from `least` to `most`, or a text that `parse` turns into one.
 template <typename Parse>
-Kind<double> number_within(std::string allowed, double least, double most, Parse parse) {
-  return kind_of<double>(std::move(allowed), [=](const Node& node) {
+ValueType<double> number_within(std::string allowed, double least, double most, Parse parse) {
+  return type_of<double>(std::move(allowed), [=](const Node& node) {
     const std::optional<double> value = number_or(node, parse);
     return value && *value >= least && *value <= most ? value : std::nullopt;
   });
@@ -54,13 +54,13 @@ std::int64_t example_of(const Parameter& parameter) {
   return std::max<std::int64_t>(fallback, 3);
 }
 
-Kind<std::int64_t> count(const Parameter& parameter, const Members& members) {
+ValueType<std::int64_t> count(const Parameter& parameter, const Members& members) {
   const auto [least, most] = parameter.limits();
   const std::int64_t example = example_of(parameter);
   return most == kAllNodes ? count_of_nodes(least, members, example) : whole_number(least, most, example);
 }
 
-Kind<Duration> span(const Parameter& parameter) {
+ValueType<Duration> span(const Parameter& parameter) {
   const bool has_default = parse_duration(parameter.fallback).has_value();
   return duration(parameter.limits().least, has_default ? parameter.fallback : "100ms");
 }
@@ -84,10 +84,10 @@ std::string mismatch(std::string_view allowed, const Node& node) {
   return fmt::format("must be {}, not {}", allowed, describe(node));
 }
 
-Kind<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example) {
+ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example) {
   const std::string bounds =
       most == kNoBound ? fmt::format("of at least {}", least) : fmt::format("from {} to {}", least, most);
-  return kind_of<std::int64_t>(fmt::format("a whole number {}, such as {}", bounds, example),
+  return type_of<std::int64_t>(fmt::format("a whole number {}, such as {}", bounds, example),
                                [least, most](const Node& node) -> std::optional<std::int64_t> {
                                  const auto* value = node.as<std::int64_t>();
                                  if (value == nullptr || *value < least || *value > most) return {};
@@ -95,8 +95,8 @@ Kind<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int6
                                });
 }
 
-Kind<std::int64_t> count_of_nodes(std::int64_t least, const Members& members, std::int64_t example) {
-  Kind<std::int64_t> number = whole_number(least, kMaxNodes, example);
+ValueType<std::int64_t> count_of_nodes(std::int64_t least, const Members& members, std::int64_t example) {
+  ValueType<std::int64_t> number = whole_number(least, kMaxNodes, example);
   return {number.allowed, [&members, read = std::move(number.read)](const Node& node) {
             Reading<std::int64_t> reading = read(node);
             if (!reading.value || !members.nodes || *reading.value <= *members.nodes) return reading;
@@ -105,21 +105,21 @@ Kind<std::int64_t> count_of_nodes(std::int64_t least, const Members& members, st
           }};
 }
 
-Kind<double> share() {
+ValueType<double> share() {
   return number_within("a share from 0 to 1, such as \"30%\" or 0.3", 0, 1, parse_share);
 }
 
-Kind<double> number() {
+ValueType<double> number() {
   constexpr double kMost = 1e9;
   return number_within("a number from 1 to 1000000000, such as 2.5", 1, kMost, no_text);
 }
 
-Kind<double> factor() {
+ValueType<double> factor() {
   constexpr double kMost = 100;
   return number_within("a factor from 0.01 to 100, such as 1.5", 1 / kMost, kMost, no_text);
 }
 
-Kind<double> rate() {
+ValueType<double> rate() {
   constexpr double kMost = 1e9;
   constexpr double kLeast = 0.001 / 3600;
   return number_within(
@@ -127,14 +127,14 @@ Kind<double> rate() {
       kLeast, kMost, parse_rate);
 }
 
-Kind<bool> yes_or_no() {
-  return kind_of<bool>("true or false", [](const Node& node) -> std::optional<bool> {
+ValueType<bool> yes_or_no() {
+  return type_of<bool>("true or false", [](const Node& node) -> std::optional<bool> {
     const auto* value = node.as<bool>();
     return value != nullptr ? std::optional(*value) : std::nullopt;
   });
 }
 
-Kind<std::string> choice(std::vector<std::string_view> words) {
+ValueType<std::string> choice(std::vector<std::string_view> words) {
   const std::string allowed = listed(words, "or");
   return {allowed, [allowed, words = std::move(words)](const Node& node) -> Reading<std::string> {
             const auto* text = node.as<Text>();
@@ -145,8 +145,8 @@ Kind<std::string> choice(std::vector<std::string_view> words) {
           }};
 }
 
-Kind<Text> placed_text(std::string_view example) {
-  return kind_of<Text>(fmt::format("a one-line string, such as {}", quote(example)),
+ValueType<Text> placed_text(std::string_view example) {
+  return type_of<Text>(fmt::format("a one-line string, such as {}", quote(example)),
                        [](const Node& node) -> std::optional<Text> {
                          const auto* text = node.as<Text>();
                          if (text == nullptr || text->text.empty() || has_control_characters(text->text)) {
@@ -156,8 +156,8 @@ Kind<Text> placed_text(std::string_view example) {
                        });
 }
 
-Kind<std::string> plain_text(std::string_view example) {
-  Kind<Text> placed = placed_text(example);
+ValueType<std::string> plain_text(std::string_view example) {
+  ValueType<Text> placed = placed_text(example);
   return {placed.allowed, [read = std::move(placed.read)](const Node& node) -> Reading<std::string> {
             Reading<Text> reading = read(node);
             if (!reading.value) return {{}, std::move(reading.why)};
@@ -165,8 +165,8 @@ Kind<std::string> plain_text(std::string_view example) {
           }};
 }
 
-Kind<std::string> fault_name() {
-  return kind_of<std::string>("1 to 64 letters, digits, spaces, - and _, such as \"bad wifi\"",
+ValueType<std::string> fault_name() {
+  return type_of<std::string>("1 to 64 letters, digits, spaces, - and _, such as \"bad wifi\"",
                               [](const Node& node) -> std::optional<std::string> {
                                 const auto* text = node.as<Text>();
                                 if (text == nullptr || !is_name(text->text)) return {};
@@ -174,7 +174,7 @@ Kind<std::string> fault_name() {
                               });
 }
 
-Kind<Value> value_of(const Parameter& parameter, const Members& members) {
+ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
   switch (parameter.type) {
     case ParameterType::share:
       return as_value<double>(share());

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "scenario/kinds.hpp"
 #include "scenario/text.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -96,12 +96,12 @@ class SidesReader {
   }
 
   Selects what_;
-  Kind<Selector> side_;
+  ValueType<Selector> side_;
 };
 
 }  // namespace
 
-Kind<std::vector<Sides>> sides(Selects what, const Members& members) {
+ValueType<std::vector<Sides>> sides(Selects what, const Members& members) {
   const SidesReader reader(what, members);
   return {reader.allowed(), [reader](const Node& node) { return reader.read(node); }};
 }

@@ -1,4 +1,4 @@
-#include "processes/held_start.hpp"
+#include "processes/trapped_start.hpp"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -24,7 +24,7 @@
 namespace hearsay::processes {
 namespace {
 
-/// The seccomp filter, which the kernel runs at every system call. It decides whether the call is held.
+/// The seccomp filter, which the kernel runs at every system call. It decides whether the call is trapped.
 std::vector<sock_filter> filter_of(const std::vector<int>& calls) {
   std::vector<sock_filter> filter = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
                                      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
@@ -35,7 +35,7 @@ std::vector<sock_filter> filter_of(const std::vector<int>& calls) {
     filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::uint32_t>(call), 0, 1));
     filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF));
   }
-  // Of the futex calls, only those that wait are held.
+  // Of the futex calls, only those that wait are trapped.
   filter.insert(
       filter.end(),
       {BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_futex, 0, 4),
@@ -48,7 +48,7 @@ std::vector<sock_filter> filter_of(const std::vector<int>& calls) {
 }
 
 const std::vector<sock_filter>& filter() {
-  static const std::vector<sock_filter> filter = filter_of(Supervisor::held_calls());
+  static const std::vector<sock_filter> filter = filter_of(Supervisor::trapped_calls());
   return filter;
 }
 
@@ -74,7 +74,7 @@ int borrow(pid_t process, int file) {
 
 }  // namespace
 
-HeldStart::HeldStart() {
+TrappedStart::TrappedStart() {
 #if !defined(__x86_64__)
   throw NotVirtual("virtual time needs x86-64");
 #endif
@@ -82,11 +82,11 @@ HeldStart::HeldStart() {
   if (pipe2(ends_, O_CLOEXEC) != 0) throw NotVirtual("too many files are open");
 }
 
-HeldStart::~HeldStart() {
+TrappedStart::~TrappedStart() {
   for (const int end : ends_) close(end);
 }
 
-void HeldStart::hold_calls() const {
+void TrappedStart::trap_calls() const {
   constexpr int kTells = 3;
   dup3(ends_[1], kTells, O_CLOEXEC);  // fails if both are the same descriptor
   close_range(kTells + 1, ~0U, 0);    // files of other nodes, and of other runs
@@ -101,7 +101,7 @@ void HeldStart::hold_calls() const {
   if (write(kTells, &result, sizeof result) < 0 || listener < 0) _exit(1);
 }
 
-int HeldStart::listener_of(pid_t process) const {
+int TrappedStart::listener_of(pid_t process) const {
   int result = 0;
   if (read(ends_[0], &result, sizeof result) != sizeof result)
     throw NotVirtual("a process cannot be started");
