@@ -41,6 +41,9 @@ if(HEARSAY_SANITIZE)
                          -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(hearsay_options INTERFACE -fsanitize=${HEARSAY_SANITIZE})
 endif()
+if(HEARSAY_SANITIZE STREQUAL "thread")
+  target_compile_definitions(hearsay_options INTERFACE HEARSAY_THREAD_SANITIZER)
+endif()
 
 # For code that calls fast rooms but need not be fast itself. It is hardly optimised, so it compiles sooner.
 add_library(hearsay_unhurried INTERFACE)

@@ -16,7 +16,11 @@ event_base* make_base() {
   start_libraries();
   const std::unique_ptr<event_config, void (*)(event_config*)> config(event_config_new(), &event_config_free);
   event_config_set_flag(config.get(), EVENT_BASE_FLAG_PRECISE_TIMER);
+  // With this flag, libevent removes a socket from epoll after it was closed. By then another thread may use
+  // its number. That does no harm, but the thread sanitizer takes it for a race.
+#ifndef HEARSAY_THREAD_SANITIZER
   event_config_set_flag(config.get(), EVENT_BASE_FLAG_EPOLL_USE_CHANGELIST);
+#endif
   event_base* base = event_base_new_with_config(config.get());
   if (base == nullptr) throw std::bad_alloc();
   return base;
