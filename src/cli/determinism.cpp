@@ -23,7 +23,9 @@ namespace {
 /// Reads a file line by line.
 class Lines {
  public:
-  explicit Lines(std::FILE* file) : file_(file) { std::rewind(file); }
+  explicit Lines(std::FILE* file) : file_(file) {
+    if (std::fseek(file, 0, SEEK_SET) != 0) throw CannotRun("cannot read a temporary file");
+  }
   ~Lines() { std::free(text_); }
   Lines(const Lines&) = delete;
   Lines& operator=(const Lines&) = delete;

@@ -302,12 +302,14 @@ class Search {
 
   verdict::Stretches stretches() const {
     std::vector<Verdict> verdicts;
+    verdicts.reserve(tried_.size());
     for (const auto& [row, tried] : tried_) verdicts.push_back(verdict_at(row));
     return verdict::stretches(verdicts);
   }
 
   std::vector<std::size_t> tried_rows() const {
     std::vector<std::size_t> rows;
+    rows.reserve(tried_.size());
     for (const auto& [row, tried] : tried_) rows.push_back(row);
     return rows;
   }

@@ -71,6 +71,7 @@ std::string GridOptions::options() const {
 
 std::vector<Settings> GridOptions::rows() const {
   std::vector<Axis> axes;
+  axes.reserve(vary.size());
   for (const std::string& text : vary) axes.push_back(parse_axis(text));
   if (loss) axes.push_back(parse_loss(*loss));
   return grid(axes);

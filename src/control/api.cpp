@@ -204,7 +204,7 @@ Response Api::kinds() const {
 Response Api::metrics() {
   const Status now = cluster_.status();
   std::string text;
-  const auto add = [&text](std::string_view name, std::string_view type, auto samples) {
+  const auto add = [&text](std::string_view name, std::string_view type, const auto& samples) {
     text += fmt::format("# TYPE hearsay_{} {}\n", name, type);
     for (const auto& [labels, value] : samples)
       text += fmt::format("hearsay_{}{}{} {}\n", name, type == "counter" ? "_total" : "", labels, value);

@@ -64,6 +64,7 @@ std::uint16_t Cluster::open_to_control(const ControlOptions& options) {
 
 std::vector<std::uint16_t> Cluster::ports() const {
   std::vector<std::uint16_t> ports;
+  ports.reserve(servers_.size());
   for (const auto& server : servers_) ports.push_back(server->port());
   return ports;
 }

@@ -262,6 +262,7 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   const scenario::Scenario& scenario = judged.scenario;
   const Scale scale = scale_of(run, recorder);
   std::vector<ShownFault> faults;
+  faults.reserve(scenario.faults.size());
   for (const scenario::Fault& fault : scenario.faults) faults.push_back({fault});
   Json recording = about(scenario, run.world, run.duration, scale.tick);
   recording["verdict"] = verdict::to_string(judged.judgement.verdict);

@@ -24,6 +24,7 @@ std::string how_to_repeat(const std::string& command) {
 
 std::vector<std::string> bugs(const verdict::Judgement& judgement) {
   std::vector<std::string> all;
+  all.reserve(judgement.bugs.size());
   for (const std::string& bug : judgement.bugs) all.push_back(bug_report(bug));
   return all;
 }

@@ -126,6 +126,7 @@ Slide slide_of(const Comparison& comparison) {
   Slide slide;
   const std::string key = key_along(comparison);
   std::vector<std::string> values;
+  values.reserve(comparison.rows.size());
   for (const Row& row : comparison.rows) values.push_back(value_in(comparison, row, key));
   const Axis axis(values);
   std::vector<std::string> of_first;
@@ -159,6 +160,7 @@ Slide slide_of(const Limit& limit) {
   Slide slide{
       .headline = {}, .below = answer(limit) + " " + next_answer(limit), .axis = axis_name(limit.key)};
   std::vector<std::string> values;
+  values.reserve(limit.rows.size());
   for (const LimitRow& row : limit.rows) values.push_back(row.value);
   const Axis axis(values);
   slide.ticks = axis.ticks();

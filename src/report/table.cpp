@@ -115,6 +115,7 @@ std::string Table::text(std::string_view indent, std::size_t width) const {
   const std::vector<std::size_t> widths = widths_within(width > indent.size() ? width - indent.size() : 0);
   std::string text;
   std::vector<std::string> headers;
+  headers.reserve(columns_.size());
   for (const Column& column : columns_) headers.push_back(column.header);
   if (std::ranges::any_of(headers, [](const std::string& header) { return !header.empty(); }))
     text += lines(headers, indent, widths);

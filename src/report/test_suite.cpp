@@ -110,6 +110,7 @@ TestSuite test_suite(const Missing& missing) {
 
 std::vector<TestSuite> test_suites(const Results& results) {
   std::vector<TestSuite> suites;
+  suites.reserve(results.results.size());
   for (const Result& result : results.results) suites.push_back(test_suite(result));
   for (const Missing& missing : results.missing) suites.push_back(test_suite(missing));
   return suites;

@@ -34,7 +34,7 @@ bool is_bare_number(const Node& node) {
 
 /// A type that `parse` reads from a text with units of time.
 template <typename T, typename Parse>
-ValueType<T> span_of(std::string allowed, Parse parse) {
+ValueType<T> span_of(const std::string& allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) -> Reading<T> {
             const auto* text = node.as<Text>();
             std::optional<T> span;

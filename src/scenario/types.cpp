@@ -18,7 +18,7 @@ constexpr std::size_t kMostName = 64;
 
 /// A type whose every error is a mismatch: `parse` gives the value of a node, or nothing.
 template <typename T, typename Parse>
-ValueType<T> type_of(std::string allowed, Parse parse) {
+ValueType<T> type_of(const std::string& allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) {
             Reading<T> reading{parse(node), {}};
             if (!reading.value) reading.why = mismatch(allowed, node);
@@ -39,8 +39,8 @@ std::optional<double> no_text(std::string_view) { return {}; }
 
 /// A number from `least` to `most`, or a text that `parse` turns into one.
 template <typename Parse>
-ValueType<double> number_within(std::string allowed, double least, double most, Parse parse) {
-  return type_of<double>(std::move(allowed), [=](const Node& node) {
+ValueType<double> number_within(const std::string& allowed, double least, double most, Parse parse) {
+  return type_of<double>(allowed, [=](const Node& node) {
     const std::optional<double> value = number_or(node, parse);
     return value && *value >= least && *value <= most ? value : std::nullopt;
   });

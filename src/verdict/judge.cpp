@@ -85,6 +85,7 @@ std::string_view to_string(Verdict verdict) {
 std::vector<Condition> conditions(const Scenario& scenario) {
   const std::vector<std::string> faults = names(scenario.faults);
   std::vector<Condition> all;
+  all.reserve(scenario.expectations.size());
   for (const Expectation& expectation : scenario.expectations) {
     all.push_back(parse_condition(expectation.that, expectation.where, faults));
   }
