@@ -29,9 +29,11 @@ room(live         FOLDER src/live      USES run control page OWNS PkgConfig::EVE
 room(processes HOT FOLDER src/processes USES base scenario measure faults run OWNS nlohmann_json::nlohmann_json)
 
 # These rooms only read and write a few files and requests.
-foreach(name scenario control baseline)
-  target_link_libraries(hearsay_${name} PRIVATE hearsay_unhurried)
-endforeach()
+if(NOT HEARSAY_TWO_FILES)
+  foreach(name scenario control baseline)
+    target_link_libraries(hearsay_${name} PRIVATE hearsay_unhurried)
+  endforeach()
+endif()
 
 # The page consists of plain JavaScript modules, which are compiled into the program.
 set(page ${PROJECT_BINARY_DIR}/generated/page.cpp)
@@ -39,7 +41,8 @@ file(GLOB page_files CONFIGURE_DEPENDS src/page/*.html src/page/*.css src/page/*
 add_custom_command(OUTPUT ${page} DEPENDS ${page_files} cmake/page.cmake
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR}/src/page -DOUTPUT=${page}
           -P ${PROJECT_SOURCE_DIR}/cmake/page.cmake)
-target_sources(hearsay_page PRIVATE ${page})
+get_target_property(page_library hearsay_page NAME)
+target_sources(${page_library} PRIVATE ${page})
 set_source_files_properties(${page} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # lint does not make it
 
 add_subdirectory(src/cli)

@@ -24,6 +24,7 @@ pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(EVENT REQUIRED IMPORTED_TARGET libevent libevent_pthreads)
 
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)
+option(HEARSAY_TWO_FILES "Compile all rooms as two files" OFF)
 set(HEARSAY_SANITIZE "" CACHE STRING "Sanitizers to build with, as -fsanitize= takes them")
 
 # Everything that we compile: warnings are errors, and no compiler may fuse floating-point steps, since
@@ -41,7 +42,10 @@ if(HEARSAY_SANITIZE)
                          -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(hearsay_options INTERFACE -fsanitize=${HEARSAY_SANITIZE})
 endif()
-if(HEARSAY_SANITIZE STREQUAL "thread")
+# clang 14 does not check for use after return unless it is asked at run time. Leave out the code for it.
+if(HEARSAY_SANITIZE MATCHES address)
+  target_compile_options(hearsay_options INTERFACE -fsanitize-address-use-after-return=never)
+elseif(HEARSAY_SANITIZE STREQUAL "thread")
   target_compile_definitions(hearsay_options INTERFACE HEARSAY_THREAD_SANITIZER)
 endif()
 
@@ -49,31 +53,46 @@ endif()
 add_library(hearsay_unhurried INTERFACE)
 target_compile_options(hearsay_unhurried INTERFACE $<$<CONFIG:Release>:-O1>)
 
+# Sanitizers and lint take the rooms as two files: the HOT rooms, and the others. So they need to read the
+# headers of libraries only twice. HOT rooms handle every message of a simulated world. They are optimised,
+# since tests under the address sanitizer would else take twice as long.
+if(HEARSAY_TWO_FILES)
+  add_library(hearsay_hot STATIC)
+  add_library(hearsay_cold STATIC)
+  target_link_libraries(hearsay_hot PUBLIC hearsay_options hearsay_cold)
+  target_link_libraries(hearsay_cold PUBLIC hearsay_options hearsay_hot)
+  if(HEARSAY_SANITIZE MATCHES address)
+    target_compile_options(hearsay_hot PRIVATE -O2)
+  endif()
+  # Fuzzers need to know which branches were taken. Tracing comparisons as well would slow down all tests.
+  if(HEARSAY_FUZZ)
+    set_property(TARGET hearsay_hot hearsay_cold APPEND PROPERTY COMPILE_OPTIONS
+                 -fsanitize-coverage=inline-8bit-counters,pc-table)
+  endif()
+  set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_hot>)
+endif()
+
 # room(NAME [HOT] FOLDER dir USES rooms... OWNS libraries...): the static library hearsay_NAME of the .cpp
 # files of `dir`. A library that is owned stays inside: rooms that use this one cannot include it. Most
-# presets compile a room as one file, so no two of its files may have helpers with the same name. HOT rooms
-# handle every message of a simulated world. They are optimised even in debug builds, since tests under the
-# address sanitizer would else take twice as long.
+# presets compile a room as one file, so no two of its files may have helpers with the same name.
 function(room name)
   cmake_parse_arguments(ROOM "HOT" "FOLDER" "USES;OWNS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${ROOM_FOLDER}/*.cpp)
-  add_library(hearsay_${name} STATIC ${sources})
-  target_link_libraries(hearsay_${name} PUBLIC hearsay_options)
-  foreach(used IN LISTS ROOM_USES)
-    if(TARGET hearsay_${used})
-      set(used hearsay_${used})
+  if(HEARSAY_TWO_FILES)
+    set(library hearsay_cold)
+    if(ROOM_HOT)
+      set(library hearsay_hot)
     endif()
-    target_link_libraries(hearsay_${name} PUBLIC ${used})
-  endforeach()
-  target_link_libraries(hearsay_${name} PRIVATE ${ROOM_OWNS})
-  # Fuzzers need to know which branches were taken. Tracing comparisons as well would slow down all tests.
-  if(HEARSAY_FUZZ)
-    target_compile_options(hearsay_${name} PRIVATE -fsanitize-coverage=inline-8bit-counters,pc-table)
+    add_library(hearsay_${name} ALIAS ${library})
+    list(FILTER ROOM_USES INCLUDE REGEX ::)
+  else()
+    set(library hearsay_${name})
+    add_library(${library} STATIC)
+    list(TRANSFORM ROOM_USES PREPEND hearsay_ REGEX "^[a-z]+$")
+    if(ROOM_HOT)
+      set(HEARSAY_HOT_OBJECTS ${HEARSAY_HOT_OBJECTS} $<TARGET_OBJECTS:${library}> PARENT_SCOPE)
+    endif()
   endif()
-  if(ROOM_HOT)
-    set(HEARSAY_HOT_OBJECTS ${HEARSAY_HOT_OBJECTS} $<TARGET_OBJECTS:hearsay_${name}> PARENT_SCOPE)
-  endif()
-  if(ROOM_HOT AND HEARSAY_SANITIZE MATCHES address)
-    target_compile_options(hearsay_${name} PRIVATE $<$<CONFIG:Debug>:-O2>)
-  endif()
+  target_sources(${library} PRIVATE ${sources})
+  target_link_libraries(${library} PUBLIC hearsay_options ${ROOM_USES} PRIVATE ${ROOM_OWNS})
 endfunction()

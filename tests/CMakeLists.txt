@@ -34,7 +34,7 @@ add_custom_target(test_programs)
 function(tests name)
   cmake_parse_arguments(TESTS "WAIT" "THREADS;ALONE" "USES" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
-  if(CMAKE_UNITY_BUILD AND hearsay_sim IN_LIST TESTS_USES)
+  if((HEARSAY_TWO_FILES AND TESTS_USES) OR (CMAKE_UNITY_BUILD AND hearsay_sim IN_LIST TESTS_USES))
     list(PREPEND sources ${HEARSAY_HOT_OBJECTS}) # as in src/cli/CMakeLists.txt
   endif()
   add_executable(${name}_tests ${sources})
