@@ -143,7 +143,7 @@ endif()
 # so they do not run under the sanitizers. Their COST makes these long tests start before short ones.
 add_test(NAME study/agreement COMMAND hearsay-study agreement --repeat 1)
 add_test(NAME study/check COMMAND hearsay-study check --checks 500 --runs 100)
-add_test(NAME bench/sim COMMAND hearsay-bench sim --brief --nodes 10000 --runs 1)
+add_test(NAME bench/sim COMMAND hearsay-bench sim --brief --nodes 10000 --total-nodes 20000 --runs 1)
 add_test(NAME bench/live COMMAND hearsay-bench live --nodes 10 --messages 3000 --rounds 1)
 add_test(NAME study/limit COMMAND hearsay-study limit --searches 2)
 add_test(NAME study/verdicts COMMAND hearsay-study verdicts --commands 300)

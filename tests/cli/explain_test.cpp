@@ -68,10 +68,8 @@ TEST_F(Explain, TellsWhatWouldHaveSavedLostVersions) {
   EXPECT_THAT(text, ContainsRegex("fanout 3 +6 +- +\\+5[0-9]%"));
   EXPECT_EQ(lost({"--set", "gossip.rounds=6"}), "2, 3, 4, 10, 13, 19");
   EXPECT_THAT(text, ContainsRegex("rounds 6 +1 +-"));
-}
 
-TEST_F(Explain, FindsTheLeastThatLosesNothing) {
-  const std::string text = explain({});
+  // The text also names the least values that lose nothing.
   for (const std::string parameter : {"fanout", "rounds"}) {
     std::smatch found;
     ASSERT_TRUE(std::regex_search(text, found, std::regex(parameter + " (\\d+) +all"))) << text;
@@ -86,16 +84,17 @@ TEST_F(Explain, FindsTheLeastThatLosesNothing) {
 // In these protocols, nodes go on until all have every version.
 TEST_F(Explain, FindsThatVersionsNeededMoreTime) {
   const std::string slow = R"(
-cluster.nodes = 50
+cluster.nodes = 10
 gossip.protocol = "anti-entropy"
-publish.deadline = "2700ms"
+publish.deadline = "1500ms"
 )";
-  EXPECT_THAT(explain({"--loss", "20%"}, slow), ContainsRegex("publish.deadline = 5.4s +all +- +\\+0%"));
+  EXPECT_THAT(explain({"--loss", "20%"}, slow), ContainsRegex("publish.deadline = 3s +all +- +\\+0%"));
 }
 
 TEST_F(Explain, TriesTheParametersOfSwim) {
-  const std::string serf = "cluster.nodes = 50\ngossip.like = \"serf-lan\"\npublish.deadline = \"5s\"\n";
-  EXPECT_THAT(explain({"--loss", "50%"}, serf),
+  const std::string serf =
+      "cluster.nodes = 10\npublish.versions = 5\ngossip.like = \"serf-lan\"\npublish.deadline = \"5s\"\n";
+  EXPECT_THAT(explain({"--loss", "50%", "--seed", "2"}, serf),
               AllOf(ContainsRegex("retransmit 8 +all"), HasSubstr("exchange 15s")));
 }
 

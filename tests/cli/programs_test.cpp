@@ -159,7 +159,7 @@ INSTANTIATE_TEST_SUITE_P(All, Examples,
 // `try` sends questions to the program and recognises its workload by the answers. The nodes of this program
 // exchange their sums through seq-kv, a service that Hearsay provides.
 TEST(Programs, AreTriedInWhatTheyDo) {
-  const Ended ended = Process({"try", "python3", kPrograms + "counter.py"}).wait();
+  const Ended ended = Process({"try", "--for", "3s", "python3", kPrograms + "counter.py"}).wait();
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
   EXPECT_THAT(unwrapped(ended.out), HasSubstr("a program for Maelstrom's \"g-counter\""));
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sched.h>
 
 #include <charconv>
 #include <filesystem>
@@ -157,7 +158,7 @@ TEST_F(Sweep, SurvivesKills) {
     const std::string log = store() + "-wal";
     const std::uintmax_t enough = size_of(log) + 1 + random() % 60'000;
     Process process(command(grid, text));
-    while (size_of(log) < enough && !process.has_ended()) continue;
+    while (size_of(log) < enough && !process.has_ended()) sched_yield();
     process.signal(SIGKILL);
     const Ended ended = process.wait();
     if (ended.exit_code != -SIGKILL) break;

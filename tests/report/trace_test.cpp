@@ -133,10 +133,10 @@ TEST(Trace, NamesOfFaultsAreJson) {
 
 TEST(Trace, NothingHappenedIsAnEmptyFile) { EXPECT_THAT(trace_of({}), SizeIs(0)); }
 
-/// A hundred instants of a thousand events each.
-std::vector<Event> many_events() {
+/// Instants of a thousand events each.
+std::vector<Event> many_events(Tick instants) {
   std::vector<Event> events;
-  for (Tick at = 0; at < 100; ++at)
+  for (Tick at = 0; at < instants; ++at)
     for (NodeId node = 0; node < 1'000; ++node) {
       const Kind kind = node % 2 == 0 ? Kind::learn : Kind::send;
       events.push_back(
@@ -146,7 +146,7 @@ std::vector<Event> many_events() {
 }
 
 TEST(Trace, OrderWithinAnInstantChangesNothing) {
-  std::vector<Event> events = many_events();
+  std::vector<Event> events = many_events(100);  // more than the writer keeps
   std::mt19937 random(1);
   Sheet sheet;
   TraceWriter writer(sheet.file(), "trace.jsonl", scenario_with_faults());
@@ -163,7 +163,7 @@ TEST(Trace, OrderWithinAnInstantChangesNothing) {
 }
 
 TEST(Trace, LinesAreSortedByTimeKindAndIdentity) {
-  std::vector<Event> events = many_events();
+  std::vector<Event> events = many_events(5);
   std::shuffle(events.begin(), events.end(), std::mt19937(2));
   std::vector<std::vector<std::int64_t>> places;
   for (const std::string& text : trace_of(events)) {

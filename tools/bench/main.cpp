@@ -54,6 +54,9 @@ void add_sim(CLI::App& app, sim::Plan& plan) {
       ->check(CLI::Range(10U, 100'000'000U))
       ->capture_default_str();
   word->add_option("--runs", plan.runs, "Runs of each")->check(CLI::Range(1, 1'000))->capture_default_str();
+  word->add_option("--total-nodes", plan.total_nodes,
+                   "Repeat small clusters until a run has this many nodes in all")
+      ->capture_default_str();
   word->add_flag("--brief", plan.brief, "Without what takes longest");
   word->callback([&plan] { sim::run_plan(plan); });
 }

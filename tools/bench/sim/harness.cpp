@@ -49,9 +49,8 @@ std::vector<Entry> entries_of(const Plan& plan) {
 }
 
 /// How many seeds make a run long enough to be measured.
-std::uint32_t seeds_of(const Trial& trial) {
-  constexpr std::uint32_t kNodes = 1'000'000;
-  return trial.scenario == "versions" ? 1 : std::max(1U, kNodes / trial.nodes);
+std::uint32_t seeds_of(const Trial& trial, const Plan& plan) {
+  return trial.scenario == "versions" ? 1 : std::max(1U, plan.total_nodes / trial.nodes);
 }
 
 Sample start(const Trial& trial, std::uint32_t seeds) {
@@ -69,7 +68,7 @@ Results measure(const Plan& plan) {
   for (std::uint32_t run = 0; run < plan.runs; ++run) {
     fmt::print(stderr, "run {} of {}\n", run + 1, plan.runs);
     for (const auto& [trial, once] : entries)
-      if (run == 0 || !once) results.add(trial, start(trial, seeds_of(trial)));
+      if (run == 0 || !once) results.add(trial, start(trial, seeds_of(trial, plan)));
   }
   return results;
 }

@@ -12,7 +12,8 @@ namespace hearsay::bench::sim {
 struct Plan {
   std::vector<std::uint32_t> nodes = {10, 100, 1'000, 100'000, 1'000'000, 10'000'000};
   std::uint32_t runs = 7;
-  bool brief = false;  ///< leaves out what takes long and is run only once
+  std::uint32_t total_nodes = 1'000'000;  ///< a run has as many seeds as give this many nodes in all
+  bool brief = false;                     ///< leaves out what takes long and is run only once
 };
 
 /// Runs the plan. Prints one table of medians for each size to stdout, then the performance limits. Throws
