@@ -97,7 +97,8 @@ HEARSAY_AVX2 std::size_t philox_lanes(std::uint64_t key, std::size_t count, cons
 
 std::array<std::uint32_t, 4> philox(std::uint64_t key, std::array<std::uint32_t, 4> counter) {
   const philox4x32_key_t halves = {{static_cast<std::uint32_t>(key), static_cast<std::uint32_t>(key >> 32)}};
-  const philox4x32_ctr_t drawn = philox4x32({{counter[0], counter[1], counter[2], counter[3]}}, halves);
+  const philox4x32_ctr_t words = {{counter[0], counter[1], counter[2], counter[3]}};
+  const philox4x32_ctr_t drawn = philox4x32(words, halves);
   return {drawn.v[0], drawn.v[1], drawn.v[2], drawn.v[3]};
 }
 
