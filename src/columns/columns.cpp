@@ -79,6 +79,7 @@ class Columns final : private faults::NodeControl {
         targets_(scenario.seed, scenario.cluster.nodes),
         tries_(scenario),
         down_(scenario.cluster.nodes),
+        was_down_(scenario.cluster.nodes),
         counts_from_(scenario.cluster.nodes),
         pulse_(observer) {}
 
@@ -158,6 +159,7 @@ class Columns final : private faults::NodeControl {
   bool kill(NodeId node, bool wipe) override {
     if (down_.test(node)) return false;
     down_.set(node);
+    was_down_.set(node);
     ++downs_;
     ledger_.down(node);
     if (wipe) ledger_.wiped(node);
@@ -260,19 +262,40 @@ class Columns final : private faults::NodeControl {
   void send_round(const Rounds::Due& due, Tick last) {
     const Tick until = std::min(last, network_.faults().open_until(due.at) - 1);
     const Duration offset = schedule_.offset(due.round);
-    const bool all_have_rounds = downs_ == 0 && counts_from_.empty();
-    std::size_t senders = 0;
-    rounds_.take(due, until, kMostSenders, [&, senders = &senders](NodeId node, Tick learned) {
-      from_[*senders] = node;
-      at_[*senders] = learned + offset;
-      *senders += all_have_rounds || has_rounds(node, learned) ? 1 : 0;
+    std::size_t taken = 0;
+    rounds_.take(due, until, kMostSenders, [&](NodeId node, Tick learned) {
+      from_[taken] = node;
+      at_[taken++] = learned + offset;
     });
-    for (std::size_t i = 0; i < senders; ++i) life_[i] = ledger_.life(from_[i]);
+    const std::size_t senders = keep_senders_with_rounds(taken, offset);
     if (senders == 0) return settle_if_over(due.version, due.at);
     batch_.start(due.version, ledger_.version(due.version), due.round, fanout_,
                  std::span(from_).first(senders), std::span(life_).first(senders),
                  std::span(at_).first(senders));
     send_batch(senders);
+  }
+
+  /// Removes the senders that lost their rounds, and looks up the lives of the others. Returns how many are
+  /// left.
+  std::size_t keep_senders_with_rounds(std::size_t senders, Duration offset) {
+    std::fill_n(life_.begin(), senders, 0);
+    if (downs_ == 0 && counts_from_.empty()) return senders;
+    marks_.resize(senders);
+    was_down_.test(std::span(from_).first(senders), marks_.data());
+    std::size_t kept = senders;
+    for_each_nonzero(marks_, [&](std::size_t i) {
+      life_[i] = ledger_.life(from_[i]);
+      if (has_rounds(from_[i], at_[i] - offset)) return;
+      at_[i] = kNever;
+      kept = std::min(kept, i);
+    });
+    for (std::size_t i = kept; i < senders; ++i) {
+      from_[kept] = from_[i];
+      life_[kept] = life_[i];
+      at_[kept] = at_[i];
+      kept += at_[i] != kNever ? 1 : 0;
+    }
+    return kept;
   }
 
   void send_batch(std::size_t senders) {
@@ -389,6 +412,7 @@ class Columns final : private faults::NodeControl {
   Targets targets_;
   run::Tries tries_;
   Bits down_;
+  Bits was_down_;
   NodeId downs_ = 0;
   Sparse<Tick> counts_from_;  // a node has no rounds for versions learned before this time
   run::Pulse pulse_;
@@ -413,6 +437,7 @@ class Columns final : private faults::NodeControl {
   std::array<NodeId, kMostSenders> from_ = {};
   std::array<Life, kMostSenders> life_ = {};
   std::array<Tick, kMostSenders> at_ = {};
+  std::vector<std::uint8_t> marks_;    // for the senders of a batch: it was down at some time
   std::vector<std::uint8_t> known_;    // marks for the messages of a batch: the receiver holds the version
   std::vector<std::uint8_t> travels_;  // the same: it is not certain what comes of it
   std::vector<Arrival> unheld_;        // what arrived and may teach something

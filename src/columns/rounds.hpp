@@ -95,9 +95,12 @@ void Rounds::take(const Due& due, Tick until, std::size_t most, Sends sends) {
   const Tick last = until - schedule_.offset(due.round);
   const std::uint64_t end = due.round == 1 ? log.end() : log.passed[due.round - 2];
   const std::uint64_t begin = passed;
-  for (auto learning = log.learnings.begin() + static_cast<std::ptrdiff_t>(passed - log.gone);
-       passed < end && passed - begin < most && log.time_of(*learning) <= last; ++passed, ++learning)
+  const std::uint64_t room = std::min<std::uint64_t>(end - begin, most);
+  std::uint64_t taken = 0;  // a local stays in a register
+  for (auto learning = log.learnings.begin() + static_cast<std::ptrdiff_t>(begin - log.gone);
+       taken < room && log.time_of(*learning) <= last; ++taken, ++learning)
     sends(node_of(*learning), log.time_of(*learning));
+  passed += taken;
   due_.pop();
   if (passed < end) schedule(due.version, due.round);
   if (due.round < schedule_.rounds) {
