@@ -154,6 +154,10 @@ void explain_version(const Scenario& scenario, Version version, const ExplainOpt
   options.outputs.say("\n");
   if (record == outcome.versions.end())
     return options.outputs.say_line(fmt::format("no node acknowledged version {}", version));
+  const std::string wrong = wrong_with(version, outcome);
+  if (scenario.programs.workload == "g-counter")
+    return options.outputs.say_line("Hearsay sees only the sums of a counter, and cannot follow a version" +
+                                    (wrong.empty() ? "" : "; " + wrong));
   std::string text =
       fmt::format("version {}{} reached {} of {} nodes", version,
                   record->write ? ", or a newer value of its key," : "", record->holding, record->required);
@@ -161,10 +165,11 @@ void explain_version(const Scenario& scenario, Version version, const ExplainOpt
   if (last && record->holding < record->required && last->at > record->published + scenario.publish.deadline)
     text += " before it counted as lost";
   if (last && (record->holding > 0 || !outcome.programs))
-    text += fmt::format("; {} learned it last, from {} at {}", node(last->to, scenario),
-                        node(last->from, scenario), scenario::format_duration(last->at));
+    text += fmt::format("; {} learned it last,{} at {}", node(last->to, scenario),
+                        last->from == last->to ? "" : " from " + node(last->from, scenario),
+                        scenario::format_duration(last->at));
   options.outputs.say_line(text);
-  if (const std::string wrong = wrong_with(version, outcome); !wrong.empty()) options.outputs.say_line(wrong);
+  if (!wrong.empty()) options.outputs.say_line(wrong);
   say_missed(scenario, witness.missed(), options.outputs);
 }
 
@@ -283,6 +288,8 @@ int explain(const ExplainOptions& options) {
     options.outputs.say_line("no version is lost");
   else if (!say_failing(scenario, before, options.outputs))
     options.outputs.say("no version is lost; " + where_any_is_lost(scenario, options));
+  if (!lost.empty() && before.programs && !before.programs->crashes.empty())
+    options.outputs.say_line(before.programs->crashes.front().text);
   if (has_real_time)
     options.outputs.say_line("in real time no run repeats exactly: some differences are only chance");
   if (options.version) explain_version(scenario, *options.version, options);

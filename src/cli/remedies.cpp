@@ -153,11 +153,15 @@ std::vector<Remedy> try_each(const std::vector<Changed>& changed, const Outcome&
     line.say("trying " + changed[i].with, static_cast<double>(i) / static_cast<double>(changed.size()));
     lock.unlock();
     const Outcome after = run_again(changed[i].scenario);
-    if (!after.interrupted) tried[i] = remedy_of(changed[i], before, after);
+    // If more nodes crash, fewer must get each version. That is no remedy.
+    const bool crashes_more =
+        after.programs && after.programs->crashes.size() > before.programs->crashes.size();
+    if (!after.interrupted && !crashes_more) tried[i] = remedy_of(changed[i], before, after);
   });
   std::vector<Remedy> all;
   for (std::size_t i = 0; i < changed.size(); ++i)
-    if (!changed[i].only_if_it_saves || !tried[i].saves.empty()) all.push_back(std::move(tried[i]));
+    if (!tried[i].with.empty() && (!changed[i].only_if_it_saves || !tried[i].saves.empty()))
+      all.push_back(std::move(tried[i]));
   return all;
 }
 
