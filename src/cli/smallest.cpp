@@ -274,6 +274,7 @@ class Shrinking {
     if (!flaw->should.empty()) end += ' ' + sentence_of(std::string(flaw->should));
     std::istringstream lines(report::wrapped(end, 0, kStoryWidth));
     for (std::string line; std::getline(lines, line);) story.push_back(line);
+    if (is_over()) story.emplace_back("The time ran out. `hearsay shrink` may find a smaller run.");
     return Smallest{toml, std::move(story), runs_};
   }
 

@@ -11,6 +11,7 @@ namespace hearsay::processes {
 namespace {
 
 constexpr std::string_view kKeep = "a node should keep every version that it receives";
+constexpr std::string_view kAskOthers = "a node that comes back empty should ask others for what it lacks";
 
 std::string span(Duration time) {
   return scenario::format_duration(std::max<Duration>(time / 1000 * 1000, 0));
@@ -186,13 +187,16 @@ measure::Finding History::why_wrong_sum(Slot slot, NodeId node) const {
       fmt::format("node {} has the sum {} in the end, instead of {}", node, sum.value, added);
   if (sum.value >= std::exp2(versions()))
     return {.text = wrong + ": it counts too much",
-            .should = "a node should add each number only once, even if a message arrives twice"};
+            .should = "a sum should count each number once, however often it arrives"};
   if (sum.fell != kNever)
     return {.text = fmt::format("{}: its sum was {}, and fell at {}", wrong, sum.greatest, span(sum.fell)),
             .should = "a node should never replace a newer sum by an older one"};
   if (trail(slot, node).told_before != kNever)
-    return after(fmt::format("{}: it acknowledged {}; probably ", wrong, std::exp2(slot)),
-                 why_forgotten(slot, node));
+    return {
+        .text = fmt::format("{}: it was killed after it acknowledged {}", wrong, std::exp2(slot)),
+        .should = wiped_[node]
+                      ? kAskOthers
+                      : "a node should write to disk before it answers, and read the disk when it starts"};
   return {.text = wrong, .should = "each number should reach every node, and be added there exactly once"};
 }
 
@@ -200,9 +204,7 @@ measure::Finding History::why_wrong_sum(Slot slot, NodeId node) const {
 measure::Finding History::why_forgotten(Slot slot, NodeId node) const {
   const std::string killed = fmt::format("node {} was killed {} later and came back without it", node,
                                          span(trail(slot, node).killed - trail(slot, node).told_before));
-  if (wiped_[node])
-    return {.text = killed + ", since its folder was wiped",
-            .should = "a node that comes back empty should ask others for what it lacks"};
+  if (wiped_[node]) return {.text = killed + ", since its folder was wiped", .should = kAskOthers};
   if (forgets_all())
     return {.text = killed + ": it forgets everything when it restarts",
             .should = "a node that starts should read what it wrote to disk"};

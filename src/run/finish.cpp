@@ -30,11 +30,10 @@ void need_memory(const scenario::Scenario& scenario, double a_node, double a_hol
   const double needed = nodes * (a_node + versions * a_holder);
   static const double there_is = memory_in_bytes();
   if (needed <= there_is) return;
-  throw CannotRun(
-      fmt::format("{}: {} nodes that send {:.0f} version{} at the same time need about {:.0f} GiB of memory, "
-                  "and this machine has {:.1f} GiB; lower cluster.nodes, or raise publish.interval",
-                  scenario.file, scenario.cluster.nodes, versions, versions > 1 ? "s" : "",
-                  needed / kGibibyte, there_is / kGibibyte));
+  throw CannotRun(fmt::format(
+      "{} nodes that send {:.0f} version{} at the same time need about {:.0f} GiB of memory, "
+      "and this machine has {:.1f} GiB; lower cluster.nodes, or raise publish.interval",
+      scenario.cluster.nodes, versions, versions > 1 ? "s" : "", needed / kGibibyte, there_is / kGibibyte));
 }
 
 measure::Ledger make_ledger(const scenario::Scenario& scenario) {
