@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "tools/bench/exchange.hpp"
 #include "tools/bench/process.hpp"
 #include "tools/bench/sim/contestant.hpp"
 
