@@ -82,7 +82,9 @@ class ReorderBehind final : public MessageFault {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (eligible[i] == 0) continue;
       const Tick at = batch.at()[i];
-      Line& line = lines_[scope_.of(batch.from()[i], batch.to()[i])];
+      const std::uint64_t scope = scope_.of(batch.from()[i], batch.to()[i]);
+      if (hits[i] == 0 && !lines_.contains(scope)) continue;
+      Line& line = lines_[scope];
       ++line.came;
       for (; !line.places.empty() && line.places.front().goes_at <= line.came; line.places.pop())
         effects.holds().let_go(line.places.front().number, at);

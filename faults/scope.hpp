@@ -44,7 +44,7 @@ struct ScopeHash {
   }
 };
 
-/// What a fault remembers of each scope. Look things up in it, but never iterate over it: it has no order.
+/// What a fault remembers of each scope. It has no order, so no result may depend on one.
 template <typename T>
 using Memory = tsl::robin_map<std::uint64_t, T, ScopeHash>;
 

@@ -68,6 +68,7 @@ class Throttle final : public MessageFault {
     std::uint64_t hits = 0;
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (eligible[i] == 0) continue;
+      if (servers_.size() >= forget_from_) forget_idle(batch.at()[i]);
       Server& server = servers_[scope_.of(batch.from()[i], batch.to()[i])];
       const std::optional<Duration> wait = pass(server, batch.at()[i], units);
       if (!wait) batch.fate()[i] = mine;
@@ -86,6 +87,15 @@ class Throttle final : public MessageFault {
     Fine free;           // when the server can serve the next message
     Fifo<Tick> waiting;  // when each waiting message will be served
   };
+
+  /// An idle server acts like a new one. Most links of a large cluster are idle.
+  void forget_idle(Tick now) {
+    Memory<Server> busy(servers_.bucket_count());
+    for (const auto& [scope, server] : servers_)
+      if (server.free.up() > now) busy.emplace(scope, server);
+    servers_ = std::move(busy);
+    forget_from_ = std::max(forget_from_, 2 * servers_.size());
+  }
 
   /// How long a message that comes at `at` waits. Nothing: the queue is full, or would take longer than an
   /// hour.
@@ -106,6 +116,7 @@ class Throttle final : public MessageFault {
   Fine each_;
   std::size_t room_;
   Memory<Server> servers_;
+  std::size_t forget_from_ = 1'000;  // servers
 };
 
 std::vector<scenario::Misfit> check_throttle(const scenario::Fault& rule) {
