@@ -77,9 +77,10 @@ class Burst final : public MessageFault {
   }
 
  private:
+  /// One word, since there may be millions of links.
   struct Chain {
-    std::uint64_t messages = 0;  // so far
-    bool bad = false;
+    std::uint64_t messages : 63 = 0;  // so far
+    bool bad : 1 = false;
   };
 
   Model model_at(Tick at) const {
@@ -92,7 +93,7 @@ class Burst final : public MessageFault {
   bool loses(std::uint64_t scope, Tick at) {
     const Model model = ramped_ ? model_at(at) : model_;
     Chain& chain = chains_[scope];
-    const auto number = chain.messages++;
+    const std::uint64_t number = chain.messages++;
     const Block drawn = key_.with(scope).block(static_cast<std::uint32_t>(number),
                                                static_cast<std::uint32_t>(number >> 32), 0, 0);
     const double to_bad = number == 0 ? model.bad() : chain.bad ? 1 - model.r : model.p;
