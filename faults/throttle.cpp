@@ -116,7 +116,7 @@ class Throttle final : public MessageFault {
   Fine each_;
   std::size_t room_;
   Memory<Server> servers_;
-  std::size_t forget_from_ = 1'000;  // servers
+  std::size_t forget_from_ = 1'000;  // forget_idle runs when there are this many servers
 };
 
 std::vector<scenario::Misfit> check_throttle(const scenario::Fault& rule) {

@@ -19,7 +19,7 @@ constexpr std::size_t kMostSentences = 14;
 
 bool is_counter(const scenario::Scenario& scenario) { return scenario.programs.workload == "g-counter"; }
 
-/// The events of nodes, those of `version`, and the answers to its messages.
+/// Keeps crashes, restarts, the messages that tell `version`, and their answers.
 std::vector<Event> events_of(Version version, const std::vector<Event>& all) {
   std::vector<Event> kept;
   std::set<std::pair<NodeId, NodeId>> owes_answer;

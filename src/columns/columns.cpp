@@ -437,7 +437,7 @@ class Columns final : private faults::NodeControl {
   std::array<NodeId, kMostSenders> from_ = {};
   std::array<Life, kMostSenders> life_ = {};
   std::array<Tick, kMostSenders> at_ = {};
-  std::vector<std::uint8_t> marks_;    // for the senders of a batch: it was down at some time
+  std::vector<std::uint8_t> marks_;    // whether each sender of a batch was ever down
   std::vector<std::uint8_t> known_;    // marks for the messages of a batch: the receiver holds the version
   std::vector<std::uint8_t> travels_;  // the same: it is not certain what comes of it
   std::vector<Arrival> unheld_;        // what arrived and may teach something

@@ -117,7 +117,7 @@ class History {
   struct Sum {
     double value = 0;     // at the last read
     double greatest = 0;  // of all reads
-    Tick fell = kNever;   // since when it is below that
+    Tick fell = kNever;   // when the sum fell below `greatest`
   };
 
   const Trail& trail(Slot slot, NodeId node) const { return trails_[std::size_t{slot} * nodes_ + node]; }
@@ -134,7 +134,7 @@ class History {
   std::vector<Tick> killed_;  // for each node, when it was last killed
   std::vector<bool> wiped_;   // whether that kill wiped it
   std::vector<bool> sends_other_;
-  std::map<NodeId, Sum> sums_;  // only for counters, since each was last killed
+  std::map<NodeId, Sum> sums_;  // only counters have sums; a kill erases the sum of its node
   std::vector<Known> versions_;
   std::vector<Trail> trails_;  // by version and node
 };
