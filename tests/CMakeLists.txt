@@ -24,74 +24,82 @@ endif()
 
 add_custom_target(test_programs)
 
-# tests(NAME [WAIT] USES libraries... THREADS filter ALONE filter): one program of the files
-# tests/NAME/*_test.cpp, each of its tests known to CTest. Most presets compile them as one file. Property
-# tests use a fixed seed. Tests with Statistics in their names get the label `statistics`: they take too long
-# for the sanitizers. The thread sanitizer runs only the tests that match THREADS, since only these run
-# threads. Programs with WAIT wait for clocks and other programs. They start first and together, so that
-# computations do not delay them, and the end need not wait for them. Nothing else runs beside the test that
-# matches ALONE, since it compares times.
-function(tests name)
-  cmake_parse_arguments(TESTS "WAIT" "THREADS;ALONE" "USES" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
-  if((HEARSAY_TWO_FILES AND TESTS_USES) OR (CMAKE_UNITY_BUILD AND hearsay_sim IN_LIST TESTS_USES))
-    list(PREPEND sources ${HEARSAY_HOT_OBJECTS}) # as in src/cli/CMakeLists.txt
+# tests(ROOM [THREADS] IN group USES libraries...): adds the files tests/ROOM/*.cpp to a test program, and sets
+# ROOM_tests to its name. In the debug build each room has its own program. The other presets compile a whole
+# group as one file, since most of the time goes into templates that the rooms share. The thread sanitizer
+# takes only the rooms with THREADS.
+function(tests room)
+  cmake_parse_arguments(TESTS "THREADS" "IN" "USES" ${ARGN})
+  set(program ${room}_tests)
+  if(HEARSAY_SANITIZE STREQUAL "thread" AND NOT TESTS_THREADS)
+    add_executable(${program} EXCLUDE_FROM_ALL)
+  elseif(CMAKE_UNITY_BUILD)
+    set(program ${TESTS_IN}_tests)
   endif()
-  add_executable(${name}_tests ${sources})
-  if(NOT HEARSAY_SANITIZE STREQUAL "thread")
-    set(TESTS_THREADS *)
+  if(NOT TARGET ${program})
+    test_program(${program} ${TESTS_IN})
   endif()
-  if(TESTS_THREADS)
-    add_dependencies(test_programs ${name}_tests)
+  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/*.cpp)
+  target_sources(${program} PRIVATE ${sources})
+  target_link_libraries(${program} PRIVATE ${TESTS_USES})
+  set(${room}_tests ${program} PARENT_SCOPE)
+endfunction()
+
+# Makes a program, and tells CTest its tests. Property tests use a fixed seed. Tests with Statistics in their
+# names take too long for the sanitizers. The group `outer` waits for clocks and other programs, so it starts
+# first. Nothing runs beside LatenciesAgree, since it compares times.
+function(test_program program group)
+  add_executable(${program})
+  if(CMAKE_UNITY_BUILD)
+    target_sources(${program} PRIVATE ${HEARSAY_HOT_OBJECTS}) # as in src/cli/CMakeLists.txt
   endif()
-  target_include_directories(${name}_tests PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(${name}_tests PRIVATE ${TESTS_USES} hearsay_test_support)
-  target_precompile_headers(${name}_tests REUSE_FROM hearsay_test_support)
+  add_dependencies(test_programs ${program})
+  target_link_libraries(${program} PRIVATE hearsay_test_support)
+  target_precompile_headers(${program} REUSE_FROM hearsay_test_support)
   set(cost 0)
-  if(TESTS_WAIT)
+  if(group STREQUAL "outer")
     set(cost 1000)
   endif()
   if(HEARSAY_SANITIZE)
-    tests_in_shards(${name} "${TESTS_THREADS}" ${cost})
+    tests_in_shards(${program} ${cost})
     return()
   endif()
-  set(known_to_ctest TEST_PREFIX "${name}/" DISCOVERY_MODE PRE_TEST)
-  set(properties PROPERTIES TIMEOUT 120 COST ${cost} ENVIRONMENT RC_PARAMS=seed=1)
-  gtest_discover_tests(${name}_tests ${known_to_ctest} TEST_FILTER "-*Statistics*" ${properties})
-  gtest_discover_tests(${name}_tests ${known_to_ctest} TEST_FILTER "*Statistics*-${TESTS_ALONE}"
-                       ${properties} LABELS statistics)
-  if(TESTS_ALONE)
-    gtest_discover_tests(${name}_tests ${known_to_ctest} TEST_FILTER "${TESTS_ALONE}"
-                         ${properties} LABELS statistics RUN_SERIAL TRUE)
-  endif()
+  set(usual DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120 COST ${cost} ENVIRONMENT RC_PARAMS=seed=1)
+  gtest_discover_tests(${program} TEST_FILTER "-*Statistics*" ${usual})
+  gtest_discover_tests(${program} TEST_FILTER "*Statistics*-*.LatenciesAgree" ${usual} LABELS statistics)
+  gtest_discover_tests(${program} TEST_FILTER "*.LatenciesAgree" ${usual} LABELS statistics RUN_SERIAL TRUE)
 endfunction()
 
-# Under a sanitizer a program takes long to start. So each start runs a sixth of the tests that match
-# `filter`, or a twelfth of those that wait, since these take longest.
-function(tests_in_shards name filter cost)
-  if(NOT filter)
-    return()
-  endif()
-  set(shards 6)
-  if(cost)
-    set(shards 12)
-  endif()
-  math(EXPR last "${shards} - 1")
-  foreach(shard RANGE ${last})
-    add_test(NAME ${name}/${shard} COMMAND ${name}_tests --gtest_brief=1 --gtest_filter=${filter}-*Statistics*)
-    set_tests_properties(${name}/${shard} PROPERTIES TIMEOUT 600 COST ${cost} ENVIRONMENT
-                         "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=${shards};GTEST_SHARD_INDEX=${shard}")
+# Under a sanitizer a program takes long to start. So each start runs a sixteenth of its tests.
+function(tests_in_shards program cost)
+  foreach(shard RANGE 15)
+    add_test(NAME ${program}/${shard} COMMAND ${program} --gtest_brief=1 --gtest_filter=-*Statistics*)
+    set_tests_properties(${program}/${shard} PROPERTIES TIMEOUT 600 COST ${cost} ENVIRONMENT
+                         "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=16;GTEST_SHARD_INDEX=${shard}")
   endforeach()
 endfunction()
 
-tests(house)
-tests(base     USES hearsay_base)
-tests(scenario USES hearsay_scenario)
-tests(measure  USES hearsay_measure)
-tests(faults   USES hearsay_faults hearsay_protocol)
-tests(sim      USES hearsay_sim hearsay_theory)
-tests(run      USES hearsay_sim hearsay_theory)
-target_sources(run_tests PRIVATE sim/any_scenario.cpp)
+set(json nlohmann_json::nlohmann_json)
+tests(house     IN inner)
+tests(base      IN inner USES hearsay_base)
+tests(scenario  IN inner USES hearsay_scenario)
+tests(measure   IN inner USES hearsay_measure)
+tests(faults    IN inner USES hearsay_faults hearsay_protocol)
+tests(sim       IN inner USES hearsay_sim hearsay_theory)
+tests(run       IN inner USES hearsay_sim hearsay_theory)
+tests(theory    IN inner USES hearsay_theory hearsay_faults hearsay_protocol)
+tests(verdict   IN inner USES hearsay_verdict)
+tests(baseline  IN inner USES hearsay_baseline)
+tests(control   IN outer USES hearsay_control hearsay_protocol ${json})
+tests(report    IN outer USES hearsay_report ${json} pugixml::pugixml)
+tests(page      IN outer USES hearsay_page hearsay_sim ${json})
+tests(repeat    IN outer USES hearsay_repeat THREADS)
+tests(store     IN outer USES hearsay_store THREADS)
+tests(live      IN outer USES hearsay_live hearsay_theory ${json} CURL::libcurl PkgConfig::EVENT THREADS)
+tests(worlds    IN outer USES hearsay_sim hearsay_live)
+tests(processes IN outer USES hearsay_processes)
+tests(cli       IN outer USES hearsay_cli ${json})
+target_sources(${run_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)
 
 # run/example_test.cpp includes the exact example of this page.
 set(page ${PROJECT_SOURCE_DIR}/docs/add-a-protocol.md)
@@ -99,28 +107,14 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
 file(READ ${page} example)
 string(REGEX REPLACE ".*```cpp\n([^`]*)```.*" "\\1" example "${example}")
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/example/flood.cpp CONTENT "${example}")
-target_include_directories(run_tests PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+target_include_directories(${run_tests} PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 
-tests(live WAIT USES hearsay_live hearsay_theory nlohmann_json::nlohmann_json CURL::libcurl
-               PkgConfig::EVENT
-               THREADS *)
-tests(worlds WAIT USES hearsay_sim hearsay_live ALONE *.LatenciesAgree)
-tests(repeat   USES hearsay_repeat THREADS *)
-tests(control  USES hearsay_control hearsay_protocol nlohmann_json::nlohmann_json)
-tests(theory   USES hearsay_theory hearsay_faults hearsay_protocol)
-tests(verdict  USES hearsay_verdict)
-tests(baseline USES hearsay_baseline)
-tests(store    USES hearsay_store THREADS *AtOnce.*)
-tests(report   USES hearsay_report nlohmann_json::nlohmann_json pugixml::pugixml)
-tests(page     USES hearsay_page hearsay_sim nlohmann_json::nlohmann_json)
-tests(processes WAIT USES hearsay_processes)
-tests(cli WAIT USES hearsay_cli nlohmann_json::nlohmann_json)
 add_executable(example_node ${PROJECT_SOURCE_DIR}/examples/broadcast.cpp)
 target_link_libraries(example_node PRIVATE nlohmann_json::nlohmann_json Threads::Threads)
 target_compile_options(example_node PRIVATE -O0)
 target_compile_features(example_node PRIVATE cxx_std_20)
-target_compile_definitions(cli_tests PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_FILE:example_node>")
-add_dependencies(cli_tests hearsay example_node)
+target_compile_definitions(${cli_tests} PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_FILE:example_node>")
+add_dependencies(${cli_tests} hearsay example_node)
 
 # A node speaks plain HTTP, so a peer can be written in any language. The test needs the program hearsay,
 # which is not built for the thread sanitizer.

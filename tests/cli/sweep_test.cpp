@@ -244,7 +244,8 @@ TEST_F(Sweep, WhoHasTheStoreLockedIsTold) {
   ours.run("BEGIN IMMEDIATE");
   const Ended ended = sweep({});
   EXPECT_EQ(ended.exit_code, 69);
-  EXPECT_THAT(ended.err, HasSubstr(fmt::format("it.db is locked by process {} (cli_tests)", getpid())));
+  EXPECT_THAT(ended.err, HasSubstr(fmt::format("it.db is locked by process {} ({})", getpid(),
+                                               program_invocation_short_name)));
 }
 
 TEST_F(Sweep, BadInputEndsWith64AndStartsNothing) {

@@ -72,7 +72,7 @@ std::vector<std::string> trace_of(const std::vector<Event>& events, std::optiona
 
 Event learn(Tick at, NodeId node) { return {.at = at, .kind = Kind::learn, .version = 1, .to = node}; }
 
-TEST(Trace, ALineHasTheKeysOfItsKind) {
+TEST(TraceFile, ALineHasTheKeysOfItsKind) {
   const Event send = {.at = 2, .kind = Kind::send, .version = 1, .from = kInitiator, .index = 2, .to = 5};
   Event taken = send;
   taken.from = 4;
@@ -103,24 +103,24 @@ TEST(Trace, ALineHasTheKeysOfItsKind) {
                   R"({"t_us":3,"event":"publish","version":9223372036854775807})"));
 }
 
-TEST(Trace, FaultsOpenAndClose) {
+TEST(TraceFile, FaultsOpenAndClose) {
   EXPECT_THAT(trace_of({{.at = 3, .kind = Kind::open, .fate = 2}, {.at = 4, .kind = Kind::close, .fate = 2}}),
               ElementsAre(R"({"t_us":3,"event":"open","fault":"bad wifi"})",
                           R"({"t_us":4,"event":"close","fault":"bad wifi"})"));
 }
 
-TEST(Trace, AMessageMayTellSeveralVersionsOrNone) {
+TEST(TraceFile, AMessageMayTellSeveralVersionsOrNone) {
   EXPECT_THAT(trace_of({{.kind = Kind::deliver, .version = 9, .more = {3, 12}}, {.kind = Kind::fail}}),
               ElementsAre(R"({"t_us":0,"event":"deliver","versions":[9,3,12],"from":0,"to":0})",
                           R"({"t_us":0,"event":"fail","versions":[],"from":0,"to":0})"));
 }
 
-TEST(Trace, LinesOfOneOfSeveralRunsBeginWithItsNumber) {
+TEST(TraceFile, LinesOfOneOfSeveralRunsBeginWithItsNumber) {
   EXPECT_THAT(trace_of({{.at = 3, .kind = Kind::commit, .version = 9}}, 12),
               ElementsAre(R"({"run":12,"t_us":3,"event":"commit","version":9})"));
 }
 
-TEST(Trace, NamesOfFaultsAreJson) {
+TEST(TraceFile, NamesOfFaultsAreJson) {
   scenario::Scenario scenario;
   scenario.faults.resize(1);
   scenario.faults[0].name = "a \"fault\"\n";
@@ -131,7 +131,7 @@ TEST(Trace, NamesOfFaultsAreJson) {
   EXPECT_EQ(Json::parse(sheet.lines().at(0)).at("fault"), "a \"fault\"\n");
 }
 
-TEST(Trace, NothingHappenedIsAnEmptyFile) { EXPECT_THAT(trace_of({}), SizeIs(0)); }
+TEST(TraceFile, NothingHappenedIsAnEmptyFile) { EXPECT_THAT(trace_of({}), SizeIs(0)); }
 
 /// Instants of a thousand events each.
 std::vector<Event> many_events(Tick instants) {
@@ -145,7 +145,7 @@ std::vector<Event> many_events(Tick instants) {
   return events;
 }
 
-TEST(Trace, OrderWithinAnInstantChangesNothing) {
+TEST(TraceFile, OrderWithinAnInstantChangesNothing) {
   std::vector<Event> events = many_events(100);  // more than the writer keeps
   std::mt19937 random(1);
   Sheet sheet;
@@ -162,7 +162,7 @@ TEST(Trace, OrderWithinAnInstantChangesNothing) {
   EXPECT_EQ(lines, trace_of(events));
 }
 
-TEST(Trace, LinesAreSortedByTimeKindAndIdentity) {
+TEST(TraceFile, LinesAreSortedByTimeKindAndIdentity) {
   std::vector<Event> events = many_events(5);
   std::shuffle(events.begin(), events.end(), std::mt19937(2));
   std::vector<std::vector<std::int64_t>> places;
@@ -188,12 +188,12 @@ std::size_t told_before_writing(Tick instants_apart) {
   return told;
 }
 
-TEST(Trace, WhatIsPastIsNotHeldForLong) {
+TEST(TraceFile, WhatIsPastIsNotHeldForLong) {
   EXPECT_LT(told_before_writing(1), 100'000U);
   EXPECT_EQ(told_before_writing(0), 1'000'000U) << "more events of the current instant may come";
 }
 
-TEST(Trace, EventsOfTheInstantReachedAreStillToCome) {
+TEST(TraceFile, EventsOfTheInstantReachedAreStillToCome) {
   Sheet sheet;
   TraceWriter writer(sheet.file(), "trace.jsonl", scenario_with_faults());
   for (NodeId node = 0; node < 100'000; ++node) writer.happened(learn(5, node + 1));
@@ -206,7 +206,7 @@ TEST(Trace, EventsOfTheInstantReachedAreStillToCome) {
             R"({"t_us":5,"event":"learn","version":1,"node":0,"life":0,"from":0,"sent_us":0})");
 }
 
-TEST(Trace, AnEventOfThePastIsABug) {
+TEST(TraceFile, AnEventOfThePastIsABug) {
   Sheet sheet;
   TraceWriter writer(sheet.file(), "trace.jsonl", scenario_with_faults());
   writer.reached(10);
@@ -214,7 +214,7 @@ TEST(Trace, AnEventOfThePastIsABug) {
   EXPECT_THROW(writer.happened(learn(9, 1)), Bug);
 }
 
-TEST(Trace, AFullDiskIsSaidAtTheEndAndKnownBefore) {
+TEST(TraceFile, AFullDiskIsSaidAtTheEndAndKnownBefore) {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> full(std::fopen("/dev/full", "w"), &std::fclose);
   ASSERT_NE(full, nullptr);
   TraceWriter writer(full.get(), "trace.jsonl", scenario_with_faults());
@@ -228,7 +228,7 @@ TEST(Trace, AFullDiskIsSaidAtTheEndAndKnownBefore) {
               ThrowsMessage<CannotRun>(HasSubstr("cannot write trace.jsonl: No space left on device")));
 }
 
-TEST(Trace, AFullDiskIsSaidOfAShortTraceToo) {
+TEST(TraceFile, AFullDiskIsSaidOfAShortTraceToo) {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> full(std::fopen("/dev/full", "w"), &std::fclose);
   ASSERT_NE(full, nullptr);
   TraceWriter writer(full.get(), "trace.jsonl", scenario_with_faults());

@@ -35,7 +35,7 @@ std::vector<std::pair<Tick, Life>> bursts_of_node_0(const VirtualWorld& world) {
   return bursts;
 }
 
-TEST(Kill, WithoutOneEverythingArrives) {
+TEST(KillInARun, WithoutOneEverythingArrives) {
   VirtualWorld world(kCluster);
   const measure::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.sent, 3U + 3 * 2 * 3);
@@ -45,7 +45,7 @@ TEST(Kill, WithoutOneEverythingArrives) {
   EXPECT_THAT(bursts_of_node_0(world), ElementsAre(std::pair(1011, 0), std::pair(1021, 0)));
 }
 
-TEST(Kill, RoundsToComeAreGoneAndWhatReachesADeadNodeFails) {
+TEST(KillInARun, RoundsToComeAreGoneAndWhatReachesADeadNodeFails) {
   VirtualWorld world(kill("1005ms", ""));
   const measure::Outcome outcome = world.run();
   EXPECT_THAT(bursts_of_node_0(world), IsEmpty());
@@ -55,7 +55,7 @@ TEST(Kill, RoundsToComeAreGoneAndWhatReachesADeadNodeFails) {
   EXPECT_THAT(world.changes(), ElementsAre(Change{1005 * kMillisecond, 0, false}));
 }
 
-TEST(Kill, OneThatKeptItsStateStartsNoNewRounds) {
+TEST(KillInARun, OneThatKeptItsStateStartsNoNewRounds) {
   VirtualWorld world(kill("1005ms", "state = \"keep\"\nrestart_after = \"10ms\""));
   const measure::Outcome outcome = world.run();
   EXPECT_THAT(bursts_of_node_0(world), IsEmpty());
@@ -66,7 +66,7 @@ TEST(Kill, OneThatKeptItsStateStartsNoNewRounds) {
               ElementsAre(Change{1005 * kMillisecond, 0, false}, Change{1015 * kMillisecond, 0, true}));
 }
 
-TEST(Kill, OneThatWasWipedLearnsAfreshInItsNextLife) {
+TEST(KillInARun, OneThatWasWipedLearnsAfreshInItsNextLife) {
   VirtualWorld world(kill("1005ms", "restart_after = \"10ms\""));
   const measure::Outcome outcome = world.run();
   EXPECT_THAT(bursts_of_node_0(world), ElementsAre(std::pair(1032, 1), std::pair(1042, 1)));
@@ -78,7 +78,7 @@ TEST(Kill, OneThatWasWipedLearnsAfreshInItsNextLife) {
 
 // A wiped node gets the old version back, and would tell it in five rounds of 1 s. It is killed before that,
 // 400 times.
-TEST(Kill, MayComeAnyNumberOfTimesWhileANodeTellsAnOldVersionAgain) {
+TEST(KillInARun, MayComeAnyNumberOfTimesWhileANodeTellsAnOldVersionAgain) {
   VirtualWorld world(R"(
 cluster.nodes = 3
 gossip = { protocol = "push-pull", exchange = "20ms" }
@@ -95,20 +95,20 @@ restart_after = "100ms"
   EXPECT_GE(world.engine().ledger().record(0).learnings, 380U) << "it lacked the version most of the time";
 }
 
-TEST(Kill, AWipedOneThatNobodyTellsAgainHoldsNothing) {
+TEST(KillInARun, AWipedOneThatNobodyTellsAgainHoldsNothing) {
   const measure::Outcome outcome = VirtualWorld(kill("1021500us", "restart_after = \"10ms\"")).run();
   EXPECT_EQ(outcome.versions[0].end, measure::End::committed);
   EXPECT_EQ(outcome.versions[0].holding, 2U);
 }
 
-TEST(Kill, WhatItHasSentIsOnTheWireAndArrives) {
+TEST(KillInARun, WhatItHasSentIsOnTheWireAndArrives) {
   const measure::Outcome outcome = VirtualWorld(kill("1011500us", "")).run();
   EXPECT_EQ(outcome.messages.sent, 3U + 3 * 3 + 2 * 3);
   EXPECT_EQ(outcome.messages.failed, 3U + 2) << "only messages to node 0 fail";
 }
 
 // In each instant, faults on nodes act first.
-TEST(Kill, ComesBeforeTheArrivalsAndRoundsOfItsInstant) {
+TEST(KillInARun, ComesBeforeTheArrivalsAndRoundsOfItsInstant) {
   const measure::Outcome arrival = VirtualWorld(kill("1001ms", "")).run();
   EXPECT_EQ(arrival.versions[0].learnings, 2U);
   EXPECT_EQ(arrival.messages.failed, 1U + 4);
@@ -117,13 +117,13 @@ TEST(Kill, ComesBeforeTheArrivalsAndRoundsOfItsInstant) {
   EXPECT_THAT(bursts_of_node_0(round), IsEmpty());
 }
 
-TEST(Kill, ARestartComesBeforeTheArrivalsOfItsInstant) {
+TEST(KillInARun, ARestartComesBeforeTheArrivalsOfItsInstant) {
   VirtualWorld world(kill("1s", "restart_after = \"1ms\""));
   EXPECT_EQ(world.run().messages.failed, 0U);
   EXPECT_THAT(bursts_of_node_0(world), ElementsAre(std::pair(1011, 1), std::pair(1021, 1)));
 }
 
-TEST(Kill, ARestartAtOnceLosesTheRoundsAllTheSame) {
+TEST(KillInARun, ARestartAtOnceLosesTheRoundsAllTheSame) {
   VirtualWorld kept(kill("1005ms", "state = \"keep\"\nrestart_after = \"0s\""));
   EXPECT_EQ(kept.run().messages.failed, 0U);
   EXPECT_THAT(bursts_of_node_0(kept), IsEmpty());
@@ -132,14 +132,14 @@ TEST(Kill, ARestartAtOnceLosesTheRoundsAllTheSame) {
   EXPECT_THAT(bursts_of_node_0(wiped), ElementsAre(std::pair(1011, 1), std::pair(1021, 1)));
 }
 
-TEST(Kill, RoundsOfAFormerLifeDoNotMixWithThoseOfThisOne) {
+TEST(KillInARun, RoundsOfAFormerLifeDoNotMixWithThoseOfThisOne) {
   VirtualWorld world(kill("1011500us", "restart_after = \"100us\""));
   world.run();
   EXPECT_THAT(bursts_of_node_0(world),
               ElementsAre(std::pair(1011, 0), std::pair(1022, 1), std::pair(1032, 1)));
 }
 
-TEST(Kill, IsEvidentIfItActedWhileAVersionWasUnsettled) {
+TEST(KillInARun, IsEvidentIfItActedWhileAVersionWasUnsettled) {
   const auto evidence = [](const std::string& at, const std::string& more = "") {
     return VirtualWorld(kill(at, more)).run().faults[0];
   };

@@ -21,7 +21,7 @@ std::string second(const std::string& kind, const std::string& more) {
   return on_node_0(kind, more, "second");
 }
 
-TEST(Pause, RoundsThatAreDueWaitForItsEnd) {
+TEST(PauseInARun, RoundsThatAreDueWaitForItsEnd) {
   VirtualWorld world(pause("1005ms", "20ms"));
   const measure::Outcome outcome = world.run();
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(25'000, 25'000));
@@ -30,13 +30,13 @@ TEST(Pause, RoundsThatAreDueWaitForItsEnd) {
   EXPECT_EQ(outcome.duration, 1026 * kMillisecond);
 }
 
-TEST(Pause, RoundsThatAreNotDueAreNotTouched) {
+TEST(PauseInARun, RoundsThatAreNotDueAreNotTouched) {
   VirtualWorld world(pause("1005ms", "5ms"));
   world.run();
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(11'000, 21'000));
 }
 
-TEST(Pause, WhatArrivesWaitsForItsEnd) {
+TEST(PauseInARun, WhatArrivesWaitsForItsEnd) {
   VirtualWorld world(pause("1s", "100ms"));
   const measure::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions[0].latency(), 100 * kMillisecond);
@@ -44,7 +44,7 @@ TEST(Pause, WhatArrivesWaitsForItsEnd) {
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent);
 }
 
-TEST(Pause, BeginsAndEndsBeforeTheArrivalsAndRoundsOfAnInstant) {
+TEST(PauseInARun, BeginsAndEndsBeforeTheArrivalsAndRoundsOfAnInstant) {
   VirtualWorld begins(pause("1001ms", "5ms"));
   EXPECT_EQ(begins.run().versions[0].latency(), 6 * kMillisecond);
   VirtualWorld ends(pause("1s", "1ms"));
@@ -57,7 +57,7 @@ TEST(Pause, BeginsAndEndsBeforeTheArrivalsAndRoundsOfAnInstant) {
   EXPECT_THAT(sent_by_node_0(round_ends), ElementsAre(11'000, 21'000));
 }
 
-TEST(Pause, WhatWaitsToTheEndIsInFlight) {
+TEST(PauseInARun, WhatWaitsToTheEndIsInFlight) {
   VirtualWorld world(pause("1s", "1h"));
   const measure::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.sent, 3U + 2 * 2 * 3);
@@ -66,18 +66,18 @@ TEST(Pause, WhatWaitsToTheEndIsInFlight) {
   EXPECT_EQ(outcome.duration, 11 * kSecond) << "it could have gone on up to the deadline";
 }
 
-TEST(Pause, TwoThatOverlapLastFromTheFirstToTheLast) {
+TEST(PauseInARun, TwoThatOverlapLastFromTheFirstToTheLast) {
   VirtualWorld world(pause("1005ms", "10ms", second("pause", "at = \"1010ms\"\nfor = \"15ms\"")));
   world.run();
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(25'000, 25'000));
 }
 
-TEST(Pause, WhoIsPausedIsUp) {
+TEST(PauseInARun, WhoIsPausedIsUp) {
   VirtualWorld world("cluster.commit = \"alive\"" + pause("500ms", "20s"));
   EXPECT_EQ(world.run().versions[0].end, measure::End::lost);
 }
 
-TEST(Pause, ADeathMeanwhileTakesWhatWaits) {
+TEST(PauseInARun, ADeathMeanwhileTakesWhatWaits) {
   VirtualWorld world(pause("1005ms", "20ms", second("kill", "at = \"1013ms\"")));
   const measure::Outcome outcome = world.run();
   EXPECT_THAT(sent_by_node_0(world), IsEmpty());
@@ -86,7 +86,7 @@ TEST(Pause, ADeathMeanwhileTakesWhatWaits) {
   EXPECT_EQ(outcome.messages.in_flight, 0U);
 }
 
-TEST(Pause, StaysOnANodeThatRestartsMeanwhile) {
+TEST(PauseInARun, StaysOnANodeThatRestartsMeanwhile) {
   VirtualWorld world(
       pause("1005ms", "20ms", second("kill", "at = \"1013ms\"\nrestart_after = \"5ms\"\nstate = \"keep\"")));
   const measure::Outcome outcome = world.run();
@@ -98,7 +98,7 @@ TEST(Pause, StaysOnANodeThatRestartsMeanwhile) {
   EXPECT_THAT(sent_by_node_0(wiped), ElementsAre(35'000, 45'000));
 }
 
-TEST(Pause, OfEveryoneHoldsBackEverything) {
+TEST(PauseInARun, OfEveryoneHoldsBackEverything) {
   std::string toml = pause("1005ms", "30ms");
   toml.replace(toml.find("nodes = 0\n"), 9, "nodes = \"*\"");
   VirtualWorld world(toml);
@@ -107,7 +107,7 @@ TEST(Pause, OfEveryoneHoldsBackEverything) {
   EXPECT_EQ(outcome.messages.delivered, 3U + 3 * 2 * 3);
 }
 
-TEST(Pause, IsEvidentIfItLastedWhileAVersionWasUnsettled) {
+TEST(PauseInARun, IsEvidentIfItLastedWhileAVersionWasUnsettled) {
   const auto evidence = [](const std::string& at, const std::string& length) {
     return VirtualWorld(pause(at, length)).run().faults[0];
   };

@@ -56,7 +56,7 @@ TEST(During, RatesAreOfTheVersionsPublishedInThePhase) {
 
 TEST(During, FactsAreOfTheVersionsPublishedInThePhase) {
   EXPECT_THAT(judged_during("lost == 9").observed, Optional(9));
-  EXPECT_THAT(judged_during("coverage >= 1%").observed, Optional(testing::DoubleNear(0.91, 1e-12)));
+  EXPECT_THAT(judged_during("coverage >= 1%").observed, Optional(::testing::DoubleNear(0.91, 1e-12)));
   EXPECT_EQ(judged_during("commit_latency.max <= 8s").observed, std::nullopt);
   EXPECT_THAT(judged_during("commit_latency.min <= 8s").observed, Optional(1'000));
 }
@@ -66,7 +66,7 @@ TEST(During, RatiosOfMessagesAreOfThoseVersions) {
       << "nine of 90 and one of 150";
   // 960 messages for 9 * 9 + 10 learnings.
   EXPECT_THAT(judged_during("messages.redundancy <= 400").observed,
-              Optional(testing::DoubleNear(960.0 / 91 - 1, 1e-12)));
+              Optional(::testing::DoubleNear(960.0 / 91 - 1, 1e-12)));
 }
 
 TEST(During, CountsOfMessagesAreOfThoseSentInThePhase) {
