@@ -3,37 +3,30 @@ project(hearsay VERSION 0.1.0 DESCRIPTION "Fault-injection chaos testing for gos
 
 include(cmake/rooms.cmake)
 
-# The rooms, one a line: the name, then the rooms that it uses and the libraries that it owns. tests/house
-# checks that all includes follow these arrows.
-room(base     HOT FOLDER src/base      USES fmt::fmt PkgConfig::XXHASH)
-room(scenario     FOLDER src/scenario  USES base OWNS tomlplusplus::tomlplusplus)
-room(protocol HOT FOLDER src/protocol  USES base scenario)
-room(wire     HOT FOLDER src/wire      USES base protocol OWNS nlohmann_json::nlohmann_json)
-room(measure  HOT FOLDER src/measure   USES base)
-room(faults   HOT FOLDER faults        USES base scenario measure)
-room(run      HOT FOLDER src/run       USES base scenario measure faults protocol wire)
-room(control      FOLDER src/control   USES base scenario measure faults OWNS nlohmann_json::nlohmann_json)
-room(columns  HOT FOLDER src/columns   USES base scenario measure faults run)
-room(sim      HOT FOLDER src/sim       USES run columns)
-room(repeat       FOLDER src/repeat    USES run OWNS Threads::Threads)
-room(theory       FOLDER src/theory    USES base scenario)
-room(verdict      FOLDER src/verdict   USES base scenario measure OWNS Boost::headers)
-room(baseline     FOLDER src/baseline  USES base scenario measure verdict OWNS nlohmann_json::nlohmann_json)
-room(store        FOLDER src/store     USES base measure OWNS PkgConfig::SQLITE)
-room(report       FOLDER src/report    USES base scenario measure verdict
-                  OWNS nlohmann_json::nlohmann_json pugixml::pugixml)
-room(page         FOLDER src/page      USES base scenario measure faults run report
-                  OWNS nlohmann_json::nlohmann_json ZLIB::ZLIB)
-room(live         FOLDER src/live      USES run control page OWNS PkgConfig::EVENT CURL::libcurl)
-
-room(processes HOT FOLDER src/processes USES base scenario measure faults run OWNS nlohmann_json::nlohmann_json)
-
-# These rooms only read and write a few files and requests.
-if(NOT HEARSAY_TWO_FILES)
-  foreach(name scenario control baseline)
-    target_link_libraries(hearsay_${name} PRIVATE hearsay_unhurried)
-  endforeach()
-endif()
+# The rooms: the name, the group that it is compiled with, the rooms that it uses, and the libraries that it
+# owns. tests/house checks that all includes follow these arrows.
+set(json nlohmann_json::nlohmann_json)
+room(base      IN engine FOLDER src/base      USES fmt::fmt PkgConfig::XXHASH)
+room(scenario  IN front  FOLDER src/scenario  USES base OWNS tomlplusplus::tomlplusplus)
+room(protocol  IN engine FOLDER src/protocol  USES base scenario)
+room(wire      IN worlds FOLDER src/wire      USES base protocol OWNS ${json})
+room(measure   IN engine FOLDER src/measure   USES base)
+room(faults    IN engine FOLDER faults        USES base scenario measure)
+room(run       IN engine FOLDER src/run       USES base scenario measure faults protocol wire)
+room(control   IN front  FOLDER src/control   USES base scenario measure faults OWNS ${json})
+room(columns   IN engine FOLDER src/columns   USES base scenario measure faults run)
+room(sim       IN engine FOLDER src/sim       USES run columns)
+room(repeat    IN engine FOLDER src/repeat    USES run OWNS Threads::Threads)
+room(theory    IN engine FOLDER src/theory    USES base scenario)
+room(verdict   IN front  FOLDER src/verdict   USES base scenario measure OWNS Boost::headers)
+room(baseline  IN front  FOLDER src/baseline  USES base scenario measure verdict OWNS ${json})
+room(store     IN front  FOLDER src/store     USES base measure OWNS PkgConfig::SQLITE)
+room(report    IN front  FOLDER src/report    USES base scenario measure verdict OWNS ${json} pugixml::pugixml)
+room(page      IN front  FOLDER src/page      USES base scenario measure faults run report OWNS ${json} ZLIB::ZLIB)
+room(live      IN worlds FOLDER src/live      USES run control page OWNS PkgConfig::EVENT CURL::libcurl)
+room(processes IN worlds FOLDER src/processes USES base scenario measure faults run OWNS ${json})
+room(cli       IN front  FOLDER src/cli       USES sim live processes repeat theory verdict baseline store report page
+                                                   CLI11::CLI11)
 
 # The page consists of plain JavaScript modules, which are compiled into the program.
 set(page ${PROJECT_BINARY_DIR}/generated/page.cpp)

@@ -24,7 +24,6 @@ pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(EVENT REQUIRED IMPORTED_TARGET libevent libevent_pthreads)
 
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)
-option(HEARSAY_TWO_FILES "Compile all rooms as two files" OFF)
 set(HEARSAY_SANITIZE "" CACHE STRING "Sanitizers to build with, as -fsanitize= takes them")
 
 # Everything that we compile: warnings are errors, and no compiler may fuse floating-point steps, since
@@ -53,45 +52,42 @@ endif()
 add_library(hearsay_unhurried INTERFACE)
 target_compile_options(hearsay_unhurried INTERFACE $<$<CONFIG:Release>:-O1>)
 
-# Sanitizers and lint take the rooms as two files: the HOT rooms, and the others. So they need to read the
-# headers of libraries only twice. HOT rooms handle every message of a simulated world. They are optimised,
-# since tests under the address sanitizer would else take twice as long.
-if(HEARSAY_TWO_FILES)
-  add_library(hearsay_hot STATIC)
-  add_library(hearsay_cold STATIC)
-  target_link_libraries(hearsay_hot PUBLIC hearsay_options hearsay_cold)
-  target_link_libraries(hearsay_cold PUBLIC hearsay_options hearsay_hot)
+# All presets but `debug` compile the rooms as three files, since most of the time goes into the headers of
+# libraries. `engine` and `worlds` handle every message. `front` reads the input and writes the results.
+if(CMAKE_UNITY_BUILD)
+  foreach(group engine worlds front)
+    add_library(hearsay_${group} STATIC)
+    # Fuzzers need to know which branches were taken. Tracing comparisons as well would slow down all tests.
+    if(HEARSAY_FUZZ)
+      target_compile_options(hearsay_${group} PRIVATE -fsanitize-coverage=inline-8bit-counters,pc-table)
+    endif()
+  endforeach()
+  target_link_libraries(hearsay_engine PUBLIC hearsay_worlds)
+  target_link_libraries(hearsay_worlds PUBLIC hearsay_front)
+  target_link_libraries(hearsay_front PUBLIC hearsay_engine PRIVATE hearsay_unhurried)
+  # Without this, tests under the address sanitizer take twice as long.
   if(HEARSAY_SANITIZE MATCHES address)
-    target_compile_options(hearsay_hot PRIVATE -O2)
+    set_property(TARGET hearsay_engine hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)
   endif()
-  # Fuzzers need to know which branches were taken. Tracing comparisons as well would slow down all tests.
-  if(HEARSAY_FUZZ)
-    set_property(TARGET hearsay_hot hearsay_cold APPEND PROPERTY COMPILE_OPTIONS
-                 -fsanitize-coverage=inline-8bit-counters,pc-table)
-  endif()
-  set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_hot>)
+  # The linker keeps the first copy of each inline function. So programs list these objects first.
+  set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_engine> $<TARGET_OBJECTS:hearsay_worlds>)
 endif()
 
-# room(NAME [HOT] FOLDER dir USES rooms... OWNS libraries...): the static library hearsay_NAME of the .cpp
-# files of `dir`. A library that is owned stays inside: rooms that use this one cannot include it. Most
-# presets compile a room as one file, so no two of its files may have helpers with the same name.
+# room(NAME IN group FOLDER dir USES rooms... OWNS libraries...): the static library hearsay_NAME of the .cpp
+# files of `dir`. Rooms that use this one may not include a library that it owns. Most presets compile its
+# files together, so no two of them may have helpers with the same name.
 function(room name)
-  cmake_parse_arguments(ROOM "HOT" "FOLDER" "USES;OWNS" ${ARGN})
+  cmake_parse_arguments(ROOM "" "IN;FOLDER" "USES;OWNS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${ROOM_FOLDER}/*.cpp)
-  if(HEARSAY_TWO_FILES)
-    set(library hearsay_cold)
-    if(ROOM_HOT)
-      set(library hearsay_hot)
-    endif()
+  list(FILTER sources EXCLUDE REGEX /main.cpp$)
+  if(CMAKE_UNITY_BUILD)
+    set(library hearsay_${ROOM_IN})
     add_library(hearsay_${name} ALIAS ${library})
     list(FILTER ROOM_USES INCLUDE REGEX ::)
   else()
     set(library hearsay_${name})
     add_library(${library} STATIC)
     list(TRANSFORM ROOM_USES PREPEND hearsay_ REGEX "^[a-z]+$")
-    if(ROOM_HOT)
-      set(HEARSAY_HOT_OBJECTS ${HEARSAY_HOT_OBJECTS} $<TARGET_OBJECTS:${library}> PARENT_SCOPE)
-    endif()
   endif()
   target_sources(${library} PRIVATE ${sources})
   target_link_libraries(${library} PUBLIC hearsay_options ${ROOM_USES} PRIVATE ${ROOM_OWNS})

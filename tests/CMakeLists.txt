@@ -49,10 +49,7 @@ endfunction()
 # names take too long for the sanitizers. The group `outer` waits for clocks and other programs, so it starts
 # first. Nothing runs beside LatenciesAgree, since it compares times.
 function(test_program program group)
-  add_executable(${program})
-  if(CMAKE_UNITY_BUILD)
-    target_sources(${program} PRIVATE ${HEARSAY_HOT_OBJECTS}) # as in src/cli/CMakeLists.txt
-  endif()
+  add_executable(${program} ${HEARSAY_HOT_OBJECTS})
   add_dependencies(test_programs ${program})
   target_link_libraries(${program} PRIVATE hearsay_test_support)
   target_precompile_headers(${program} REUSE_FROM hearsay_test_support)
@@ -79,7 +76,6 @@ function(tests_in_shards program cost)
   endforeach()
 endfunction()
 
-set(json nlohmann_json::nlohmann_json)
 tests(house     IN inner)
 tests(base      IN inner USES hearsay_base)
 tests(scenario  IN inner USES hearsay_scenario)

@@ -158,7 +158,7 @@ TEST_F(Sweep, SurvivesKills) {
     const std::string log = store() + "-wal";
     const std::uintmax_t enough = size_of(log) + 1 + random() % 60'000;
     Process process(command(grid, text));
-    while (size_of(log) < enough && !process.has_ended()) sched_yield();
+    while (size_of(log) < enough && !process.has_ended()) usleep(100);
     process.signal(SIGKILL);
     const Ended ended = process.wait();
     if (ended.exit_code != -SIGKILL) break;

@@ -32,6 +32,7 @@ std::vector<Include> includes_of(const Source& source) {
   std::string line;
   for (unsigned number = 1; std::getline(lines, line); ++number) {
     std::smatch match;
+    if (line.find('#') == std::string::npos) continue;
     if (std::regex_search(line, match, directive)) includes.push_back({number, match[1]});
   }
   return includes;

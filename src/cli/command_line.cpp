@@ -1,0 +1,135 @@
+#include "cli/command_line.hpp"
+
+#include <fmt/format.h>
+
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <exception>
+#include <new>
+#include <sstream>
+
+#include "base/errors.hpp"
+#include "base/memory.hpp"
+#include "cli/annotate.hpp"
+#include "cli/arguments.hpp"
+#include "cli/commands.hpp"
+#include "cli/help.hpp"
+#include "cli/print.hpp"
+#include "cli/unknown_word.hpp"
+#include "faults/kinds.hpp"
+#include "protocol/protocols.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+#if defined(__clang__)
+constexpr const char* kCompiler = "clang " __clang_version__;
+#else
+constexpr const char* kCompiler = "g++ " __VERSION__;
+#endif
+
+/// `lines` without the last end of line.
+std::string without_end(std::string lines) {
+  if (lines.ends_with('\n')) lines.pop_back();
+  return lines;
+}
+
+int parse(CLI::App& app, int argc, char** argv) {
+  try {
+    app.parse(argc, argv);
+    return kPass;
+  } catch (const CLI::ParseError& error) {
+    std::ostringstream out;
+    std::ostringstream err;
+    const bool asked_for = app.exit(error, out, err) == 0;
+    if (!asked_for) {
+      const bool lacks_words = dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
+      throw InputError(unknown_word(app).value_or(lacks_words ? too_short(app) : without_end(err.str())));
+    }
+    print(fitted(out.str()));
+    return kPass;
+  }
+}
+
+int run_command(int argc, char** argv, const char* version, const char* commit) {
+  if (argc < 2) {
+    tell(fitted(overview()));
+    return kBadUsage;
+  }
+  CLI::App app("Fault-injection chaos testing for gossip: which faults keep news from reaching every node?",
+               "hearsay");
+  const std::string program = fmt::format("hearsay {} ({})", version, commit);
+  app.set_version_flag("--version", fmt::format("hearsay {} ({}, {})", version, commit, kCompiler));
+  app.require_subcommand(1);
+  shape_help(app);
+  app.failure_message(CLI::FailureMessage::simple);
+  app.footer(
+      "Exit codes: 0 pass, 1 fail, 2 inconclusive, 64 bad usage or scenario, 69 cannot run here, 70 a bug in "
+      "hearsay, 130 interrupted.");
+  int exit_code = kPass;
+  add_try(app, exit_code);
+  add_run(app, exit_code);
+  add_compare(app, exit_code);
+  add_check(app, exit_code, program);
+  add_sweep(app, exit_code, program);
+  add_report(app, exit_code);
+  add_limit(app, exit_code);
+  add_explain(app, exit_code);
+  add_shrink(app, exit_code);
+  add_up(app, exit_code);
+  add_list(app, exit_code);
+  add_init(app, exit_code);
+  const int parsed = parse(app, argc, argv);
+  return parsed == kPass ? exit_code : parsed;
+}
+
+[[noreturn]] void end_without_memory() {
+  std::fputs("cannot run here: out of memory\n", stderr);
+  std::_Exit(kCannotRun);
+}
+
+/// If an exception leaves the nested initializers of these tables, the code of g++ 12 frees memory twice.
+void make_tables() {
+  std::set_new_handler(end_without_memory);
+  faults::kinds();
+  protocol::protocols();
+  std::set_new_handler(nullptr);
+}
+
+/// Ends the program after an exception that nobody can catch, such as in a destructor that needs memory.
+[[noreturn]] void end_at_once() {
+  if (!std::current_exception()) std::abort();
+  try {
+    const Failure thrown = failure();
+    complain(thrown.why + "\n");
+    std::_Exit(thrown.exit_code);
+  } catch (const std::bad_alloc&) {
+    end_without_memory();
+  }
+}
+
+}  // namespace
+
+// Ignores SIGPIPE and SIGXFSZ. So a closed pipe, or a file at its size limit, is an error of one write, not
+// the end of the program.
+int run_command_line(int argc, char** argv, const char* version, const char* commit) {
+  keep_memory();
+  std::set_terminate(end_at_once);
+  make_tables();
+  std::signal(SIGPIPE, SIG_IGN);
+  std::signal(SIGXFSZ, SIG_IGN);
+  if (argc > 0) set_program_name(argv[0]);
+  int exit_code = kPass;
+  try {
+    exit_code = run_command(argc, argv, version, commit);
+  } catch (...) {
+    const Failure thrown = failure();
+    complain(thrown.why + "\n");
+    tell(annotations_of_failure());
+    exit_code = thrown.exit_code;
+  }
+  return exit_code_of_output(exit_code);
+}
+
+}  // namespace hearsay::cli
