@@ -4,7 +4,7 @@ include(GoogleTest)
 
 # What all test programs share: exact laws to compare measured figures with, and precompiled headers. Test
 # programs are the greater part of the build, so they must compile fast: hardly optimised, and under the
-# sanitizers without the most expensive checks of pointers. The rooms that they test are built as usual.
+# sanitizers without line numbers and the most expensive checks of pointers. The rooms are built as usual.
 add_library(hearsay_test_support STATIC support/exact_binomial.cpp
                                         support/uniformity.cpp support/kolmogorov_smirnov.cpp
                                         support/fisher.cpp support/socket.cpp support/chi_square.cpp
@@ -18,7 +18,7 @@ target_compile_definitions(hearsay_test_support PUBLIC HEARSAY_SOURCE_DIR="${PRO
                                                        HEARSAY_SCENARIOS="${PROJECT_SOURCE_DIR}/scenarios"
                                                        HEARSAY_PROGRAM="$<TARGET_FILE:hearsay>")
 if(HEARSAY_SANITIZE)
-  target_compile_options(hearsay_test_support PUBLIC -fno-sanitize=null,alignment,vptr)
+  target_compile_options(hearsay_test_support PUBLIC -g0 -fno-sanitize=null,alignment,vptr)
   target_compile_definitions(hearsay_test_support PUBLIC HEARSAY_SANITIZED)
 endif()
 
@@ -45,9 +45,10 @@ function(tests room)
   set(${room}_tests ${program} PARENT_SCOPE)
 endfunction()
 
-# Makes a program, and tells CTest its tests. Property tests use a fixed seed. Tests with Statistics in their
-# names take too long for the sanitizers. The group `outer` waits for clocks and other programs, so it starts
-# first. Nothing runs beside LatenciesAgree, since it compares times.
+# Makes a program, and tells CTest its tests. Most tests take less time than the start of their program, so they
+# run in 24 shards. Those with Statistics in their names run one by one, and take too long for the sanitizers.
+# The group `outer` waits for clocks and other programs, so it starts first. Nothing runs beside LatenciesAgree,
+# since it compares times. Property tests use a fixed seed.
 function(test_program program group)
   add_executable(${program} ${HEARSAY_HOT_OBJECTS})
   add_dependencies(test_programs ${program})
@@ -57,23 +58,16 @@ function(test_program program group)
   if(group STREQUAL "outer")
     set(cost 1000)
   endif()
-  if(HEARSAY_SANITIZE)
-    tests_in_shards(${program} ${cost})
-    return()
-  endif()
-  set(usual DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120 COST ${cost} ENVIRONMENT RC_PARAMS=seed=1)
-  gtest_discover_tests(${program} TEST_FILTER "-*Statistics*" ${usual})
-  gtest_discover_tests(${program} TEST_FILTER "*Statistics*-*.LatenciesAgree" ${usual} LABELS statistics)
-  gtest_discover_tests(${program} TEST_FILTER "*.LatenciesAgree" ${usual} LABELS statistics RUN_SERIAL TRUE)
-endfunction()
-
-# Under a sanitizer a program takes long to start. So each start runs a sixteenth of its tests.
-function(tests_in_shards program cost)
-  foreach(shard RANGE 15)
-    add_test(NAME ${program}/${shard} COMMAND ${program} --gtest_brief=1 --gtest_filter=-*Statistics*)
+  foreach(shard RANGE 23)
+    add_test(NAME ${program}/${shard} COMMAND ${program} --gtest_filter=-*Statistics*)
     set_tests_properties(${program}/${shard} PROPERTIES TIMEOUT 600 COST ${cost} ENVIRONMENT
-                         "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=16;GTEST_SHARD_INDEX=${shard}")
+                         "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=24;GTEST_SHARD_INDEX=${shard}")
   endforeach()
+  if(NOT HEARSAY_SANITIZE)
+    set(usual DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120 COST ${cost} ENVIRONMENT RC_PARAMS=seed=1 LABELS statistics)
+    gtest_discover_tests(${program} TEST_FILTER "*Statistics*-*.LatenciesAgree" ${usual})
+    gtest_discover_tests(${program} TEST_FILTER "*.LatenciesAgree" ${usual} RUN_SERIAL TRUE)
+  endif()
 endfunction()
 
 tests(house     IN inner)

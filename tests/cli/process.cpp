@@ -3,8 +3,8 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pty.h>
+#include <spawn.h>
 #include <sys/ioctl.h>
-#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -49,30 +49,39 @@ Pipe make_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-/// Prepares the child process between fork and exec.
-void settle_in(const Surroundings& surroundings) {
+/// The command that starts Hearsay in these surroundings. `prlimit` and `env` keep the id of the process.
+std::vector<std::string> command_for(const std::vector<std::string>& arguments,
+                                     const Surroundings& surroundings) {
+  std::vector<std::string> words;
+  if (surroundings.most_files != 0)
+    words.insert(words.end(), {"prlimit", "--nofile=" + std::to_string(surroundings.most_files)});
+  if (surroundings.most_bytes != 0)
+    words.insert(words.end(), {"prlimit", "--fsize=" + std::to_string(surroundings.most_bytes)});
+  words.emplace_back("env");
+  if (!surroundings.folder.empty()) words.push_back("--chdir=" + surroundings.folder);
   for (const char* name :
        {"NUM_GOROUTINES", "START_PORT", "NUM_NODES_TO_SEND", "SEND_INTERVAL", "NO_COLOR", "GITHUB_ACTIONS"})
-    unsetenv(name);
-  for (const std::string& variable : surroundings.environment) {
-    const std::size_t equals = variable.find('=');
-    setenv(variable.substr(0, equals).c_str(), variable.substr(equals + 1).c_str(), 1);
-  }
-  if (!surroundings.folder.empty() && chdir(surroundings.folder.c_str()) != 0) std::_Exit(127);
-  const rlimit files = {surroundings.most_files, surroundings.most_files};
-  if (surroundings.most_files != 0 && setrlimit(RLIMIT_NOFILE, &files) != 0) std::_Exit(127);
-  const rlimit bytes = {surroundings.most_bytes, surroundings.most_bytes};
-  if (surroundings.most_bytes != 0 && setrlimit(RLIMIT_FSIZE, &bytes) != 0) std::_Exit(127);
+    words.insert(words.end(), {"--unset", name});
+  words.insert(words.end(), surroundings.environment.begin(), surroundings.environment.end());
+  words.emplace_back(HEARSAY_PROGRAM);
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  return words;
 }
 
-[[noreturn]] void become_hearsay(const std::vector<std::string>& arguments) {
-  std::vector<std::string> words = {HEARSAY_PROGRAM};
-  words.insert(words.end(), arguments.begin(), arguments.end());
+/// Does not use `fork`, which is slow under the address sanitizer.
+pid_t spawn(std::vector<std::string> words, int out, int err) {
   std::vector<char*> pointers;
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
-  execv(HEARSAY_PROGRAM, pointers.data());
-  std::_Exit(127);
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, out, STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, err, STDERR_FILENO);
+  pid_t process = -1;
+  const int error = posix_spawnp(&process, pointers[0], &actions, nullptr, pointers.data(), environ);
+  posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) throw std::system_error(error, std::generic_category(), words[0]);
+  return process;
 }
 
 /// Appends the next bytes. Returns false at the end.
@@ -119,14 +128,8 @@ Process::Process(const std::vector<std::string>& arguments, const Surroundings& 
   Pipe err = make_pipe();
   if (surroundings.narrow) fcntl(out.read.get(), F_SETPIPE_SZ, kOnePage);
   if (!surroundings.out.empty()) out.write = Descriptor(open(surroundings.out.c_str(), O_WRONLY | O_CLOEXEC));
-  pid_ = fork();
-  if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
-  if (pid_ == 0) {
-    dup2(out.write.get(), STDOUT_FILENO);
-    dup2(surroundings.terminal ? out.write.get() : err.write.get(), STDERR_FILENO);
-    settle_in(surroundings);
-    become_hearsay(arguments);
-  }
+  pid_ = spawn(command_for(arguments, surroundings), out.write.get(),
+               (surroundings.terminal ? out : err).write.get());
   stdout_ = std::move(out.read);
   stderr_ = std::move(err.read);
 }

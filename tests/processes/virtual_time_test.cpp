@@ -155,8 +155,10 @@ while time.monotonic() < end: pass
 print('done'))")));
   expect_at(kSecond, written_by(python(R"(
 import ctypes
+from time import sleep
 time = ctypes.CDLL(None).time
 end = time(None) + 1
+sleep(.9)
 while time(None) < end: pass
 print('done'))")));
 }
