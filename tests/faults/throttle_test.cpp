@@ -60,6 +60,21 @@ TEST(Throttle, EachScopeHasARateOfItsOwn) {
   EXPECT_EQ(delays("all"), (std::vector<std::uint32_t>{10'000, 10'000, 10'000, 10'000}));
 }
 
+// From 1,000 links on, the fault forgets those that are idle. It must keep the queue of a busy one.
+TEST(Throttle, KeepsABusyLinkAmongManyIdleOnes) {
+  Layer layer(faults_of(a_fault("throttle", "rate = 1000\nqueue = 3\nscope = \"link\"")), 1, 100);
+  Stream stream(layer);
+  for (int i = 0; i < 3; ++i) stream.send({.from = 0, .to = {1}});
+  Tick now = 0;
+  for (NodeId from = 0; from < 50; ++from) {
+    for (NodeId to = 50; to < 100; ++to, now += kMillisecond) {
+      ASSERT_EQ(stream.message({.at = now, .from = from, .to = {to}}).delay, 0U);
+      ASSERT_EQ(stream.message({.at = now, .from = 0, .to = {1}}).delay, 3'000U);
+      ASSERT_TRUE(stream.message({.at = now, .from = 0, .to = {1}}).dropped());
+    }
+  }
+}
+
 // At 3 messages a second, message i must leave at i / 3 s. Even after 1,000,000 messages, it may be off by
 // only 1 us.
 TEST(ThrottleStatistics, KeepsItsRateToTheMicrosecondHoweverLong) {
