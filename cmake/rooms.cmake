@@ -24,6 +24,7 @@ pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(EVENT REQUIRED IMPORTED_TARGET libevent libevent_pthreads)
 
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)
+set(HEARSAY_UNUSED_ROOMS "" CACHE STRING "Rooms that no test of this preset needs")
 set(HEARSAY_SANITIZE "" CACHE STRING "Sanitizers to build with, as -fsanitize= takes them")
 
 # Everything that we compile: warnings are errors, and no compiler may fuse floating-point steps, since
@@ -89,6 +90,8 @@ function(room name)
     add_library(${library} STATIC)
     list(TRANSFORM ROOM_USES PREPEND hearsay_ REGEX "^[a-z]+$")
   endif()
-  target_sources(${library} PRIVATE ${sources})
+  if(NOT name IN_LIST HEARSAY_UNUSED_ROOMS)
+    target_sources(${library} PRIVATE ${sources})
+  endif()
   target_link_libraries(${library} PUBLIC hearsay_options ${ROOM_USES} PRIVATE ${ROOM_OWNS})
 endfunction()

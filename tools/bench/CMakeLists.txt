@@ -4,3 +4,4 @@ target_compile_definitions(hearsay-bench PRIVATE HEARSAY_BENCH_SCENARIOS="${CMAK
 target_link_libraries(hearsay-bench PRIVATE hearsay_options hearsay_cli fmt::fmt CLI11::CLI11
                       PkgConfig::EVENT CURL::libcurl)
 add_dependencies(hearsay-bench hearsay)
+set_source_files_properties(main.cpp PROPERTIES COMPILE_OPTIONS -O0) # it only reads the options
