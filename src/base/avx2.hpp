@@ -23,10 +23,6 @@ inline bool has_avx2() {
 /// Returns `word` in the low half of each 64-bit lane.
 HEARSAY_AVX2 inline __m256i everywhere(std::uint32_t word) { return _mm256_set1_epi64x(word); }
 
-HEARSAY_AVX2 inline __m256i everywhere_64(std::uint64_t word) {
-  return _mm256_set1_epi64x(static_cast<std::int64_t>(word));
-}
-
 /// Loads four words, each into the low half of a 64-bit lane.
 HEARSAY_AVX2 inline __m256i load_four(const std::uint32_t* words) {
   return _mm256_cvtepu32_epi64(_mm_loadu_si128(reinterpret_cast<const __m128i*>(words)));

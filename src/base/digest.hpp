@@ -1,7 +1,7 @@
 #pragma once
 
 // A digest of a set of things, independent of their order: the sum modulo 2^128 of a keyed hash of each. The
-// hash multiplies halves of words, as XXH3 does, because processors can do that to many words at once.
+// hash multiplies halves of words, as XXH3 does.
 
 #include <cstdint>
 #include <string>
@@ -10,12 +10,6 @@ namespace hearsay {
 
 inline std::uint64_t halves_multiplied(std::uint64_t word) { return (word & 0xFFFFFFFF) * (word >> 32); }
 inline std::uint64_t halves_exchanged(std::uint64_t word) { return word << 32 | word >> 32; }
-
-/// The hash NH of two words. The caller has already added a part of a key to each word. For a random key, two
-/// different pairs have the same product, or any given difference of products, with a chance of 2^-32. With
-/// two products under different keys, this chance is 2^-64. Source: J. Black et al., "UMAC: Fast and Secure
-/// Message Authentication", CRYPTO '99.
-inline std::uint64_t product(std::uint32_t a, std::uint32_t b) { return std::uint64_t{a} * b; }
 
 /// 128 bits of hash.
 struct Hash {
@@ -50,22 +44,6 @@ struct Digest {
   }
 
   friend bool operator==(const Digest&, const Digest&) = default;
-};
-
-/// The sum of up to 2^32 hashes, for loops that vectorise. It has parts that need no carry between them.
-struct Hashes {
-  std::uint64_t low = 0;     ///< the sum of the low 32 bits of all low halves
-  std::uint64_t middle = 0;  ///< the sum of the high 32 bits of all low halves
-  std::uint64_t high = 0;    ///< the sum of all high halves
-
-  void add(const Hash& hash) {
-    low += hash.low & 0xFFFFFFFF;
-    middle += hash.low >> 32;
-    high += hash.high;
-  }
-
-  /// Adds all these hashes to a digest.
-  void add_to(Digest& digest) const;
 };
 
 /// 32 hexadecimal digits, high half first.
