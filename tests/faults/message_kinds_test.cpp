@@ -92,15 +92,15 @@ class MessageKind : public ::testing::TestWithParam<std::string> {
     return layer;
   }
 
-  /// Nodes 0..9 send one burst each to nodes 10..19. Returns what becomes of the messages, then of the
+  /// Nodes 0..9 send one batch each to nodes 10..19. Returns what becomes of the messages, then of the
   /// copies.
   static Messages sent(Layer& layer, Tick at) {
     Messages all;
     Messages copies;
     Stream stream(layer);
     for (NodeId from = 0; from < 10; ++from) {
-      const Sent burst{.at = at, .from = from, .to = {10, 11, 15, 19}, .version = 2};
-      for (const Message& message : messages_in(stream.send(burst))) all.push_back(message);
+      const Sent batch{.at = at, .from = from, .to = {10, 11, 15, 19}, .version = 2};
+      for (const Message& message : messages_in(stream.send(batch))) all.push_back(message);
       while (const Batch* made = layer.next_copies())
         for (const Message& message : messages_in(*made)) copies.push_back(message);
     }

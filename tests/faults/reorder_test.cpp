@@ -39,7 +39,7 @@ TEST(Reorder, BehindHoldsUntilSoManyLaterOnesCame) {
   EXPECT_EQ(layer.holds().size(), 3U);
 }
 
-TEST(Reorder, InOneBurstToo) {
+TEST(Reorder, InOneBatchToo) {
   Layer layer = layer_of(first_behind(1));
   Stream stream(layer);
   stream.send({.to = {5, 6, 7}});

@@ -51,7 +51,7 @@ class PushLiveStatistics : public ::testing::TestWithParam<Setting> {
     return measure::summarize(outcome).committed;
   }
 
-  static std::uint64_t bursts_of_nodes() { return std::uint64_t{GetParam().rounds} * GetParam().fanout; }
+  static std::uint64_t batches_of_nodes() { return std::uint64_t{GetParam().rounds} * GetParam().fanout; }
 };
 
 TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
@@ -71,7 +71,7 @@ TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
   EXPECT_EQ(loss.eligible, loss.off ? 0 : outcome.messages.sent);
 
   for (const measure::VersionRecord& version : outcome.versions) {
-    EXPECT_EQ(version.sent, setting.fanout + version.learnings * bursts_of_nodes()) << version.version;
+    EXPECT_EQ(version.sent, setting.fanout + version.learnings * batches_of_nodes()) << version.version;
     EXPECT_EQ(version.end == End::committed, version.learnings == setting.nodes) << version.version;
   }
   EXPECT_EQ(outcome.messages.failed, 0U);
@@ -84,7 +84,7 @@ INSTANTIATE_TEST_SUITE_P(All, PushLiveStatistics,
                                            Setting{6, 2, 1, 0.2}));
 
 /// A version that all M nodes learned costs M · R · F + F messages.
-TEST(PushLive, AVersionCostsWhatItsBurstsSend) {
+TEST(PushLive, AVersionCostsWhatItsBatchesSend) {
   const scenario::Scenario scenario = scenario_of(
       "cluster.nodes = 9\ngossip = { fanout = 4, rounds = 3, interval = \"10ms\" }\n"
       "publish = { versions = 20, interval = \"3ms\", fanout = 2, deadline = \"1h\" }");

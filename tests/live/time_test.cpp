@@ -18,12 +18,12 @@ using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
 /// The initiator tells all nodes, which tell nobody.
-constexpr const char* kOneBurst =
+constexpr const char* kOneBatch =
     "cluster.nodes = 5\ngossip = { fanout = 5, rounds = 0 }\n"
     "publish = { versions = 10, interval = \"10ms\", deadline = \"1h\" }\n";
 
 std::string delayed_by(const std::string& delay) {
-  return kOneBurst + std::string("fault = [{ name = \"slow\", kind = \"delay\", delay = \"") + delay +
+  return kOneBatch + std::string("fault = [{ name = \"slow\", kind = \"delay\", delay = \"") + delay +
          "\" }]";
 }
 
@@ -74,7 +74,7 @@ TEST(Delay, WhatAFaultHeldBackIsCounted) {
 }
 
 TEST(Delay, TheLatencyOfTheNetworkIsKeptButIsNoFault) {
-  const measure::Outcome outcome = run_quietly(std::string("network.latency = \"15ms..30ms\"\n") + kOneBurst);
+  const measure::Outcome outcome = run_quietly(std::string("network.latency = \"15ms..30ms\"\n") + kOneBatch);
   for (const measure::VersionRecord& version : outcome.versions)
     EXPECT_GE(version.latency(), 15 * kMillisecond);
   EXPECT_EQ(outcome.messages.delayed, 0U);
@@ -101,7 +101,7 @@ TEST(Delay, WhatIsHeldBackAtTheEndIsInFlight) {
 }
 
 TEST(Lag, IsMeasured) {
-  const measure::Outcome outcome = run_quietly(kOneBurst);
+  const measure::Outcome outcome = run_quietly(kOneBatch);
   ASSERT_TRUE(outcome.lag.has_value());
   EXPECT_GE(outcome.lag->p50, 0);
   EXPECT_GE(outcome.lag->p99, outcome.lag->p50);

@@ -27,12 +27,12 @@ std::string kill(const std::string& at, const std::string& more) {
          "\n";
 }
 
-/// When node 0 sent its bursts, and in which life.
-std::vector<std::pair<Tick, Life>> bursts_of_node_0(const VirtualWorld& world) {
-  std::vector<std::pair<Tick, Life>> bursts;
+/// When node 0 sent its batches, and in which life.
+std::vector<std::pair<Tick, Life>> batches_of_node_0(const VirtualWorld& world) {
+  std::vector<std::pair<Tick, Life>> batches;
   for (const measure::Event& message : world.sent())
-    if (message.from == 0 && message.to == 0) bursts.emplace_back(message.at / kMillisecond, message.life);
-  return bursts;
+    if (message.from == 0 && message.to == 0) batches.emplace_back(message.at / kMillisecond, message.life);
+  return batches;
 }
 
 TEST(KillInARun, WithoutOneEverythingArrives) {
@@ -42,13 +42,13 @@ TEST(KillInARun, WithoutOneEverythingArrives) {
   EXPECT_EQ(outcome.messages.failed, 0U);
   EXPECT_EQ(outcome.versions[0].latency(), kMillisecond);
   EXPECT_EQ(outcome.duration, 1022 * kMillisecond);
-  EXPECT_THAT(bursts_of_node_0(world), ElementsAre(std::pair(1011, 0), std::pair(1021, 0)));
+  EXPECT_THAT(batches_of_node_0(world), ElementsAre(std::pair(1011, 0), std::pair(1021, 0)));
 }
 
 TEST(KillInARun, RoundsToComeAreGoneAndWhatReachesADeadNodeFails) {
   VirtualWorld world(kill("1005ms", ""));
   const measure::Outcome outcome = world.run();
-  EXPECT_THAT(bursts_of_node_0(world), IsEmpty());
+  EXPECT_THAT(batches_of_node_0(world), IsEmpty());
   EXPECT_EQ(outcome.messages.sent, 3U + 2 * 2 * 3);
   EXPECT_EQ(outcome.messages.failed, 4U);
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent - 4);
@@ -58,7 +58,7 @@ TEST(KillInARun, RoundsToComeAreGoneAndWhatReachesADeadNodeFails) {
 TEST(KillInARun, OneThatKeptItsStateStartsNoNewRounds) {
   VirtualWorld world(kill("1005ms", "state = \"keep\"\nrestart_after = \"10ms\""));
   const measure::Outcome outcome = world.run();
-  EXPECT_THAT(bursts_of_node_0(world), IsEmpty());
+  EXPECT_THAT(batches_of_node_0(world), IsEmpty());
   EXPECT_EQ(outcome.messages.failed, 2U);
   EXPECT_EQ(outcome.versions[0].learnings, 3U);
   EXPECT_EQ(outcome.versions[0].holding, 3U);
@@ -69,7 +69,7 @@ TEST(KillInARun, OneThatKeptItsStateStartsNoNewRounds) {
 TEST(KillInARun, OneThatWasWipedLearnsAfreshInItsNextLife) {
   VirtualWorld world(kill("1005ms", "restart_after = \"10ms\""));
   const measure::Outcome outcome = world.run();
-  EXPECT_THAT(bursts_of_node_0(world), ElementsAre(std::pair(1032, 1), std::pair(1042, 1)));
+  EXPECT_THAT(batches_of_node_0(world), ElementsAre(std::pair(1032, 1), std::pair(1042, 1)));
   EXPECT_EQ(outcome.messages.failed, 2U);
   EXPECT_EQ(outcome.versions[0].learnings, 4U);
   EXPECT_EQ(outcome.versions[0].latency(), kMillisecond) << "a commit is final";
@@ -114,28 +114,28 @@ TEST(KillInARun, ComesBeforeTheArrivalsAndRoundsOfItsInstant) {
   EXPECT_EQ(arrival.messages.failed, 1U + 4);
   VirtualWorld round(kill("1011ms", ""));
   round.run();
-  EXPECT_THAT(bursts_of_node_0(round), IsEmpty());
+  EXPECT_THAT(batches_of_node_0(round), IsEmpty());
 }
 
 TEST(KillInARun, ARestartComesBeforeTheArrivalsOfItsInstant) {
   VirtualWorld world(kill("1s", "restart_after = \"1ms\""));
   EXPECT_EQ(world.run().messages.failed, 0U);
-  EXPECT_THAT(bursts_of_node_0(world), ElementsAre(std::pair(1011, 1), std::pair(1021, 1)));
+  EXPECT_THAT(batches_of_node_0(world), ElementsAre(std::pair(1011, 1), std::pair(1021, 1)));
 }
 
 TEST(KillInARun, ARestartAtOnceLosesTheRoundsAllTheSame) {
   VirtualWorld kept(kill("1005ms", "state = \"keep\"\nrestart_after = \"0s\""));
   EXPECT_EQ(kept.run().messages.failed, 0U);
-  EXPECT_THAT(bursts_of_node_0(kept), IsEmpty());
+  EXPECT_THAT(batches_of_node_0(kept), IsEmpty());
   VirtualWorld wiped(kill("1001ms", "restart_after = \"0s\""));
   EXPECT_EQ(wiped.run().messages.failed, 0U);
-  EXPECT_THAT(bursts_of_node_0(wiped), ElementsAre(std::pair(1011, 1), std::pair(1021, 1)));
+  EXPECT_THAT(batches_of_node_0(wiped), ElementsAre(std::pair(1011, 1), std::pair(1021, 1)));
 }
 
 TEST(KillInARun, RoundsOfAFormerLifeDoNotMixWithThoseOfThisOne) {
   VirtualWorld world(kill("1011500us", "restart_after = \"100us\""));
   world.run();
-  EXPECT_THAT(bursts_of_node_0(world),
+  EXPECT_THAT(batches_of_node_0(world),
               ElementsAre(std::pair(1011, 0), std::pair(1022, 1), std::pair(1032, 1)));
 }
 

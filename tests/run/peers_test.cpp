@@ -23,9 +23,9 @@ using testing::uniform_p_value;
 using Targets = std::vector<NodeId>;
 
 Targets targets_of(Peers& peers, const Sender& sender, const Common& common) {
-  Batch burst = testing::batch_of({sender}, common);
-  peers.address(burst);
-  return {burst.to().begin(), burst.to().end()};
+  Batch batch = testing::batch_of({sender}, common);
+  peers.address(batch);
+  return {batch.to().begin(), batch.to().end()};
 }
 
 RC_GTEST_PROP(Peers, AreDistinctNodes, ()) {
@@ -109,7 +109,7 @@ TEST(PeersStatistics, EveryOrderOfAllNodesIsEquallyLikely) {
   EXPECT_GT(uniform_p_value(counts), kFalseAlarm);
 }
 
-/// Counts the distances between the last of five targets of two bursts, on a ring of ten nodes.
+/// Counts the distances between the last of five targets of two batches, on a ring of ten nodes.
 std::vector<std::uint64_t> distances(const Sender& one, Round round, const Sender& other, Round other_round) {
   Peers peers(1, 10);
   std::vector<std::uint64_t> counts(10);
@@ -121,7 +121,7 @@ std::vector<std::uint64_t> distances(const Sender& one, Round round, const Sende
   return counts;
 }
 
-// Two in five of these targets are drawn again, since an earlier message has the same target. If two bursts
+// Two in five of these targets are drawn again, since an earlier message has the same target. If two batches
 // repeated draws in the same way, their targets would agree 50 % more often.
 TEST(PeersStatistics, RoundsLivesAndSendersChooseIndependently) {
   const Sender node{.from = 1};

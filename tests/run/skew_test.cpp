@@ -19,7 +19,7 @@ std::string skew(const std::string& factor, const std::string& more = "") {
   return on_node_0("skew", "factor = " + factor + "\n" + more, "by " + factor.substr(0, 1));
 }
 
-/// When node 0 sent its bursts, in microseconds after it learned the version.
+/// When node 0 sent its batches, in microseconds after it learned the version.
 std::vector<Tick> rounds_of_node_0(const std::string& faults) {
   VirtualWorld world(kThreeNodes + faults);
   const measure::Outcome outcome = world.run();

@@ -22,12 +22,12 @@ inline std::string on_node_0(const std::string& kind, const std::string& more,
   return "[[fault]]\nname = \"" + name + "\"\nkind = \"" + kind + "\"\nnodes = 0\n" + more + "\n";
 }
 
-/// When node 0 sent its bursts, in microseconds after 1 s.
+/// When node 0 sent its batches, in microseconds after 1 s.
 inline std::vector<Tick> sent_by_node_0(const VirtualWorld& world) {
-  std::vector<Tick> bursts;
+  std::vector<Tick> batches;
   for (const measure::Event& message : world.sent())
-    if (message.from == 0 && message.to == 0) bursts.push_back(message.at - kSecond);
-  return bursts;
+    if (message.from == 0 && message.to == 0) batches.push_back(message.at - kSecond);
+  return batches;
 }
 
 }  // namespace hearsay::run

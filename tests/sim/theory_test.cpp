@@ -23,24 +23,24 @@ struct Spread {
 };
 
 constexpr unsigned kNodes = 100'000;
-constexpr unsigned kBurst = 200;
+constexpr unsigned kBatch = 200;
 constexpr unsigned kSpreads = 20;
 
 /// The share of nodes reached in the limit of many nodes, and its variance.
 ///
-/// Take the informed nodes one after the other, each with its one burst, of which each node is a target with
-/// chance a/N, a = f (1 - p). Of the (1 - s) N nodes outside of the initial burst the share e^(-aπ) is still
-/// uninformed after πN bursts. The spread ends when all informed nodes have been taken:
+/// Take the informed nodes one after the other, each with its one batch, of which each node is a target with
+/// chance a/N, a = f (1 - p). Of the (1 - s) N nodes outside of the initial batch the share e^(-aπ) is still
+/// uninformed after πN batches. The spread ends when all informed nodes have been taken:
 ///
 ///   π = 1 - (1 - s) e^(-aπ)
 ///
-/// After k = πN bursts the number of the uninformed has the mean uN, u = 1 - π, and the variance N v,
+/// After k = πN batches the number of the uninformed has the mean uN, u = 1 - π, and the variance N v,
 ///
 ///   v = u (1 - e^(-aπ)) - u² π f (1 - p)²
 ///
-/// where the second term exists because two nodes are not independent: a burst has f distinct targets, so
+/// where the second term exists because two nodes are not independent: a batch has f distinct targets, so
 /// that both are targets with chance f (f - 1) (1 - p)² / N², which is less than a²/N² by f (1 - p)² / N².
-/// Near the end each further burst informs a u < 1 nodes. So an excess of x informed nodes becomes
+/// Near the end each further batch informs a u < 1 nodes. So an excess of x informed nodes becomes
 /// x / (1 - a u) in the end, and the share reached has the variance v / (1 - a u)² / N. (For independent
 /// targets this is the limit theorem of B. von Bahr and A. Martin-Löf, "Threshold limit theorems for some
 /// epidemic processes", Advances in Applied Probability 12, 1980.) What the limit leaves out is of order 1/N.
@@ -51,7 +51,7 @@ struct Limit {
 
 Limit limit_of(const Spread& spread) {
   const double a = spread.fanout * (1 - spread.loss);
-  const double s = static_cast<double>(kBurst) / spread.nodes;
+  const double s = static_cast<double>(kBatch) / spread.nodes;
   double share = 1;
   for (int step = 0; step < 10'000; ++step) share = 1 - (1 - s) * std::exp(-a * share);
   const double u = 1 - share;
@@ -67,7 +67,7 @@ std::vector<double> scores(const Spread& spread) {
                   "gossip = {{ fanout = {}, rounds = 1, first = \"at-once\" }}\n"
                   "publish = {{ versions = {}, fanout = {}, interval = \"1s\", deadline = \"1h\" }}\n"
                   "fault = [{{ name = \"loss\", kind = \"drop\", probability = {}, from = \"0..{}\" }}]\n",
-                  spread.nodes, spread.fanout, kSpreads, kBurst, spread.loss, spread.nodes - 1));
+                  spread.nodes, spread.fanout, kSpreads, kBatch, spread.loss, spread.nodes - 1));
   const Limit limit = limit_of(spread);
   std::vector<double> all;
   for (const measure::VersionRecord& version : outcome.versions)
@@ -81,7 +81,7 @@ std::vector<double> scores(const Spread& spread) {
 /// mean square of 120 scores, by the approximation of E. B. Wilson and M. M. Hilferty (PNAS 17, 1931) of the
 /// chi-square law, is outside of 0.47..1.80 for one seed in a million. So the standard deviation is right
 /// within 35 %.
-TEST(TheoryStatistics, ABurstReachesTheShareOfTheLimit) {
+TEST(TheoryStatistics, ABatchReachesTheShareOfTheLimit) {
   double squares = 0;
   int count = 0;
   for (const Spread& spread : {Spread{kNodes, 2, 0}, Spread{kNodes, 2, 0.25}, Spread{kNodes, 3, 0},

@@ -26,7 +26,7 @@ std::vector<double> law_of(const Setting& s) {
   return push_final_reach(s.nodes, s.fanout, s.rounds, s.loss, s.publish_fanout);
 }
 
-/// Enumerates all outcomes of the bursts of all nodes, with their probabilities, even of nodes that never
+/// Enumerates all outcomes of the batches of all nodes, with their probabilities, even of nodes that never
 /// learn the version. Sets of nodes are bits. An outcome reaches the nodes to which paths from the initiator
 /// lead.
 class Enumeration {
@@ -39,26 +39,26 @@ class Enumeration {
   const std::vector<long double>& law() const { return law_; }
 
  private:
-  void enumerate(unsigned burst, long double probability) {
-    if (burst > setting_.nodes * setting_.rounds) {
+  void enumerate(unsigned batch, long double probability) {
+    if (batch > setting_.nodes * setting_.rounds) {
       law_[static_cast<unsigned>(std::popcount(reach()))] += probability;
       return;
     }
-    const unsigned sender = burst == 0 ? setting_.nodes : (burst - 1) / setting_.rounds;
+    const unsigned sender = batch == 0 ? setting_.nodes : (batch - 1) / setting_.rounds;
     const unsigned before = links_[sender];
     for (unsigned targets = 0; targets < 1U << setting_.nodes; ++targets)
       for (unsigned arrived = 0; arrived <= targets; ++arrived) {
-        const double share = share_of(burst, targets, arrived);
+        const double share = share_of(batch, targets, arrived);
         if (share == 0) continue;
         links_[sender] = before | arrived;
-        enumerate(burst + 1, probability * share);
+        enumerate(batch + 1, probability * share);
       }
     links_[sender] = before;
   }
 
-  /// The probability that a burst has exactly these targets, and that exactly those in `arrived` receive it.
-  double share_of(unsigned burst, unsigned targets, unsigned arrived) const {
-    const unsigned fanout = burst == 0 ? setting_.publish_fanout : setting_.fanout;
+  /// The probability that a batch has exactly these targets, and that exactly those in `arrived` receive it.
+  double share_of(unsigned batch, unsigned targets, unsigned arrived) const {
+    const unsigned fanout = batch == 0 ? setting_.publish_fanout : setting_.fanout;
     if (std::popcount(targets) != static_cast<int>(fanout) || (arrived & ~targets) != 0) return 0;
     unsigned choices = 0;
     for (unsigned set = 0; set < 1U << setting_.nodes; ++set)
@@ -76,35 +76,35 @@ class Enumeration {
   }
 
   Setting setting_;
-  std::vector<unsigned> links_;  ///< whom each node's bursts reach, the initiator's last
+  std::vector<unsigned> links_;  ///< whom each node's batches reach, the initiator's last
   std::vector<long double> law_;
 };
 
-/// Simulates one version. A node that learns it in one interval sends a burst in each of the next `rounds`
+/// Simulates one version. A node that learns it in one interval sends a batch in each of the next `rounds`
 /// intervals.
 unsigned simulated_reach(const Setting& s, std::mt19937_64& random) {
   std::vector<unsigned> everyone(s.nodes);
   std::iota(everyone.begin(), everyone.end(), 0U);
   std::vector<bool> informed(s.nodes);
-  std::vector<unsigned> bursts_left(s.nodes);
+  std::vector<unsigned> batches_left(s.nodes);
 
-  const auto burst = [&](unsigned fanout, std::vector<unsigned>& arrivals) {
+  const auto batch = [&](unsigned fanout, std::vector<unsigned>& arrivals) {
     std::shuffle(everyone.begin(), everyone.end(), random);
     for (unsigned i = 0; i < fanout; ++i)
       if (std::bernoulli_distribution(1 - s.loss)(random)) arrivals.push_back(everyone[i]);
   };
 
   std::vector<unsigned> arrivals;
-  burst(s.publish_fanout, arrivals);
+  batch(s.publish_fanout, arrivals);
   while (true) {
     for (const unsigned node : arrivals)
-      if (!informed[node]) bursts_left[node] = s.rounds;
+      if (!informed[node]) batches_left[node] = s.rounds;
     for (const unsigned node : arrivals) informed[node] = true;
     arrivals.clear();
-    if (std::all_of(bursts_left.begin(), bursts_left.end(), [](unsigned left) { return left == 0; })) break;
-    for (unsigned& left : bursts_left)
+    if (std::all_of(batches_left.begin(), batches_left.end(), [](unsigned left) { return left == 0; })) break;
+    for (unsigned& left : batches_left)
       if (left > 0) {
-        burst(s.fanout, arrivals);
+        batch(s.fanout, arrivals);
         --left;
       }
   }
