@@ -10,7 +10,7 @@
 #include "cli/ladder.hpp"
 #include "cli/load.hpp"
 #include "scenario/scenario.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -24,7 +24,7 @@ scenario::Scenario mixed(bool crash, std::uint64_t seed) {
 // A fault that never heals would make a correct program fail.
 TEST(Mixtures, HealWhileThereIsTime) {
   std::set<std::string> kinds;
-  for (std::uint64_t seed = 1; seed <= (testing::kSanitized ? 100 : 1'000); ++seed) {
+  for (std::uint64_t seed = 1; seed <= (testing::kSlowBuild ? 100 : 1'000); ++seed) {
     for (const bool crash : {false, true}) {
       const scenario::Scenario scenario = mixed(crash, seed);
       EXPECT_GE(scenario.faults.size(), 2U);

@@ -10,7 +10,7 @@
 
 #include "cli/load.hpp"
 #include "tests/cli/process.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/scenario_folder.hpp"
 
 namespace hearsay::cli {
@@ -31,7 +31,7 @@ std::vector<std::string> real_scenarios() {
 
 /// The command that runs a scenario, with as many nodes as there is time for.
 std::vector<std::string> command_for(const std::string& name) {
-  const NodeId most = testing::kSanitized ? 10'000 : 1'000'000;
+  const NodeId most = testing::kSlowBuild ? 10'000 : 1'000'000;
   std::vector<std::string> command = {"run", scenario_file(name), "--json", "-"};
   if (scenario_of(name).cluster.nodes > most)
     command.insert(command.end(), {"--set", fmt::format("cluster.nodes={}", most)});

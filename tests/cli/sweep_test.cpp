@@ -15,7 +15,7 @@
 #include "cli/progress.hpp"
 #include "store/sqlite.hpp"
 #include "tests/cli/process.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -154,7 +154,7 @@ TEST_F(Sweep, SurvivesKills) {
   std::mt19937 random(1);
   int kills = 0;
   int rows = 0;
-  for (; kills < (testing::kSanitized ? 6 : 20); ++kills) {
+  for (; kills < (testing::kSlowBuild ? 6 : 20); ++kills) {
     const std::string log = store() + "-wal";
     const std::uintmax_t enough = size_of(log) + 1 + random() % 60'000;
     Process process(command(grid, text));

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "tests/cli/process.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "tests/live/running.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/socket.hpp"
 #include "wire/body.hpp"
 
@@ -164,7 +164,7 @@ void live_through(std::uint64_t number) {
 
 // In 300 histories, ten at a time.
 TEST(Kv, AllNodesEndWithWhatTheWritesLeft) {
-  const std::uint64_t histories = testing::kSanitized ? 20 : 300;
+  const std::uint64_t histories = testing::kSlowBuild ? 20 : 300;
   std::vector<std::future<void>> clients;
   for (std::uint64_t client = 0; client < 10; ++client)
     clients.push_back(std::async(std::launch::async, [=] {

@@ -13,7 +13,7 @@
 #include "base/errors.hpp"
 #include "live/cluster.hpp"
 #include "tests/live/running.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/socket.hpp"
 
 namespace hearsay::live {

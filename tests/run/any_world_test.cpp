@@ -9,7 +9,7 @@
 
 #include "run/engine.hpp"
 #include "tests/sim/any_scenario.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::run {
 namespace {
@@ -112,7 +112,7 @@ class AnyWorld {
 };
 
 TEST(AnyWorld, KeepsItsAccount) {
-  constexpr std::uint64_t kWorlds = testing::kSanitized ? 50 : 500;
+  constexpr std::uint64_t kWorlds = testing::kSlowBuild ? 50 : 500;
   for (std::uint64_t number = 0; number < kWorlds; ++number) {
     SCOPED_TRACE(number);
     AnyWorld world(number);

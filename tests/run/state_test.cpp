@@ -9,7 +9,7 @@
 #include <string>
 
 #include "tests/run/virtual_world.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::run {
 namespace {
@@ -262,7 +262,7 @@ Values fold(const measure::Ledger& ledger) {
 
 // In 10,000 histories, no write that survived the faults is missing, and no deleted key comes back.
 TEST(State, AllNodesEndWithWhatAPlainFoldOverTheWritesGives) {
-  const std::uint64_t histories = testing::kSanitized ? 200 : 10'000;
+  const std::uint64_t histories = testing::kSlowBuild ? 200 : 10'000;
   for (std::uint64_t number = 0; number < histories && !HasFailure(); ++number) {
     const std::string history = Historian(number).write();
     VirtualWorld world(history);

@@ -9,7 +9,7 @@
 
 #include "known.hpp"
 #include "scenario/scan.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -24,7 +24,7 @@ std::string repeated(const std::string& piece, int times) {
   return text;
 }
 
-constexpr int kMany = testing::kSanitized ? 4'000 : 40'000;
+constexpr int kMany = testing::kSlowBuild ? 4'000 : 40'000;
 
 TEST(Hostile, DeepKeysAreRefusedBeforeTheyOverflowTheStack) {
   const std::string dotted = "a" + repeated(".a", kMany);

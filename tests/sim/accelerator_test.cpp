@@ -11,7 +11,7 @@
 #include "sim/simulation.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/told.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/scenario_folder.hpp"
 #include "tests/support/written.hpp"
 
@@ -34,7 +34,7 @@ class SameResults : public ::testing::TestWithParam<int> {};
 
 /// The accelerator supports one in seven random scenarios. So each part compares some hundreds of runs.
 TEST_P(SameResults, OnAnything) {
-  constexpr int kOfEach = testing::kSanitized ? 400 : 3'000;
+  constexpr int kOfEach = testing::kSlowBuild ? 400 : 3'000;
   int taken = 0;
   for (int number = GetParam() * kOfEach; number < (GetParam() + 1) * kOfEach && !HasFailure(); ++number) {
     const std::string toml = any_scenario(static_cast<std::uint64_t>(number));
@@ -47,7 +47,7 @@ INSTANTIATE_TEST_SUITE_P(Thousands, SameResults, ::testing::Range(0, 8));
 
 /// Clusters of the size for which the accelerator is made: batches are full, and fault windows split them.
 TEST(SameResultsAmongMany, WithLossesDelaysAndDeaths) {
-  const NodeId nodes = testing::kSanitized ? 3'000 : 30'000;
+  const NodeId nodes = testing::kSlowBuild ? 3'000 : 30'000;
   for (int seed = 1; seed <= 6; ++seed) {
     const std::string toml = fmt::format(
         "seed = {}\ncluster = {{ nodes = {}, commit = \"{}\" }}\n"
@@ -78,7 +78,7 @@ class SameResultsOnScenario : public ::testing::TestWithParam<std::string> {};
 
 /// Every scenario of the folder, with as many nodes as there is time for.
 TEST_P(SameResultsOnScenario, OfTheFolder) {
-  constexpr NodeId kLarge = testing::kSanitized ? 1'000 : 50'000;
+  constexpr NodeId kLarge = testing::kSlowBuild ? 1'000 : 50'000;
   const std::string file = testing::scenario_file(GetParam());
   scenario::Scenario scenario = scenario::read(file, testing::all_known());
   if (scenario.cluster.nodes > kLarge)

@@ -20,7 +20,7 @@
 #include "faults/kinds.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -30,7 +30,7 @@ using measure::Event;
 using scenario::Fault;
 using scenario::Scenario;
 
-constexpr std::uint64_t kChangedScenarios = testing::kSanitized ? 15 : 150;
+constexpr std::uint64_t kChangedScenarios = testing::kSlowBuild ? 15 : 150;
 
 /// Scenarios with at least two faults.
 std::vector<Scenario> scenarios_to_change() {
@@ -150,9 +150,9 @@ void compare(const Overheard& one, const Overheard& other, const Fault& changed,
   if (places == Places::kept) here.hold_nodes();
 }
 
-/// Under the sanitizers there is time for only a few scenarios, and these may lack some kinds of fault.
+/// In a slow build there is time for only a few scenarios, and these may lack some kinds of fault.
 void expect_much(const Compared& compared, Places places) {
-  if (testing::kSanitized) return;
+  if (testing::kSlowBuild) return;
   constexpr std::size_t kMuch = kChangedScenarios;
   for (const char* kind : {"drop", "partition", "reset"}) {
     const auto taken = compared.taken.find(kind);

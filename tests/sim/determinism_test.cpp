@@ -8,13 +8,13 @@
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
 #include "tests/sim/told.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
 namespace {
 
-constexpr std::uint64_t kScenariosTwice = testing::kSanitized ? 20 : 1'000;
+constexpr std::uint64_t kScenariosTwice = testing::kSlowBuild ? 20 : 1'000;
 
 TEST(SimDeterminism, TheSameScenarioIsTheSameRun) {
   for (std::uint64_t number = 0; number < kScenariosTwice; ++number) {

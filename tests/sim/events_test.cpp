@@ -10,14 +10,14 @@
 
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::sim {
 namespace {
 
 using measure::Event;
 
-constexpr std::uint64_t kHeardScenarios = testing::kSanitized ? 20 : 1'000;
+constexpr std::uint64_t kHeardScenarios = testing::kSlowBuild ? 20 : 1'000;
 
 /// Calls `each` with the events of scenarios of all kinds.
 template <typename Each>

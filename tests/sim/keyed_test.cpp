@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "tests/sim/listener.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -16,7 +16,7 @@ namespace {
 
 using measure::Event;
 
-constexpr int kSeeds = testing::kSanitized ? 2 : 20;
+constexpr int kSeeds = testing::kSlowBuild ? 2 : 20;
 
 Listener listen_to(const std::string& toml) { return listen(testing::written(toml)); }
 

@@ -8,7 +8,7 @@
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
 #include "tests/sim/told.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -37,7 +37,7 @@ void remove_fault(std::size_t place, Listener& from) {
 }
 
 TEST(OffFault, ChangesNeitherEventsNorEvidence) {
-  constexpr std::uint64_t kScenarios = testing::kSanitized ? 50 : 400;
+  constexpr std::uint64_t kScenarios = testing::kSlowBuild ? 50 : 400;
   for (std::uint64_t number = 200'000; number < 200'000 + kScenarios; ++number) {
     const std::string toml = any_scenario(number);
     const std::string off = "[[fault]]\nname = \"off\"\n" + kOff[number % kOff.size()] + "\n";

@@ -14,7 +14,7 @@
 
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
-#include "tests/support/sanitized.hpp"
+#include "tests/support/build.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -22,7 +22,7 @@ namespace {
 
 using measure::Event;
 
-constexpr std::uint64_t kPairs = testing::kSanitized ? 10 : 80;
+constexpr std::uint64_t kPairs = testing::kSlowBuild ? 10 : 80;
 constexpr std::uint64_t kFirstPair = 400'000;
 
 /// The scenario of this number, with one more fault before all others.
@@ -89,7 +89,7 @@ delay = "0ms..9ms"
 }
 
 constexpr const char* kNone = "kind = \"drop\"\nprobability = 0";
-constexpr std::uint64_t kBusySeeds = testing::kSanitized ? 3 : 20;
+constexpr std::uint64_t kBusySeeds = testing::kSlowBuild ? 3 : 20;
 constexpr std::size_t kMany = 200 * kBusySeeds;  // of about 700 messages a run that both send
 
 /// Calls `hold` for each message that both runs send. `less` and `more` differ in the first fault or the
