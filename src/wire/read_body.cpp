@@ -35,13 +35,20 @@ std::optional<Range> range_of(const json& value) {
   return range.first <= range.last ? std::optional(range) : std::nullopt;
 }
 
+/// Returns a member of an object, or null. Makes no copy: copying deeply nested JSON overflows the stack.
+const json& member(const json& object, const char* key) {
+  static const json null;
+  const auto found = object.find(key);
+  return found == object.end() ? null : *found;
+}
+
 /// A version with what it carries.
 std::optional<Write> write_of(const json& value) {
   if (!value.is_object() || value.size() != 4) return {};
-  const json version = value.value("version", json());
-  const json time = value.value("time", json());
-  const json count = value.value("count", json());
-  const json entries = value.value("entries", json());
+  const json& version = member(value, "version");
+  const json& time = member(value, "time");
+  const json& count = member(value, "count");
+  const json& entries = member(value, "entries");
   const bool is_stamp = time.is_number_unsigned() && time <= kLongest && count.is_number_unsigned() &&
                         count <= std::numeric_limits<std::uint32_t>::max();
   if (!is_version(version) || !is_stamp || !entries.is_object() || entries.empty()) return {};

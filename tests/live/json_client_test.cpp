@@ -57,6 +57,14 @@ TEST_F(JsonClient, IsToldWhatAMessageMustBe) {
   EXPECT_EQ(versions(), "{\"node\":1,\"versions\":[]}\n");
 }
 
+/// Code that follows 400,000 levels by recursion overflows a stack of 8 MiB.
+TEST_F(JsonClient, CannotCrashTheClusterWithDeepNesting) {
+  const std::string deep = std::string(400'000, '[') + std::string(400'000, ']');
+  EXPECT_EQ(say(R"({"tells": [{"version": 1, "time": 1, "count": 1, "entries": )" + deep + "}]}").status,
+            400);
+  EXPECT_EQ(say(R"({"tells": [7]})").status, 200);
+}
+
 TEST_F(JsonClient, MaySendUpToTwoMebibytes) {
   const std::string body = R"({"tells": [7]})";
   EXPECT_EQ(say(body + std::string(kMostJson - body.size(), ' ')).status, 200);
