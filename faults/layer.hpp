@@ -68,14 +68,15 @@ class Layer {
   /// The next instant after `at` at which the window of a fault opens or closes; kNever: none does.
   Tick next_window(Tick at) const;
 
-  /// Calls `each` with an event for each fault whose window opens or closes at `at`.
+  /// Calls `each` with an event for each fault whose window opens or closes at `at`. Openings that follow
+  /// each other without a gap count as one.
   template <typename Each>
   void for_each_window_change(Tick at, Each each) const {
     for (const scenario::Fault& fault : in_force_) {
       const Window window(fault.window);
       const std::size_t index = find_evidence(fault.name);
-      if (evidence_[index].off || window.changed(at) != at) continue;
       const bool opens = window.opening(at).has_value();
+      if (evidence_[index].off || opens == window.opening(at - 1).has_value()) continue;
       each(measure::Event{.at = at,
                           .kind = opens ? measure::Event::Kind::open : measure::Event::Kind::close,
                           .fate = static_cast<Fate>(index + 1)});

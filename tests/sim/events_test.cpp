@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 #include <string>
-#include <tuple>
 
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
@@ -77,14 +76,15 @@ TEST(Events, TellEveryLearningAndCommitOfEveryVersion) {
   });
 }
 
-/// Where openings follow one another without a gap, a fault closes and opens in one instant.
-TEST(Events, TellEachOpeningAndClosingOnce) {
+/// Openings that follow one another without a gap count as one.
+TEST(Events, OpenAndCloseEachFaultInTurn) {
   std::size_t told = 0;
   for_any_run([&told](const Listener& heard) {
-    std::set<std::tuple<Tick, Event::Kind, Fate>> changes;
+    std::set<Fate> open;
     for (const Event& event : heard.all) {
       if (event.kind != Event::Kind::open && event.kind != Event::Kind::close) continue;
-      EXPECT_TRUE(changes.emplace(event.at, event.kind, event.fate).second) << event.at;
+      const bool opens = event.kind == Event::Kind::open;
+      EXPECT_TRUE(opens ? open.insert(event.fate).second : open.erase(event.fate) == 1) << event.at;
       ++told;
     }
   });

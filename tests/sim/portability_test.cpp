@@ -52,7 +52,7 @@ at = "1500ms"
 every = "700ms"
 restart_after = "400ms"
 )",
-     "af61c906ad5b956b54d6e3ad57c802ab", "110dfcad46ac19d0252890f7ee6c0636"},
+     "9bb1bf4dd1e85efea23e0439907fcca5", "110dfcad46ac19d0252890f7ee6c0636"},
     {"normal", R"(
 cluster.nodes = 500
 network.latency = { distribution = "normal", mean = "30ms", jitter = "20ms", max = "1m" }
