@@ -13,6 +13,7 @@
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
+#include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
 #include "cli/output.hpp"
@@ -274,6 +275,8 @@ int explain(const ExplainOptions& options) {
   catch_interrupts();
   options.outputs.say_line(fmt::format("{}: seed {}, {} nodes, {} versions", options.path, scenario.seed,
                                        scenario.cluster.nodes, scenario.publish.versions));
+  if (!has_programs(scenario))
+    runs_that_fit(scenario, 1, {.with_events = options.version.has_value(), .quiet = false});
   const measure::Outcome before = run_again(scenario);
   const std::vector<Version> lost = lost_in(before);
   const bool has_real_time = has_programs(scenario) && before.lag;

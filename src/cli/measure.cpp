@@ -19,8 +19,9 @@ namespace {
 std::optional<measure::Outcome> measure_by(const repeat::Run& run, const scenario::Scenario& scenario,
                                            std::uint32_t runs, std::uint32_t jobs, bool quiet,
                                            const std::string& what) {
+  jobs = jobs_for(scenario, jobs, {.quiet = quiet});
   Progress progress(!quiet, std::nullopt, runs, what);
-  repeat::Runs all = repeat::run_all(scenario, runs, jobs_for(scenario, jobs), run, progress);
+  repeat::Runs all = repeat::run_all(scenario, runs, jobs, run, progress);
   if (all.thrown) std::rethrow_exception(all.thrown);
   if (interrupted() || !all.outcome || all.outcome->interrupted) return {};
   return std::move(all.outcome);

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/progress.hpp"
@@ -211,6 +212,7 @@ std::vector<Version> lost_in(const Outcome& outcome) {
 }
 
 Outcome run_again(const Scenario& scenario) {
+  if (scenario.programs.command.empty()) runs_that_fit(scenario, 1);
   Interruptible observer;
   return world_named(scenario.programs.command.empty() ? "sim" : scenario.world).run(scenario, observer);
 }

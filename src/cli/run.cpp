@@ -44,8 +44,10 @@ int run(const RunOptions& options) {
   const std::vector<scenario::Scenario> scenarios = load(options.paths, options.overrides);
   check(scenarios, options);
   if (options.dry_run) {
-    for (const scenario::Scenario& scenario : scenarios)
+    for (const scenario::Scenario& scenario : scenarios) {
       options.outputs.say_line(options_in_force(scenario, options));
+      jobs_in_force(scenario, options);  // throws if the scenario does not fit in memory
+    }
     return kPass;
   }
   catch_interrupts();

@@ -161,7 +161,7 @@ class Shrinking {
 
   std::optional<measure::Finding> run_it(Chronicle& chronicle) {
     const Scenario scenario = load_text(scenario::to_toml(tree_), file_, {});
-    jobs_ = jobs_for(scenario, repeat::processors());
+    jobs_ = jobs_for(scenario, repeat::processors(), {.with_events = true});
     size_ = size_of(scenario);
     ++runs_;
     return flaw_of(world_named(scenario.world).run(scenario, chronicle));

@@ -91,9 +91,10 @@ class Suite {
 
   void run_one(const scenario::Scenario& scenario) {
     options_.outputs.say_line(options_in_force(scenario, options_));
+    const std::uint32_t jobs = jobs_in_force(scenario, options_);
     std::optional<Progress> progress(std::in_place, !options_.quiet, options_.timeout,
                                      options_.repeat.value_or(1));
-    repeat::Runs merged = measure_all(scenario, *progress);
+    repeat::Runs merged = measure_all(scenario, jobs, *progress);
     progress.reset();
     if (merged.outcome) {
       all_.results.push_back(
@@ -109,7 +110,7 @@ class Suite {
   }
 
   /// The runs of one scenario, merged.
-  repeat::Runs measure_all(const scenario::Scenario& scenario, repeat::Watch& watch) {
+  repeat::Runs measure_all(const scenario::Scenario& scenario, std::uint32_t jobs, repeat::Watch& watch) {
     const World& world = world_named(scenario.world);
     const std::uint32_t asked = options_.repeat.value_or(1);
     repeat::Run run = noting_facts(options_.page ? run_on_a_page : world.run, scenario, asked);
@@ -123,7 +124,6 @@ class Suite {
       run = traced(run, {trace.get(), options_.outputs.trace_name()}, first_seed);
     }
     if (options_.check_determinism) run = checked(run, world.run);
-    const std::uint32_t jobs = trace == nullptr ? jobs_for(scenario, options_.jobs) : 1;
     const bool adds = !options_.repeat && world.deterministic && trace == nullptr &&
                       !options_.check_determinism && verdict::count_rates(scenario) > 0;
     if (!adds) return repeat::run_all(scenario, asked, jobs, run, watch);
@@ -175,6 +175,12 @@ std::string options_in_force(const scenario::Scenario& scenario, const RunOption
   if (options.overrides.loss) line += ", loss " + *options.overrides.loss;
   for (const std::string& setting : options.overrides.set) line += fmt::format(", {}", setting);
   return line;
+}
+
+std::uint32_t jobs_in_force(const scenario::Scenario& scenario, const RunOptions& options) {
+  const bool has_trace = options.outputs.has_trace();
+  return jobs_for(scenario, has_trace ? 1 : options.jobs,
+                  {.with_events = has_trace || options.check_determinism, .quiet = options.quiet});
 }
 
 int run_suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options) {

@@ -34,6 +34,9 @@ struct RunOptions {
 /// One line that names a scenario, its seed, and every option that affects the result.
 std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options);
 
+/// How many runs of the scenario go in parallel. Throws CannotRun if a simulation does not fit in memory.
+std::uint32_t jobs_in_force(const scenario::Scenario& scenario, const RunOptions& options);
+
 /// Runs scenarios one after the other, prints and writes the results, and returns the exit code. If one
 /// throws, the others still run.
 int run_suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options);

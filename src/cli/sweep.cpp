@@ -157,7 +157,7 @@ class Sweep {
     std::uint32_t jobs = options_.jobs;
     for (const std::size_t row : missing_) {
       scenarios.push_back(&rows_[row].scenario);
-      jobs = jobs_for(*scenarios.back(), jobs);
+      jobs = jobs_for(*scenarios.back(), jobs, {.quiet = options_.quiet});
     }
     const std::uint32_t runs = store_.plan().repeat;
     Watch watch(!options_.quiet, rows_.size(), missing_.size(), runs);

@@ -22,11 +22,12 @@ const World& world_named(std::string_view name) {
   HEARSAY_CHECK(false, "no such world: " + std::string(name));
 }
 
-std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs) {
+std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, Fit how) {
+  if (scenario.world == "sim") return runs_that_fit(scenario, jobs, how);
   const scenario::Programs& programs = scenario.programs;
   const bool has_virtual_time = !programs.command.empty() && programs.time != "real";
   const bool shares_logs = !programs.logs.empty();
-  return world_named(scenario.world).deterministic || (has_virtual_time && !shares_logs) ? jobs : 1;
+  return has_virtual_time && !shares_logs ? jobs : 1;
 }
 
 }  // namespace hearsay::cli

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/fit.hpp"
 #include "measure/outcome.hpp"
 #include "run/observer.hpp"
 #include "scenario/scenario.hpp"
@@ -23,7 +24,8 @@ const std::vector<World>& worlds();
 /// The world of this name: one of the table, or "processes", which runs all scenarios with [nodes].
 const World& world_named(std::string_view name);
 
-/// How many runs of a scenario may go in parallel without changing the results; at most `jobs`.
-std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs);
+/// Returns how many runs of a scenario may go in parallel: at most `jobs`. They must fit in memory, and must
+/// not change each other's results. For a simulation, this calls `runs_that_fit`, which may throw CannotRun.
+std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, Fit how = {});
 
 }  // namespace hearsay::cli

@@ -462,7 +462,6 @@ std::optional<measure::Outcome> run(const scenario::Scenario& scenario, const ru
   if (!std::ranges::all_of(scenario.faults, takes)) return std::nullopt;
   Columns columns(scenario, world, observer);
   if (!columns.takes()) return std::nullopt;
-  run::need_memory(scenario, 2, 9);
   return columns.run();
 }
 

@@ -1,40 +1,10 @@
 #include "run/finish.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
-#include "base/errors.hpp"
-#include "base/memory.hpp"
 #include "faults/heal.hpp"
 
 namespace hearsay::run {
-namespace {
-
-/// How many versions nodes send at the same time, at the least.
-double versions_at_once(const scenario::Scenario& scenario) {
-  const auto versions = static_cast<double>(scenario.publish.versions);
-  if (!scenario.gossip.has("rounds") || versions == 1) return 1;
-  const double sending = static_cast<double>(scenario.gossip.get<std::uint64_t>("rounds")) *
-                         static_cast<double>(scenario.gossip.get<Duration>("interval"));
-  const auto interval = static_cast<double>(std::max<Duration>(scenario.publish.interval, 1));
-  return std::clamp(sending / interval, 1.0, versions);
-}
-
-}  // namespace
-
-void need_memory(const scenario::Scenario& scenario, double a_node, double a_holder) {
-  constexpr double kGibibyte = 1024.0 * 1024 * 1024;
-  const double nodes = scenario.cluster.nodes;
-  const double versions = versions_at_once(scenario);
-  const double needed = nodes * (a_node + versions * a_holder);
-  static const double there_is = memory_in_bytes();
-  if (needed <= there_is) return;
-  throw CannotRun(fmt::format(
-      "{} nodes that send {:.0f} version{} at the same time need about {:.0f} GiB of memory, "
-      "and this machine has {:.1f} GiB; lower cluster.nodes, or raise publish.interval",
-      scenario.cluster.nodes, versions, versions > 1 ? "s" : "", needed / kGibibyte, there_is / kGibibyte));
-}
 
 measure::Ledger make_ledger(const scenario::Scenario& scenario) {
   const bool all = scenario.cluster.commit == scenario::CommitRule::all;

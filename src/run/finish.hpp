@@ -10,10 +10,6 @@
 
 namespace hearsay::run {
 
-/// Throws CannotRun if a simulation needs more memory than this machine has. It needs `a_node` bytes for each
-/// node, and `a_holder` more for each version that a node has just learned and still sends.
-void need_memory(const scenario::Scenario& scenario, double a_node, double a_holder);
-
 measure::Ledger make_ledger(const scenario::Scenario& scenario);
 
 /// When all faults have healed, if the scenario asks for recovery or convergence; else kNever.

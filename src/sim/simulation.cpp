@@ -5,7 +5,6 @@
 
 #include "columns/columns.hpp"
 #include "run/engine.hpp"
-#include "run/finish.hpp"
 
 namespace hearsay::sim {
 namespace {
@@ -21,10 +20,6 @@ measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer
 }
 
 measure::Outcome run_event_by_event(const scenario::Scenario& scenario, run::Observer& observer) {
-  // Measured among 200,000 nodes and more. Those that push have many messages on their way at once.
-  const bool pushes = scenario.gossip.has("rounds");
-  const double messages = pushes ? 40 * static_cast<double>(scenario.gossip.get<std::uint64_t>("fanout")) : 0;
-  run::need_memory(scenario, 30 + messages, 50);
   run::Engine engine(scenario, kWorld, observer);
   observer.ready({});
   run::Pulse pulse(observer);

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/errors.hpp"
 #include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
@@ -45,14 +44,6 @@ TEST(SimMemory, OfSettledVersionsIsReleased) {
   ASSERT_EQ(scales.bytes.size(), kPublished);
   EXPECT_GT(measure::summarize(outcome).coverage, 0.9);
   EXPECT_LT(scales.bytes.back(), scales.bytes[kWarm] + (kPublished - kWarm) * kRecord);
-}
-
-/// This simulation would need more than 4 TB.
-TEST(Memory, ASimulationThatCannotFitIsRefusedBeforeItStarts) {
-  run::Observer observer;
-  const scenario::Scenario scenario =
-      testing::written("cluster.nodes = 100000000\npublish = { versions = 1000, interval = \"1ms\" }\n");
-  EXPECT_THROW(run_event_by_event(scenario, observer), CannotRun);
 }
 
 }  // namespace

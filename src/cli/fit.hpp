@@ -1,0 +1,21 @@
+#pragma once
+
+// Whether a simulation fits in memory. Its needs depend on the protocol, the faults and the latencies. So
+// Hearsay measures them among fewer nodes, and scales the result up.
+
+#include <cstdint>
+
+#include "scenario/scenario.hpp"
+
+namespace hearsay::cli {
+
+struct Fit {
+  bool with_events = false;  ///< an observer will ask for events, which needs more memory
+  bool quiet = true;         ///< false: a terminal shows a line while Hearsay measures
+};
+
+/// Returns how many simulations of `scenario` fit in memory at the same time: 1 to `most`. Throws CannotRun
+/// if not even one fits. Do not call this while other threads run.
+std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how = {});
+
+}  // namespace hearsay::cli
