@@ -9,6 +9,7 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "cli/interrupt.hpp"
 #include "scenario/text.hpp"
 
 namespace hearsay::cli {
@@ -51,6 +52,8 @@ Failure failure() {
     throw;
   } catch (const InputError& error) {
     return {kBadUsage, on_a_terminal(error.what())};
+  } catch (const Interrupted&) {
+    return {kInterrupted, "interrupted before the run began"};
   } catch (const CannotRun& error) {
     return cannot_run(error.what());
   } catch (const std::system_error& error) {

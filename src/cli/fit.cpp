@@ -12,6 +12,7 @@
 #include <csignal>
 #include <exception>
 #include <fstream>
+#include <limits>
 #include <new>
 #include <optional>
 #include <string_view>
@@ -27,6 +28,7 @@ namespace hearsay::cli {
 namespace {
 
 constexpr double kGibibyte = 1024.0 * 1024 * 1024;
+constexpr double kTooMuch = std::numeric_limits<double>::max();
 
 std::uint64_t fanout_or_one(const scenario::Scenario& scenario) {
   return scenario.gossip.has("fanout") ? scenario.gossip.get<std::uint64_t>("fanout") : 1;
@@ -84,23 +86,26 @@ double resident_bytes(pid_t process) {
   return resident * static_cast<double>(sysconf(_SC_PAGESIZE));
 }
 
-/// Simulates the scenario in a child process, and returns its peak memory in bytes, or `limit` once it
-/// reaches that. Returns nothing if the child fails, or if the user interrupts.
+/// Simulates the scenario in a child process, and returns its peak memory in bytes. Above `limit`, the child
+/// may go on only for some seconds; then the result is kTooMuch. Returns nothing if the child fails, or if
+/// the user interrupts.
 std::optional<double> peak_bytes(const scenario::Scenario& scenario, bool with_events, double limit) {
   malloc_trim(0);  // else the child reuses free memory, and seems to need less
   const pid_t parent = getpid();
   const pid_t child = fork();
   if (child < 0) return {};
   if (child == 0) simulate_and_exit(scenario, with_events, parent);
+  const auto patience_ends = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   int status = -1;
   rusage usage = {};
   bool too_large = false;
   while (wait4(child, &status, WNOHANG, &usage) == 0) {
-    too_large = too_large || resident_bytes(child) >= limit;
+    const double grace = std::chrono::steady_clock::now() < patience_ends ? kGibibyte : 0;
+    too_large = too_large || resident_bytes(child) >= limit + grace;
     if (too_large || interrupted()) kill(child, SIGKILL);
     std::this_thread::sleep_for(std::chrono::microseconds(500));
   }
-  if (too_large) return limit;
+  if (too_large) return kTooMuch;
   if (status != 0) return {};
   return 1024 * static_cast<double>(usage.ru_maxrss);
 }
@@ -117,22 +122,29 @@ std::optional<double> peak_bytes(const scenario::Scenario& scenario, bool with_e
 /// trial is too large.
 double bytes_needed(const scenario::Scenario& scenario, bool with_events, double enough) {
   constexpr double kClearGrowth = kGibibyte / 16;  // far more than the noise of a measurement
-  constexpr double kLeastLimit = 2 * kGibibyte;    // more than the records of a million versions
+  constexpr double kPerVersion = 2048;             // at most, however many nodes there are
+  constexpr NodeId kFewestNodes = 16;
+  const double fixed =
+      resident_bytes(getpid()) + kPerVersion * static_cast<double>(scenario.publish.versions);
+  const double there_is = memory_in_bytes();
   const NodeId all = scenario.cluster.nodes;
   double estimate = 0;
   double last_bytes = 0;
   NodeId last_nodes = 0;
-  for (auto nodes = static_cast<NodeId>(std::max<std::uint64_t>(fanout_or_one(scenario), 4));
-       nodes <= all / 4 && nodes >= 2 * last_nodes; nodes = std::min(4 * nodes, all / 4)) {
-    const double scale = static_cast<double>(all) / nodes;
-    const double limit = std::max(kLeastLimit, memory_in_bytes() / scale);
-    const std::optional<double> bytes = peak_bytes(with_fewer_nodes(scenario, nodes), with_events, limit);
+  // Tables grow by doubling. With scales that are powers of two, they are as full as in the real run.
+  for (NodeId scale = 1 << 24; scale > 1; scale /= 4) {
+    const NodeId nodes = all / scale;
+    if (nodes < std::max<std::uint64_t>(fanout_or_one(scenario), kFewestNodes)) continue;
+    const double share = std::max(kClearGrowth, 2 * there_is / scale);
+    const std::optional<double> bytes =
+        peak_bytes(with_fewer_nodes(scenario, nodes), with_events, fixed + share);
     if (!bytes) break;
-    if (*bytes >= limit) refuse(all, "more than", limit * scale);
+    if (*bytes == kTooMuch) refuse(all, "more than", share * scale);
     if (*bytes * scale <= enough) return *bytes * scale;
     const double growth = *bytes - last_bytes;
     if (last_nodes > 0) estimate = *bytes + growth / (nodes - last_nodes) * (all - nodes);
-    if (last_nodes > 0 && growth >= kClearGrowth) break;
+    const bool is_close = estimate > there_is / 2 && estimate < there_is * 2;  // then a larger trial decides
+    if (last_nodes > 0 && growth >= (is_close ? kGibibyte / 2 : kClearGrowth)) break;
     last_bytes = *bytes;
     last_nodes = nodes;
   }
@@ -150,6 +162,7 @@ std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t mo
   line.say("measuring how much memory this needs");
   const double there_is = memory_in_bytes();
   const double needed = bytes_needed(scenario, how.with_events, there_is / most);
+  if (interrupted()) throw Interrupted();
   if (needed > there_is) refuse(nodes, "about", needed);
   return needed * most <= there_is ? most : static_cast<std::uint32_t>(there_is / needed);
 }

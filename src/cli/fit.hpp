@@ -15,7 +15,7 @@ struct Fit {
 };
 
 /// Returns how many simulations of `scenario` fit in memory at the same time: 1 to `most`. Throws CannotRun
-/// if not even one fits. Do not call this while other threads run.
+/// if not even one fits, and Interrupted if the user interrupts. Do not call this while other threads run.
 std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how = {});
 
 }  // namespace hearsay::cli

@@ -19,7 +19,11 @@ namespace {
 std::optional<measure::Outcome> measure_by(const repeat::Run& run, const scenario::Scenario& scenario,
                                            std::uint32_t runs, std::uint32_t jobs, bool quiet,
                                            const std::string& what) {
-  jobs = jobs_for(scenario, jobs, {.quiet = quiet});
+  try {
+    jobs = jobs_for(scenario, jobs, {.quiet = quiet});
+  } catch (const Interrupted&) {
+    return {};
+  }
   Progress progress(!quiet, std::nullopt, runs, what);
   repeat::Runs all = repeat::run_all(scenario, runs, jobs, run, progress);
   if (all.thrown) std::rethrow_exception(all.thrown);

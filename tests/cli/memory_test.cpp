@@ -21,7 +21,8 @@ void expect_too_large(const std::string& text, std::vector<std::string> command 
   command.push_back(folder.write("huge.toml", kHugeCluster + text));
   const Ended ended = hearsay(command);
   EXPECT_EQ(ended.exit_code, 69) << command.front();
-  EXPECT_THAT(ended.err, ::testing::ContainsRegex("100000000 nodes need about [0-9]{4,} GiB of memory"));
+  EXPECT_THAT(ended.err,
+              ::testing::ContainsRegex("100000000 nodes need (about|more than) [0-9]{3,} GiB of memory"));
 }
 
 TEST(TooLarge, IsASimulationWithTooManyMessagesOnTheirWay) { expect_too_large(kManyAtOnce); }
