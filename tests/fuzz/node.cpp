@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -91,7 +92,10 @@ class Connection {
     address.sin_port = htons(port);
     const linger at_once = {1, 0};
     setsockopt(socket_, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
-    require(connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+    // The fuzzer's timer sends signals, which may interrupt `connect`.
+    while (connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+           errno != EISCONN)
+      require(errno == EINTR || errno == EALREADY);
   }
   ~Connection() { close(socket_); }
   Connection(const Connection&) = delete;
