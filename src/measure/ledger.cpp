@@ -43,6 +43,7 @@ Slot Ledger::open(Version version, Tick published, std::shared_ptr<const Write> 
   entry.held = Bits(nodes_);
   entry.lacking = required_nodes();
   unsettled_.push_back(slot);
+  entry.place = unreleased_.size();
   unreleased_.push_back(slot);
   if (write == nullptr) return slot;
   entry.record.write = write;
@@ -302,9 +303,12 @@ void Ledger::foreign(Slot slot) {
 
 void Ledger::release(Slot slot) {
   HEARSAY_CHECK(entries_[slot].settled, "a version that has not settled was released");
-  if (recovery_.needs(slot)) return;
-  entries_[slot].held = Bits();
-  std::erase(unreleased_, slot);
+  Entry& entry = entries_[slot];
+  if (recovery_.needs(slot) || entry.held.empty()) return;
+  entry.held = Bits();
+  entries_[unreleased_.back()].place = entry.place;
+  unreleased_[entry.place] = unreleased_.back();
+  unreleased_.pop_back();
 }
 
 /// Which faults dropped the messages that would have told the version to the nodes that lack it.

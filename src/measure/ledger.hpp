@@ -163,6 +163,7 @@ class Ledger {
     NodeId lacking = 0;      // how many required nodes lack it
     Tick complete = kNever;  // when `lacking` was first 0
     std::uint64_t in_flight = 0;
+    std::size_t place = 0;  // in `unreleased_`
     Misses misses = {};
     bool settled = false;
     bool meddled = false;
@@ -195,7 +196,7 @@ class Ledger {
   std::vector<Entry> entries_;               // by slot
   std::unordered_map<Version, Slot> slots_;  // looked up only, never iterated
   std::vector<Slot> unsettled_;              // also versions that settled since commit_due
-  std::vector<Slot> unreleased_;             // versions that are not released
+  std::vector<Slot> unreleased_;             // versions that are not released, in any order
   Sparse<Life> lives_;
   Tick last_settled_ = 0;
   std::size_t settled_ = 0;  // how many are settled or foreign
