@@ -14,6 +14,7 @@
 #include "cli/annotate.hpp"
 #include "cli/commands.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/fit.hpp"
 #include "cli/held_to.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
@@ -261,7 +262,10 @@ int check(const CheckOptions& options) {
         "{}: seed {}, {} nodes, {} versions, {} runs, {} {}", work.scenario.file, work.scenario.seed,
         work.scenario.cluster.nodes, work.scenario.publish.versions, work.runs,
         options.update ? "into" : "against", options.against.empty() ? options.baseline : options.against));
-  if (options.dry_run) return kPass;
+  if (options.dry_run) {
+    check_that_all_fit(scenarios);
+    return kPass;
+  }
   options.outputs.say(real_time_notice(scenarios, all.front().runs * (options.against.empty() ? 1 : 2)));
   return options.update ? update(all, options) : judge(all, options);
 }

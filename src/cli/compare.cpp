@@ -12,6 +12,7 @@
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
+#include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
 #include "cli/print.hpp"
@@ -148,7 +149,10 @@ int compare(const CompareOptions& options) {
   scenarios.reserve(all.size());
   for (const Variant& variant : all) scenarios.push_back(&variant.scenario);
   options.rows.outputs.say(real_time_notice(scenarios, options.repeat.value_or(1)));
-  if (options.dry_run) return kPass;
+  if (options.dry_run) {
+    check_that_all_fit(scenarios);
+    return kPass;
+  }
   return Comparing(options, all, reference).run();
 }
 

@@ -11,33 +11,73 @@
 #include <chrono>
 #include <csignal>
 #include <exception>
-#include <fstream>
-#include <limits>
 #include <new>
 #include <optional>
 #include <string_view>
 #include <thread>
+#include <vector>
 
 #include "base/errors.hpp"
-#include "base/memory.hpp"
 #include "cli/interrupt.hpp"
+#include "cli/memory_limit.hpp"
 #include "cli/progress.hpp"
 #include "sim/simulation.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-constexpr double kGibibyte = 1024.0 * 1024 * 1024;
-constexpr double kTooMuch = std::numeric_limits<double>::max();
+/// The size of a simulation. Its memory grows about as the product of the two.
+struct Size {
+  NodeId nodes;
+  std::uint64_t fanout;
 
-std::uint64_t fanout_or_one(const scenario::Scenario& scenario) {
-  return scenario.gossip.has("fanout") ? scenario.gossip.get<std::uint64_t>("fanout") : 1;
+  double product() const { return static_cast<double>(nodes) * static_cast<double>(fanout); }
+};
+
+Size size_of(const scenario::Scenario& scenario) {
+  return {scenario.cluster.nodes,
+          scenario.gossip.has("fanout") ? scenario.gossip.get<std::uint64_t>("fanout") : 1};
 }
 
-/// Returns the scenario with fewer nodes. Each selector keeps its share of the cluster.
-scenario::Scenario with_fewer_nodes(scenario::Scenario scenario, NodeId nodes) {
-  const auto scaled = [nodes, all = scenario.cluster.nodes](std::uint64_t number) {
-    return static_cast<NodeId>(number * nodes / all);
+/// About the most messages that a run can send: each node sends each version in each of its rounds.
+double most_messages(const scenario::Scenario& scenario) {
+  const auto number = [](const scenario::Parameters& of, std::string_view name, double otherwise) {
+    return of.has(name) ? static_cast<double>(of.get<std::uint64_t>(name)) : otherwise;
+  };
+  double rounds = 1;
+  for (const auto& [name, value] : scenario.gossip.parameters) {
+    const auto* interval = std::get_if<Duration>(&value);
+    if (interval == nullptr || *interval == 0) continue;
+    const double in_time = static_cast<double>(last_deadline(scenario)) / static_cast<double>(*interval);
+    rounds += name == "interval" ? std::min(in_time, number(scenario.gossip, "rounds", in_time)) : in_time;
+  }
+  double messages = size_of(scenario).product() * static_cast<double>(scenario.publish.versions) * rounds;
+  for (const scenario::Fault& fault : scenario.faults) {
+    messages *= 1 + number(fault, "copies", 0);
+    if (fault.has("factor")) messages *= std::max(1.0, fault.get<double>("factor"));
+  }
+  return messages;
+}
+
+/// The sizes of the trials, the smallest first. Each is a quarter of the next. Tables grow by doubling, so
+/// they are as full in each trial as in the real run.
+std::vector<Size> trial_sizes(Size size) {
+  constexpr NodeId kTypical = 16;  // fewer nodes behave differently, so they are the last resort
+  std::vector<Size> sizes;
+  for (;;) {
+    if (size.nodes / 4 >= size.fanout)
+      size.nodes /= 4;
+    else
+      size = {size.nodes / 2, std::max<std::uint64_t>(size.fanout / 2, 1)};
+    if (size.nodes < (sizes.size() < 2 ? 1 : kTypical)) return sizes;
+    sizes.insert(sizes.begin(), size);
+  }
+}
+
+/// Returns the scenario at a smaller size. Each selector keeps its share of the cluster.
+scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
+  const auto scaled = [size, all = scenario.cluster.nodes](std::uint64_t number) {
+    return static_cast<NodeId>(number * size.nodes / all);
   };
   const auto scale_count = [&](std::uint32_t& count) {
     count = count == 0 ? 0 : std::max(scaled(count), 1U);
@@ -63,8 +103,9 @@ scenario::Scenario with_fewer_nodes(scenario::Scenario scenario, NodeId nodes) {
   }
   scale_sides(scenario.network.groups);
   scale(scenario.publish.writers);
-  scenario.publish.fanout = std::min(scenario.publish.fanout, nodes);
-  scenario.cluster.nodes = nodes;
+  scenario.publish.fanout = std::min(scenario.publish.fanout, size.nodes);
+  if (scenario.gossip.has("fanout")) scenario.gossip.parameters["fanout"] = size.fanout;
+  scenario.cluster.nodes = size.nodes;
   return scenario;
 }
 
@@ -79,92 +120,93 @@ scenario::Scenario with_fewer_nodes(scenario::Scenario scenario, NodeId nodes) {
   _exit(0);
 }
 
-double resident_bytes(pid_t process) {
-  double mapped = 0;
-  double resident = 0;
-  std::ifstream(fmt::format("/proc/{}/statm", process)) >> mapped >> resident;
-  return resident * static_cast<double>(sysconf(_SC_PAGESIZE));
-}
-
-/// Simulates the scenario in a child process, and returns its peak memory in bytes. Above `limit`, the child
-/// may go on only for some seconds; then the result is kTooMuch. Returns nothing if the child fails, or if
-/// the user interrupts.
+/// Simulates the scenario in a child process, and returns its peak memory in bytes. Kills the child when it
+/// reaches `limit`. Returns nothing if the child fails.
 std::optional<double> peak_bytes(const scenario::Scenario& scenario, bool with_events, double limit) {
-  malloc_trim(0);  // else the child reuses free memory, and seems to need less
   const pid_t parent = getpid();
   const pid_t child = fork();
   if (child < 0) return {};
   if (child == 0) simulate_and_exit(scenario, with_events, parent);
-  const auto patience_ends = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   int status = -1;
   rusage usage = {};
-  bool too_large = false;
+  bool at_limit = false;
   while (wait4(child, &status, WNOHANG, &usage) == 0) {
-    const double grace = std::chrono::steady_clock::now() < patience_ends ? kGibibyte : 0;
-    too_large = too_large || resident_bytes(child) >= limit + grace;
-    if (too_large || interrupted()) kill(child, SIGKILL);
-    std::this_thread::sleep_for(std::chrono::microseconds(500));
+    at_limit = at_limit || memory_in_use(child) >= limit;
+    if (at_limit || interrupted()) kill(child, SIGKILL);
+    std::this_thread::sleep_for(std::chrono::microseconds(200));
   }
-  if (too_large) return kTooMuch;
+  if (interrupted()) throw Interrupted();
+  if (at_limit) return limit;
   if (status != 0) return {};
   return 1024 * static_cast<double>(usage.ru_maxrss);
 }
 
-[[noreturn]] void refuse(NodeId nodes, std::string_view about, double bytes) {
-  throw CannotRun(
-      fmt::format("{} nodes need {} {:.0f} GiB of memory, and this machine has {:.1f} GiB; "
-                  "lower cluster.nodes or gossip.fanout, or publish fewer versions at the same time",
-                  nodes, about, bytes / kGibibyte, memory_in_bytes() / kGibibyte));
+/// Such a fault needs memory by the square of the nodes, until the cluster is so large that most links stay
+/// unused.
+bool remembers_links(const scenario::Fault& fault) {
+  return (fault.has("scope") && fault.is("scope", "link")) ||
+         (fault.has("correlation") && fault.get<double>("correlation") > 0);
 }
 
-/// Estimates the memory of one run from trials with more and more nodes. Stops early, with an estimate that
-/// is too high, once that is below `enough`. Returns 0 if there is no estimate. Throws CannotRun if even a
-/// trial is too large.
-double bytes_needed(const scenario::Scenario& scenario, bool with_events, double enough) {
-  constexpr double kClearGrowth = kGibibyte / 16;  // far more than the noise of a measurement
-  constexpr double kPerVersion = 2048;             // at most, however many nodes there are
-  constexpr NodeId kFewestNodes = 16;
-  const double fixed =
-      resident_bytes(getpid()) + kPerVersion * static_cast<double>(scenario.publish.versions);
-  const double there_is = memory_in_bytes();
-  const NodeId all = scenario.cluster.nodes;
-  double estimate = 0;
+struct Need {
+  double bytes = 0;         ///< 0: unknown
+  bool is_cut_off = false;  ///< a trial was stopped early, so the estimate is too low
+};
+
+/// Estimates the memory of one run from larger and larger trials. Stops as soon as it is clear that the run
+/// needs less than `enough`, or more than the limit.
+Need need_of(const scenario::Scenario& scenario, bool with_events, double enough) {
+  constexpr double kClearGrowth = 64 * kMebibyte;  // less may be noise, or a cost that does not grow
+  const double limit = memory_limit();
+  malloc_trim(0);  // else a trial reuses free memory, and seems to need less
+  const double in_use = memory_in_use(getpid());
+  const double room = (memory_at_hand() - in_use) / 2;  // for one trial
+  const bool has_links = std::ranges::any_of(scenario.faults, remembers_links);
+  Need need;
+  double last_share = 0;
   double last_bytes = 0;
-  NodeId last_nodes = 0;
-  // Tables grow by doubling. With scales that are powers of two, they are as full as in the real run.
-  for (NodeId scale = 1 << 24; scale > 1; scale /= 4) {
-    const NodeId nodes = all / scale;
-    if (nodes < std::max<std::uint64_t>(fanout_or_one(scenario), kFewestNodes)) continue;
-    const double share = std::max(kClearGrowth, 2 * there_is / scale);
-    const std::optional<double> bytes =
-        peak_bytes(with_fewer_nodes(scenario, nodes), with_events, fixed + share);
-    if (!bytes) break;
-    if (*bytes == kTooMuch) refuse(all, "more than", share * scale);
-    if (*bytes * scale <= enough) return *bytes * scale;
-    const double growth = *bytes - last_bytes;
-    if (last_nodes > 0) estimate = *bytes + growth / (nodes - last_nodes) * (all - nodes);
-    const bool is_close = estimate > there_is / 2 && estimate < there_is * 2;  // then a larger trial decides
-    if (last_nodes > 0 && growth >= (is_close ? kGibibyte / 2 : kClearGrowth)) break;
+  double last_growth = 0;
+  for (const Size size : trial_sizes(size_of(scenario))) {
+    const double share = size.product() / size_of(scenario).product();
+    const std::optional<double> bytes = peak_bytes(shrunk_to(size, scenario), with_events, in_use + room);
+    if (!bytes) return {};
+    if (*bytes >= in_use + room) return {room / share, true};
+    const double growth = std::max(*bytes - last_bytes, kMebibyte);
+    need = {*bytes + growth / (share - last_share) * (1 - share)};
+    if (*bytes + growth / share * (has_links ? 1 / share : 4) <= enough) break;
+    // If memory is proportional to the size, each trial grows four times as much as the one before.
+    const bool is_clear = last_growth > 0 && growth >= kClearGrowth;
+    if (is_clear && growth >= 3 * last_growth && need.bytes > 2 * limit) break;
+    if (is_clear && growth <= 5 * last_growth && need.bytes < limit / 2) break;
+    last_share = share;
     last_bytes = *bytes;
-    last_nodes = nodes;
+    last_growth = growth;
   }
-  return estimate;
+  return need;
 }
 
 }  // namespace
 
 std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how) {
-  constexpr double kFewMessages = 1e6;  // if each node sends each version once
-  const NodeId nodes = scenario.cluster.nodes;
-  if (nodes * static_cast<double>(scenario.publish.versions * fanout_or_one(scenario)) < kFewMessages)
-    return most;
+  end_when_memory_runs_out();
+  constexpr double kPerMessage = 256;           // at most
+  const double usable = 0.75 * memory_limit();  // leaves room for an estimate that is too low
+  if (most_messages(scenario) * kPerMessage * most <= usable) return most;
   ProgressLine line(!how.quiet);
   line.say("measuring how much memory this needs");
-  const double there_is = memory_in_bytes();
-  const double needed = bytes_needed(scenario, how.with_events, there_is / most);
-  if (interrupted()) throw Interrupted();
-  if (needed > there_is) refuse(nodes, "about", needed);
-  return needed * most <= there_is ? most : static_cast<std::uint32_t>(there_is / needed);
+  const Need need = need_of(scenario, how.with_events, usable / most);
+  if (need.bytes > memory_limit())
+    throw CannotRun(
+        fmt::format("{} nodes {} {} of memory, and the limit here is {}; lower cluster.nodes "
+                    "or gossip.fanout, or send fewer messages at the same time",
+                    scenario.cluster.nodes, need.is_cut_off ? "probably need more than" : "need about",
+                    format_bytes(need.bytes), format_bytes(memory_limit())));
+  return need.bytes * most <= usable ? most : std::max(1U, static_cast<std::uint32_t>(usable / need.bytes));
+}
+
+void check_that_all_fit(const std::vector<const scenario::Scenario*>& scenarios) {
+  for (const scenario::Scenario* scenario : scenarios)
+    if (scenario->world == "sim") runs_that_fit(*scenario, 1);
 }
 
 }  // namespace hearsay::cli

@@ -19,6 +19,7 @@
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
+#include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/print.hpp"
@@ -206,6 +207,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
   const store::Plan plan = plan_of(options, program, rows);
   if (options.dry_run) {
     options.rows.outputs.say_line(sweep_in_force(plan, rows, options));
+    for (const Variant& row : rows) check_that_all_fit({&row.scenario});
     return kPass;
   }
   catch_interrupts();

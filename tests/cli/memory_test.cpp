@@ -1,5 +1,4 @@
-// Simulations that do not fit in memory are refused before they start. Each refused scenario needs more than
-// a terabyte, so no machine that runs these tests has room for it.
+// Simulations that do not fit in memory are refused before they start, and those that fit are not.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,28 +7,47 @@
 #include <vector>
 
 #include "tests/cli/process.hpp"
+#include "tests/support/build.hpp"
 
 namespace hearsay::cli {
 namespace {
+
+using ::testing::ContainsRegex;
+using ::testing::HasSubstr;
 
 constexpr const char* kHugeCluster = "world = \"sim\"\ncluster.nodes = 100000000\n";
 constexpr const char* kManyAtOnce =
     "publish.versions = 1\ngossip = { protocol = \"anti-entropy\", timing = \"aligned\", fanout = 100 }\n";
 
-void expect_too_large(const std::string& text, std::vector<std::string> command = {"run"}) {
+/// Each of these scenarios needs more than a terabyte, so no machine that runs the tests has room for it.
+void expect_too_large(const std::string& text) {
   const Folder folder;
-  command.push_back(folder.write("huge.toml", kHugeCluster + text));
-  const Ended ended = hearsay(command);
-  EXPECT_EQ(ended.exit_code, 69) << command.front();
-  EXPECT_THAT(ended.err,
-              ::testing::ContainsRegex("100000000 nodes need (about|more than) [0-9]{3,} GiB of memory"));
+  const Ended ended = hearsay({"run", folder.write("huge.toml", kHugeCluster + text)});
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, ContainsRegex("100000000 nodes need about [0-9]{4,} GiB of memory"));
 }
 
 TEST(TooLarge, IsASimulationWithTooManyMessagesOnTheirWay) { expect_too_large(kManyAtOnce); }
 
-TEST(TooLarge, IsToldByADryRun) { expect_too_large(kManyAtOnce, {"run", "--dry-run"}); }
-
-TEST(TooLarge, IsNotExplained) { expect_too_large(kManyAtOnce, {"explain"}); }
+TEST(TooLarge, IsToldByOtherCommandsAndByDryRuns) {
+  if (testing::kSanitized) GTEST_SKIP() << "a sanitizer needs much memory of its own";
+  const Folder folder;
+  const std::string file = folder.write("huge.toml", std::string(kHugeCluster) + kManyAtOnce);
+  const std::vector<std::vector<std::string>> commands = {
+      {"explain", file},
+      {"run", file, "--dry-run"},
+      {"compare", file, "--loss=0,0.1", "--dry-run"},
+      {"sweep", file, "--loss=0,0.1", "--store", folder.path("it.db"), "--dry-run"},
+      {"check", file, "--update", "--baseline", folder.path("it.json"), "--dry-run"}};
+  const Surroundings limited = {.most_memory = 128 << 20};  // makes the answer quick
+  for (const auto& command : commands) {
+    const Ended ended = hearsay(command, limited);
+    EXPECT_EQ(ended.exit_code, 69) << command.front();
+    EXPECT_THAT(ended.err,
+                ContainsRegex("100000000 nodes .* [0-9]+ GiB of memory, and the limit here is 128 MiB"))
+        << command.front();
+  }
+}
 
 /// The fault names its nodes by their ids in the large cluster.
 TEST(TooLarge, IsASimulationWhereMessagesWaitAtPausedNodes) {
@@ -50,6 +68,79 @@ gossip = { fanout = 1, rounds = 1, interval = "5s" }
 publish = { versions = 3000, interval = "1ms" }
 )");
   EXPECT_EQ(hearsay({"run", file, "--dry-run"}).exit_code, 0);
+}
+
+/// With a low limit, tests can come near it. If one of them fails, it still needs only a few GiB.
+class With256MiB : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    if (testing::kSanitized) GTEST_SKIP() << "a sanitizer needs much memory of its own";
+  }
+
+  Ended run(const std::string& text, std::vector<std::string> options = {}) const {
+    options.insert(options.begin(), {"run", folder_.write("it.toml", "world = \"sim\"\n" + text)});
+    return hearsay(options, {.most_memory = 256 << 20});
+  }
+
+ private:
+  Folder folder_;
+};
+
+/// One version only, but each node has hundreds of messages on their way: 125 MiB for 600 nodes, 3 GiB for
+/// 20,000.
+constexpr const char* kSlowLinks = R"(
+network.latency = "10s"
+gossip = { protocol = "anti-entropy", interval = "100ms" }
+publish = { versions = 1, deadline = "120s" }
+)";
+
+TEST_F(With256MiB, SlowLinksAreRefusedWithTheFigure) {
+  const Ended ended = run(kSlowLinks, {"--set=cluster.nodes=20000"});
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(
+      ended.err,
+      ContainsRegex(
+          "20000 nodes probably need more than 1\\.[0-9] GiB of memory, and the limit here is 256 MiB"));
+}
+
+/// One run fits. Three at the same time would not.
+TEST_F(With256MiB, RunsTakeTurns) {
+  const Ended ended = run(kSlowLinks, {"--set=cluster.nodes=600", "--repeat=3", "--jobs=3"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+}
+
+/// A trial cannot have fewer nodes than the fanout, so the fanout must shrink, too.
+TEST_F(With256MiB, AFanoutOfAllNodesIsRefused) {
+  const Ended ended = run(R"(
+cluster.nodes = 4000
+publish.versions = 1
+gossip = { protocol = "anti-entropy", timing = "aligned", fanout = 4000 }
+)");
+  EXPECT_THAT(ended.err, ContainsRegex("4000 nodes .* of memory, and the limit"));
+}
+
+/// Among few nodes, the fault remembers few links: they grow by the square of the nodes.
+TEST_F(With256MiB, AFaultOnMillionsOfLinksIsRefused) {
+  const Ended ended = run(R"(
+cluster.nodes = 8000
+publish.versions = 200
+fault = [{ name = "bursts", kind = "burst", probability = 0.1, burst_length = 3, scope = "link" }]
+)");
+  EXPECT_THAT(ended.err, ContainsRegex("8000 nodes .* of memory, and the limit"));
+}
+
+/// No cluster is smaller than one node, so there is no estimate.
+TEST_F(With256MiB, ARunThatOutgrowsTheLimitEndsWithAnError) {
+  const Ended ended = run(R"(
+cluster.nodes = 1
+network.latency = "10s"
+gossip = { protocol = "rumor", fanout = 1 }
+publish = { versions = 30, fanout = 1, interval = "1ms", retry = false }
+fault = [{ name = "one", kind = "duplicate", probability = 1, copies = 1000, for = "1s" },
+         { name = "two", kind = "duplicate", probability = 1, copies = 1000, for = "1s" }]
+)");
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, HasSubstr("the simulation needs more than the 256 MiB of memory that are free"));
 }
 
 }  // namespace

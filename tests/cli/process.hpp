@@ -41,6 +41,7 @@ struct Surroundings {
   std::string folder = {};                    ///< its working directory; empty: that of the tests
   std::uint64_t most_files = 0;               ///< how many files it may open; 0: as the tests
   std::uint64_t most_bytes = 0;               ///< how large a file it may write; 0: as the tests
+  std::uint64_t most_memory = 0;              ///< `ulimit -m`, in bytes; 0: as the tests
   bool narrow = false;                        ///< its stdout is a pipe of only one page
   bool terminal = false;                      ///< its stdout and stderr are a terminal
   std::string out = {};                       ///< the file that its stdout goes to; empty: none
