@@ -14,7 +14,6 @@
 #include "cli/annotate.hpp"
 #include "cli/commands.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/fit.hpp"
 #include "cli/held_to.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
@@ -263,7 +262,7 @@ int check(const CheckOptions& options) {
         work.scenario.cluster.nodes, work.scenario.publish.versions, work.runs,
         options.update ? "into" : "against", options.against.empty() ? options.baseline : options.against));
   if (options.dry_run) {
-    check_that_all_fit(scenarios);
+    for (const Work& work : all) check_that_it_fits(work.scenario, work.runs);
     return kPass;
   }
   options.outputs.say(real_time_notice(scenarios, all.front().runs * (options.against.empty() ? 1 : 2)));

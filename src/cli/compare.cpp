@@ -12,7 +12,6 @@
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
-#include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
 #include "cli/print.hpp"
@@ -150,7 +149,7 @@ int compare(const CompareOptions& options) {
   for (const Variant& variant : all) scenarios.push_back(&variant.scenario);
   options.rows.outputs.say(real_time_notice(scenarios, options.repeat.value_or(1)));
   if (options.dry_run) {
-    check_that_all_fit(scenarios);
+    for (const Variant& variant : all) check_that_it_fits(variant.scenario, options.repeat.value_or(1));
     return kPass;
   }
   return Comparing(options, all, reference).run();

@@ -11,8 +11,8 @@
 #include <chrono>
 #include <csignal>
 #include <exception>
+#include <limits>
 #include <new>
-#include <optional>
 #include <string_view>
 #include <thread>
 #include <vector>
@@ -25,6 +25,8 @@
 
 namespace hearsay::cli {
 namespace {
+
+constexpr double kNoRoom = std::numeric_limits<double>::infinity();
 
 /// The size of a simulation. Its memory grows about as the product of the two.
 struct Size {
@@ -62,7 +64,7 @@ double most_messages(const scenario::Scenario& scenario) {
 /// The sizes of the trials, the smallest first. Each is a quarter of the next. Tables grow by doubling, so
 /// they are as full in each trial as in the real run.
 std::vector<Size> trial_sizes(Size size) {
-  constexpr NodeId kTypical = 16;  // fewer nodes behave differently, so they are the last resort
+  constexpr NodeId kTypical = 16;  // use smaller clusters only to get two trials
   std::vector<Size> sizes;
   for (;;) {
     if (size.nodes / 4 >= size.fanout)
@@ -71,6 +73,19 @@ std::vector<Size> trial_sizes(Size size) {
       size = {size.nodes / 2, std::max<std::uint64_t>(size.fanout / 2, 1)};
     if (size.nodes < (sizes.size() < 2 ? 1 : kTypical)) return sizes;
     sizes.insert(sizes.begin(), size);
+  }
+}
+
+/// Scales the limit of a fault, and the rates that all nodes share.
+void scale_totals(scenario::Fault& fault, double share) {
+  const auto scale = [share](std::uint64_t& count) {
+    count = 1 + static_cast<std::uint64_t>(static_cast<double>(count) * share);
+  };
+  if (fault.limit) scale(*fault.limit);
+  if (fault.has("scope") && !fault.is("scope", "all")) return;
+  for (auto& [name, value] : fault.parameters) {
+    if (name == "rate" || name == "bytes") std::get<double>(value) *= share;
+    if (name == "queue") scale(std::get<std::uint64_t>(value));
   }
 }
 
@@ -94,6 +109,7 @@ scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
     }
   };
   for (scenario::Fault& fault : scenario.faults) {
+    scale_totals(fault, size.product() / size_of(scenario).product());
     scale(fault.from);
     scale(fault.to);
     for (auto& [name, value] : fault.parameters) {
@@ -120,12 +136,14 @@ scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
   _exit(0);
 }
 
-/// Simulates the scenario in a child process, and returns its peak memory in bytes. Kills the child when it
-/// reaches `limit`. Returns nothing if the child fails.
-std::optional<double> peak_bytes(const scenario::Scenario& scenario, bool with_events, double limit) {
+/// Simulates the scenario in a child process, and returns its peak memory in bytes. Returns 0 if the child
+/// fails, and kNoRoom if it uses up the available memory.
+double peak_bytes(const scenario::Scenario& scenario, bool with_events) {
+  malloc_trim(0);  // else the child reuses free memory, and seems to need less
+  const double limit = memory_available();
   const pid_t parent = getpid();
   const pid_t child = fork();
-  if (child < 0) return {};
+  if (child < 0) return 0;
   if (child == 0) simulate_and_exit(scenario, with_events, parent);
   int status = -1;
   rusage usage = {};
@@ -136,77 +154,77 @@ std::optional<double> peak_bytes(const scenario::Scenario& scenario, bool with_e
     std::this_thread::sleep_for(std::chrono::microseconds(200));
   }
   if (interrupted()) throw Interrupted();
-  if (at_limit) return limit;
-  if (status != 0) return {};
+  if (at_limit) return kNoRoom;
+  if (status != 0) return 0;
   return 1024 * static_cast<double>(usage.ru_maxrss);
 }
 
-/// Such a fault needs memory by the square of the nodes, until the cluster is so large that most links stay
-/// unused.
+/// Whether the fault keeps state per link. That state can grow with the square of the number of nodes.
 bool remembers_links(const scenario::Fault& fault) {
   return (fault.has("scope") && fault.is("scope", "link")) ||
          (fault.has("correlation") && fault.get<double>("correlation") > 0);
 }
 
-struct Need {
-  double bytes = 0;         ///< 0: unknown
-  bool is_cut_off = false;  ///< a trial was stopped early, so the estimate is too low
-};
-
 /// Estimates the memory of one run from larger and larger trials. Stops as soon as it is clear that the run
-/// needs less than `enough`, or more than the limit.
-Need need_of(const scenario::Scenario& scenario, bool with_events, double enough) {
+/// needs less than `enough`, or far more than `limit`. Returns 0 if a trial fails, and kNoRoom if even a
+/// trial does not fit.
+double bytes_needed(const scenario::Scenario& scenario, bool with_events, double enough, double limit) {
   constexpr double kClearGrowth = 64 * kMebibyte;  // less may be noise, or a cost that does not grow
-  const double limit = memory_limit();
-  malloc_trim(0);  // else a trial reuses free memory, and seems to need less
-  const double in_use = memory_in_use(getpid());
-  const double room = (memory_at_hand() - in_use) / 2;  // for one trial
   const bool has_links = std::ranges::any_of(scenario.faults, remembers_links);
-  Need need;
+  int trials = 0;
+  double need = 0;
   double last_share = 0;
   double last_bytes = 0;
   double last_growth = 0;
   for (const Size size : trial_sizes(size_of(scenario))) {
     const double share = size.product() / size_of(scenario).product();
-    const std::optional<double> bytes = peak_bytes(shrunk_to(size, scenario), with_events, in_use + room);
-    if (!bytes) return {};
-    if (*bytes >= in_use + room) return {room / share, true};
-    const double growth = std::max(*bytes - last_bytes, kMebibyte);
-    need = {*bytes + growth / (share - last_share) * (1 - share)};
-    if (*bytes + growth / share * (has_links ? 1 / share : 4) <= enough) break;
+    const double bytes = peak_bytes(shrunk_to(size, scenario), with_events);
+    if (bytes == kNoRoom && trials >= 2 && need > limit) break;  // keeps the better figure
+    if (bytes == 0 || bytes == kNoRoom) return bytes;
+    const double growth = std::max(bytes - last_bytes, kMebibyte);
+    need = bytes + growth / (share - last_share) * (1 - share);
+    if (bytes + growth / share * (has_links ? 1 / share : 4) <= enough) break;
     // If memory is proportional to the size, each trial grows four times as much as the one before.
-    const bool is_clear = last_growth > 0 && growth >= kClearGrowth;
-    if (is_clear && growth >= 3 * last_growth && need.bytes > 2 * limit) break;
-    if (is_clear && growth <= 5 * last_growth && need.bytes < limit / 2) break;
+    const bool is_clear = ++trials >= 2 && growth >= kClearGrowth;
+    if (is_clear && growth >= 3 * last_growth && need > 2 * limit) break;
+    if (is_clear && growth <= 5 * last_growth && need < limit / 2) break;
     last_share = share;
-    last_bytes = *bytes;
+    last_bytes = bytes;
     last_growth = growth;
   }
   return need;
 }
 
+/// `what`: the things that need the memory. `lower`: the settings that help.
+[[noreturn]] void refuse(const std::string& what, double need, std::string_view lower) {
+  const std::string figures = need == kNoRoom ? fmt::format("more than the {} of memory that Hearsay may use",
+                                                            format_bytes(memory_available()))
+                                              : fmt::format("about {} of memory, and Hearsay may use {}",
+                                                            format_bytes(need), format_bytes(memory_limit()));
+  throw CannotRun(
+      fmt::format("{} need {}; lower {}, or set another limit with `ulimit -m`", what, figures, lower));
+}
+
 }  // namespace
 
 std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how) {
+  constexpr double kPerResult = 2 * sizeof(measure::VersionRecord);  // a list needs room to grow
+  constexpr double kPerMessage = 256;                                // at most
   end_when_memory_runs_out();
-  constexpr double kPerMessage = 256;           // at most
-  const double usable = 0.75 * memory_limit();  // leaves room for an estimate that is too low
-  if (most_messages(scenario) * kPerMessage * most <= usable) return most;
+  static const double limit = memory_limit();  // read once, since a sweep asks for each of its rows
+  static const double for_all = 0.75 * memory_available();  // leaves room for an estimate that is too low
+  const double results = kPerResult * how.runs * static_cast<double>(scenario.publish.versions);
+  if (results > limit)
+    refuse(fmt::format("the results of {} runs of {} versions", how.runs, scenario.publish.versions), results,
+           "--repeat or publish.versions");
+  if (most_messages(scenario) * kPerMessage * most <= for_all) return most;
   ProgressLine line(!how.quiet);
   line.say("measuring how much memory this needs");
-  const Need need = need_of(scenario, how.with_events, usable / most);
-  if (need.bytes > memory_limit())
-    throw CannotRun(
-        fmt::format("{} nodes {} {} of memory, and the limit here is {}; lower cluster.nodes "
-                    "or gossip.fanout, or send fewer messages at the same time",
-                    scenario.cluster.nodes, need.is_cut_off ? "probably need more than" : "need about",
-                    format_bytes(need.bytes), format_bytes(memory_limit())));
-  return need.bytes * most <= usable ? most : std::max(1U, static_cast<std::uint32_t>(usable / need.bytes));
-}
-
-void check_that_all_fit(const std::vector<const scenario::Scenario*>& scenarios) {
-  for (const scenario::Scenario* scenario : scenarios)
-    if (scenario->world == "sim") runs_that_fit(*scenario, 1);
+  const double need = bytes_needed(scenario, how.with_events, for_all / most, limit);
+  if (need > limit)
+    refuse(fmt::format("{} nodes", scenario.cluster.nodes), need,
+           "cluster.nodes, gossip.fanout or publish.versions");
+  return need * most <= for_all ? most : std::max(1U, static_cast<std::uint32_t>(for_all / need));
 }
 
 }  // namespace hearsay::cli

@@ -20,7 +20,7 @@ std::optional<measure::Outcome> measure_by(const repeat::Run& run, const scenari
                                            std::uint32_t runs, std::uint32_t jobs, bool quiet,
                                            const std::string& what) {
   try {
-    jobs = jobs_for(scenario, jobs, {.quiet = quiet});
+    jobs = jobs_for(scenario, jobs, {.runs = runs, .quiet = quiet});
   } catch (const Interrupted&) {
     return {};
   }

@@ -41,8 +41,6 @@ std::optional<double> number_in(const char* path, const char* label = "") {
   return end == begin ? std::nullopt : std::optional(number);
 }
 
-double meminfo(const char* label) { return 1024 * number_in("/proc/meminfo", label).value_or(kNoLimit); }
-
 /// The lowest limit of this process's control group, and of the groups above it.
 double cgroup_limit() {
   double lowest = kNoLimit;
@@ -60,24 +58,22 @@ double cgroup_limit() {
   return lowest;
 }
 
-double machine_limit() {
-  static const double limit = std::min(meminfo("MemTotal:"), cgroup_limit());
-  return limit;
+/// Nearly all memory that other programs leave to this one, on the machine and in the container.
+double free_for_us() {
+  static const double container = cgroup_limit();
+  const double machine = 1024 * number_in("/proc/meminfo", "MemAvailable:").value_or(kNoLimit);
+  return 0.95 * std::min(container, memory_in_use(getpid()) + machine);
 }
 
 [[noreturn]] void watch_memory() {
-  constexpr double kNearlyAll = 0.95;
-  for (;;) {
+  while (memory_in_use(getpid()) < memory_available())
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    const double at_hand = memory_at_hand();
-    if (memory_in_use(getpid()) < kNearlyAll * at_hand) continue;
-    if (isatty(STDERR_FILENO) == 1) tell_progress("");
-    complain(
-        fmt::format("cannot run here: the simulation needs more than the {} of memory that are free; "
-                    "lower cluster.nodes or --jobs, or send fewer messages at the same time\n",
-                    format_bytes(at_hand)));
-    std::_Exit(kCannotRun);
-  }
+  if (isatty(STDERR_FILENO) == 1) tell_progress("");
+  complain(
+      fmt::format("cannot run here: the runs need more than the {} of memory that Hearsay may use; lower "
+                  "cluster.nodes, publish.versions or --jobs\n",
+                  format_bytes(memory_available())));
+  std::_Exit(kCannotRun);
 }
 
 }  // namespace
@@ -85,12 +81,10 @@ double machine_limit() {
 double memory_limit() {
   rlimit limit = {};
   const bool is_set = getrlimit(RLIMIT_RSS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
-  return is_set ? static_cast<double>(limit.rlim_cur) : machine_limit();
+  return is_set ? static_cast<double>(limit.rlim_cur) : free_for_us();
 }
 
-double memory_at_hand() {
-  return std::min({memory_limit(), machine_limit(), memory_in_use(getpid()) + meminfo("MemAvailable:")});
-}
+double memory_available() { return std::min(memory_limit(), free_for_us()); }
 
 double memory_in_use(pid_t process) {
   std::array<char, 32> path = {};
@@ -107,7 +101,7 @@ std::string format_bytes(double bytes) {
 void end_when_memory_runs_out() {
   static std::once_flag started;
   std::call_once(started, [] {
-    machine_limit();  // allocates, so the thread must not be the first to ask
+    free_for_us();  // the first call allocates, which the thread must not do
     try {
       std::thread(watch_memory).detach();
     } catch (const std::system_error&) {  // the system allows no more threads: run unwatched

@@ -10,19 +10,20 @@ namespace hearsay::cli {
 
 inline constexpr double kMebibyte = 1 << 20;
 
-/// The memory that Hearsay may use: `ulimit -m` if that is set, else what the machine or the container has.
+/// What Hearsay may use: nearly all memory that is free for it, or what `ulimit -m` says, even if that is
+/// more.
 double memory_limit();
 
-/// The memory that Hearsay can get now. It is below the limit if other programs use memory.
-double memory_at_hand();
+/// As `memory_limit`, but never more than is free.
+double memory_available();
 
 double memory_in_use(pid_t process);
 
 /// "740 MiB", "23.5 GiB" or "450 GiB".
 std::string format_bytes(double bytes);
 
-/// From now on, Hearsay ends with an error when it uses nearly all memory at hand. Else the kernel would kill
-/// it without a word. A thread watches this, because one instant of a simulation can take any amount.
+/// From now on, Hearsay ends with an error when it has used up the available memory. Else the kernel would
+/// kill it without a word. A thread watches this, because one step of a simulation can allocate any amount.
 void end_when_memory_runs_out();
 
 }  // namespace hearsay::cli

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/errors.hpp"
 #include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
@@ -143,7 +144,18 @@ Remedy remedy_of(const Changed& changed, const Outcome& before, const Outcome& a
   return remedy;
 }
 
-/// Runs each changed scenario. Programs run in parallel.
+/// Whether there is enough memory to try a change. False also if the user interrupts.
+bool fits(const Scenario& scenario) {
+  try {
+    return !scenario.programs.command.empty() || runs_that_fit(scenario, 1) == 1;
+  } catch (const CannotRun&) {
+    return false;
+  } catch (const Interrupted&) {
+    return false;
+  }
+}
+
+/// Runs each changed scenario that fits in memory. Programs run in parallel.
 std::vector<Remedy> try_each(const std::vector<Changed>& changed, const Outcome& before, ProgressLine& line) {
   if (changed.empty()) return {};
   const bool at_once = before.programs && jobs_for(changed.front().scenario, 2) > 1;
@@ -153,6 +165,7 @@ std::vector<Remedy> try_each(const std::vector<Changed>& changed, const Outcome&
     std::unique_lock lock(mutex);
     line.say("trying " + changed[i].with, static_cast<double>(i) / static_cast<double>(changed.size()));
     lock.unlock();
+    if (!fits(changed[i].scenario)) return;
     const Outcome after = run_again(changed[i].scenario);
     // If more nodes crash, fewer must get each version. That is no remedy.
     const bool crashes_more =
@@ -175,7 +188,7 @@ std::optional<Remedy> enough_of(const char* parameter, const Scenario& scenario,
   std::optional<Scenario> more = scenario;
   for (int step = 1; step <= kMostSteps; ++step) {
     more = with_one_more(parameter, *more);
-    if (!more) return {};
+    if (!more || !fits(*more)) return {};
     const Outcome after = run_again(*more);
     if (after.interrupted) return {};
     if (!lost_in(after).empty()) continue;
@@ -212,7 +225,6 @@ std::vector<Version> lost_in(const Outcome& outcome) {
 }
 
 Outcome run_again(const Scenario& scenario) {
-  if (scenario.programs.command.empty()) runs_that_fit(scenario, 1);
   Interruptible observer;
   return world_named(scenario.programs.command.empty() ? "sim" : scenario.world).run(scenario, observer);
 }

@@ -23,7 +23,7 @@ inline constexpr std::string_view kPushPull = "protocol push-pull";
 std::vector<Version> lost_in(const measure::Outcome& outcome);
 
 /// Runs the scenario once: programs in their own world, all others in the simulation. An interruption ends
-/// the run early. Throws CannotRun if the simulation does not fit in memory.
+/// the run early.
 measure::Outcome run_again(const scenario::Scenario& scenario);
 
 /// Returns the remedies that save most versions first, and of equal ones the cheapest first. `before` is the

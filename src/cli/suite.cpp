@@ -180,7 +180,9 @@ std::string options_in_force(const scenario::Scenario& scenario, const RunOption
 std::uint32_t jobs_in_force(const scenario::Scenario& scenario, const RunOptions& options) {
   const bool has_trace = options.outputs.has_trace();
   return jobs_for(scenario, has_trace ? 1 : options.jobs,
-                  {.with_events = has_trace || options.check_determinism, .quiet = options.quiet});
+                  {.runs = options.repeat.value_or(1),
+                   .with_events = has_trace || options.check_determinism,
+                   .quiet = options.quiet});
 }
 
 int run_suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options) {

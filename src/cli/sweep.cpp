@@ -19,7 +19,6 @@
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
-#include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/print.hpp"
@@ -158,7 +157,7 @@ class Sweep {
     std::uint32_t jobs = options_.jobs;
     for (const std::size_t row : missing_) {
       scenarios.push_back(&rows_[row].scenario);
-      jobs = jobs_for(*scenarios.back(), jobs, {.quiet = options_.quiet});
+      jobs = jobs_for(*scenarios.back(), jobs, {.runs = store_.plan().repeat, .quiet = options_.quiet});
     }
     const std::uint32_t runs = store_.plan().repeat;
     Watch watch(!options_.quiet, rows_.size(), missing_.size(), runs);
@@ -207,7 +206,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
   const store::Plan plan = plan_of(options, program, rows);
   if (options.dry_run) {
     options.rows.outputs.say_line(sweep_in_force(plan, rows, options));
-    for (const Variant& row : rows) check_that_all_fit({&row.scenario});
+    for (const Variant& row : rows) check_that_it_fits(row.scenario, plan.repeat);
     return kPass;
   }
   catch_interrupts();

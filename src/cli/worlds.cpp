@@ -1,6 +1,7 @@
 #include "cli/worlds.hpp"
 
 #include "base/check.hpp"
+#include "base/errors.hpp"
 #include "live/cluster.hpp"
 #include "processes/programs.hpp"
 #include "sim/simulation.hpp"
@@ -28,6 +29,14 @@ std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, F
   const bool has_virtual_time = !programs.command.empty() && programs.time != "real";
   const bool shares_logs = !programs.logs.empty();
   return has_virtual_time && !shares_logs ? jobs : 1;
+}
+
+void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs) {
+  try {
+    jobs_for(scenario, 1, {.runs = runs});
+  } catch (const CannotRun& error) {
+    throw CannotRun(scenario.file + ": " + error.what());
+  }
 }
 
 }  // namespace hearsay::cli

@@ -28,4 +28,7 @@ const World& world_named(std::string_view name);
 /// not change each other's results. For a simulation, this calls `runs_that_fit`, which may throw CannotRun.
 std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, Fit how = {});
 
+/// For dry runs: throws CannotRun, with the name of the file, if `runs` runs do not fit in memory.
+void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs);
+
 }  // namespace hearsay::cli

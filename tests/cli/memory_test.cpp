@@ -43,8 +43,7 @@ TEST(TooLarge, IsToldByOtherCommandsAndByDryRuns) {
   for (const auto& command : commands) {
     const Ended ended = hearsay(command, limited);
     EXPECT_EQ(ended.exit_code, 69) << command.front();
-    EXPECT_THAT(ended.err,
-                ContainsRegex("100000000 nodes .* [0-9]+ GiB of memory, and the limit here is 128 MiB"))
+    EXPECT_THAT(ended.err, ContainsRegex("100000000 nodes need about [0-9]{4,} GiB of memory"))
         << command.front();
   }
 }
@@ -99,8 +98,7 @@ TEST_F(With256MiB, SlowLinksAreRefusedWithTheFigure) {
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(
       ended.err,
-      ContainsRegex(
-          "20000 nodes probably need more than 1\\.[0-9] GiB of memory, and the limit here is 256 MiB"));
+      ContainsRegex("20000 nodes need about [2-4]\\.[0-9] GiB of memory, and Hearsay may use 256 MiB"));
 }
 
 /// One run fits. Three at the same time would not.
@@ -116,7 +114,7 @@ cluster.nodes = 4000
 publish.versions = 1
 gossip = { protocol = "anti-entropy", timing = "aligned", fanout = 4000 }
 )");
-  EXPECT_THAT(ended.err, ContainsRegex("4000 nodes .* of memory, and the limit"));
+  EXPECT_THAT(ended.err, ContainsRegex("4000 nodes need .* of memory"));
 }
 
 /// Among few nodes, the fault remembers few links: they grow by the square of the nodes.
@@ -126,7 +124,38 @@ cluster.nodes = 8000
 publish.versions = 200
 fault = [{ name = "bursts", kind = "burst", probability = 0.1, burst_length = 3, scope = "link" }]
 )");
-  EXPECT_THAT(ended.err, ContainsRegex("8000 nodes .* of memory, and the limit"));
+  EXPECT_THAT(ended.err, ContainsRegex("8000 nodes need .* of memory"));
+}
+
+/// All nodes share the rate. A small cluster would stay below it, and no message would wait.
+TEST_F(With256MiB, AGrowingQueueIsRefused) {
+  const Ended ended = run(R"(
+cluster.nodes = 20000
+gossip = { protocol = "anti-entropy", interval = "100ms" }
+publish = { versions = 1, deadline = "60s" }
+fault = [{ name = "narrow", kind = "throttle", scope = "all", rate = "160000/s", queue = 100000000 },
+         { name = "never committed", kind = "kill", nodes = 7, at = "1ms" }]
+)",
+                          {"--dry-run"});
+  EXPECT_THAT(ended.err, ContainsRegex("20000 nodes need .* of memory"));
+}
+
+TEST_F(With256MiB, TooManyResultsAreRefused) {
+  const Ended ended = run("cluster.nodes = 5\npublish.versions = 20000\n", {"--repeat=300", "--dry-run"});
+  EXPECT_THAT(ended.err, ContainsRegex("the results of 300 runs of 20000 versions need about 1\\.[0-9] GiB"));
+}
+
+/// The copies need about 190 MiB, however many nodes there are.
+TEST_F(With256MiB, ACostThatDoesNotGrowIsNotScaledUp) {
+  const Ended ended = run(R"(
+cluster.nodes = 1000000
+network.latency = "50ms"
+gossip = { fanout = 1, rounds = 0 }
+publish = { versions = 100, interval = "0s", fanout = 60, retry = false }
+fault = [{ name = "copies", kind = "duplicate", from = "initiator", probability = 1, copies = 1000 }]
+)",
+                          {"--dry-run"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }
 
 /// No cluster is smaller than one node, so there is no estimate.
@@ -140,7 +169,7 @@ fault = [{ name = "one", kind = "duplicate", probability = 1, copies = 1000, for
          { name = "two", kind = "duplicate", probability = 1, copies = 1000, for = "1s" }]
 )");
   EXPECT_EQ(ended.exit_code, 69);
-  EXPECT_THAT(ended.err, HasSubstr("the simulation needs more than the 256 MiB of memory that are free"));
+  EXPECT_THAT(ended.err, HasSubstr("the runs need more than the 256 MiB of memory"));
 }
 
 }  // namespace
