@@ -171,22 +171,26 @@ bool remembers_links(const scenario::Fault& fault) {
 double bytes_needed(const scenario::Scenario& scenario, bool with_events, double enough, double limit) {
   constexpr double kClearGrowth = 64 * kMebibyte;  // less may be noise, or a cost that does not grow
   const bool has_links = std::ranges::any_of(scenario.faults, remembers_links);
+  const Size all = size_of(scenario);
   int trials = 0;
   double need = 0;
   double last_share = 0;
   double last_bytes = 0;
   double last_growth = 0;
-  for (const Size size : trial_sizes(size_of(scenario))) {
-    const double share = size.product() / size_of(scenario).product();
+  for (const Size size : trial_sizes(all)) {
+    const double share = size.product() / all.product();
     const double bytes = peak_bytes(shrunk_to(size, scenario), with_events);
     if (bytes == kNoRoom && trials >= 2 && need > limit) break;  // keeps the better figure
     if (bytes == 0 || bytes == kNoRoom) return bytes;
     const double growth = std::max(bytes - last_bytes, kMebibyte);
     need = bytes + growth / (share - last_share) * (1 - share);
     if (bytes + growth / share * (has_links ? 1 / share : 4) <= enough) break;
-    // If memory is proportional to the size, each trial grows four times as much as the one before.
     const bool is_clear = ++trials >= 2 && growth >= kClearGrowth;
-    if (is_clear && growth >= 3 * last_growth && need > 2 * limit) break;
+    // A lower fanout says nothing about more nodes: a version may never reach them.
+    const double known =
+        size.fanout == all.fanout ? need : need * static_cast<double>(all.fanout) / all.nodes;
+    // If memory is proportional to the size, each trial grows four times as much as the one before.
+    if (is_clear && growth >= 3 * last_growth && known > 2 * limit) break;
     if (is_clear && growth <= 5 * last_growth && need < limit / 2) break;
     last_share = share;
     last_bytes = bytes;
