@@ -186,12 +186,11 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
     need = bytes + growth / (share - last_share) * (1 - share);
     if (bytes + growth / share * (has_links ? 1 / share : 4) <= enough) break;
     const bool is_clear = ++trials >= 2 && growth >= kClearGrowth;
-    // A lower fanout says nothing about more nodes: a version may never reach them.
-    const double known =
-        size.fanout == all.fanout ? need : need * static_cast<double>(all.fanout) / all.nodes;
     // If memory is proportional to the size, each trial grows four times as much as the one before.
-    if (is_clear && growth >= 3 * last_growth && known > 2 * limit) break;
     if (is_clear && growth <= 5 * last_growth && need < limit / 2) break;
+    // Growth can end, for example if a version never reaches all nodes. So only a large trial may refuse.
+    const bool has_doubled = bytes >= 2 * last_bytes;
+    if (is_clear && has_doubled && bytes >= limit / 32 && need > 2 * limit) break;
     last_share = share;
     last_bytes = bytes;
     last_growth = growth;

@@ -19,10 +19,12 @@ constexpr const char* kHugeCluster = "world = \"sim\"\ncluster.nodes = 100000000
 constexpr const char* kManyAtOnce =
     "publish.versions = 1\ngossip = { protocol = \"anti-entropy\", timing = \"aligned\", fanout = 100 }\n";
 
-/// Each of these scenarios needs more than a terabyte, so no machine that runs the tests has room for it.
+/// Each of these scenarios needs more than a terabyte. The limit is 2 GiB, so that trials stay small on any
+/// machine.
 void expect_too_large(const std::string& text) {
   const Folder folder;
-  const Ended ended = hearsay({"run", folder.write("huge.toml", kHugeCluster + text)});
+  const Ended ended =
+      hearsay({"run", folder.write("huge.toml", kHugeCluster + text)}, {.most_memory = 2ULL << 30});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, ContainsRegex("100000000 nodes need about [0-9]{4,} GiB of memory"));
 }
