@@ -104,7 +104,8 @@ void end_when_memory_runs_out() {
     free_for_us();  // the first call allocates, which the thread must not do
     try {
       std::thread(watch_memory).detach();
-    } catch (const std::system_error&) {  // the system allows no more threads: run unwatched
+    } catch (const std::system_error&) {
+      complain("warning: the system allows no more threads, so Hearsay cannot watch its memory\n");
     }
   });
 }
