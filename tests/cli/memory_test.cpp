@@ -32,7 +32,6 @@ void expect_too_large(const std::string& text) {
 TEST(TooLarge, IsASimulationWithTooManyMessagesOnTheirWay) { expect_too_large(kManyAtOnce); }
 
 TEST(TooLarge, IsToldByOtherCommandsAndByDryRuns) {
-  if (testing::kSanitized) GTEST_SKIP() << "a sanitizer needs much memory of its own";
   const Folder folder;
   const std::string file = folder.write("huge.toml", std::string(kHugeCluster) + kManyAtOnce);
   const std::vector<std::vector<std::string>> commands = {
@@ -41,7 +40,8 @@ TEST(TooLarge, IsToldByOtherCommandsAndByDryRuns) {
       {"compare", file, "--loss=0,0.1", "--dry-run"},
       {"sweep", file, "--loss=0,0.1", "--store", folder.path("it.db"), "--dry-run"},
       {"check", file, "--update", "--baseline", folder.path("it.json"), "--dry-run"}};
-  const Surroundings limited = {.most_memory = 128 << 20};  // makes the answer quick
+  // A low limit makes the answer quick, but a sanitizer needs much memory of its own.
+  const Surroundings limited = {.most_memory = testing::kSanitized ? 2ULL << 30 : 128ULL << 20};
   for (const auto& command : commands) {
     const Ended ended = hearsay(command, limited);
     EXPECT_EQ(ended.exit_code, 69) << command.front();
