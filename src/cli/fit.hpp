@@ -1,7 +1,7 @@
 #pragma once
 
 // Whether a simulation fits in memory. Its needs depend on the protocol, the faults and the latencies. So
-// Hearsay measures them among fewer nodes, and scales the result up.
+// Hearsay runs trials, which are smaller copies of the simulation, and scales their memory up.
 
 #include <cstdint>
 

@@ -10,11 +10,10 @@ namespace hearsay::cli {
 
 inline constexpr double kMebibyte = 1 << 20;
 
-/// What Hearsay may use: nearly all memory that is free for it, or what `ulimit -m` says, even if that is
-/// more.
+/// Returns `ulimit -m` if it is set, else nearly all memory that is free for Hearsay.
 double memory_limit();
 
-/// As `memory_limit`, but never more than is free.
+/// Returns the limit, or the free memory if that is less.
 double memory_available();
 
 double memory_in_use(pid_t process);
@@ -23,7 +22,8 @@ double memory_in_use(pid_t process);
 std::string format_bytes(double bytes);
 
 /// From now on, Hearsay ends with an error when it has used up the available memory. Else the kernel would
-/// kill it without a word. A thread watches this, because one step of a simulation can allocate any amount.
+/// kill it without a message. A thread watches this, because one step of a simulation can allocate any
+/// amount.
 void end_when_memory_runs_out();
 
 }  // namespace hearsay::cli
