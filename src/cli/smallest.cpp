@@ -66,7 +66,7 @@ class Shrinking {
     Chronicle first;
     const auto flaw = run_it(first);
     if (!flaw) return {};
-    should_ = flaw->should;
+    kind_ = flaw->flaw.kind;
     version_ = flaw->version;
     std::string before;
     while (!is_over() && before != scenario::to_toml(tree_)) {
@@ -138,7 +138,7 @@ class Shrinking {
       });
       for (std::size_t i = 0; i < flaws.size(); ++i) {
         runs_ += scenarios[i] ? 1 : 0;
-        if (!flaws[i] || flaws[i]->should != should_) continue;
+        if (!flaws[i] || flaws[i]->flaw.kind != kind_) continue;
         tree_ = std::move(smaller[begin + i]);
         version_ = flaws[i]->version;
         size_ = size_of(*scenarios[i]);
@@ -271,7 +271,7 @@ class Shrinking {
     const std::string toml = scenario::to_toml(tree_);
     std::vector<std::string> story = chronicle.story(load_text(toml, file_, {}), flaw->version);
     std::string end = sentence_of(flaw->text);
-    if (!flaw->should.empty()) end += ' ' + sentence_of(std::string(flaw->should));
+    if (!flaw->flaw.should.empty()) end += ' ' + sentence_of(flaw->flaw.should);
     std::istringstream lines(report::wrapped(end, 0, kStoryWidth));
     for (std::string line; std::getline(lines, line);) story.push_back(line);
     if (is_over()) story.emplace_back("The time ran out. `hearsay shrink` may find a smaller run.");
@@ -280,7 +280,7 @@ class Shrinking {
 
   std::string file_;
   Table tree_;
-  std::string_view should_;
+  std::string kind_;     // of the flaw that must remain
   Version version_ = 0;  // the lost version; 0: the failure is another one
   std::uint32_t runs_ = 0;
   std::uint32_t jobs_ = 1;

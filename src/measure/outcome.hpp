@@ -151,12 +151,18 @@ struct Served {
   std::uint64_t beaten = 0;  ///< how many writes lost against older ones, because the clocks of nodes differ
 };
 
+/// A kind of mistake that programs make.
+struct Flaw {
+  std::string kind = {};    ///< its name, such as "not-retried". Compare kinds, never sentences
+  std::string should = {};  ///< what a program without this flaw does
+};
+
 /// Something that a program of the user did wrong.
 struct Finding {
-  std::uint32_t run = 0;         ///< the index of the run in a merged result
-  std::string text = {};         ///< a sentence without a full stop
-  std::string_view should = {};  ///< what a program without this flaw does; the same text for the same flaw
-  Version version = 0;           ///< the version that a node lacks; 0: none
+  std::uint32_t run = 0;  ///< the index of the run in a merged result
+  std::string text = {};  ///< a sentence without a full stop
+  Flaw flaw = {};
+  Version version = 0;  ///< the version that a node lacks; 0: none
 };
 
 /// What a run showed of the user's own program, if nodes run it.

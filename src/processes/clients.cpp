@@ -6,6 +6,7 @@
 #include <string>
 
 #include "processes/common.hpp"
+#include "processes/flaws.hpp"
 
 namespace hearsay::processes {
 
@@ -107,12 +108,9 @@ void Clients::note_unwritten(std::vector<measure::Finding>& findings) const {
     findings.push_back({.text = fmt::format("node {} never answered the client that sent it version {}{}{}",
                                             first->second.node, first->second.slot + 1, stray,
                                             more == 0 ? "" : fmt::format("; {} more like this", more)),
-                        .should = stray.empty() ? "a node should answer each request, if only with an error"
-                                                : "an answer should have the \"msg_id\" of its request as "
-                                                  "\"in_reply_to\""});
+                        .flaw = stray.empty() ? kWriteUnanswered : kWrongReplyId});
   } else if (!refusal_.empty() && history_.none_acknowledged()) {
-    findings.push_back({.text = "no node accepted any version: " + refusal_,
-                        .should = "a node should accept what clients write"});
+    findings.push_back({.text = "no node accepted any version: " + refusal_, .flaw = kWritesRefused});
   }
 }
 

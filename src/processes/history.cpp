@@ -5,13 +5,11 @@
 #include <algorithm>
 #include <cmath>
 
+#include "processes/flaws.hpp"
 #include "scenario/units.hpp"
 
 namespace hearsay::processes {
 namespace {
-
-constexpr std::string_view kKeep = "a node should keep every version that it receives";
-constexpr std::string_view kAskOthers = "a node that comes back empty should ask others for what it lacks";
 
 std::string span(Duration time) {
   return scenario::format_duration(std::max<Duration>(time / 1000 * 1000, 0));
@@ -20,7 +18,7 @@ std::string span(Duration time) {
 /// For a node that lost a version without any fault.
 measure::Finding lost_alive(const std::string& who, Tick kept, Tick lacked) {
   return {.text = fmt::format("{} still had it at {}, and no longer at {}", who, span(kept), span(lacked)),
-          .should = kKeep};
+          .flaw = kNotKept};
 }
 
 measure::Finding after(const std::string& words, measure::Finding finding) {
@@ -186,30 +184,24 @@ measure::Finding History::why_wrong_sum(Slot slot, NodeId node) const {
   const std::string wrong =
       fmt::format("node {} has the sum {} in the end, instead of {}", node, sum.value, added);
   if (sum.value >= std::exp2(versions()))
-    return {.text = wrong + ": it counts too much",
-            .should = "a sum should count each number once, however often it arrives"};
+    return {.text = wrong + ": it counts too much", .flaw = kCountsTwice};
   if (sum.fell != kNever)
     return {.text = fmt::format("{}: its sum was {}, and fell at {}", wrong, sum.greatest, span(sum.fell)),
-            .should = "a node should never replace a newer sum by an older one"};
+            .flaw = kSumFalls};
   if (trail(slot, node).told_before != kNever)
-    return {
-        .text = fmt::format("{}: it was killed after it acknowledged {}", wrong, std::exp2(slot)),
-        .should = wiped_[node]
-                      ? kAskOthers
-                      : "a node should write to disk before it answers, and read the disk when it starts"};
-  return {.text = wrong, .should = "each number should reach every node, and be added there exactly once"};
+    return {.text = fmt::format("{}: it was killed after it acknowledged {}", wrong, std::exp2(slot)),
+            .flaw = wiped_[node] ? kNotRecovered : kSumNotStored};
+  return {.text = wrong, .flaw = kWrongSum};
 }
 
 /// For a node that had a version, was killed, and came back without it.
 measure::Finding History::why_forgotten(Slot slot, NodeId node) const {
   const std::string killed = fmt::format("node {} was killed {} later and came back without it", node,
                                          span(trail(slot, node).killed - trail(slot, node).told_before));
-  if (wiped_[node]) return {.text = killed + ", since its folder was wiped", .should = kAskOthers};
+  if (wiped_[node]) return {.text = killed + ", since its folder was wiped", .flaw = kNotRecovered};
   if (forgets_all())
-    return {.text = killed + ": it forgets everything when it restarts",
-            .should = "a node that starts should read what it wrote to disk"};
-  return {.text = killed + ": it answers before it stores the version",
-          .should = "a node should write a version to disk before it answers"};
+    return {.text = killed + ": it forgets everything when it restarts", .flaw = kForgetsAll};
+  return {.text = killed + ": it answers before it stores the version", .flaw = kAnswersEarly};
 }
 
 measure::Finding History::why_gone(Slot slot) const {
@@ -221,18 +213,15 @@ measure::Finding History::why_gone(Slot slot) const {
   if (own.lost_alive()) return lost_alive(said + "that node", own.kept, own.lacked);
   if (killed_[known.node] != kNever && known.acknowledged <= killed_[known.node])
     return after(said, why_forgotten(slot, known.node));
-  if (own.lacked == kNever)
-    return {.text = said + "no read showed what that node has",
-            .should = "a node should keep running, whatever it receives"};
+  if (own.lacked == kNever) return {.text = said + "no read showed what that node has", .flaw = kCrash};
   return {
       .text = said +
               fmt::format("that node was not killed, but it lacked the version at {}, when it was first read",
                           span(own.lacked)),
-      .should = kKeep};
+      .flaw = kNotKept};
 }
 
 measure::Finding History::why_missing(Slot slot, NodeId node, Tick end) const {
-  constexpr std::string_view kAgain = "a node should send a version again until the other one has answered";
   const Known& known = versions_[slot];
   const Trail& own = trail(slot, node);
   const std::string lacks = fmt::format("node {} lacks version {} in the end: ", node, known.version);
@@ -241,27 +230,28 @@ measure::Finding History::why_missing(Slot slot, NodeId node, Tick end) const {
     return {.text = lacks + fmt::format("it received the version at {} and passed it on, but its answer to "
                                         "\"read\" lacks the version",
                                         span(own.told)),
-            .should = "a node should answer \"read\" with every version that it received"};
+            .flaw = kNotServed};
   if (own.told != kNever)
     return {.text = lacks + fmt::format("it received the version at {} and did not keep it", span(own.told)),
-            .should = kKeep};
+            .flaw = kNotKept};
   if (own.told_before != kNever) return after(lacks, why_forgotten(slot, node));
   if (own.taken > 0) {
     const std::string messages = own.taken == 1 ? "the only message that carried it"
                                                 : fmt::format("all {} messages that carried it", own.taken);
     return {.text = lacks + fmt::format("{}{} dropped {}, and nobody sent it again", faults_.at(own.by - 1U),
                                         own.by_several ? " and other faults" : "", messages),
-            .should = kAgain};
+            .flaw = kNotRetried};
   }
   if (own.refused > 0)
-    return {.text = lacks + "it was down when the version came, and nobody sent it again", .should = kAgain};
+    return {.text = lacks + "it was down when the version came, and nobody sent it again",
+            .flaw = kNotRetried};
   if (!known.sent && !sends_other_[known.node])
     return {.text = lacks + fmt::format("node {} acknowledged it at {} and sent it to no other node",
                                         known.node, span(known.acknowledged)),
-            .should = "a node that gets a version from a client should send it to others"};
+            .flaw = kNotSent};
   return {
       .text = lacks + fmt::format("Hearsay saw no node send it there in {}", span(end - known.acknowledged)),
-      .should = "nodes should pass a version on until all have it"};
+      .flaw = kNotPassedOn};
 }
 
 }  // namespace hearsay::processes

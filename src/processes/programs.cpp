@@ -15,6 +15,7 @@
 #include "processes/clients.hpp"
 #include "processes/common.hpp"
 #include "processes/event_log.hpp"
+#include "processes/flaws.hpp"
 #include "processes/history.hpp"
 #include "processes/last_messages.hpp"
 #include "processes/learnings.hpp"
@@ -162,7 +163,7 @@ class World final : private faults::NodeControl {
     found_.crashes.push_back(
         {.text = fmt::format("the nodes flood each other: {} messages are on their way at {}", on_their_way,
                              scenario::format_duration(now() / 1000 * 1000)),
-         .should = "a node should send a version on only if it did not know it"});
+         .flaw = kFlood});
   }
 
   /// Whether the run can end: all versions are published, the faults have healed, and all nodes that are up
@@ -201,7 +202,7 @@ class World final : private faults::NodeControl {
       if (starts(node))
         found_.crashes.push_back({.text = fmt::format("node {} did not answer \"init\" after a restart{}",
                                                       node, nodes_.last_words(node)),
-                                  .should = "a node should also start after a crash"});
+                                  .flaw = kNoRestart});
   }
 
   /// Removes all faults, and gives the nodes that are up time to tell each other all versions. Then reads
@@ -232,7 +233,7 @@ class World final : private faults::NodeControl {
                                                   : "writes nothing any more, and did not answer";
       found_.crashes.push_back(
           {.text = fmt::format("node {} {} the last read{}", node, what, nodes_.last_words(node)),
-           .should = "a node should always answer"});
+           .flaw = kReadUnanswered});
     }
   }
 
@@ -261,29 +262,29 @@ class World final : private faults::NodeControl {
           fmt::format(
               "wrote a line to standard output that is not a message: {}; write logs to standard error",
               shown(line)),
-          "a node should write messages to standard output, and nothing else");
+          kStrayOutput);
     const Json from = message.value("src", Json());
     if (!from.is_string() || !node_named(from.get<std::string>(), nodes_.count()))
       complain(node,
                fmt::format("sent a message with \"src\" {}, not \"{}\"", from.dump().substr(0, kMostShown),
                            name_of(node)),
-               "a node should send messages in its own name");
+               kWrongSource);
     const std::string to = message["dest"];
     const Json& body = message["body"];
     if (to == kClient) return hear_answer(node, body);
     if (const auto peer = node_named(to, nodes_.count())) return relay(node, *peer, std::move(line), body);
     if (!Store::is_service(to))
       return complain(node, fmt::format("sent a message to {}, but there is no such node", shown(to)),
-                      "a node should send messages only to nodes that exist");
+                      kUnknownDestination);
     nodes_.send(node, processes::message(to, name_of(node), store_.answer(body)));
   }
 
   /// Notes only the first complaint about a node. Kills a node that causes thousands of them.
-  void complain(NodeId node, const std::string& what, std::string_view should) {
+  void complain(NodeId node, const std::string& what, const measure::Flaw& flaw) {
     constexpr std::uint32_t kMost = 10'000;
     if (++complaints_[node] == kMost && is_up(node)) kill(node, false);
     if (complaints_[node] > 1) return;
-    found_.crashes.push_back({.text = fmt::format("node {} {}", node, what), .should = should});
+    found_.crashes.push_back({.text = fmt::format("node {} {}", node, what), .flaw = flaw});
   }
 
   void hear_answer(NodeId node, const Json& body) {
@@ -291,21 +292,21 @@ class World final : private faults::NodeControl {
     if (heard == Clients::Heard::refused) {
       const std::string refused = "refused \"init\": " + shown(body.dump());
       if (!runs_) throw CannotRun(fmt::format("node {} {}", node, refused));
-      return complain(node, refused, "a node should answer \"init\" with \"init_ok\"");
+      return complain(node, refused, kInitRefused);
     }
     if (heard == Clients::Heard::unreadable && (is_last_read_ || body["type"] != "error"))
       return complain(
           node,
           fmt::format("answered \"read\" {}: {}",
                       wrong_in_answer(workload_named(scenario_.programs.workload), body), shown(body.dump())),
-          "a node should always answer \"read\" with the numbers that it holds");
+          kUnreadable);
     if (heard == Clients::Heard::wrong)
       return complain(node,
                       fmt::format("answered \"read\" with a list that {}",
                                   wrong_in_set(versions_read(workload_named(scenario_.programs.workload),
                                                              body, history_.versions()),
                                                history_.versions())),
-                      "a node should have each number from clients exactly once, and no other numbers");
+                      kWrongValue);
     if (heard != Clients::Heard::ready) return;
     nodes_.ready(node);
     if (!runs_) return;
@@ -322,8 +323,7 @@ class World final : private faults::NodeControl {
     found_.crashes.push_back(
         {.text = fmt::format("node {} {} at {}{}{}", node, how,
                              scenario::format_duration(now() / 1000 * 1000), last_messages_.text(node), log),
-         .should = how == Process::kHangs ? "a node should finish its work, and wait for messages"
-                                          : "a node should keep running, whatever it receives"});
+         .flaw = how == Process::kHangs ? kHang : kCrash});
     if (is_up(node)) note_down(node);
   }
 
@@ -420,11 +420,7 @@ class World final : private faults::NodeControl {
     if (!is_sum_ || !(store_.overwrote() || store_.refused())) return;
     for (std::vector<measure::Finding>* findings : {&found_.gone, &found_.missing})
       for (measure::Finding& finding : *findings)
-        finding.should =
-            store_.overwrote()
-                ? "a node that reads a value and writes back another should use \"cas\": others may "
-                  "write in between"
-                : "a node should read again, and repeat a \"cas\" that was refused";
+        finding.flaw = store_.overwrote() ? kLostUpdate : kCasNotRepeated;
   }
 
   measure::Outcome finish() {
