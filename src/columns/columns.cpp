@@ -389,7 +389,7 @@ class Columns final : private faults::NodeControl {
                                    at <= ledger_.deadline(version) && network_.faults().may_kill();
     if (!ledger_.committed(version) && deaths_may_commit) return;
     ledger_.settle(version, std::max(at, last_[version]));
-    ledger_.release(version);
+    ledger_.release(version, network_.faults().may_kill());
     rounds_.close(version);
   }
 

@@ -32,6 +32,7 @@ Ledger::Ledger(NodeId nodes, Required required, Duration deadline)
       up_(nodes),
       down_(nodes),
       lives_(nodes),
+      released_at_wipe_(nodes),
       state_(nodes) {}
 
 Slot Ledger::open(Version version, Tick published, std::shared_ptr<const Write> write) {
@@ -139,6 +140,7 @@ void Ledger::up(NodeId node) {
 
 void Ledger::wiped(NodeId node) {
   lives_.put(node, lives_[node] + 1);
+  released_at_wipe_.put(node, released());
   for (const Slot slot : unreleased_) {
     Entry& entry = entries_[slot];
     if (entry.lacked_by(node)) continue;
@@ -301,10 +303,12 @@ void Ledger::foreign(Slot slot) {
   ++settled_;
 }
 
-void Ledger::release(Slot slot) {
+void Ledger::release(Slot slot, bool nodes_may_go_down) {
   HEARSAY_CHECK(entries_[slot].settled, "a version that has not settled was released");
   Entry& entry = entries_[slot];
   if (recovery_.needs(slot) || entry.held.empty()) return;
+  entry.released_before = released();
+  if (nodes_may_go_down) entry.last_held = std::move(entry.held);
   entry.held = Bits();
   entries_[unreleased_.back()].place = entry.place;
   unreleased_[entry.place] = unreleased_.back();
@@ -325,11 +329,27 @@ void Ledger::explain(Entry& entry) const {
   }
 }
 
+/// The share of the required nodes that hold the version now. If no node is required, all nodes count.
+double Ledger::coverage(const Entry& entry) const {
+  const bool none_required = required_nodes() == 0;
+  const double nodes = none_required ? nodes_ : required_nodes();
+  if (entry.last_held.empty() && !none_required) return (nodes - entry.lacking) / nodes;
+  const auto has = [&](NodeId node) {
+    if (!entry.held.empty()) return !entry.lacked_by(node);
+    return entry.last_held.test(node) && released_at_wipe_[node] <= entry.released_before;
+  };
+  NodeId holding = 0;
+  for (NodeId node = 0; node < nodes_; ++node)
+    holding += (none_required || must_hold(node)) && has(node) ? 1 : 0;
+  return holding / nodes;
+}
+
 void Ledger::close(Tick at, bool interrupted, Outcome& outcome) {
   if (!state_.empty()) outcome.served = state_.served(at, holding());
   for (Slot slot = 0; slot < opened(); ++slot)
     if (!settled(slot)) settle(slot, at);
   for (Entry& entry : entries_) {
+    entry.record.coverage = coverage(entry);
     const bool may_commit = entry.record.end == End::lost && at < entry.record.published + deadline_;
     if (interrupted && may_commit) leave_open(entry.record);
     if (entry.meddled) {

@@ -101,11 +101,14 @@ class Ledger {
     entry.record.sure = std::min(entry.record.sure, entry.holders);
   }
 
-  /// Makes the record of a version final. Call this once, when it is committed, or too late to be in time.
+  /// Makes the record of a version final, except for its coverage. Call this once, when the version is
+  /// committed, or too late to be in time.
   void settle(Slot slot, Tick at);
 
-  /// No node will learn this settled version any more. Frees the list of its holders if nobody needs it.
-  void release(Slot slot);
+  /// No node will learn this settled version any more. Changes of nodes then cost no time for it, unless
+  /// recovery needs the version. If no node ever goes down in this run, this also frees the list of its
+  /// holders.
+  void release(Slot slot, bool nodes_may_go_down);
 
   /// Ends the run: settles all versions that have not settled. If the run was interrupted, a version that is
   /// not committed ends as open if its deadline is after `at`. Then moves the account, the versions and the
@@ -137,7 +140,7 @@ class Ledger {
   /// When all required nodes first held the version, in time or not; kNever: never.
   Tick complete(Slot slot) const { return entries_[slot].complete; }
 
-  /// What is known of a version. Once it has settled, this is final.
+  /// What is known of a version. Once it has settled, only `close` adds to this: the coverage.
   const VersionRecord& record(Slot slot) const { return entries_[slot].record; }
 
   bool committed(Slot slot) const { return entries_[slot].record.committed != kNever; }
@@ -157,8 +160,10 @@ class Ledger {
 
   struct Entry {
     VersionRecord record;
-    Bits held = {};       // empty once released
-    Bits overtaken = {};  // nodes that lack it, but hold newer values of all its keys; may be empty
+    Bits held = {};            // empty once released
+    Bits overtaken = {};       // nodes that lack it, but hold newer values of all its keys; may be empty
+    Bits last_held = {};       // `held` at the release, if nodes may go down afterwards
+    Slot released_before = 0;  // how many versions were released before it
     NodeId holders = 0;
     NodeId lacking = 0;      // how many required nodes lack it
     Tick complete = kNever;  // when `lacking` was first 0
@@ -177,10 +182,12 @@ class Ledger {
   bool is_up(NodeId node) const { return up_ == nodes_ || !down_.test(node); }
   bool must_hold(NodeId node) const { return required_ == Required::every_node || is_up(node); }
   NodeId required_nodes() const { return required_ == Required::every_node ? nodes_ : up_; }
+  Slot released() const { return opened() - static_cast<Slot>(unreleased_.size()); }
   bool commit(Entry& entry, Tick at);
   void overtake(Slot slot, NodeId node, Tick at);
   std::uint64_t lacked(NodeId node) const;
   NodeId lacking_nodes(const Entry& entry) const;
+  double coverage(const Entry& entry) const;
   void land(std::span<const Slot> told, std::uint64_t messages);
   void miss(Entry& entry, const Batch& batch);
   void came_in_vain(std::span<const Slot> told, NodeId to);
@@ -198,6 +205,7 @@ class Ledger {
   std::vector<Slot> unsettled_;              // also versions that settled since commit_due
   std::vector<Slot> unreleased_;             // versions that are not released, in any order
   Sparse<Life> lives_;
+  Sparse<Slot> released_at_wipe_;  // how many versions were released when the node was last wiped
   Tick last_settled_ = 0;
   std::size_t settled_ = 0;  // how many are settled or foreign
   Messages messages_;

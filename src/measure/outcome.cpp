@@ -95,6 +95,7 @@ void append(std::vector<VersionRecord>& into, std::vector<VersionRecord>&& next,
 }  // namespace
 
 double share_holding(const VersionRecord& version) {
+  if (version.coverage) return *version.coverage;
   if (version.required == 0) return version.end == End::committed ? 1 : 0;  // all have gone down since
   return static_cast<double>(version.holding) / version.required;
 }

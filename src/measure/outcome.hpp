@@ -48,6 +48,9 @@ struct VersionRecord {
   std::uint32_t overtaken = 0;  ///< nodes that lacked it at its commit, but held newer values of all its keys
   std::shared_ptr<const Write> write = {};  ///< what it carries; null: nothing
 
+  /// The share of the required nodes that hold it when the run ends. Records of older releases lack it.
+  std::optional<double> coverage = {};
+
   // These fields are for worlds in real time, where the machine may be late, and foreign clients may tell
   // versions:
   Tick earliest = kNever;  ///< the earliest time at which it may have committed; kNever: not in time
@@ -230,8 +233,8 @@ struct Summary {
   std::uint64_t never_entered = 0;
   std::uint64_t open = 0;
   std::uint64_t overtaken = 0;  ///< committed, though some nodes hold only newer values of its keys
-  double coverage = 0;  ///< mean share of the required nodes that hold a settled version; 1 if there is none
-  double per_version = 0;  ///< messages sent per version published; 0 if there is none
+  double coverage = 0;          ///< the mean of `share_holding` over the settled versions; 1 if there is none
+  double per_version = 0;       ///< messages sent per version published; 0 if there is none
   double redundancy = 0;  ///< how often versions were told for each time that a node learned one, minus 1; at
                           ///< least 0: nodes also learn what they write themselves
   std::vector<Duration> latencies;  ///< of committed and lost versions, ascending; lost: kNever
@@ -239,7 +242,8 @@ struct Summary {
 
 Summary summarize(const Outcome& outcome);
 
-/// The share of the required nodes that held the version when it settled.
+/// The version's `coverage`. For a record without it, the share of the required nodes that held the version
+/// when it settled.
 double share_holding(const VersionRecord& version);
 
 /// Nearest rank: the smallest value that at least `share` (0..1) of the values do not exceed; 0: the least.

@@ -15,6 +15,7 @@ using measure::PhaseMessages;
 using measure::VersionRecord;
 
 void commit(VersionRecord& version, Tick at) {
+  if (version.end != End::committed) version.coverage = 1;
   version.end = End::committed;
   version.committed = at;
   version.holding = version.required;
@@ -24,6 +25,8 @@ void lose(VersionRecord& version) {
   version.end = End::lost;
   version.committed = kNever;
   version.holding = std::min(version.holding, version.sure);
+  if (version.coverage && version.sure < version.required)
+    version.coverage = std::min(*version.coverage, static_cast<double>(version.sure) / version.required);
   version.learnings = std::min<std::uint64_t>(version.learnings, version.sure);
 }
 

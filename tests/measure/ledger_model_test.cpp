@@ -39,11 +39,17 @@ class Model {
         version.committed = at;
   }
 
+  double coverage(Slot slot) const {
+    if (required() == 0) return static_cast<double>(versions_[slot].holders.size()) / kNodes;
+    return static_cast<double>(holding(versions_[slot])) / static_cast<double>(required());
+  }
+
   void expect(Slot slot, const VersionRecord& record) const {
     RC_ASSERT(record.committed == versions_[slot].committed);
     RC_ASSERT((record.end == End::committed) == (record.committed != kNever));
     RC_ASSERT(record.required == required());
     RC_ASSERT(record.holding == holding(versions_[slot]));
+    RC_ASSERT(record.coverage.value() == coverage(slot));
   }
 
  private:
@@ -77,7 +83,7 @@ class Both {
   }
 
   void tell(Slot slot, NodeId node, Tick now) {
-    if (!model_.is_up(node) || model_.holds(slot, node)) return;
+    if (!model_.is_up(node) || model_.holds(slot, node) || ledger_.settled(slot)) return;
     ledger_.learned(slot, node, now);
     model_.learn(slot, node);
     model_.commit(now);
@@ -96,6 +102,18 @@ class Both {
   void changed(Tick now) {
     ledger_.commit_due(now);
     model_.commit(now);
+  }
+
+  void release(Slot slot, Tick now) {
+    ledger_.settle(slot, now);
+    ledger_.release(slot, true);
+  }
+
+  void expect_equal_coverage(Tick now) {
+    Outcome outcome;
+    ledger_.close(now, false, outcome);
+    for (Slot slot = 0; slot < outcome.versions.size(); ++slot)
+      RC_ASSERT(outcome.versions[slot].coverage.value() == model_.coverage(slot));
   }
 
   void expect_equal(Tick now) {
@@ -135,6 +153,19 @@ RC_GTEST_PROP(Ledger, CommitsAsAModelOfPlainSetsDoes, ()) {
   const Tick end = *rc::gen::inRange(1, 60);
   for (Tick now = 6; now < end; ++now) step(both, now);
   both.expect_equal(end);
+}
+
+RC_GTEST_PROP(Ledger, CoverageOfReleasedVersionsFollowsTheNodesToTheEnd, ()) {
+  Both both(*rc::gen::element(Required::every_node, Required::nodes_up));
+  both.open(0);
+  both.open(5);
+  const Slot first = *rc::gen::inRange<Slot>(0, 2);
+  for (Tick now = 6; now < 36; ++now) {
+    if (now == 20) both.release(first, now);
+    if (now == 28) both.release(1 - first, now);
+    step(both, now);
+  }
+  both.expect_equal_coverage(36);
 }
 
 }  // namespace

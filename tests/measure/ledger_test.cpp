@@ -154,7 +154,7 @@ TEST(Ledger, ANodeThatIsWipedAndToldAgainCountsOnce) {
   EXPECT_TRUE(ledger.learned(0, 1, 30));
 }
 
-TEST(Ledger, CoverageIsThatAtTheInstantOfSettling) {
+TEST(Ledger, HoldersAreThoseOfTheSettlingAndCoverageIsThatOfTheEnd) {
   Ledger ledger = ledger_of(4, Required::nodes_up);
   ledger.learned(0, 0, 10);
   ledger.learned(0, 1, 20);
@@ -164,6 +164,7 @@ TEST(Ledger, CoverageIsThatAtTheInstantOfSettling) {
   const VersionRecord record = record_of(ledger);
   EXPECT_EQ(record.required, 3U);
   EXPECT_EQ(record.holding, 1U);
+  EXPECT_EQ(record.coverage, 0);
 }
 
 TEST(Ledger, WhatNeverEnteredHasNoLearning) {

@@ -175,7 +175,7 @@ TEST(Recovery, KnowsWhoHoldsVersionsThatSettledBefore) {
   Ledger ledger = asked();
   ledger.learned(0, 0, 50);
   ledger.settle(0, 60);
-  ledger.release(0);
+  ledger.release(0, true);
   all_learn(ledger, 1, 150);
   ledger.healed(200);
   EXPECT_EQ(longest(ledger), kNever);

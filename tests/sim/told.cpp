@@ -24,9 +24,10 @@ std::string told(const measure::Event& event) {
 std::string told(const measure::VersionRecord& version) {
   std::string line = fmt::format(
       "version {} end {} published {} committed {} required {} holding {} learnings {} sent {} last_learned "
-      "{} refused {}",
+      "{} refused {} coverage {}",
       version.version, static_cast<int>(version.end), version.published, version.committed, version.required,
-      version.holding, version.learnings, version.sent, version.last_learned, version.refused);
+      version.holding, version.learnings, version.sent, version.last_learned, version.refused,
+      version.coverage.value());
   for (const measure::Taken& taken : version.taken)
     line += fmt::format(" fault {} took {}", taken.fault, taken.messages);
   return line;
