@@ -36,7 +36,7 @@ class Swim final : public Protocol {
     std::map<std::uint32_t, Versions> news;  // by the number of nodes to which they go
     const auto most = static_cast<std::uint32_t>(rounds_.fanout);
     if (pings_) news[most] = {};
-    me.held().for_each([&](Slot version) {
+    me.noted().for_each([&](Slot version) {
       const std::uint32_t nodes = std::min(me.note(version), most);
       if (nodes > 0) news[pings_ ? most : nodes].add(version);
       me.note(version) -= nodes;
@@ -49,11 +49,7 @@ class Swim final : public Protocol {
 
   Saying hear(Node& me, NodeId, const Saying& said) override {
     if (!pings_ || !said.holds.empty()) return exchanges(me).compare(me, said);
-    Saying answer;
-    me.held().for_each([&](Slot version) {
-      if (me.note(version) > 0) answer.tells.add(version);
-    });
-    return answer;
+    return {.tells = me.noted()};
   }
 
  private:

@@ -55,6 +55,7 @@ void Engine::fail_try(Slot version) {
 
 Slot Engine::open(Version version, Tick due, std::shared_ptr<const Write> write) {
   const Slot slot = ledger_.open(version, due, std::move(write));
+  if (slot > 0 && ledger_.version(slot - 1) != version - 1) jumps_.push_back(slot);
   network_.faults().unsettled();
   network_.faults().opened(slot, version);
   timers_.open();

@@ -26,6 +26,7 @@ namespace hearsay::wire {
 struct Contents {
   Version version;
   const Write* write = nullptr;  ///< null: it carries nothing
+  Slot in_a_row = 1;  ///< at least this many indexes, from this one on, stand for consecutive versions
 };
 
 /// Returns `saying` as the body of a message.

@@ -10,11 +10,31 @@
 namespace hearsay::wire {
 namespace {
 
-std::vector<Contents> contents(const Versions& versions, const std::function<Contents(Slot)>& contents_of) {
-  std::vector<Contents> all;
-  versions.for_each([&](Slot slot) { all.push_back(contents_of(slot)); });
-  std::ranges::sort(all, {}, &Contents::version);
-  return all;
+using ContentsOf = std::function<Contents(Slot)>;
+
+/// Returns the versions in ascending order, with consecutive ones joined in one item. If they are `told`, a
+/// version that carries something stays alone.
+std::vector<Contents> rows_of(const Versions& versions, bool told, const ContentsOf& contents_of) {
+  std::vector<Contents> rows;
+  rows.reserve(versions.ranges().size());
+  for (const Versions::Range& range : versions.ranges()) {
+    for (Slot slot = range.begin; slot < range.end; slot += rows.back().in_a_row) {
+      const Contents first = contents_of(slot);
+      rows.push_back(told ? Contents{first.version, first.write, 1}
+                          : Contents{first.version, nullptr, std::min(first.in_a_row, range.end - slot)});
+    }
+  }
+  std::ranges::sort(rows, {}, &Contents::version);
+  std::size_t last = 0;
+  for (std::size_t i = 1; i < rows.size(); ++i) {
+    const bool follows = rows[i].version - rows[last].in_a_row == rows[last].version;
+    if (follows && rows[last].write == nullptr && rows[i].write == nullptr)
+      rows[last].in_a_row += rows[i].in_a_row;
+    else
+      rows[++last] = rows[i];
+  }
+  if (!rows.empty()) rows.resize(last + 1);
+  return rows;
 }
 
 std::string object_of(const Contents& told) {
@@ -26,41 +46,37 @@ std::string object_of(const Contents& told) {
                      stamp.count, entries.dump());
 }
 
-/// Three versions in a row, or more, are one item, unless one of them is told with what it carries.
-void write(std::string& body, std::string_view key, const std::vector<Contents>& versions) {
-  if (versions.empty()) return;
-  const auto carries = [&](std::size_t i) { return key == "tells" && versions[i].write != nullptr; };
+/// Writes three versions in a row, or more, as a range.
+void write(std::string& body, std::string_view key, const std::vector<Contents>& rows) {
+  if (rows.empty()) return;
   body += body.size() > 1 ? ",\"" : "\"";
   body += key;
   body += "\":[";
-  for (std::size_t i = 0; i < versions.size(); ++i) {
-    const Version first = versions[i].version;
-    std::size_t last = i;
-    while (last + 1 < versions.size() && !carries(last) && !carries(last + 1) &&
-           versions[last + 1].version == versions[last].version + 1)
-      ++last;
-    if (carries(i)) {
-      body += object_of(versions[i]) + ',';
-    } else if (last < i + 2) {
-      body += std::to_string(first) + ',';
-    } else {
-      body += '[' + std::to_string(first) + ',' + std::to_string(versions[last].version) + "],";
-      i = last;
-    }
+  for (const Contents& row : rows) {
+    const Version last = row.version + (row.in_a_row - 1);
+    if (row.write != nullptr)
+      body += object_of(row);
+    else if (row.in_a_row == 1)
+      body += std::to_string(row.version);
+    else if (row.in_a_row == 2)
+      body += std::to_string(row.version) + ',' + std::to_string(last);
+    else
+      body += '[' + std::to_string(row.version) + ',' + std::to_string(last) + ']';
+    body += ',';
   }
   body.back() = ']';
 }
 
 }  // namespace
 
-std::string body_of(const protocol::Saying& saying, const std::function<Contents(Slot)>& contents_of) {
-  const std::vector<Contents> told = contents(saying.tells, contents_of);
-  if (told.size() == 1 && told.front().write == nullptr && saying.holds.empty() && saying.wants.empty())
-    return std::to_string(told.front().version);
+std::string body_of(const protocol::Saying& saying, const ContentsOf& contents_of) {
+  const std::vector<Contents> told = rows_of(saying.tells, true, contents_of);
+  const bool tells_one = told.size() == 1 && told.front().in_a_row == 1 && told.front().write == nullptr;
+  if (tells_one && saying.holds.empty() && saying.wants.empty()) return std::to_string(told.front().version);
   std::string body = "{";
   write(body, "tells", told);
-  write(body, "holds", contents(saying.holds, contents_of));
-  write(body, "wants", contents(saying.wants, contents_of));
+  write(body, "holds", rows_of(saying.holds, false, contents_of));
+  write(body, "wants", rows_of(saying.wants, false, contents_of));
   return body + "}";
 }
 

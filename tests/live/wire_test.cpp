@@ -124,6 +124,22 @@ TEST(Wire, WritesARowOfVersionsAsARange) {
   EXPECT_EQ(wire::body_of({}, next), "{}");
 }
 
+// An outside client brought version 1005 early. So the initiator later skips this number.
+TEST(Wire, LooksUpOnlyTheFirstVersionOfARow) {
+  Versions all;
+  for (Slot slot = 0; slot < 2'000; ++slot) all.add(slot);
+  int lookups = 0;
+  const auto contents = [&](Slot slot) {
+    ++lookups;
+    if (slot == 1'000) return wire::Contents{1'005};
+    if (slot < 1'000) return wire::Contents{Version{slot} + 1, nullptr, 1'000 - slot};
+    if (slot < 1'005) return wire::Contents{Version{slot}, nullptr, 1'005 - slot};
+    return wire::Contents{Version{slot} + 1, nullptr, 2'000 - slot};
+  };
+  EXPECT_EQ(wire::body_of({.holds = all - Versions(7)}, contents), R"({"holds":[[1,7],[9,2000]]})");
+  EXPECT_EQ(lookups, 5);
+}
+
 TEST(Wire, AVersionIsToldWithWhatItCarries) {
   const Write write = {.stamp = {1'200'000, 3, 6}, .entries = {{"old"}, {"timeout", "5 \"s\""}}};
   const auto contents = [&](Slot slot) {
