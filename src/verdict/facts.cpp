@@ -139,9 +139,12 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
       return observed_recovery(outcome);
     case Metric::gone:
     case Metric::missing:
-    case Metric::crashes:
+    case Metric::crashes: {
       if (!outcome.programs) return {};
-      return static_cast<double>(findings(condition.metric, *outcome.programs).size());
+      const std::size_t found = findings(condition.metric, *outcome.programs).size();
+      if (found == 0 && outcome.versions.empty() && condition.metric != Metric::crashes) return {};
+      return static_cast<double>(found);
+    }
     case Metric::converged:
       if (!outcome.served) return {};
       return static_cast<double>(outcome.served->apart.size());

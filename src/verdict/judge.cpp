@@ -111,7 +111,10 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
   Judgement judgement;
   for (std::size_t i = 0; i < expected.size(); ++i)
     judgement.expectations.push_back(judge_one(scenario, i, expected[i], outcome, rates));
-  if (outcome.interrupted) judgement.reasons.push_back(interruption(measure::summarize(outcome)));
+  if (outcome.interrupted)
+    judgement.reasons.push_back(interruption(measure::summarize(outcome)));
+  else if (outcome.versions.empty())
+    judgement.reasons.push_back("nothing was judged: " + why_no_version(outcome));
   for (std::string& reason : faults_without_hit(scenario, outcome))
     judgement.reasons.push_back(std::move(reason));
   judgement.bugs = faults_off_their_chance(outcome);

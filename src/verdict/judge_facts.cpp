@@ -73,7 +73,7 @@ std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
     return "no node wrote anything";
   if (condition.metric == Metric::gone || condition.metric == Metric::missing ||
       condition.metric == Metric::crashes)
-    return "only programs in [nodes] have this metric";
+    return outcome.programs ? why_no_version(outcome) : "only programs in [nodes] have this metric";
   if (condition.metric != Metric::recovery) return "no version has settled";
   if (outcome.runs == 1) return "the run ended before the faults had healed";
   return fmt::format("{} of {} runs ended before the faults had healed", outcome.recovery->unhealed,
@@ -227,6 +227,12 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
   for (const Fact& fact : by_run(scenario, expectation, outcome))
     held.push_back(judge(condition, fact) >= least ? 1 : 0);
   return held;
+}
+
+std::string why_no_version(const Outcome& outcome) {
+  if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
+  return outcome.versions.empty() ? "no node acknowledged a version"
+                                  : "in some runs, no node acknowledged a version";
 }
 
 std::string nothing_during(const std::string& phase) {

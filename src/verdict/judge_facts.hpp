@@ -11,6 +11,9 @@
 
 namespace hearsay::verdict {
 
+/// Why a run of `outcome` has no version to judge.
+std::string why_no_version(const measure::Outcome& outcome);
+
 std::string nothing_during(const std::string& phase);
 
 /// Judges an expectation that is not on a rate, and fills in `judged`.

@@ -84,7 +84,7 @@ struct Judgement {
   Verdict verdict = Verdict::pass;
   std::vector<Judged> expectations;
   std::vector<std::string> reasons;  ///< why the verdict is at best inconclusive, whatever the expectations
-                                     ///< say: an interruption, faults without a hit
+                                     ///< say: an interruption, no version to judge, faults without a hit
   std::vector<std::string> bugs;     ///< findings that only a bug in Hearsay explains; then the verdict is at
                                      ///< best inconclusive, and the exit code says "bug"
 };

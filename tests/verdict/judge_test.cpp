@@ -184,6 +184,27 @@ TEST(Judge, AnInterruptionIsInconclusiveAtBest) {
   EXPECT_EQ(judge(expecting({"lost < 0"}), outcome).verdict, Verdict::fail);
 }
 
+TEST(Judge, ARunWithoutVersionsIsInconclusive) {
+  for (const auto& texts : std::vector<std::vector<std::string>>{{}, {"messages.sent >= 0"}}) {
+    const Judgement judgement = judge(expecting(texts), outcome_of(0, 0));
+    EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
+    EXPECT_THAT(judgement.reasons, ElementsAre("nothing was judged: no version was published"));
+  }
+}
+
+TEST(Judge, AProgramThatAcknowledgedNothingDoesNotPassButMayFail) {
+  Outcome outcome = outcome_of(0, 0);
+  outcome.programs = measure::Programs{.unanswered = 5};
+  const scenario::Scenario scenario = expecting({"gone == 0", "missing == 0", "crashes == 0"});
+  const Judgement judgement = judge(scenario, outcome);
+  EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
+  EXPECT_THAT(judgement.reasons, ElementsAre("nothing was judged: no node acknowledged a version"));
+  EXPECT_EQ(judgement.expectations[0].verdict, Verdict::inconclusive);
+  EXPECT_EQ(judgement.expectations[1].why, "no node acknowledged a version");
+  outcome.programs->crashes.emplace_back();
+  EXPECT_EQ(judge(scenario, outcome).verdict, Verdict::fail);
+}
+
 TEST(Judge, WithNothingSettledNothingIsJudged) {
   Outcome outcome;
   outcome.interrupted = true;
