@@ -6,6 +6,7 @@
 #include <cmath>
 #include <iterator>
 #include <mutex>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -54,12 +55,19 @@ bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {
   });
 }
 
-void without_each_fault(const Scenario& scenario, std::vector<Changed>& all) {
-  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-    all.push_back({"without " + scenario::quote(scenario.faults[i].name), scenario});
-    std::vector<scenario::Fault>& faults = all.back().scenario.faults;
-    faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(i));
-  }
+/// The scenario without the faults of these names.
+Changed without(const std::vector<std::string_view>& names, const Scenario& scenario) {
+  Changed changed = {"without " + scenario::listed(names, "and"), scenario};
+  std::erase_if(changed.scenario.faults,
+                [&](const scenario::Fault& fault) { return std::ranges::count(names, fault.name) != 0; });
+  return changed;
+}
+
+std::vector<Changed> without_each_fault(const Scenario& scenario) {
+  std::vector<Changed> all;
+  all.reserve(scenario.faults.size());
+  for (const scenario::Fault& fault : scenario.faults) all.push_back(without({fault.name}, scenario));
+  return all;
 }
 
 void more_of(const char* parameter, const Scenario& scenario, std::vector<Changed>& all) {
@@ -102,9 +110,8 @@ void surer_protocol(const Scenario& scenario, std::vector<Changed>& all) {
   all.push_back({std::string(kPushPull), std::move(changed)});
 }
 
-std::vector<Changed> changes(const Scenario& scenario, const Outcome& before) {
+std::vector<Changed> other_changes(const Scenario& scenario, const Outcome& before) {
   std::vector<Changed> all;
-  without_each_fault(scenario, all);
   if (scenario.programs.command.empty()) {
     more_of("fanout", scenario, all);
     more_of("rounds", scenario, all);
@@ -179,6 +186,36 @@ std::vector<Remedy> try_each(const std::vector<Changed>& changed, const Outcome&
   return all;
 }
 
+/// Several faults may each lose the same version. Then the removal of one fault does not save it. Finds
+/// faults whose joint removal saves such versions, and of which none can stay. `alone`: what each removal
+/// saves.
+std::vector<Changed> without_several_faults(const Scenario& scenario, const Outcome& before,
+                                            const std::vector<Remedy>& alone) {
+  std::vector<Version> unsaved = lost_in(before);
+  for (const Remedy& remedy : alone)
+    std::erase_if(unsaved,
+                  [&](Version version) { return std::ranges::binary_search(remedy.saves, version); });
+  if (scenario.faults.size() < 2 || unsaved.empty()) return {};
+  const auto saved_without = [&](const std::vector<std::string_view>& names) -> std::ptrdiff_t {
+    const Scenario changed = without(names, scenario).scenario;
+    if (cli::interrupted() || !fits(changed)) return 0;
+    const std::vector<Version> still = lost_in(run_again(changed));
+    return std::ranges::count_if(
+        unsaved, [&](Version version) { return !std::ranges::binary_search(still, version); });
+  };
+  std::vector<std::string_view> names;
+  names.reserve(scenario.faults.size());
+  for (const scenario::Fault& fault : scenario.faults) names.emplace_back(fault.name);
+  const std::ptrdiff_t most = saved_without(names);
+  if (most == 0) return {};
+  for (const scenario::Fault& fault : scenario.faults) {
+    std::vector<std::string_view> fewer = names;
+    std::erase(fewer, fault.name);
+    if (fewer.size() > 1 && saved_without(fewer) >= most) names = std::move(fewer);
+  }
+  return {without(names, scenario)};
+}
+
 /// Finds the least value of the parameter with which no version is lost. Nothing if one more is enough, or if
 /// even some more are not.
 std::optional<Remedy> enough_of(const char* parameter, const Scenario& scenario, const Outcome& before) {
@@ -249,9 +286,13 @@ std::optional<double> usual_rate(Scenario scenario) {
 std::vector<Remedy> remedies(const Scenario& scenario, const Outcome& before, bool quiet) {
   Scenario bare = scenario;
   bare.expectations.clear();  // one may name a fault that is left out
-  const std::vector<Changed> changed = changes(bare, before);
   ProgressLine line(!quiet);
-  std::vector<Remedy> all = try_each(changed, before, line);
+  std::vector<Remedy> all = try_each(without_each_fault(bare), before, line);
+  line.say("trying without several faults");
+  std::vector<Changed> changed = without_several_faults(bare, before, all);
+  std::ranges::move(other_changes(bare, before), std::back_inserter(changed));
+  if (cli::interrupted()) return {};
+  std::ranges::move(try_each(changed, before, line), std::back_inserter(all));
   if (cli::interrupted()) return {};
   for (const char* parameter : {"fanout", "rounds"}) {
     line.say(fmt::format("raising {} until nothing is lost", parameter));

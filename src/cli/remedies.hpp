@@ -1,6 +1,7 @@
 #pragma once
 
-// Finds what would have saved the versions that a run lost. For that, repeats the run with one thing changed.
+// Finds what would have saved the versions that a run lost. For that, repeats the run with one thing changed,
+// or without several faults.
 // Each random number depends only on its key, so nothing else differs.
 
 #include <optional>

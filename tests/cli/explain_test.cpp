@@ -108,6 +108,26 @@ TEST_F(Explain, APassOfOneSeedSaysSoAndCompareCountsTheOthers) {
 }
 
 // This scenario writes only what differs from the defaults.
+std::string drop_named(const std::string& name, const std::string& keys) {
+  return fmt::format("[[fault]]\nname = \"{}\"\nkind = \"drop\"\n{}\n", name, keys);
+}
+
+TEST_F(Explain, NamesFaultsThatEachLoseEverything) {
+  const std::string two = "world = \"sim\"\ncluster.nodes = 5\npublish.versions = 3\n" +
+                          drop_named("a", "probability = 1\nto = 1") +
+                          drop_named("harmless", "probability = 0.01") +
+                          drop_named("b", "probability = 1\nto = 2");
+  const std::string text = explain({}, two);
+  EXPECT_THAT(text, ContainsRegex("without \"a\" and \"b\" +all"));
+  EXPECT_THAT(text, ContainsRegex("without \"a\" +- "));
+  EXPECT_THAT(explain({}, two + drop_named("c", "probability = 1\nto = 3")),
+              ContainsRegex("without \"a\", \"b\" and \"c\" +all"));
+}
+
+TEST_F(Explain, TriesFaultsTogetherOnlyIfOneIsNotEnough) {
+  EXPECT_THAT(explain({}), Not(HasSubstr("\" and \"")));
+}
+
 TEST_F(Explain, ShrinksAScenarioWithoutVersions) {
   const Ended ended =
       hearsay({"shrink", folder_.write("small.toml", "cluster.nodes = 20\n"), "--loss", "90%"});
