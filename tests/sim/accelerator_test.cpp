@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string>
 
 #include "columns/columns.hpp"
@@ -22,7 +23,7 @@ constexpr run::World kWorld = {.latency = DurationModel{.low = kMillisecond, .hi
                                .least_latency = kMicrosecond};
 
 /// Whether the accelerator supports the scenario. If it does, both results must be equal.
-bool takes_and_agrees(const scenario::Scenario& scenario, const std::string& text) {
+[[nodiscard]] bool takes_and_agrees(const scenario::Scenario& scenario, const std::string& text) {
   run::Observer observer;
   const std::optional<measure::Outcome> outcome = columns::run(scenario, kWorld, observer);
   if (!outcome) return false;
@@ -76,14 +77,17 @@ TEST(VersionsThatWriteKeys, HaveTheSameResultsWhetherOrNotSomebodyListens) {
 
 class SameResultsOnScenario : public ::testing::TestWithParam<std::string> {};
 
-/// Every scenario of the folder, with as many nodes as there is time for.
+/// Every scenario of the folder, with as many nodes as there is time for. The accelerator must decline those
+/// with a protocol, a fault or keys that it does not support, and take all others.
 TEST_P(SameResultsOnScenario, OfTheFolder) {
   constexpr NodeId kLarge = testing::kSlowBuild ? 1'000 : 50'000;
   const std::string file = testing::scenario_file(GetParam());
   scenario::Scenario scenario = scenario::read(file, testing::all_known());
   if (scenario.cluster.nodes > kLarge)
     scenario = scenario::read(file, testing::all_known(), {fmt::format("cluster.nodes={}", kLarge)});
-  takes_and_agrees(scenario, GetParam());
+  const std::set<std::string> declined = {"burst",   "config-push", "corrupt", "growing-loss", "pause",
+                                          "reorder", "skew",        "slow",    "stale",        "throttle"};
+  EXPECT_EQ(takes_and_agrees(scenario, GetParam()), !declined.contains(GetParam()));
 }
 
 INSTANTIATE_TEST_SUITE_P(Folder, SameResultsOnScenario, ::testing::ValuesIn(testing::scenario_names()),
