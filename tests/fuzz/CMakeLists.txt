@@ -11,3 +11,4 @@ endfunction()
 
 fuzzer(scenario USES hearsay_faults hearsay_protocol hearsay_verdict)
 fuzzer(node USES hearsay_live PkgConfig::EVENT)
+fuzzer(baseline USES hearsay_baseline)
