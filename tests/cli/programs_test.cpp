@@ -137,8 +137,8 @@ class Examples : public ::testing::TestWithParam<Language> {};
 
 TEST_P(Examples, PassWhenMuchIsLost) {
   const auto& [name, needs, command] = GetParam();
-  if (std::system(fmt::format("command -v {} >/dev/null", needs).c_str()) != 0)
-    GTEST_SKIP() << "there is no " << needs << " here";
+  ASSERT_EQ(std::system(fmt::format("command -v {} >/dev/null", needs).c_str()), 0)
+      << "there is no " << needs << " here; tools/setup installs it";
   const Folder folder;
   ASSERT_EQ(std::system(fmt::format("cp {}broadcast.* {}", kExamples, folder.path("")).c_str()), 0);
   if (std::string_view(name) == "Go") {

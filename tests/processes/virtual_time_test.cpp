@@ -206,7 +206,7 @@ while True:
 }
 
 TEST(VirtualTime, RunsOtherLanguages) {
-  if (std::system("command -v node >/dev/null") != 0) GTEST_SKIP() << "there is no node here";
+  ASSERT_EQ(std::system("command -v node >/dev/null"), 0) << "there is no node here; tools/setup installs it";
   expect_at(kHour, written_by("node -e 'setTimeout(() => console.log(1), 3600 * 1000)'"));
 }
 
