@@ -308,7 +308,7 @@ void Ledger::release(Slot slot, bool nodes_may_go_down) {
   Entry& entry = entries_[slot];
   if (recovery_.needs(slot) || entry.held.empty()) return;
   entry.released_before = released();
-  if (nodes_may_go_down) entry.last_held = std::move(entry.held);
+  if (nodes_may_go_down || up_ < nodes_) entry.last_held = std::move(entry.held);
   entry.held = Bits();
   entries_[unreleased_.back()].place = entry.place;
   unreleased_[entry.place] = unreleased_.back();

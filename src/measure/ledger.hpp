@@ -106,8 +106,7 @@ class Ledger {
   void settle(Slot slot, Tick at);
 
   /// No node will learn this settled version any more. Changes of nodes then cost no time for it, unless
-  /// recovery needs the version. If no node ever goes down in this run, this also frees the list of its
-  /// holders.
+  /// recovery needs it. If all nodes are up and will stay up, this also frees the list of its holders.
   void release(Slot slot, bool nodes_may_go_down);
 
   /// Ends the run: settles all versions that have not settled. If the run was interrupted, a version that is
@@ -162,7 +161,7 @@ class Ledger {
     VersionRecord record;
     Bits held = {};            // empty once released
     Bits overtaken = {};       // nodes that lack it, but hold newer values of all its keys; may be empty
-    Bits last_held = {};       // `held` at the release, if nodes may go down afterwards
+    Bits last_held = {};       // `held` at the release, if nodes may change afterwards
     Slot released_before = 0;  // how many versions were released before it
     NodeId holders = 0;
     NodeId lacking = 0;      // how many required nodes lack it

@@ -13,9 +13,10 @@ namespace {
 
 /// Four nodes get each version from the initiator. Version 1 has long settled when the fault comes at 1.5 s.
 /// Version 2 comes at 2 s.
-measure::Summary summary_with_crash(const std::string& settings, const std::string& crash) {
+measure::Summary summary_with_crash(const std::string& settings, const std::string& crash, int versions = 2) {
   const scenario::Scenario scenario = testing::written(
-      "cluster.nodes = 4\npublish = { versions = 2, fanout = 4 }\ngossip.interval = \"10ms\"\n" + settings +
+      "cluster.nodes = 4\npublish.fanout = 4\ngossip.interval = \"10ms\"\npublish.versions = " +
+      std::to_string(versions) + "\n" + settings +
       "\n[[fault]]\nname = \"crash\"\nkind = \"kill\"\nat = \"1.5s\"\n" + crash);
   Observer observer;
   const measure::Summary summary = measure::summarize(sim::run(scenario, observer));
@@ -43,6 +44,14 @@ TEST(Coverage, RisesAgainWhenTheProtocolRepairs) {
 TEST(Coverage, CountsNodesThatAreDownOnlyIfACommitNeedsThem) {
   EXPECT_EQ(summary_with_crash("", "nodes = 0").coverage, 0.75);
   EXPECT_EQ(summary_with_crash("cluster.commit = \"alive\"", "nodes = 0").coverage, 1);
+}
+
+// Version 2 settles while node 0 is down. Node 0 comes back before version 3.
+TEST(Coverage, CountsANodeThatCameBackWithoutAVersion) {
+  const measure::Summary summary = summary_with_crash(
+      "cluster.commit = \"alive\"", "nodes = 0\nrestart_after = \"1s\"\nstate = \"keep\"", 3);
+  EXPECT_EQ(summary.committed, 3U);
+  EXPECT_EQ(summary.coverage, (1 + 0.75 + 1) / 3);
 }
 
 TEST(Coverage, IsZeroWhenAllNodesAreDownAndWiped) {
