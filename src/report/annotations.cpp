@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "base/unicode.hpp"
 #include "report/test_suite.hpp"
 
 namespace hearsay::report {
@@ -11,7 +12,7 @@ using End = TestCase::End;
 /// too.
 std::string escaped(std::string_view text, std::string_view special) {
   std::string out;
-  for (const char letter : text) {
+  for (const char letter : printable(text, "\r\n")) {
     if (special.find(letter) == std::string_view::npos)
       out += letter;
     else

@@ -1,20 +1,15 @@
 #include "report/characters.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
+
+#include "base/unicode.hpp"
 
 namespace hearsay::report {
 namespace {
 
 constexpr char kEscape = '\x1b';
-
-struct Lead {
-  unsigned mask;
-  unsigned bits;
-  std::uint32_t least;  ///< the first code that needs this many bytes
-};
-
-constexpr Lead kLeads[] = {{0x80, 0x00, 0}, {0xE0, 0xC0, 0x80}, {0xF0, 0xE0, 0x800}, {0xF8, 0xF0, 0x10000}};
 
 struct Codes {
   std::uint32_t first;
@@ -30,8 +25,6 @@ constexpr Codes kWide[] = {{0x1100, 0x115F},   {0x2329, 0x232A},   {0x2E80, 0x30
 /// Accents, joiners, and signs that choose how the character before them looks.
 constexpr Codes kNoRoom[] = {{0x0300, 0x036F}, {0x200B, 0x200F}, {0x20D0, 0x20FF}, {0xFE00, 0xFE0F}};
 
-unsigned code_of(char letter) { return static_cast<unsigned char>(letter); }
-
 template <std::size_t kSize>
 bool is_among(const Codes (&all)[kSize], std::uint32_t code) {
   return std::any_of(std::begin(all), std::end(all),
@@ -39,22 +32,6 @@ bool is_among(const Codes (&all)[kSize], std::uint32_t code) {
 }
 
 }  // namespace
-
-std::optional<Character> first_character(std::string_view text) {
-  for (std::size_t size = 1; size <= std::size(kLeads); ++size) {
-    const Lead& lead = kLeads[size - 1];
-    if ((code_of(text[0]) & lead.mask) != lead.bits) continue;
-    if (text.size() < size) return {};
-    std::uint32_t code = code_of(text[0]) & ~lead.mask;
-    for (const char letter : text.substr(1, size - 1)) {
-      if ((code_of(letter) & 0xC0U) != 0x80U) return {};
-      code = code << 6U | (code_of(letter) & 0x3FU);
-    }
-    if (code < lead.least) return {};
-    return Character{code, size};
-  }
-  return {};
-}
 
 std::size_t width(std::string_view text) {
   std::size_t columns = 0;

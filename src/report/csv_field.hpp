@@ -1,15 +1,12 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace hearsay::report {
 
-/// `text` as one field of a CSV line (RFC 4180).
-inline std::string csv_field(const std::string& text) {
-  if (text.find_first_of(",\"\r\n") == std::string::npos) return text;
-  std::string out = "\"";
-  for (const char letter : text) out += letter == '"' ? "\"\"" : std::string(1, letter);
-  return out + '"';
-}
+/// `text` as one field of a CSV line (RFC 4180). Control characters are escaped. Text that a spreadsheet
+/// would take for a formula, or GitHub for a command, gets a leading apostrophe. Numbers stay as they are.
+std::string csv_field(std::string_view text);
 
 }  // namespace hearsay::report

@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include "base/unicode.hpp"
+
 namespace hearsay::report {
 
 std::string markdown_text(std::string_view text) {
   constexpr std::string_view kSpecial = "\\`*_{}[]<>#|~&$";
   std::string escaped;
-  for (const char letter : text) {
+  for (const char letter : printable(text, "\t\n\r")) {
     if (kSpecial.find(letter) != std::string_view::npos) escaped += '\\';
     escaped += letter == '\n' || letter == '\r' ? ' ' : letter;
   }
@@ -18,7 +20,7 @@ std::string markdown_text(std::string_view text) {
 std::string markdown_code(std::string_view text) {
   std::string fence = "```";
   while (text.find(fence) != std::string_view::npos) fence += '`';
-  return fmt::format("\n{}\n{}\n{}\n", fence, text, fence);
+  return fmt::format("\n{}\n{}\n{}\n", fence, printable(text), fence);
 }
 
 std::string markdown_line(const std::vector<std::string>& cells) {

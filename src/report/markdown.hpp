@@ -10,10 +10,10 @@
 
 namespace hearsay::report {
 
-/// Escapes `text`, so that Markdown shows it unchanged.
+/// Escapes `text`, so that Markdown shows it unchanged. Invalid UTF-8 becomes U+FFFD.
 std::string markdown_text(std::string_view text);
 
-/// `text` as a block of code, after an empty line.
+/// `text` as a block of code of one line, after an empty line.
 std::string markdown_code(std::string_view text);
 
 /// A line of a table; the cells are escaped.

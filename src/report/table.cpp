@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/unicode.hpp"
 #include "report/characters.hpp"
 #include "report/markdown.hpp"
 

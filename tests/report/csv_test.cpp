@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "report/csv_field.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -36,7 +37,15 @@ TEST(Csv, AllResultsUnderOneHeader) {
 TEST(Csv, QuotesWhatWouldBreakARow) {
   Result result = unsettled();
   result.scenario.name = "a, \"b\"\nc";
-  EXPECT_THAT(to_csv({result}), HasSubstr("\r\n\"a, \"\"b\"\"\nc\",sim,"));
+  EXPECT_THAT(to_csv({result}), HasSubstr("\r\n\"a, \"\"b\"\"\\nc\",sim,"));
+}
+
+TEST(Csv, TextIsNeverAFormula) {
+  for (const std::string text : {"=1+1", "+1", "-1+1", "-A1", "@SUM(A1)", " =1", "::error::a"})
+    EXPECT_EQ(csv_field(text), "'" + text);
+  EXPECT_EQ(csv_field("a;=1"), "\"a;=1\"");
+  EXPECT_EQ(csv_field("\x1b[2J\xFF"), "\\u001b[2J\uFFFD");
+  for (const char* text : {"-0.25", "-1e-05", "a=b", "30%", ""}) EXPECT_EQ(csv_field(text), text);
 }
 
 TEST(Formats, EveryFormatWritesResults) {

@@ -59,7 +59,7 @@ TEST(Markdown, HostileNamesBreakNothing) {
       text, HasSubstr("| a\\|b \\`c\\`\\\\n\\# d \\<img src=x\\> \\[e\\](f) \\$g\\$ \\\\ \\\\u001b\\[31m |"));
   EXPECT_THAT(text, HasSubstr("\n### a\\|b"));
   EXPECT_THAT(text, AllOf(HasSubstr("| x \\| y | one  two \\| three |"), HasSubstr("| \\*\\|\\* | drop |")));
-  EXPECT_THAT(text, HasSubstr("\n````\nhearsay run '```\n| a |'\n````\n"));
+  EXPECT_THAT(text, HasSubstr("\n````\nhearsay run '```\\n| a |'\n````\n"));
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
 }
 

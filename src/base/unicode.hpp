@@ -1,0 +1,38 @@
+#pragma once
+
+// Reads UTF-8, and makes any text safe to show.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace hearsay {
+
+struct Character {
+  std::uint32_t code;
+  std::size_t bytes;
+};
+
+/// The first character of `text`. Nothing if that is not valid UTF-8. `text` must not be empty.
+std::optional<Character> first_character(std::string_view text);
+
+/// Whether a terminal obeys the character instead of showing it: control characters, separators of lines, and
+/// the signs that reverse the text after them.
+bool is_control(std::uint32_t code);
+
+/// Whether the character is a space outside ASCII, such as the no-break space of a web page.
+bool is_other_space(std::uint32_t code);
+
+/// `text` as valid UTF-8 that a terminal only shows. Invalid bytes become U+FFFD. Control characters are
+/// escaped as in TOML (\n, \u001b), except those in `kept`.
+std::string printable(std::string_view text, std::string_view kept = "");
+
+/// `text` without spaces of any kind, tabs and line ends at its beginning.
+std::string_view after_space(std::string_view text);
+
+/// `text` with the letters A to Z in lower case.
+std::string lower_case(std::string_view text);
+
+}  // namespace hearsay
