@@ -67,7 +67,7 @@ void Overrides::add_to(CLI::App& command) {
                   simulated_ ? "live: in real time, on real sockets; default: sim, whatever the scenario says"
                              : "live: in real time, on real sockets; sim: simulated, in virtual time; "
                                "default: what the scenario says")
-      ->check(CLI::IsMember(names));
+      ->transform(CLI::IsMember(names, CLI::ignore_case));
   command.add_option("--seed", seed, "The seed, instead of the scenario's own")
       ->check(CLI::Range(std::int64_t{0}, std::numeric_limits<std::int64_t>::max()));
   add_repeatable(command, "--set", set,
@@ -98,7 +98,7 @@ std::string Overrides::options(bool of_run) const {
   std::string text;
   if (world && (of_run || !simulated_ || *world != "sim")) text += " --world " + *world;
   if (seed) text += fmt::format(" --seed {}", *seed);
-  if (loss) text += " --loss " + *loss;
+  if (loss) text += " --loss " + shell_word(*loss);
   for (const std::string& setting : set) text += " --set " + shell_word(setting);
   return text;
 }

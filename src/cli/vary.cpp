@@ -32,6 +32,7 @@ struct Written {
 
 std::optional<Written> read_number(std::string_view text) {
   constexpr std::size_t kMostDigits = 12;
+  text = scenario::trimmed(text);
   Written number;
   bool point = false;
   std::size_t count = 0;
@@ -48,6 +49,7 @@ std::optional<Written> read_number(std::string_view text) {
     }
     text.remove_prefix(1);
   }
+  text = scenario::trimmed(text);
   number.unit = text;
   const bool unit_like = text.find_first_of("0123456789.,:=\"[]{} ") == std::string_view::npos;
   return count > 0 && unit_like ? std::optional(number) : std::nullopt;
@@ -81,7 +83,7 @@ void unify(Range& range, std::string_view from, std::string_view to, std::string
   const std::string_view texts[] = {from, to, step};
   std::vector<Duration> spans;
   for (int i = 0; i < (range.step ? 3 : 2); ++i) {
-    const auto span = scenario::parse_duration(texts[i]);
+    const auto span = scenario::parse_duration(scenario::trimmed(texts[i]));
     if (!span) return;
     spans.push_back(*span);
   }
@@ -179,6 +181,7 @@ std::vector<std::string> split(std::string_view text) {
     }
     parts.back() += letter;
   }
+  for (std::string& part : parts) part = std::string(scenario::trimmed(part));
   return parts;
 }
 
@@ -201,7 +204,8 @@ Axis parse_axis(const std::string& text, const std::string& option) {
   const std::string what = option + " " + scenario::shortened(text);
   const std::size_t equals = text.find('=');
   if (equals == 0 || equals == std::string::npos) scenario::fail({what}, std::string(kForm));
-  return {text.substr(0, equals), parse_values(text.substr(equals + 1), what)};
+  return {std::string(scenario::trimmed(text.substr(0, equals))),
+          parse_values(text.substr(equals + 1), what)};
 }
 
 namespace {
@@ -224,7 +228,8 @@ Axis parse_search_axis(const std::string& text, const Taken& taken) {
   const std::size_t equals = text.find('=');
   const auto range =
       equals == std::string::npos ? std::nullopt : read_range(std::string_view(text).substr(equals + 1));
-  Axis axis = range && !range->step ? search_axis_of(text.substr(0, equals), *range, {what}, taken)
+  Axis axis = range && !range->step ? search_axis_of(std::string(scenario::trimmed(text.substr(0, equals))),
+                                                     *range, {what}, taken)
                                     : parse_axis(text);
   if (axis.values.size() < 2)
     scenario::fail(

@@ -23,27 +23,27 @@ std::string_view refusal_of(std::string_view name) {
 }
 
 /// Adds a group without nodes if its nodes are wrong, so that no error is reported where it is named.
-void read_group(const Member& member, Members& members, std::vector<Problem>& problems) {
+void read_group(Member& member, Members& members, std::vector<Problem>& problems) {
   const auto refuse = [&](const Location& where, std::string_view why) {
     problems.push_back({where, fmt::format("group {} in [cluster.groups] {}", quote(member.key), why)});
   };
   if (const std::string_view why = refusal_of(member.key); !why.empty()) return refuse(member.where, why);
-  Reading<Selector> reading = selector(Selects::group, members).read(member.node);
+  Reading<Selector> reading = read_as_meant(selector(Selects::group, members), member.node);
   if (!reading.value) refuse(member.node.where, reading.why);
   members.groups.emplace(member.key, reading.value.value_or(Selector{Selector::Kind::ids}));
 }
 
 void read_groups(Fields& fields, Members& members, std::vector<Problem>& problems) {
-  const Member* groups = fields.find("groups");
+  Member* groups = fields.find("groups");
   if (groups == nullptr) return;
-  const Table* table = groups->node.as<Table>();
+  Table* table = std::get_if<Table>(&groups->node.value);
   if (table == nullptr)
     return fields.refuse(
         *groups, fmt::format("must be a table, written [cluster.groups], not {}", describe(groups->node)));
   if (table->members.size() > kMostGroups)
     return fields.refuse(
         *groups, fmt::format("has {} groups; at most {} are possible", table->members.size(), kMostGroups));
-  for (const Member& member : table->members) read_group(member, members, problems);
+  for (Member& member : table->members) read_group(member, members, problems);
 }
 
 }  // namespace

@@ -48,7 +48,7 @@ std::optional<DurationModel> parse_uniform(std::string_view text) {
   const std::size_t dots = text.find("..");
   const std::optional<Duration> low = parse_duration(text.substr(0, dots));
   const std::optional<Duration> high =
-      dots == std::string_view::npos ? low : parse_duration(text.substr(dots + 2));
+      dots == std::string_view::npos ? low : parse_duration(trimmed(text.substr(dots + 2)));
   if (!low || !high || *low > *high) return {};
   return DurationModel{.low = *low, .high = *high};
 }
@@ -70,8 +70,8 @@ ValueType<Shape> shape() {
 /// Reads a table { distribution, mean, jitter, min, max }.
 class DistributionReader {
  public:
-  DistributionReader(const Node& node, const Table& table)
-      : fields_(table, node.where, " in a distribution", reading_.inside) {}
+  DistributionReader(const Node& node, Table table)
+      : table_(std::move(table)), fields_(table_, node.where, " in a distribution", reading_.inside) {}
 
   Reading<DurationModel> read() {
     const bool shaped = fields_.require("distribution", shape(), model_.shape);
@@ -121,6 +121,7 @@ class DistributionReader {
 
   Reading<DurationModel> reading_;
   DurationModel model_ = {.high = kNever};
+  Table table_;
   Fields fields_;
 };
 

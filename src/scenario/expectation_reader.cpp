@@ -25,7 +25,7 @@ ValueType<std::string> phase(const std::vector<std::string>& names) {
 /// Reads one [[expect]].
 class ExpectationReader {
  public:
-  ExpectationReader(const Node& node, std::vector<Problem>& problems)
+  ExpectationReader(Node& node, std::vector<Problem>& problems)
       : fields_(std::get<Table>(node.value), node.where, " in [[expect]]", problems) {}
 
   Expectation read(const std::vector<std::string>& phases) {
@@ -77,7 +77,7 @@ class ExpectationReader {
 
 }  // namespace
 
-Expectation read_expectation(const Node& node, const std::vector<std::string>& phases,
+Expectation read_expectation(Node& node, const std::vector<std::string>& phases,
                              std::vector<Problem>& problems) {
   return ExpectationReader(node, problems).read(phases);
 }

@@ -34,15 +34,14 @@ std::string title_of(const Table& table, std::size_t index) {
 /// Reads one [[fault]].
 class FaultReader {
  public:
-  FaultReader(const Table& table, const Location& where, const std::string& title,
-              const FaultContext& context, std::vector<Problem>& problems)
+  FaultReader(Table& table, const Location& where, const std::string& title, const FaultContext& context,
+              std::vector<Problem>& problems)
       : table_(table),
         title_(title),
         context_(context),
         problems_(problems),
         fields_(table, where, " in " + title, problems) {
     fault_.where = where;
-    fault_.written = table;
   }
 
   Fault read() {
@@ -66,6 +65,7 @@ class FaultReader {
       if (!kind->ramps.empty()) fields_.find("ramp");
     }
     fields_.finish();
+    fault_.written = table_;
     if (problems_.size() == before && kind->check != nullptr)
       for (const Misfit& misfit : kind->check(fault_)) refuse(misfit);
     return std::move(fault_);
@@ -145,7 +145,7 @@ class FaultReader {
 };
 
 /// Reports names that were there before.
-void refuse_duplicates(const Array& tables, std::vector<Problem>& problems) {
+void refuse_duplicates(std::span<const Node> tables, std::vector<Problem>& problems) {
   std::map<std::string_view, const Location*> seen;
   for (const Node& node : tables) {
     const Table& table = std::get<Table>(node.value);
@@ -163,7 +163,7 @@ void refuse_duplicates(const Array& tables, std::vector<Problem>& problems) {
 
 }  // namespace
 
-std::vector<Fault> read_faults(const Array& tables, const FaultContext& context,
+std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
                                std::vector<Problem>& problems) {
   std::vector<Fault> faults;
   if (tables.size() > kMostFaults) {
@@ -172,12 +172,12 @@ std::vector<Fault> read_faults(const Array& tables, const FaultContext& context,
                         fmt::format("at most {} faults", kMostFaults)});
     return faults;
   }
-  refuse_duplicates(tables, problems);
   for (std::size_t index = 0; index < tables.size(); ++index) {
-    const Node& node = tables[index];
-    const Table& table = std::get<Table>(node.value);
+    Node& node = tables[index];
+    Table& table = std::get<Table>(node.value);
     faults.push_back(FaultReader(table, node.where, title_of(table, index), context, problems).read());
   }
+  refuse_duplicates(tables, problems);
   return faults;
 }
 

@@ -2,6 +2,7 @@
 
 // From the [[fault]] tables to faults.
 
+#include <span>
 #include <vector>
 
 #include "scenario/reader.hpp"
@@ -19,7 +20,7 @@ struct FaultContext {
 };
 
 /// Reads the faults in `tables`. Adds what is wrong with them to `problems`.
-std::vector<Fault> read_faults(const Array& tables, const FaultContext& context,
+std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
                                std::vector<Problem>& problems);
 
 }  // namespace hearsay::scenario

@@ -25,23 +25,22 @@ bool is_table(const Node& node) {
 
 }  // namespace
 
-const Member* Fields::find(std::string_view key) {
+Member* Fields::find(std::string_view key) {
   if (!is_known(key)) known_.push_back(key);
   return table_.find(key);
 }
 
-const Array& Fields::tables(std::string_view key, std::string_view path) {
-  static const Array kEmpty;
-  const Member* member = find(key);
-  if (member == nullptr) return kEmpty;
-  const Array* array = member->node.as<Array>();
+std::span<Node> Fields::tables(std::string_view key, std::string_view path) {
+  Member* member = find(key);
+  if (member == nullptr) return {};
+  Array* array = std::get_if<Array>(&member->node.value);
   const bool right = array != nullptr && std::all_of(array->begin(), array->end(), [](const Node& node) {
                        return node.as<Table>() != nullptr;
                      });
   if (right) return *array;
   refuse(*member, fmt::format("must be an array of tables, each written [[{}]], not {}", path,
                               describe(member->node)));
-  return kEmpty;
+  return {};
 }
 
 void Fields::refuse(const Member& member, const std::string& why, const std::string& allowed) const {

@@ -2,11 +2,14 @@
 
 // Reads one table. Every key that the caller asks for is known. At the end, all other keys are reported.
 
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/errors.hpp"
+#include "scenario/spelling.hpp"
 #include "scenario/tree.hpp"
 #include "scenario/types.hpp"
 
@@ -16,13 +19,14 @@ class Fields {
  public:
   /// `label` says in errors which table it is: ` in [gossip]`, ` in fault "wifi"`, or nothing. The table and
   /// `problems` must outlive the Fields.
-  Fields(const Table& table, Location where, std::string label, std::vector<Problem>& problems)
+  Fields(Table& table, Location where, std::string label, std::vector<Problem>& problems)
       : table_(table), where_(std::move(where)), label_(std::move(label)), problems_(problems) {}
 
   /// The member with this key; null: it is not written. From now on, the key is known.
-  const Member* find(std::string_view key);
+  Member* find(std::string_view key);
 
   /// Sets `into` if the key has a valid value, and reports an invalid value. Returns whether `into` was set.
+  /// If the value is valid only in another spelling, that spelling replaces it in the table.
   template <typename T, typename Into>
   bool read(std::string_view key, const ValueType<T>& type, Into& into);
 
@@ -31,7 +35,7 @@ class Fields {
   bool require(std::string_view key, const ValueType<T>& type, Into& into);
 
   /// The tables [[path]] in `key`. If any of them is not a table, reports that and returns none.
-  const Array& tables(std::string_view key, std::string_view path);
+  std::span<Node> tables(std::string_view key, std::string_view path);
 
   /// Reports `why` about a key, at its value: `"fanout" in [gossip] must be …`.
   void refuse(const Member& member, const std::string& why, const std::string& allowed = {}) const;
@@ -55,7 +59,7 @@ class Fields {
   /// Whether the key was asked for.
   bool is_known(std::string_view key) const;
 
-  const Table& table_;
+  Table& table_;
   Location where_;
   std::string label_;
   std::vector<Problem>& problems_;
@@ -64,11 +68,26 @@ class Fields {
   bool accepts_others_ = false;
 };
 
+/// Reads `node`, or else its first other spelling that `type` takes, which then replaces `node`. An error is
+/// about the value as it is written.
+template <typename T>
+Reading<T> read_as_meant(const ValueType<T>& type, Node& node) {
+  Reading<T> written = type.read(node);
+  if (written.value) return written;
+  for (Node& spelling : other_spellings(node)) {
+    Reading<T> reading = type.read(spelling);
+    if (!reading.value) continue;
+    node = std::move(spelling);
+    return reading;
+  }
+  return written;
+}
+
 template <typename T, typename Into>
 bool Fields::read(std::string_view key, const ValueType<T>& type, Into& into) {
-  const Member* member = find(key);
+  Member* member = find(key);
   if (member == nullptr) return false;
-  Reading<T> reading = type.read(member->node);
+  Reading<T> reading = read_as_meant(type, member->node);
   if (!reading.value) {
     problems_.insert(problems_.end(), reading.inside.begin(), reading.inside.end());
     if (!reading.why.empty()) refuse(*member, reading.why, type.allowed);

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/unicode.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/settings.hpp"
 #include "scenario/text.hpp"
@@ -26,6 +27,9 @@ const Named* find(const std::vector<Named>& all, std::string_view name) {
   return found != all.end() ? &*found : nullptr;
 }
 
+/// The word that `text` stands for, in the spelling of the tables of protocols and presets.
+std::string word_in(const Text& text) { return lower_case(trimmed(text.text)); }
+
 /// `parameter` with the default that the preset gives it, if there is one.
 Parameter as_in(const Preset* preset, Parameter parameter) {
   if (preset == nullptr) return parameter;
@@ -38,8 +42,8 @@ Parameter as_in(const Preset* preset, Parameter parameter) {
 const Preset* preset_meant(const Member* protocol, const Known& known) {
   const Text* name = protocol != nullptr ? protocol->node.as<Text>() : nullptr;
   if (name == nullptr) return nullptr;
-  const Preset* preset = find(known.presets, name->text);
-  return preset != nullptr ? preset : find(known.presets, name->text + "-lan");
+  const Preset* preset = find(known.presets, word_in(*name));
+  return preset != nullptr ? preset : find(known.presets, word_in(*name) + "-lan");
 }
 
 }  // namespace
@@ -76,7 +80,7 @@ Table* gossip_in(Table& tree) {
 template <typename IsOld>
 void drop_overruled(Table& gossip, const Table& later, const Known& known, IsOld is_old) {
   const Text* name = later.find_text("protocol");
-  const Declaration* protocol = name != nullptr ? find(known.protocols, name->text) : nullptr;
+  const Declaration* protocol = name != nullptr ? find(known.protocols, word_in(*name)) : nullptr;
   const bool like = later.find("like") != nullptr;
   if (protocol == nullptr && !like) return;
   std::erase_if(gossip.members, [&](const Member& each) {
@@ -100,7 +104,7 @@ void drop_overruled(Table& base, Table& over, const Known& known) {
   if (gossip == nullptr || later == nullptr) return;
   const Text* was_like = gossip->find_text("like");
   const Text* like = later->find_text("like");
-  if (was_like != nullptr && like != nullptr && was_like->text == like->text) return;
+  if (was_like != nullptr && like != nullptr && word_in(*was_like) == word_in(*like)) return;
   drop_overruled(*gossip, *later, known, [](const Member&) { return true; });
 }
 

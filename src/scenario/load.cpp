@@ -8,8 +8,10 @@
 #include <fstream>
 #include <optional>
 #include <system_error>
+#include <utility>
 #include <vector>
 
+#include "scenario/decode.hpp"
 #include "scenario/gossip_reader.hpp"
 #include "scenario/text.hpp"
 #include "scenario/toml.hpp"
@@ -56,9 +58,10 @@ std::string read_text_file(const fs::path& path, const std::optional<Extension>&
   text.resize(static_cast<std::size_t>(in.gcount()));
   if (text.starts_with("\177ELF"))
     refuse(path, from, "is a program, not a scenario; `hearsay try` tests programs");
-  if (text.find('\0') != std::string::npos) refuse(path, from, "is not a text file");
   if (text.size() > kMostBytes) refuse(path, from, "larger than 1 MiB");
-  return text;
+  std::optional<std::string> utf8 = decoded(std::move(text));
+  if (!utf8) refuse(path, from, "is not a text file");
+  return *std::move(utf8);
 }
 
 std::optional<Extension> take_extension(Table& tree) {
@@ -77,6 +80,24 @@ fs::path identity(const fs::path& path) {
   return error ? path : canonical;
 }
 
+/// `path` without "." and "..". After a linked folder, ".." is the parent of the folder that the link leads
+/// to.
+fs::path simplified(const fs::path& path) {
+  const auto folder_of = [](const fs::path& file) { return identity(fs::path(".") / file.parent_path()); };
+  const fs::path plain = path.lexically_normal();
+  return folder_of(plain) == folder_of(path) ? plain : folder_of(path) / path.filename();
+}
+
+/// The file that `extends` names in `file`. If `file` is a link, this looks beside the file that the link
+/// leads to, and then beside the link.
+fs::path extended_by(const fs::path& file, const std::string& extends) {
+  const fs::path named = simplified(file.parent_path() / extends);
+  std::error_code error;
+  if (!fs::is_symlink(file, error)) return named;
+  const fs::path real = simplified(identity(file).parent_path() / extends);
+  return fs::exists(real, error) ? real : named;
+}
+
 /// `chain` holds the files that led here.
 Table load(const fs::path& path, const Known& known, const std::optional<Extension>& from,
            std::vector<fs::path>& chain) {
@@ -89,7 +110,7 @@ Table load(const fs::path& path, const Known& known, const std::optional<Extensi
   Table tree = parse_toml(read_text_file(path, from), path.string());
   const std::optional<Extension> extension = take_extension(tree);
   if (!extension) return tree;
-  Table base = load((path.parent_path() / extension->text).lexically_normal(), known, extension, chain);
+  Table base = load(extended_by(path, extension->text), known, extension, chain);
   base.erase("name");
   drop_overruled(base, tree, known);
   merge(base, std::move(tree));
@@ -102,6 +123,14 @@ Loaded load(const fs::path& path, const Known& known) {
   Loaded loaded;
   loaded.tree = load(path, known, {}, loaded.files);
   return loaded;
+}
+
+bool is_scenario(const fs::path& path) {
+  try {
+    return !parse_toml(read_text_file(path, {}), "").members.empty();
+  } catch (const InputError&) {
+    return false;
+  }
 }
 
 }  // namespace hearsay::scenario

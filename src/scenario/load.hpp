@@ -22,4 +22,7 @@ struct Loaded {
 /// more than 8 files, or a circle of them.
 Loaded load(const std::filesystem::path& path, const Known& known = {});
 
+/// Whether the file could be a scenario or a part of one: it is TOML, and has a key.
+bool is_scenario(const std::filesystem::path& path);
+
 }  // namespace hearsay::scenario

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -11,7 +12,7 @@ namespace {
 constexpr std::size_t kMostLatencyGroups = 100;
 
 /// Adds one group for each pair of sides of a [[network.group]].
-void read_group(const Node& node, const Members& members, std::vector<LatencyGroup>& groups,
+void read_group(Node& node, const Members& members, std::vector<LatencyGroup>& groups,
                 std::vector<Problem>& problems) {
   Fields fields(std::get<Table>(node.value), node.where, " in [[network.group]]", problems);
   ValueType<Selector> side = selector(Selects::latencies, members);
@@ -39,12 +40,12 @@ Network read_network(Fields fields, const Members& members, std::vector<Problem>
   const Member* latency = fields.find("latency");
   network.where = latency == nullptr ? fields.where() : latency->node.where;
   fields.read("latency", duration_model(), network.latency);
-  const Array& groups = fields.tables("group", "network.group");
+  const std::span<Node> groups = fields.tables("group", "network.group");
   if (groups.size() > kMostLatencyGroups) {
     problems.push_back({groups[kMostLatencyGroups].where, fmt::format("{} groups; a network has at most {}",
                                                                       groups.size(), kMostLatencyGroups)});
   } else {
-    for (const Node& group : groups) read_group(group, members, network.groups, problems);
+    for (Node& group : groups) read_group(group, members, network.groups, problems);
   }
   fields.finish();
   return network;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/unicode.hpp"
 #include "scenario/toml.hpp"
 
 namespace hearsay::scenario {
@@ -18,7 +19,7 @@ bool is_written(const Parameter& declared, Fields& fields) {
   const Member* member = fields.find(declared.name);
   if (member == nullptr) return false;
   const Text* text = member->node.as<Text>();
-  return !means_none(declared.fallback) || text == nullptr || text->text != declared.fallback;
+  return !means_none(declared.fallback) || text == nullptr || lower_case(text->text) != declared.fallback;
 }
 
 /// A default that counts nodes is lowered to the number of nodes.

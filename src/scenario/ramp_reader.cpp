@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "scenario/text.hpp"
 #include "scenario/units.hpp"
 
 namespace hearsay::scenario {
@@ -29,7 +30,7 @@ ValueType<double> strength(bool is_share) {
 
 class RampReader {
  public:
-  RampReader(const Member& member, const Table& table, const FaultKind& kind, const std::string& title,
+  RampReader(const Member& member, Table& table, const FaultKind& kind, const std::string& title,
              std::vector<Problem>& problems)
       : kind_(kind),
         from_(table.find("from")),
@@ -57,7 +58,7 @@ class RampReader {
   /// If several parameters can be ramped, this shows which one is meant.
   bool from_is_duration() const {
     const Text* text = from_ != nullptr ? from_->node.as<Text>() : nullptr;
-    return text != nullptr && parse_duration(text->text);
+    return text != nullptr && parse_duration(trimmed(text->text));
   }
 
   const FaultKind& kind_;
@@ -70,9 +71,9 @@ class RampReader {
 
 std::optional<Ramp> read_ramp(Fields& fields, const FaultKind& kind, const std::string& title,
                               std::vector<Problem>& problems) {
-  const Member* member = fields.find("ramp");
+  Member* member = fields.find("ramp");
   if (member == nullptr) return {};
-  const Table* table = member->node.as<Table>();
+  Table* table = std::get_if<Table>(&member->node.value);
   if (table == nullptr) {
     const std::string allowed = "a table such as { from = \"0%\", to = \"30%\", over = \"10s\" }";
     fields.refuse(*member, mismatch(allowed, member->node), allowed);

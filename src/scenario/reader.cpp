@@ -31,8 +31,7 @@ std::string default_name(const std::filesystem::path& file) { return file.stem()
 /// Reads one tree, table after table; later ones are checked against earlier ones that are right.
 class ScenarioReader {
  public:
-  ScenarioReader(const Table& tree, const std::string& file, const Known& known,
-                 std::vector<Problem>& problems)
+  ScenarioReader(Table& tree, const std::string& file, const Known& known, std::vector<Problem>& problems)
       : known_(known), problems_(problems), top_(tree, {file}, "", problems) {
     scenario_.file = file;
     scenario_.name = default_name(file);
@@ -56,7 +55,7 @@ class ScenarioReader {
     read_run(section("run"));
     scenario_.faults = read_faults(top_.tables("fault", "fault"),
                                    FaultContext{known_.faults, members_, course()}, problems_);
-    for (const Node& node : top_.tables("expect", "expect"))
+    for (Node& node : top_.tables("expect", "expect"))
       scenario_.expectations.push_back(read_expectation(node, names_of_phases(), problems_));
     if (has_programs) expect_of_programs(scenario_, top_.find("nodes")->node.where);
     top_.finish();
@@ -66,16 +65,15 @@ class ScenarioReader {
  private:
   /// The table [name]; an empty one, placed at the file as a whole, if it is not written.
   Fields section(std::string_view name) {
-    static const Table kEmpty;
-    const Member* member = top_.find(name);
-    const Table* table = member != nullptr ? member->node.as<Table>() : nullptr;
+    Member* member = top_.find(name);
+    Table* table = member != nullptr ? std::get_if<Table>(&member->node.value) : nullptr;
     if (member != nullptr && table == nullptr) {
       const bool is_number = name == "nodes" && member->node.as<std::int64_t>() != nullptr;
       top_.refuse(*member,
                   fmt::format("must be a table, written [{}], not {}{}", name, describe(member->node),
                               is_number ? "; did you mean \"cluster.nodes\"?" : ""));
     }
-    return {table != nullptr ? *table : kEmpty, member != nullptr ? member->node.where : top_.where(),
+    return {table != nullptr ? *table : empty_, member != nullptr ? member->node.where : top_.where(),
             fmt::format(" in [{}]", name), problems_};
   }
 
@@ -157,6 +155,7 @@ class ScenarioReader {
   const Known& known_;
   std::vector<Problem>& problems_;
   Fields top_;
+  Table empty_;
   Scenario scenario_;
   Members members_;
   bool extent_known_ = false;
@@ -217,7 +216,7 @@ Scenario read_text(std::string_view text, const std::string& file, const Known& 
   return read_tree(std::move(tree), file, known, settings);
 }
 
-std::vector<Fault> read_faults(const Array& rules, const Scenario& scenario, const Known& known) {
+std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Known& known) {
   std::vector<Problem> problems;
   const Members members{scenario.cluster.nodes, scenario.cluster.groups};
   const Course course = course_of(scenario);

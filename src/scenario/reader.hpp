@@ -38,9 +38,9 @@ struct Known {
 Scenario read(const std::filesystem::path& path, const Known& known,
               const std::vector<std::string>& settings = {}, std::string_view beneath = {});
 
-/// Reads faults from `rules`, tables as in [[fault]], for a cluster that runs `scenario`. Throws as `read`
-/// does.
-std::vector<Fault> read_faults(const Array& rules, const Scenario& scenario, const Known& known);
+/// Reads faults from `rules`, tables as in [[fault]], for a cluster that runs `scenario`. Gives their values
+/// the usual spelling: "DROP" becomes "drop". Throws as `read` does.
+std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Known& known);
 
 /// Returns the file, all that it extends, and `settings` as one TOML text. `read_text` reads the same
 /// scenario from this text, except for places. The text has the scenario's name.

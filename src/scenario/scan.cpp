@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <utility>
 
+#include "base/unicode.hpp"
 #include "scenario/text.hpp"
 
 namespace hearsay::scenario {
@@ -11,21 +13,26 @@ namespace {
 
 constexpr int kMostBrackets = 16;
 constexpr int kMostDots = 8;
+constexpr const char* kCurly = "curly quotes are not TOML; write straight quotes: \" or '";
 
 class Scanner {
  public:
   Scanner(std::string_view text, const std::string& file) : text_(text), file_(file) {}
 
-  LongTexts scan() {
+  Scanned scan() {
+    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+    if (text_.starts_with(kByteOrderMark)) text_.remove_prefix(kByteOrderMark.size());
     while (!text_.empty()) step();
-    return std::move(long_texts_);
+    return std::move(scanned_);
   }
 
  private:
   void step() {
     switch (text_.front()) {
       case '#':
-        return skip_line();
+        return skip_comment();
+      case '`':
+        refuse("backticks are not TOML; remove the lines with ``` around a block of Markdown");
       case '"':
       case '\'':
         return skip_string();
@@ -46,13 +53,30 @@ class Scanner {
         dots_ = 0;
         break;
       default:
+        if (has_curly_quotes(text_.substr(0, next().bytes))) refuse(kCurly);
+        if (is_other_space(next().code)) return blank(next().bytes);
         break;
     }
     advance(1);
   }
 
-  void skip_line() {
-    while (!text_.empty() && text_.front() != '\n') advance(1);
+  Character next() const {
+    const std::optional<Character> character = first_character(text_);
+    if (!character) refuse("this character is not UTF-8; save the file as UTF-8");
+    return *character;
+  }
+
+  /// Gives the parser a space in place of the next character.
+  void blank(std::size_t bytes) {
+    scanned_.text += ' ';
+    text_.remove_prefix(bytes);
+    ++at_.column;
+  }
+
+  /// A comment may be in any encoding.
+  void skip_comment() {
+    while (!text_.empty() && text_.front() != '\n' && text_.front() != '\r')
+      blank(first_character(text_).value_or(Character{0, 1}).bytes);
   }
 
   void skip_string() {
@@ -61,14 +85,17 @@ class Scanner {
     const std::string long_quote(3, mark.front());
     if (text_.substr(0, 3) == long_quote) return skip_long_string(long_quote, escapes);
     const Position opening = at_;
+    const std::string_view begin = text_;
     advance(1);
     while (!text_.empty() && text_.front() != '\n' && text_.substr(0, 1) != mark) skip_character(escapes);
+    if (!text_.starts_with(mark) && has_curly_quotes(begin.substr(0, begin.size() - text_.size())))
+      fail({file_, opening.line, opening.column}, kCurly);
     close(opening, mark);
   }
 
   void skip_long_string(std::string_view quotes, bool escapes) {
     const Position opening = at_;
-    Position& begin = long_texts_[at_];
+    Position& begin = scanned_.long_texts[at_];
     advance(quotes.size());
     if (text_.substr(0, 2) == "\r\n") advance(1);
     if (text_.substr(0, 1) == "\n") advance(1);
@@ -91,15 +118,12 @@ class Scanner {
     advance(escaped ? 2 : 1);
   }
 
-  void advance(std::size_t bytes) {
-    for (; bytes > 0 && !text_.empty(); --bytes) {
-      const char letter = text_.front();
-      text_.remove_prefix(1);
-      if (letter == '\n') {
-        at_ = {at_.line + 1, 1};
-      } else if (starts_character(letter)) {
-        ++at_.column;
-      }
+  void advance(std::size_t characters) {
+    for (; characters > 0 && !text_.empty(); --characters) {
+      const Character character = next();
+      scanned_.text += text_.substr(0, character.bytes);
+      text_.remove_prefix(character.bytes);
+      at_ = character.code == '\n' ? Position{at_.line + 1, 1} : Position{at_.line, at_.column + 1};
     }
   }
 
@@ -110,11 +134,11 @@ class Scanner {
   Position at_;
   int brackets_ = 0;
   int dots_ = 0;
-  LongTexts long_texts_;
+  Scanned scanned_;
 };
 
 }  // namespace
 
-LongTexts scan(std::string_view text, const std::string& file) { return Scanner(text, file).scan(); }
+Scanned scan(std::string_view text, const std::string& file) { return Scanner(text, file).scan(); }
 
 }  // namespace hearsay::scenario

@@ -1,7 +1,7 @@
 #pragma once
 
-// Scans a TOML text before it is parsed: for limits that the parser does not have, and for places that it
-// does not tell.
+// Scans a TOML text before it is parsed: for limits that the parser does not have, for places that it
+// does not tell, and for what pasting from a document does to a text.
 
 #include <map>
 #include <string>
@@ -25,8 +25,16 @@ struct Position {
 /// Where the text of each """…""" and '''…''' begins, by the place of its opening quotes.
 using LongTexts = std::map<Position, Position>;
 
-/// Throws InputError if `text` nests brackets deeper than 16 or joins more than 8 keys by dots. The tree of
-/// such a text would be too deep for recursive functions, even to destroy it.
-LongTexts scan(std::string_view text, const std::string& file);
+struct Scanned {
+  /// For the parser. It has no byte order mark. Outside strings, every space is an ASCII space, and comments
+  /// are blank. All places are the same as in the original.
+  std::string text;
+  LongTexts long_texts;
+};
+
+/// Throws InputError for curly quotes, or for bytes outside comments that are not UTF-8. Also throws if
+/// `text` nests brackets deeper than 16 or joins more than 8 keys by dots. The tree of such a text would be
+/// too deep for recursive functions, even to destroy it.
+Scanned scan(std::string_view text, const std::string& file);
 
 }  // namespace hearsay::scenario

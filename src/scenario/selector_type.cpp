@@ -39,8 +39,8 @@ std::optional<NodeId> parse_id(std::string_view text) {
 std::optional<NodeRange> parse_range(std::string_view text) {
   const std::size_t dots = text.find("..");
   if (dots == std::string_view::npos) return {};
-  const std::optional<NodeId> first = parse_id(text.substr(0, dots));
-  const std::optional<NodeId> last = parse_id(text.substr(dots + 2));
+  const std::optional<NodeId> first = parse_id(trimmed(text.substr(0, dots)));
+  const std::optional<NodeId> last = parse_id(trimmed(text.substr(dots + 2)));
   if (!first || !last || *first > *last) return {};
   return NodeRange{*first, *last};
 }

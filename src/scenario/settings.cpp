@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/unicode.hpp"
 #include "scenario/text.hpp"
 #include "scenario/toml.hpp"
 
@@ -92,8 +93,8 @@ void apply(const std::string& setting, Table& tree, std::vector<Problem>& proble
   try {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) throw Misplaced{std::string(kForm)};
-    const std::vector<std::string_view> path = split(std::string_view(setting).substr(0, equals));
-    std::optional<Node> value = parse_value(std::string_view(setting).substr(equals + 1), where);
+    const std::vector<std::string_view> path = split(trimmed(std::string_view(setting).substr(0, equals)));
+    std::optional<Node> value = parse_value(after_space(std::string_view(setting).substr(equals + 1)), where);
     if (!value) throw Misplaced{"the value is neither TOML nor plain text"};
     if (path.front() == "loss")
       throw Misplaced{"loss has its own option; write --loss, and then what follows the ="};

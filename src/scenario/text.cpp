@@ -8,6 +8,8 @@
 #include <numeric>
 #include <utility>
 
+#include "base/unicode.hpp"
+
 namespace hearsay::scenario {
 namespace {
 
@@ -32,46 +34,12 @@ constexpr std::array<Meant, 21> kOtherNames = {{{"loss", "drop"},          {"los
                                                 {"end", "until"},          {"duration", "for"},
                                                 {"groups", "between"}}};
 
-unsigned char byte(char letter) { return static_cast<unsigned char>(letter); }
-
-/// The first UTF-8 character of `text`. If that is not valid, it may be a single byte.
-std::string_view first_character(std::string_view text) {
-  std::size_t length = 1;
-  while (byte(text[0]) >= 0xC0 && length < text.size() && length < 4 && !starts_character(text[length]))
-    ++length;
-  return text.substr(0, length);
-}
-
-/// The code of a control character, U+0000..U+001F or U+007F..U+009F, which terminals take for commands. The
-/// last ones may also be single bytes. 0 for all other characters.
-unsigned control_code(std::string_view character) {
-  const unsigned first = byte(character[0]);
-  if (character.size() == 1 && (first < 0x20 || (first >= 0x7F && first < 0xA0))) return first;
-  if (character.size() == 2 && byte(character[0]) == 0xC2 && byte(character[1]) < 0xA0)
-    return byte(character[1]);
-  return 0;
-}
-
-bool is_control(std::string_view character) { return character[0] == '\0' || control_code(character) != 0; }
-
-/// At most so many characters of `text`, a backslash before those that are special.
-std::string escaped_up_to(std::size_t most, std::string_view text, std::string_view special = "") {
-  std::string out;
-  std::size_t shown = 0;
-  for (; !text.empty() && shown < most; ++shown) {
-    const std::string_view character = first_character(text);
-    text.remove_prefix(character.size());
-    if (character == "\n") {
-      out += "\\n";
-    } else if (is_control(character)) {
-      out += fmt::format("\\u{:04x}", control_code(character));
-    } else {
-      if (special.find(character) != std::string_view::npos) out += '\\';
-      out += character;
-    }
-  }
-  if (!text.empty()) out += "…";
-  return out;
+/// The first kMostShown characters of `text`, and "…" if it has more.
+std::string cut(std::string_view text) {
+  std::size_t end = 0;
+  for (std::size_t shown = 0; end < text.size() && shown < kMostShown; ++shown)
+    end += first_character(text.substr(end)).value_or(Character{0, 1}).bytes;
+  return std::string(text.substr(0, end)) + (end < text.size() ? "…" : "");
 }
 
 /// Optimal string alignment: insertions, deletions, replacements and swaps of neighbours.
@@ -93,12 +61,17 @@ std::size_t distance(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-bool starts_character(char letter) { return (byte(letter) & 0xC0) != 0x80; }
+bool starts_character(char letter) { return (static_cast<unsigned char>(letter) & 0xC0) != 0x80; }
 
 std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
+  text = after_space(text);
+  std::size_t end = text.size();
+  for (std::size_t at = end; at-- > 0;) {
+    if (!starts_character(text[at])) continue;
+    if (!after_space(text.substr(at, end - at)).empty()) break;
+    end = at;
+  }
+  return text.substr(0, end);
 }
 
 std::string_view full_key(std::string_view key) {
@@ -109,11 +82,26 @@ std::string_view full_key(std::string_view key) {
   return "";
 }
 
-std::string escaped(std::string_view text) { return escaped_up_to(text.size(), text); }
+std::string escaped(std::string_view text) { return printable(text); }
 
-std::string shortened(std::string_view text) { return escaped_up_to(kMostShown, text); }
+std::string shortened(std::string_view text) { return printable(cut(text)); }
 
-std::string quote(std::string_view text) { return '"' + escaped_up_to(kMostShown, text, "\"\\") + '"'; }
+std::string quote(std::string_view text) {
+  const std::string shown = cut(text);
+  std::string inside;
+  for (std::string_view rest = shown; !rest.empty();) {
+    const Character next = first_character(rest).value_or(Character{0, 1});
+    if (next.code == '"' || next.code == '\\') inside += '\\';
+    inside += is_other_space(next.code) ? fmt::format("\\u{:04x}", next.code) : rest.substr(0, next.bytes);
+    rest.remove_prefix(next.bytes);
+  }
+  return '"' + printable(inside) + '"';
+}
+
+bool has_curly_quotes(std::string_view text) {
+  return std::ranges::any_of(std::array{"“", "”", "„", "‘", "’", "‚", "«", "»"},
+                             [text](const char* mark) { return text.find(mark) != std::string_view::npos; });
+}
 
 std::string listed(const std::vector<std::string_view>& words, std::string_view conjunction) {
   std::string text;
@@ -124,14 +112,15 @@ std::string listed(const std::vector<std::string_view>& words, std::string_view 
   return text;
 }
 
-std::string_view nearest(std::string_view word, const std::vector<std::string_view>& candidates) {
+std::string_view nearest(std::string_view written, const std::vector<std::string_view>& candidates) {
   std::string_view best;
-  if (word.size() > kMostCompared) return best;
+  if (written.size() > kMostCompared) return best;
+  const std::string word = lower_case(written);
   for (const auto& [said, name] : kOtherNames)
     if (word == said && std::ranges::find(candidates, name) != candidates.end()) return name;
   std::size_t least = std::max<std::size_t>(2, word.size() / 3) + 1;
   for (const std::string_view candidate : candidates) {
-    const std::size_t edits = distance(word, candidate);
+    const std::size_t edits = distance(word, lower_case(candidate));
     const bool related = edits < std::min(word.size(), candidate.size());
     if (related && edits < least) {
       least = edits;

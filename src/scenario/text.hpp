@@ -26,15 +26,19 @@ std::string escaped(std::string_view text);
 /// The same, cut after 64 characters (the most that a fault's name has) with "…".
 std::string shortened(std::string_view text);
 
-/// The same within quotes. Quotes in `text` are escaped.
+/// The same within quotes. Quotes in `text` are escaped, and so are spaces that only look like a space.
 std::string quote(std::string_view text);
+
+/// Whether `text` has quotes such as “ and ’, which word processors put in place of straight ones.
+bool has_curly_quotes(std::string_view text);
 
 /// "wipe", "keep" or "lose": quoted, joined by commas and a last `conjunction`.
 std::string listed(const std::vector<std::string_view>& words, std::string_view conjunction);
 
-/// The candidate that `word` most likely meant; empty: none is near. A candidate is near if at most two edits
-/// lead to it, or a third as many as `word` has letters. A swap of neighbours is one edit.
-std::string_view nearest(std::string_view word, const std::vector<std::string_view>& candidates);
+/// The candidate that `written` most likely meant; empty: none is near. A candidate is near if at most two
+/// edits lead to it, or a third as many as `written` has letters. A swap of neighbours is one edit. Case is
+/// ignored.
+std::string_view nearest(std::string_view written, const std::vector<std::string_view>& candidates);
 
 /// `; did you mean "drop"?`, or, if nothing is near, `; known names: "delay", "drop" and "kill"`.
 std::string suggestion(std::string_view word, const std::vector<std::string_view>& candidates);

@@ -139,12 +139,13 @@ std::optional<Node> single_value(const std::string& text) {
 }  // namespace
 
 Table parse_toml(std::string_view text, const std::string& file) {
-  LongTexts long_texts = scan(text, file);
+  Scanned scanned = scan(text, file);
   try {
-    return Converter(file, std::move(long_texts)).convert(toml::parse(text));
+    return Converter(file, std::move(scanned.long_texts)).convert(toml::parse(scanned.text));
   } catch (const toml::parse_error& error) {
     const toml::source_position at = error.source().begin;
-    fail({file, at.line, at.column}, explain(error.description()) + advice_for(line_of(text, at.line)));
+    fail({file, at.line, at.column},
+         explain(error.description()) + advice_for(line_of(scanned.text, at.line)));
   }
 }
 

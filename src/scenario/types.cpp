@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "base/check.hpp"
+#include "base/unicode.hpp"
 #include "scenario/text.hpp"
 #include "scenario/units.hpp"
 
@@ -72,16 +73,33 @@ bool has_control_characters(std::string_view text) {
   });
 }
 
+/// The likely cause of a wrong value, for the end of an error. Empty if there is none.
+std::string_view cause_in(const Node& node) {
+  const auto* written = node.as<Text>();
+  if (written == nullptr) return "";
+  const std::string_view text = written->text;
+  if (has_curly_quotes(text)) return "; remove the curly quotes";
+  const std::size_t end = text.find_first_not_of("0123456789");
+  const bool has_comma = end > 0 && end < text.size() && text[end] == ',';
+  return has_comma ? "; a number has no comma, and its fraction follows a point" : "";
+}
+
 }  // namespace
 
 bool is_name(std::string_view text) {
-  constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -_";
-  return !text.empty() && text.size() <= kMostName &&
-         text.find_first_not_of(kLetters) == std::string_view::npos;
+  constexpr std::string_view kAscii = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 -_";
+  std::size_t length = 0;
+  for (; !text.empty(); ++length) {
+    const std::optional<Character> next = first_character(text);
+    if (!next || is_control(next->code)) return false;
+    if (next->bytes == 1 && kAscii.find(text[0]) == std::string_view::npos) return false;
+    text.remove_prefix(next->bytes);
+  }
+  return length > 0 && length <= kMostName;
 }
 
 std::string mismatch(std::string_view allowed, const Node& node) {
-  return fmt::format("must be {}, not {}", allowed, describe(node));
+  return fmt::format("must be {}, not {}{}", allowed, describe(node), cause_in(node));
 }
 
 ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example) {

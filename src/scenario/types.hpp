@@ -67,7 +67,8 @@ ValueType<std::string> plain_text(std::string_view example);
 /// The same, with its place.
 ValueType<Text> placed_text(std::string_view example);
 
-/// 1 to 64 letters, digits, spaces, - and _: the name of a fault or a group.
+/// 1 to 64 letters, digits, spaces, - and _: the name of a fault or a group. All visible characters
+/// outside ASCII count as letters.
 bool is_name(std::string_view text);
 ValueType<std::string> fault_name();
 

@@ -7,16 +7,32 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/unicode.hpp"
+
 namespace hearsay::scenario {
 namespace {
 
 struct Unit {
   std::string_view name;
   Duration length;
+  std::string_view words;  ///< all that people write for it, each between spaces
 };
 
 constexpr std::array<Unit, 5> kUnits = {
-    {{"h", kHour}, {"m", kMinute}, {"s", kSecond}, {"ms", kMillisecond}, {"us", kMicrosecond}}};
+    {{"h", kHour, " h hr hrs hour hours "},
+     {"m", kMinute, " m min mins minute minutes "},
+     {"s", kSecond, " s sec secs second seconds "},
+     {"ms", kMillisecond, " ms msec msecs millis millisecond milliseconds "},
+     {"us", kMicrosecond, " us \u00B5s \u03BCs usec microsecond microseconds "}}};
+
+/// The length of the unit that `word` names, in any case.
+std::optional<Duration> unit_named(std::string_view word) {
+  const std::string wanted = ' ' + lower_case(word) + ' ';
+  for (const Unit& unit : kUnits)
+    if (word.find(' ') == std::string_view::npos && unit.words.find(wanted) != std::string_view::npos)
+      return unit.length;
+  return {};
+}
 
 constexpr std::string_view kDigits = "0123456789";
 
@@ -35,7 +51,8 @@ std::optional<Decimal> parse_decimal(std::string_view text) {
   }
   const bool digits = decimal.whole.find_first_not_of(kDigits) == std::string_view::npos &&
                       decimal.fraction.find_first_not_of(kDigits) == std::string_view::npos;
-  if (decimal.whole.empty() || !digits) return {};
+  if (text.empty() || !digits) return {};
+  if (decimal.whole.empty()) decimal.whole = "0";
   decimal.fraction = decimal.fraction.substr(0, decimal.fraction.find_last_not_of('0') + 1);
   return decimal;
 }
@@ -82,43 +99,62 @@ std::string quotient_text(Duration span, Duration unit) {
   return text;
 }
 
+/// Removes the digits and points at the beginning of `text`, and the space after them. Returns the former.
+std::string_view take_number(std::string_view& text) {
+  const std::string_view number = text.substr(0, text.find_first_not_of("0123456789."));
+  text = after_space(text.substr(number.size()));
+  return number;
+}
+
+/// So many of a unit, if that is a whole number of microseconds, and about kLongest at most.
+std::optional<Duration> times(std::string_view digits, Duration unit) {
+  const std::optional<Decimal> number = parse_decimal(digits);
+  if (!number) return {};
+  const std::optional<Duration> whole = integer(number->whole);
+  const std::optional<Duration> rest = fraction_of(unit, number->fraction);
+  if (!whole || !rest || *whole > kLongest / unit) return {};
+  return *whole * unit + *rest;
+}
+
+std::optional<double> real(const std::string& digits) {
+  double number = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  return error == std::errc{} ? std::optional(number) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<Duration> parse_duration(std::string_view text) {
-  const std::size_t end = std::min(text.find_first_not_of("0123456789."), text.size());
-  const auto unit = std::find_if(kUnits.begin(), kUnits.end(),
-                                 [&](const Unit& candidate) { return candidate.name == text.substr(end); });
-  const std::optional<Decimal> number = parse_decimal(text.substr(0, end));
-  if (unit == kUnits.end() || !number) return {};
-  const std::optional<Duration> whole = integer(number->whole);
-  const std::optional<Duration> rest = fraction_of(unit->length, number->fraction);
-  if (!whole || !rest || *whole > kLongest / unit->length) return {};
-  const Duration span = *whole * unit->length + *rest;
+  Duration span = 0;
+  Duration last_unit = kNever;
+  do {
+    const std::string_view digits = take_number(text);
+    const std::string_view word = text.substr(0, text.find_first_of("0123456789 "));
+    const std::optional<Duration> unit = unit_named(word);
+    const std::optional<Duration> part = unit && *unit < last_unit ? times(digits, *unit) : std::nullopt;
+    if (!part) return {};
+    span += *part;
+    last_unit = *unit;
+    text = after_space(text.substr(word.size()));
+  } while (!text.empty());
   return span <= kLongest ? std::optional(span) : std::nullopt;
 }
 
 std::optional<double> parse_share(std::string_view text) {
-  const bool percent = !text.empty() && text.back() == '%';
-  if (percent) text.remove_suffix(1);
-  if (!parse_decimal(text)) return {};
+  const std::string_view digits = take_number(text);
+  if (!parse_decimal(digits) || (!text.empty() && text != "%")) return {};
   // Shifting the text, not dividing the number, makes "0.1%" the very double that 0.001 is.
-  const std::string digits = std::string(text) + (percent ? "e-2" : "");
-  double share = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), share);
-  if (error != std::errc{} || share > 1) return {};
-  return share;
+  const std::optional<double> share = real(std::string(digits) + (text.empty() ? "" : "e-2"));
+  return share && *share <= 1 ? share : std::nullopt;
 }
 
 std::optional<double> parse_rate(std::string_view text) {
-  constexpr double kSeconds[] = {1, 60, 3600};
-  const std::size_t slash = text.find('/');
-  if (slash == std::string_view::npos || text.size() != slash + 2 || !parse_decimal(text.substr(0, slash)))
-    return {};
-  const std::size_t unit = std::string_view("smh").find(text.back());
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + slash, number);
-  if (unit == std::string_view::npos || error != std::errc{}) return {};
-  return number / kSeconds[unit];
+  const std::string_view digits = take_number(text);
+  if (!parse_decimal(digits) || !text.starts_with('/')) return {};
+  const std::optional<Duration> unit = unit_named(after_space(text.substr(1)));
+  const std::optional<double> number = real(std::string(digits));
+  if (!unit || !number) return {};
+  return *number / (static_cast<double>(*unit) / kSecond);
 }
 
 std::string format_duration(Duration span) {

@@ -12,13 +12,13 @@
 namespace hearsay::scenario {
 
 /// "250us", "1.5s", "2m": a decimal number and a unit of us, ms, s, m, h; a whole number of microseconds
-/// from 0 to kLongest. Nothing for any other text.
+/// from 0 to kLongest. Also as people type it: "1.5 sec", "2 Minutes", "1m30s". Nothing for any other text.
 std::optional<Duration> parse_duration(std::string_view text);
 
-/// "30%", "0.3": from 0 to 1. Nothing for any other text.
+/// "30%", "30 %", "0.3": from 0 to 1. Nothing for any other text.
 std::optional<double> parse_share(std::string_view text);
 
-/// "2/s", "30/m", "5/h": a decimal number per second, minute or hour. Returns the rate per second. Nothing
+/// "2/s", "30/m", "5 / hour": a decimal number per unit of time. Returns the rate per second. Nothing
 /// for any other text.
 std::optional<double> parse_rate(std::string_view text);
 

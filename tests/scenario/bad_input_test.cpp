@@ -38,7 +38,7 @@ TEST(BadInput, TopLevel) {
            "2:8: \"name\" must be a one-line string, such as \"thirty percent loss\", not \"a\\u001bb\""},
           {"seed = -1", "2:8: \"seed\" must be a whole number of at least 0, such as 7, not -1"},
           {"seed = 1.0", "2:8: \"seed\" must be a whole number of at least 0, such as 7, not 1.0"},
-          {"seed = '7'", "2:8: \"seed\" must be a whole number of at least 0, such as 7, not \"7\""},
+          {"seed = '7a'", "2:8: \"seed\" must be a whole number of at least 0, such as 7, not \"7a\""},
           {"seed = 2024-01-01", "2:8: \"seed\" must be a whole number of at least 0, such as 7, not a date"},
           {"seed = 9223372036854775808",
            "2:27: not valid TOML (decimal integer): '9223372036854775808' is not representable in 64 bits"},

@@ -145,7 +145,8 @@ TEST_F(Files, WithNothingOrJunkInThemSayWhere) {
   EXPECT_EQ(errors_of("binary.toml"),
             "binary.toml: is a program, not a scenario; `hearsay try` tests programs");
   EXPECT_EQ(errors_of("zeros.toml"), "zeros.toml: is not a text file");
-  EXPECT_EQ(errors_of("latin1.toml"), "latin1.toml:1:10: not valid TOML: Encountered invalid utf-8 sequence");
+  EXPECT_EQ(errors_of("latin1.toml"),
+            "latin1.toml:1:11: this character is not UTF-8; save the file as UTF-8");
 }
 
 TEST_F(Files, ExtendAnother) {
@@ -227,6 +228,45 @@ TEST_F(Files, ExtendAtMostEightDeep) {
   EXPECT_EQ(errors_of("8.toml"), "");
   EXPECT_EQ(errors_of("9.toml"),
             "2.toml:1:11: cannot extend \"1.toml\": files extend each other in a chain of more than 8");
+}
+
+TEST_F(Files, MayBeInAnyEncodingOfUnicode) {
+  const auto bytes_of = [](const auto& text, bool is_big) {
+    std::string bytes;
+    for (const auto unit : text)
+      for (std::size_t i = 0; i < sizeof unit; ++i)
+        bytes += static_cast<char>(unit >> (8 * (is_big ? sizeof unit - 1 - i : i)));
+    return bytes;
+  };
+  const std::u16string narrow = u"\uFEFFname = 'ö🔥'\r\ncluster.nodes = 3\r\n";
+  const std::u32string wide = U"\uFEFFname = 'ö🔥'\r\ncluster.nodes = 3\r\n";
+  for (const bool is_big : {false, true})
+    for (const std::size_t begin : {0U, 1U})
+      for (const std::string& bytes :
+           {bytes_of(narrow.substr(begin), is_big), bytes_of(wide.substr(begin), is_big)}) {
+        write("a.toml", bytes);
+        EXPECT_EQ(read_file("a.toml").name, "ö🔥");
+      }
+  write("a.toml", "\uFEFF# old Mac\rname = 'ö'\rcluster.nodes = 3\r");
+  EXPECT_EQ(read_file("a.toml").name, "ö");
+  write("a.toml", bytes_of(narrow, false) + "x");
+  EXPECT_EQ(errors_of("a.toml"), "a.toml: is not a text file");
+}
+
+TEST_F(Files, ExtendTheSameFileThroughLinks) {
+  write("real/base.toml", "cluster.nodes = 20");
+  write("real/sub/x.toml", "extends = '../base.toml'");
+  write("other/base.toml", "cluster.nodes = 3");
+  fs::create_directory_symlink("../real/sub", folder_ / "other/sub");
+  EXPECT_EQ(read_file("other/sub/x.toml").cluster.nodes, 20U);
+  write("other/y.toml", "extends = 'sub/../base.toml'");
+  EXPECT_EQ(read_file("other/y.toml").cluster.nodes, 20U);
+  fs::create_directory(folder_ / "other/files");
+  fs::create_symlink("../../real/sub/x.toml", folder_ / "other/files/x.toml");
+  EXPECT_EQ(read_file("other/files/x.toml").cluster.nodes, 20U);
+  fs::remove(folder_ / "real/base.toml");
+  EXPECT_EQ(read_file("other/files/x.toml").cluster.nodes, 3U);
+  EXPECT_THAT(errors_of("other/sub/x.toml"), HasSubstr("no such file"));
 }
 
 }  // namespace

@@ -35,10 +35,20 @@ TEST(Duration, ReachesTheLongestAndNotBeyond) {
   EXPECT_EQ(parse_duration("99999999999999999999999999s"), std::nullopt);
 }
 
+TEST(Duration, ReadsWhatPeopleType) {
+  for (const char* text :
+       {"1.5 s", "1.5 sec", "1.5 Seconds", "1.5S", "1500 msec", "1s500ms", "1 s 500 ms", "1.5\u00A0s"})
+    EXPECT_EQ(parse_duration(text), 1'500'000) << text;
+  EXPECT_EQ(parse_duration("2min"), 2 * kMinute);
+  EXPECT_EQ(parse_duration("1h30m"), 90 * kMinute);
+  EXPECT_EQ(parse_duration(".5s"), 500'000);
+  EXPECT_EQ(parse_duration("5µs"), 5);
+}
+
 TEST(Duration, RefusesAnythingElse) {
   for (const char* text :
-       {"",    "5",  "s",    ".5s",  "5.s",  "5.",  ".",   "1.2.3s", "-1s",  "+1s",  " 1s", "1 s",
-        "1s ", "1S", "1sec", "1e3s", "0x1s", "inf", "nan", "1s2",    "1m1s", "1,5s", "5µs"}) {
+       {"",    "5",   "s",   ".s",   "5.s",  "5.",   ".",       "1.2.3s",  "-1s",   "+1s",  "1e3s",   "0x1s",
+        "inf", "nan", "1s2", "1s1m", "1s1s", "1,5s", "1 000ms", "1 month", "1m.5s", "1s s", "1000h1s"}) {
     EXPECT_EQ(parse_duration(text), std::nullopt) << text;
   }
 }
@@ -66,14 +76,14 @@ TEST(Rate, IsANumberPerSecondMinuteOrHour) {
   EXPECT_EQ(parse_rate("30/m"), 0.5);
   EXPECT_EQ(parse_rate("0.5/h"), 0.5 / 3600);
   EXPECT_EQ(parse_rate("0/s"), 0);
-  for (const char* text :
-       {"", "/", "2", "2/", "/s", "2/d", "2/ss", "2 /s", " 2/s", "-2/s", "1e3/s", "2/s/s", "inf/s"})
+  EXPECT_EQ(parse_rate("30 / min"), 0.5);
+  for (const char* text : {"", "/", "2", "2/", "/s", "2/d", "2/ss", "-2/s", "1e3/s", "2/s/s", "inf/s"})
     EXPECT_EQ(parse_rate(text), std::nullopt) << text;
 }
 
 TEST(Share, ReadsPercentAndFraction) {
   EXPECT_EQ(parse_share("30%"), 0.3);
-  EXPECT_EQ(parse_share("0.3"), 0.3);
+  for (const char* text : {"0.3", ".3", "30 %", "30\u202F%"}) EXPECT_EQ(parse_share(text), 0.3) << text;
   EXPECT_EQ(parse_share("0"), 0.0);
   EXPECT_EQ(parse_share("1"), 1.0);
   EXPECT_EQ(parse_share("0%"), 0.0);
@@ -88,7 +98,7 @@ TEST(Share, PercentIsTheVerySameNumberAsItsFraction) {
 
 TEST(Share, RefusesAnythingElse) {
   for (const char* text : {"", "%", "1.1", "101%", "100.0001%", "-1%", "+1%", "1e-2", "inf", "nan", "nan%",
-                           "3 %", " 3%", "30%%", "0x1", ".5", "5.", "30 percent"}) {
+                           "0,5", "30%%", "0x1", "5.", "30 percent"}) {
     EXPECT_EQ(parse_share(text), std::nullopt) << text;
   }
 }

@@ -43,7 +43,7 @@ TEST(Limit, IsACountOfMessages) {
   EXPECT_EQ(first_fault(kDropX).limit, std::nullopt);
   EXPECT_EQ(bad(kDropX + "limit = 0"),
             "t.toml:6:9: \"limit\" in fault \"x\" must be a whole number of at least 1, such as 5, not 0");
-  for (const char* refused : {"-1", "1.5", "'5'", "[5]"})
+  for (const char* refused : {"-1", "1.5", "'5s'", "[5]"})
     EXPECT_NE(bad(kDropX + "limit = " + refused), "") << refused;
   EXPECT_EQ(first_fault(kKillX + "limit = 5").limit, 5U);
 }

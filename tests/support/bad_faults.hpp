@@ -43,17 +43,17 @@ inline std::vector<std::string> bad_values(ParameterType type) {
     case ParameterType::share:
       return {"-0.1", "1.1", "'101%'", "'-1%'", "'much'", "[1]", "nan", "true"};
     case ParameterType::duration:
-      return {"5", "'-1s'", "'1001h'", "'1 s'", "'1d'", "[]", "'1s..2s'"};
+      return {"5", "'-1s'", "'1001h'", "'1,5s'", "'1d'", "[]", "'1s..2s'"};
     case ParameterType::duration_range:
       return {"5", "'-1s'", "'1001h'", "'5s..1s'", "'long'", "['1s']", "true"};
     case ParameterType::count:
-      return {"0", "-1", "1.5", "'3'", "[3]", "inf"};
+      return {"0", "-1", "1.5", "'three'", "[3]", "inf"};
     case ParameterType::number:
-      return {"0.5", "-2", "'2'", "[2]", "inf", "nan"};
+      return {"0.5", "-2", "'2x'", "[2]", "inf", "nan"};
     case ParameterType::rate:
       return {"0", "-1", "'2/d'", "'fast'", "['2/s']", "inf", "1e10"};
     case ParameterType::factor:
-      return {"0", "-1", "101", "'2'", "[2]", "nan"};
+      return {"0", "-1", "101", "'2x'", "[2]", "nan"};
     case ParameterType::nodes:
       return {"10",
               "-1",
@@ -87,7 +87,7 @@ inline const std::map<std::string, std::vector<std::string>>& bad_common_values(
       {"for", {"5", "'0s'", "'-1s'"}},
       {"until", {"5", "'0s'", "[]"}},
       {"every", {"5", "'0s'", "'-1s'"}},
-      {"limit", {"0", "-1", "1.5", "'5'"}},
+      {"limit", {"0", "-1", "1.5", "'5s'"}},
       {"ramp", {"1", "'0..1'", "[0, 1]"}},
   };
   return bad;
