@@ -136,27 +136,28 @@ class Churn final : public NodeFault {
 }  // namespace
 
 Kind churn() {
-  return {.known = {.declaration = {.name = "churn",
-                                    .summary =
-                                        "nodes leave and come back at random times; leaving acts like kill",
-                                    .parameters = {{"nodes", ParameterType::nodes, "*", "who may leave"},
-                                                   {"rate", ParameterType::rate, "",
-                                                    "how often one of them leaves, on average"},
-                                                   {kRestart, ParameterType::duration_range, "1s",
-                                                    "how long each stays away"},
-                                                   {"state",
-                                                    ParameterType::choice,
-                                                    "wipe",
-                                                    "what a returning node still has: nothing, or all it had",
-                                                    {"wipe", "keep"}}},
-                                    .worlds = "sim, live"},
-                    .on_messages = false,
-                    .lasting = true,
-                    .ramps = {kRestart}},
-          .on_messages = nullptr,
-          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Churn>(context);
-          }};
+  return {
+      .known = {.declaration = {.name = "churn",
+                                .summary =
+                                    "nodes leave and come back at random times; leaving acts like kill",
+                                .parameters = {{"nodes", ParameterType::nodes, "*", "which nodes may leave"},
+                                               {"rate", ParameterType::rate, "",
+                                                "how often a node leaves, on average"},
+                                               {kRestart, ParameterType::duration_range, "1s",
+                                                "how long each node stays away"},
+                                               {"state",
+                                                ParameterType::choice,
+                                                "wipe",
+                                                "what a returning node still has: nothing, or all it had",
+                                                {"wipe", "keep"}}},
+                                .worlds = "sim, live, programs"},
+                .on_messages = false,
+                .lasting = true,
+                .ramps = {kRestart}},
+      .on_messages = nullptr,
+      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+        return std::make_unique<Churn>(context);
+      }};
 }
 
 }  // namespace hearsay::faults

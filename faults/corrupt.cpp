@@ -21,7 +21,7 @@ Kind corrupt() {
                                         "garbles messages on their way, so that their receivers reject them",
                                     .parameters = {{"probability", ParameterType::share, "",
                                                     "the chance that a message is garbled"}},
-                                    .worlds = "sim, live"},
+                                    .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},

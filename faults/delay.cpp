@@ -98,25 +98,26 @@ std::unique_ptr<MessageFault> make(const Context& context) {
 }  // namespace
 
 Kind delay() {
-  return {
-      .known = {.declaration = {.name = "delay",
-                                .summary = "delays messages by a constant or a random time",
-                                .parameters = {{"delay", ParameterType::duration_range, "",
-                                                "how long; latency and all delays add up to at most 1h"},
-                                               {"correlation", ParameterType::share, "0%",
-                                                "with the random delay of the previous message on the link"}},
-                                .worlds = "sim, live"},
-                .on_messages = true,
-                .lasting = true,
-                .ramps = {"delay"}},
-      .takes = false,
-      .longest_delay = [](const scenario::Fault& rule) -> Longest {
-        if (!rule.ramps("delay")) return Longest::of(rule.get<DurationModel>("delay"));
-        return {Ramping::of_duration(rule).most()};
-      },
-      .delay_keys = {"delay", "ramp"},
-      .on_messages = make,
-      .on_nodes = nullptr};
+  return {.known = {.declaration =
+                        {.name = "delay",
+                         .summary = "delays messages by a constant or a random time",
+                         .parameters =
+                             {{"delay", ParameterType::duration_range, "",
+                               "how long a message is delayed; latency and all delays add up to at most 1h"},
+                              {"correlation", ParameterType::share, "0%",
+                               "how closely a random delay follows the previous one on the link"}},
+                         .worlds = "sim, live, programs"},
+                    .on_messages = true,
+                    .lasting = true,
+                    .ramps = {"delay"}},
+          .takes = false,
+          .longest_delay = [](const scenario::Fault& rule) -> Longest {
+            if (!rule.ramps("delay")) return Longest::of(rule.get<DurationModel>("delay"));
+            return {Ramping::of_duration(rule).most()};
+          },
+          .delay_keys = {"delay", "ramp"},
+          .on_messages = make,
+          .on_nodes = nullptr};
 }
 
 }  // namespace hearsay::faults

@@ -68,9 +68,10 @@ Kind drop() {
                                                     ParameterType::choice,
                                                     "request",
                                                     "drops the message, or its response (it arrives, but the "
-                                                    "sender does not know), or each by this chance",
+                                                    "sender does not know), or each by this chance; "
+                                                    "programs allow only \"request\"",
                                                     {"request", "response", "both"}}},
-                                    .worlds = "sim, live"},
+                                    .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},

@@ -23,21 +23,21 @@ class Duplicate final : public ChanceFault {
 }  // namespace
 
 Kind duplicate() {
-  return {
-      .known = {.declaration = {.name = "duplicate",
-                                .summary = "copies messages; later faults judge each copy on its own",
-                                .parameters = {{"probability", ParameterType::share, "",
-                                                "the chance that a message is copied"},
-                                               Parameter::count("copies", "1", {1, 1000}, "how many copies")},
-                                .worlds = "sim, live"},
-                .on_messages = true,
-                .lasting = true,
-                .ramps = {"probability"}},
-      .takes = false,
-      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Duplicate>(context);
-      },
-      .on_nodes = nullptr};
+  return {.known = {.declaration = {.name = "duplicate",
+                                    .summary = "copies messages; later faults judge each copy on its own",
+                                    .parameters = {{"probability", ParameterType::share, "",
+                                                    "the chance that a message is copied"},
+                                                   Parameter::count("copies", "1", {1, 1000},
+                                                                    "how many copies are added")},
+                                    .worlds = "sim, live, programs"},
+                    .on_messages = true,
+                    .lasting = true,
+                    .ramps = {"probability"}},
+          .takes = false,
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Duplicate>(context);
+          },
+          .on_nodes = nullptr};
 }
 
 }  // namespace hearsay::faults

@@ -83,7 +83,8 @@ void check_programs(const scenario::Scenario& scenario, std::vector<Problem>& pr
       problems.push_back({fault.where, "fault \"" + fault.name +
                                            "\" needs virtual time: remove time = \"real\" from [nodes]"});
     const bool of_responses = fault.kind == "drop" && !fault.is("what", "request");
-    if (fault.kind != "stale" && !of_responses) continue;
+    const bool works = kind_of(fault).known.declaration.worlds.find("programs") != std::string_view::npos;
+    if (works && !of_responses) continue;
     problems.push_back({fault.where, "fault \"" + fault.name + "\" does not work with programs in [nodes]" +
                                          (of_responses ? ", whose messages have no responses" : "")});
   }

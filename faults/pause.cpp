@@ -21,8 +21,8 @@ Kind pause() {
                          .summary =
                              "freezes nodes while it is open: their timers and messages wait until it closes",
                          .parameters = {{"nodes", ParameterType::nodes, "",
-                                         "which; a random choice is drawn at each opening"}},
-                         .worlds = "sim, live"},
+                                         "which nodes; a random choice is drawn at each opening"}},
+                         .worlds = "sim, live, programs"},
                     .on_messages = false,
                     .lasting = true},
           .on_messages = nullptr,

@@ -112,33 +112,33 @@ std::vector<scenario::Misfit> check_reorder(const scenario::Fault& rule) {
 }  // namespace
 
 Kind reorder() {
-  return {
-      .known = {.declaration =
-                    {.name = "reorder",
-                     .summary = "holds a share of the messages back, so that later ones overtake them",
-                     .parameters = {{"probability", ParameterType::share, "",
-                                     "the chance that a message is held back"},
-                                    {"behind", ParameterType::count, "none",
-                                     "until this many later messages of its scope come"},
-                                    {"delay", ParameterType::duration_range, "none", "or, instead: how long"},
-                                    Scope::parameter("with \"behind\": among which messages"),
-                                    Parameter::duration("at_most", "1s", {kMicrosecond},
-                                                        "with \"behind\": the longest time it waits")},
-                     .worlds = "sim, live"},
-                .on_messages = true,
-                .lasting = true,
-                .ramps = {"probability"},
-                .check = check_reorder},
-      .takes = false,
-      .longest_delay = [](const scenario::Fault& rule) -> Longest {
-        return rule.has("delay") ? Longest::of(rule.get<DurationModel>("delay")) : Longest{};
-      },
-      .delay_keys = {"delay"},
-      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-        if (context.rule.has("behind")) return std::make_unique<ReorderBehind>(context);
-        return std::make_unique<ReorderByTime>(context);
-      },
-      .on_nodes = nullptr};
+  return {.known = {.declaration =
+                        {.name = "reorder",
+                         .summary = "holds a share of the messages back, so that later ones overtake them",
+                         .parameters = {{"probability", ParameterType::share, "",
+                                         "the chance that a message is held back"},
+                                        {"behind", ParameterType::count, "none",
+                                         "a message waits for this many later messages of its scope"},
+                                        {"delay", ParameterType::duration_range, "none",
+                                         "how long a message waits; in place of behind"},
+                                        Scope::parameter("with \"behind\": among which messages"),
+                                        Parameter::duration("at_most", "1s", {kMicrosecond},
+                                                            "with \"behind\": the longest time it waits")},
+                         .worlds = "sim, live, programs"},
+                    .on_messages = true,
+                    .lasting = true,
+                    .ramps = {"probability"},
+                    .check = check_reorder},
+          .takes = false,
+          .longest_delay = [](const scenario::Fault& rule) -> Longest {
+            return rule.has("delay") ? Longest::of(rule.get<DurationModel>("delay")) : Longest{};
+          },
+          .delay_keys = {"delay"},
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            if (context.rule.has("behind")) return std::make_unique<ReorderBehind>(context);
+            return std::make_unique<ReorderByTime>(context);
+          },
+          .on_nodes = nullptr};
 }
 
 }  // namespace hearsay::faults

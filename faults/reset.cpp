@@ -25,7 +25,7 @@ Kind reset() {
                              "cuts connections in mid-request: the message is dropped, and its sender knows",
                          .parameters = {{"probability", ParameterType::share, "",
                                          "the chance that a message is cut off"}},
-                         .worlds = "sim, live"},
+                         .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},

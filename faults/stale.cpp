@@ -47,19 +47,20 @@ class Stale final : public ChanceFault {
 }  // namespace
 
 Kind stale() {
-  return {.known = {.declaration = {.name = "stale",
-                                    .summary = "with a message, also sends an older version still on its way",
-                                    .parameters = {{"probability", ParameterType::share, "",
-                                                    "the chance of this for each message"}},
-                                    .worlds = "sim, live"},
-                    .on_messages = true,
-                    .lasting = true,
-                    .ramps = {"probability"}},
-          .takes = false,
-          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Stale>(context);
-          },
-          .on_nodes = nullptr};
+  return {
+      .known = {.declaration = {.name = "stale",
+                                .summary = "with a message, also sends an older version still on its way",
+                                .parameters = {{"probability", ParameterType::share, "",
+                                                "the chance that a message brings an older version along"}},
+                                .worlds = "sim, live"},
+                .on_messages = true,
+                .lasting = true,
+                .ramps = {"probability"}},
+      .takes = false,
+      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+        return std::make_unique<Stale>(context);
+      },
+      .on_nodes = nullptr};
 }
 
 }  // namespace hearsay::faults

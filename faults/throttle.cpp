@@ -126,26 +126,25 @@ std::vector<scenario::Misfit> check_throttle(const scenario::Fault& rule) {
 }  // namespace
 
 Kind throttle() {
-  return {
-      .known = {.declaration = {.name = "throttle",
-                                .summary =
-                                    "limits the rate of messages; drops those that do not fit in its queue",
-                                .parameters = {{"rate", ParameterType::rate, "none", "of messages"},
-                                               {"bytes", ParameterType::rate, "none",
-                                                "or, instead: of bytes in message bodies"},
-                                               {"queue", ParameterType::count, "100",
-                                                "how many messages may wait; further ones are dropped"},
-                                               Scope::parameter("which messages share a rate")},
-                                .worlds = "sim, live"},
-                .on_messages = true,
-                .lasting = true,
-                .check = check_throttle},
-      .longest_delay = longest_wait,
-      .delay_keys = {"queue", "rate", "bytes"},
-      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Throttle>(context);
-      },
-      .on_nodes = nullptr};
+  return {.known = {.declaration =
+                        {.name = "throttle",
+                         .summary = "limits the rate of messages; drops those that do not fit in its queue",
+                         .parameters = {{"rate", ParameterType::rate, "none", "how many messages may pass"},
+                                        {"bytes", ParameterType::rate, "none",
+                                         "how many bytes of message bodies may pass; in place of rate"},
+                                        {"queue", ParameterType::count, "100",
+                                         "how many messages may wait; further ones are dropped"},
+                                        Scope::parameter("which messages share a rate")},
+                         .worlds = "sim, live, programs"},
+                    .on_messages = true,
+                    .lasting = true,
+                    .check = check_throttle},
+          .longest_delay = longest_wait,
+          .delay_keys = {"queue", "rate", "bytes"},
+          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+            return std::make_unique<Throttle>(context);
+          },
+          .on_nodes = nullptr};
 }
 
 }  // namespace hearsay::faults

@@ -60,10 +60,11 @@ std::vector<std::string> words_in(std::string_view text) {
 /// Learns the keys from the reader's errors. An unknown key makes the reader list all keys of the table. Then
 /// each key gets a date, which no key takes, and the error says what the key takes.
 void add_keys(const Place& place, std::vector<Key>& keys) {
-  for (std::string& name : words_in(allowed_for(place, "no-such-key = 0"))) {
+  for (const std::string& name : words_in(allowed_for(place, "no-such-key = 0"))) {
     if (std::ranges::find(keys, name, &Key::name) != keys.end()) continue;
-    std::string takes = allowed_for(place, name + " = 1979-05-27");
-    keys.push_back({std::move(name), std::move(takes)});
+    std::string takes(values_of_key(place.table, name));
+    if (takes.empty()) takes = allowed_for(place, name + " = 1979-05-27");
+    keys.push_back({name, std::move(takes), meanings_of(place.table, name)});
   }
 }
 
@@ -100,8 +101,8 @@ std::string in_json(std::string_view text) {
 }
 
 std::string schema_of(const Key& key) {
-  if (key.takes.empty()) return "{}";
-  std::string text = "{\"description\": " + in_json(key.takes);
+  if (!key.is_listed) return "{}";
+  std::string text = "{\"description\": " + in_json(fmt::format("{}", fmt::join(described(key), "\n")));
   if (!is_choice(key.takes)) return text + '}';
   std::string words;
   for (const std::string& word : words_in(key.takes)) words += (words.empty() ? "" : ", ") + in_json(word);
@@ -128,6 +129,16 @@ std::string heading(std::string_view table, bool repeats) {
   return repeats ? fmt::format("[[{}]]", table) : fmt::format("[{}]", table);
 }
 
+std::vector<std::string> described(const Key& key) {
+  std::vector<std::string> lines;
+  lines.reserve(key.meanings.size() + 1);
+  for (const Meaning& meaning : key.meanings)
+    lines.push_back(fmt::format("{}{}{}; {}", meaning.of, meaning.of.empty() ? "" : ": ", meaning.text,
+                                meaning.fallback));
+  lines.push_back("takes " + key.takes);
+  return lines;
+}
+
 std::vector<KeysOfTable> keys_of_scenarios() {
   std::vector<KeysOfTable> tables;
   for (const Place& place : places()) {
@@ -135,7 +146,14 @@ std::vector<KeysOfTable> keys_of_scenarios() {
       tables.push_back({place.table, place.repeats, {}});
     add_keys(place, tables.back().keys);
   }
-  tables.front().keys.push_back({"extends", "the file of another scenario, which this one changes"});
+  tables.front().keys.push_back(
+      {"extends", std::string(values_of_key("", "extends")), meanings_of("", "extends")});
+  for (KeysOfTable& table : tables)
+    for (Key& key : table.keys) {
+      const std::string path = table.table.empty() ? key.name : table.table + '.' + key.name;
+      const bool is_retired = path == "expect.confidence" || path == "expect.indifference";
+      key.is_listed = !is_retired && std::ranges::find(tables, path, &KeysOfTable::table) == tables.end();
+    }
   return tables;
 }
 

@@ -6,14 +6,19 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/key_meanings.hpp"
+
 namespace hearsay::cli {
 
-/// One key, and the values that it takes: "a whole number from 1 to 1000000, such as 50". Empty if the key is
-/// a table.
 struct Key {
   std::string name;
-  std::string takes;
+  std::string takes;  ///< "a whole number from 1 to 1000000, such as 50"
+  std::vector<Meaning> meanings = {};
+  bool is_listed = true;  ///< false: it is a table, or it is only accepted because an earlier release had it
 };
+
+/// One line for each meaning, with its default, and a last one for the values.
+std::vector<std::string> described(const Key& key);
 
 struct KeysOfTable {
   std::string table;  ///< "cluster", "network.group"; empty: top-level keys

@@ -174,8 +174,11 @@ void list_keys() {
   const Outputs out;
   for (const KeysOfTable& table : keys_of_scenarios()) {
     report::Table keys({{"", Align::left}, {"", Align::left}});
-    for (const Key& key : table.keys)
-      if (!key.takes.empty()) keys.add({key.name, key.takes});
+    for (const Key& key : table.keys) {
+      if (!key.is_listed) continue;
+      std::string name = key.name;
+      for (const std::string& line : described(key)) keys.add({std::exchange(name, ""), line});
+    }
     if (!table.table.empty()) out.say_line('\n' + heading(table.table, table.repeats));
     out.say(keys.text("  ", out.style().width));
   }
@@ -191,7 +194,8 @@ void add_list(CLI::App& app, int&) {
   command
       .add_subcommand("protocols", "Gossip protocols, with parameters, what they promise, and their sources")
       ->callback(list_protocols);
-  command.add_subcommand("keys", "Keys of scenarios, and their values")->callback(list_keys);
+  command.add_subcommand("keys", "Keys of scenarios, with meanings, defaults and values")
+      ->callback(list_keys);
   command.add_subcommand("schema", "Keys of scenarios as a JSON Schema, for completion in editors")
       ->callback([] { print(schema_of_scenarios()); });
   command.add_subcommand("formats", "Formats that results can be written in")->callback(list_formats);

@@ -159,7 +159,8 @@ TEST_P(MessageKind, IsAboutWhomItSelects) {
 }
 
 TEST_P(MessageKind, IsDeclaredForAllWorlds) {
-  EXPECT_EQ(kind_of(bare("it", GetParam())).known.declaration.worlds, "sim, live");
+  EXPECT_EQ(kind_of(bare("it", GetParam())).known.declaration.worlds,
+            GetParam() == "stale" ? "sim, live" : "sim, live, programs");
 }
 
 INSTANTIATE_TEST_SUITE_P(All, MessageKind, ::testing::ValuesIn(kinds_on_messages()), [](const auto& kind) {

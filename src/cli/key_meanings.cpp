@@ -1,0 +1,158 @@
+#include "cli/key_meanings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cli/load.hpp"
+#include "scenario/scenario.hpp"
+#include "scenario/units.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+struct Explained {
+  std::string_view table;
+  std::string_view key;
+  std::string_view meaning;
+  std::string fallback;  ///< empty: the key is required
+  std::string_view takes = {};
+};
+
+/// All keys except the parameters of faults and protocols, which declare their own. The values of defaults
+/// come from a Scenario that nothing has changed.
+std::vector<Explained> explained_keys() {
+  using fmt::to_string;
+  using scenario::format_duration;
+  const scenario::Scenario plain;
+  const scenario::Publish& publish = plain.publish;
+  const scenario::Programs& programs = plain.programs;
+  return {
+      {"", "name", "what results and baselines call the scenario", "the name of the file, without .toml"},
+      {"", "seed", "decides all random choices: the same seed makes the same ones", to_string(plain.seed)},
+      {"", "world", "live: HTTP servers on real sockets, in real time; sim: simulated, in virtual time",
+       plain.world},
+      {"", "extends", "another scenario, whose keys hold unless this one sets them", "none",
+       "the path of a file, relative to this one, such as \"base.toml\""},
+
+      {"cluster", "nodes", "how many nodes the cluster has; their ids begin at 0", ""},
+      {"cluster", "start_port",
+       "the port of node 0 in a live cluster, followed by those of the others; 0: free ports",
+       to_string(plain.cluster.start_port)},
+      {"cluster", "commit", "a version is committed when all nodes have it, or all nodes that are up", "all"},
+      {"cluster", "groups", "names for sets of nodes, which selectors can use", "none",
+       "a table of selectors, such as { edge = \"0..9\", victims = { count = 2 } }"},
+
+      {"network", "latency", "how long a message takes, unless a group says otherwise",
+       "1ms in sim, and none elsewhere"},
+      {"network.group", "nodes",
+       "messages among these nodes have the group's latency; required without \"between\"", "none"},
+      {"network.group", "between",
+       "messages between two sides have the group's latency, both ways; in place of \"nodes\"", "none",
+       "two selectors of nodes, such as [\"0..4\", \"5..9\"], or an array of such pairs"},
+      {"network.group", "latency", "how long these messages take; the first group that matches decides", ""},
+
+      {"publish", "versions", "how many versions a run publishes", to_string(publish.versions)},
+      {"publish", "interval", "time between versions; version k is published at k times the interval",
+       format_duration(publish.interval)},
+      {"publish", "deadline", "a version is lost if it is not committed within this time",
+       format_duration(publish.deadline)},
+      {"publish", "retry", "the initiator sends a version again if no node answers",
+       to_string(publish.retry)},
+      {"publish", "fanout", "to how many random nodes the initiator sends each version",
+       "the fanout of [gossip]"},
+      {"publish", "keys", "how many different keys versions can write; needs \"entries\"",
+       to_string(publish.keys)},
+      {"publish", "entries",
+       "how many keys each version writes; above 0, nodes write the versions, not the initiator",
+       to_string(publish.entries), "a whole number from 0 to \"keys\", such as 1"},
+      {"publish", "writers", "a random one of these nodes writes each version; needs \"entries\"", "*"},
+
+      {"run", "warmup", "faults without \"at\" open after this time", format_duration(plain.run.warmup)},
+      {"run", "settle",
+       "faults without \"for\" or \"until\" close this long before publishing ends; 0s: they stay open",
+       format_duration(plain.run.settle)},
+
+      {"nodes", "command", "the shell command that starts your program, once for each node", ""},
+      {"nodes", "speaks", "the protocol of the program on standard input and output", "maelstrom"},
+      {"nodes", "workload", "which of Maelstrom's workloads the program solves", programs.workload},
+      {"nodes", "topology", "which nodes a broadcast program is told are its neighbours", programs.topology},
+      {"nodes", "time", "virtual: the clock jumps when all nodes wait; real: the clock of the machine",
+       "virtual if the program allows it, else real"},
+      {"nodes", "dir", "the folder in which the command starts", "the current folder"},
+      {"nodes", "env", "variables for the program, besides those that Hearsay was started with", "none",
+       "a table of strings, such as { LEVEL = \"debug\" }"},
+      {"nodes", "logs", "the folder that keeps what each node writes to standard error", "none"},
+      {"nodes", "start_within", "how long a node may take to answer \"init\"",
+       format_duration(programs.start_within)},
+      {"nodes", "stop_within", "how long a node may run on after its input has ended, before it is killed",
+       format_duration(programs.stop_within)},
+
+      {"gossip", "like", "use the protocol and parameters of a known program; in place of \"protocol\"",
+       "none"},
+      {"gossip", "protocol", "how nodes spread versions", plain.gossip.protocol},
+
+      {"fault", "name", "what results, expectations and --set call the fault", ""},
+      {"fault", "kind", "what the fault does; `hearsay list faults` explains each kind", ""},
+      {"fault", "from", "a fault on messages hits only those of these senders", "*"},
+      {"fault", "to", "a fault on messages hits only those to these receivers", "*"},
+      {"fault", "at", "when the fault opens, counted from the start of the run", "the end of the warmup"},
+      {"fault", "for", "how long the fault stays open", "until the run settles"},
+      {"fault", "until", "when the fault closes; in place of \"for\"", "when the run settles"},
+      {"fault", "every", "the fault opens again and again, with this period", "only once"},
+      {"fault", "limit", "the fault hits at most this many messages or nodes", "no limit"},
+      {"fault", "ramp",
+       "a share or a duration of the fault changes steadily; \"of\" names it, if several can", "none"},
+
+      {"expect", "that", "what must hold; required without \"after_heal\"", "none"},
+      {"expect", "during", "judge only the versions and messages of this phase", "the whole run"},
+      {"expect", "after_heal",
+       "the cluster must recover within this time after the faults heal; in place of \"that\"", "none",
+       "a duration, such as \"10s\""},
+      {"expect", "severity", "fail: a miss fails the run; warn: a miss is only shown", "fail"},
+  };
+}
+
+const Explained* explained(std::string_view table, std::string_view key) {
+  static const std::vector<Explained> all = explained_keys();
+  const auto found = std::ranges::find_if(
+      all, [&](const Explained& each) { return each.table == table && each.key == key; });
+  return found == all.end() ? nullptr : &*found;
+}
+
+std::string fallback_text(std::string_view fallback) {
+  return fallback.empty() ? "required" : fmt::format("default: {}", fallback);
+}
+
+/// Adds what the key means in a fault or protocol. Those that agree share one meaning.
+void add_meaning(const Declaration& declaration, std::string_view key, std::vector<Meaning>& meanings) {
+  const auto parameter = std::ranges::find(declaration.parameters, key, &Parameter::name);
+  if (parameter == declaration.parameters.end()) return;
+  const std::string fallback = fallback_text(parameter->fallback);
+  for (Meaning& same : meanings) {
+    if (same.text != parameter->meaning || same.fallback != fallback) continue;
+    same.of += fmt::format(", {}", declaration.name);
+    return;
+  }
+  meanings.push_back({std::string(declaration.name), std::string(parameter->meaning), fallback});
+}
+
+}  // namespace
+
+std::vector<Meaning> meanings_of(std::string_view table, std::string_view key) {
+  if (const Explained* found = explained(table, key))
+    return {{"", std::string(found->meaning), fallback_text(found->fallback)}};
+  std::vector<Meaning> meanings;
+  if (table == "gossip")
+    for (const Declaration& protocol : known().protocols) add_meaning(protocol, key, meanings);
+  if (table == "fault")
+    for (const scenario::FaultKind& kind : known().faults) add_meaning(kind.declaration, key, meanings);
+  return meanings;
+}
+
+std::string_view values_of_key(std::string_view table, std::string_view key) {
+  const Explained* found = explained(table, key);
+  return found == nullptr ? "" : found->takes;
+}
+
+}  // namespace hearsay::cli

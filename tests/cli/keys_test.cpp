@@ -1,0 +1,70 @@
+// What `hearsay list` says about keys and faults is complete and true.
+
+#include "cli/keys.hpp"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "base/errors.hpp"
+#include "cli/load.hpp"
+#include "tests/cli/process.hpp"
+#include "tests/support/bad_faults.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::MatchesRegex;
+using ::testing::Not;
+
+TEST(ListedKeys, EachHasAMeaningADefaultAndValues) {
+  const std::string printed = hearsay({"list", "keys"}, {.environment = {"COLUMNS=1000"}}).out;
+  for (const KeysOfTable& table : keys_of_scenarios())
+    for (const Key& key : table.keys) {
+      if (!key.is_listed) continue;
+      SCOPED_TRACE(table.table + '.' + key.name + ": explain it in src/cli/key_meanings.cpp");
+      EXPECT_THAT(key.takes, Not(IsEmpty()));
+      EXPECT_THAT(key.meanings, Not(IsEmpty()));
+      for (const Meaning& meaning : key.meanings) {
+        EXPECT_THAT(meaning.text, Not(IsEmpty()));
+        EXPECT_THAT(meaning.fallback, MatchesRegex("required|default: .+"));
+        EXPECT_THAT(printed, HasSubstr(meaning.text + "; " + meaning.fallback));
+      }
+    }
+  for (const char* part : {"a version is lost if it is not committed within this time; default: 30s",
+                           "kill: how long the nodes stay down; default: never", "  after_heal ", "  env "})
+    EXPECT_THAT(printed, HasSubstr(part));
+}
+
+bool takes_fault(std::string_view kind, const std::string& nodes) {
+  std::string text = fmt::format("cluster.nodes = 5\n{}\n[[fault]]\nname = 'it'\nkind = '{}'\n", nodes, kind);
+  for (const auto& [key, value] : testing::needed_lines().at(kind))
+    text += fmt::format("{} = {}\n", key, value);
+  try {
+    load_text(text, "it.toml", {});
+    return true;
+  } catch (const InputError&) {
+    return false;
+  }
+}
+
+TEST(ListedFaults, NameExactlyTheWorldsThatTakeThem) {
+  const std::string printed = hearsay({"list", "faults"}, {.environment = {"COLUMNS=1000"}}).out;
+  for (const scenario::FaultKind& kind : known().faults) {
+    const Declaration& fault = kind.declaration;
+    std::string worlds = takes_fault(fault.name, "world = 'sim'") ? "sim" : "";
+    if (takes_fault(fault.name, "world = 'live'")) worlds += ", live";
+    if (takes_fault(fault.name, "nodes = { command = 'true', time = 'virtual' }"))
+      worlds += takes_fault(fault.name, "nodes = { command = 'true', time = 'real' }")
+                    ? ", programs"
+                    : ", programs in virtual time";
+    EXPECT_THAT(printed, HasSubstr(fmt::format("{}: {} (worlds: {})", fault.name, fault.summary, worlds)));
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::cli
