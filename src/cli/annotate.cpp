@@ -16,18 +16,18 @@ bool in_github_actions() {
 
 }  // namespace
 
-std::string annotations_of(const std::vector<report::TestSuite>& suites) {
-  return in_github_actions() ? report::annotations(suites) : "";
+Verbatim annotations_of(const std::vector<report::TestSuite>& suites) {
+  return {in_github_actions() ? report::annotations(suites) : ""};
 }
 
-std::string annotations_of_failure() {
-  if (!in_github_actions()) return "";
+Verbatim annotations_of_failure() {
+  if (!in_github_actions()) return {};
   try {
     throw;
   } catch (const InputError& error) {
-    return report::annotations(error);
+    return {report::annotations(error)};
   } catch (...) {
-    return report::annotation(failure().why);
+    return {report::annotation(failure().why)};
   }
 }
 

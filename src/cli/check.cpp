@@ -18,6 +18,7 @@
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
 #include "cli/print.hpp"
+#include "cli/shell_command.hpp"
 #include "cli/variants.hpp"
 #include "cli/worlds.hpp"
 #include "report/test_suite.hpp"
@@ -47,6 +48,8 @@ std::vector<Work> work_of(const CheckOptions& options) {
   for (Scenario& scenario : load(options.paths, options.overrides)) {
     const bool simulated = world_named(scenario.world).deterministic;
     Keys keys = scenario::keys_of(scenario.file, options.overrides.settings());
+    for (const auto& [key, usual] : scenario::keys_of(*scenario.written))  // "KILL" is "kill"
+      if (keys.contains(key)) keys[key] = usual;
     if (options.overrides.loss) keys[kLossKey] = *options.overrides.loss;
     std::erase_if(keys, [](const auto& key) { return kNoKeys.contains(key.first); });
     const auto [first, is_new] = files.emplace(scenario.name, scenario.file);
@@ -114,7 +117,7 @@ baseline::Block block_of(const Work& work, const measure::Outcome& outcome, cons
 
 /// The same work for the older program.
 Work older(Work work, const CheckOptions& options) {
-  work.scenario.programs.command = options.against;
+  work.scenario.programs.command = checked_command(options.against, work.scenario.programs.folder);
   work.keys["nodes.command"] = options.against;
   return work;
 }

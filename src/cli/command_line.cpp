@@ -14,6 +14,7 @@
 #include "cli/annotate.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
+#include "cli/examples.hpp"
 #include "cli/help.hpp"
 #include "cli/print.hpp"
 #include "cli/unknown_word.hpp"
@@ -80,6 +81,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   add_up(app, exit_code);
   add_list(app, exit_code);
   add_init(app, exit_code);
+  find_examples(app);
   const int parsed = parse(app, argc, argv);
   return parsed == kPass ? exit_code : parsed;
 }

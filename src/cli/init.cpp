@@ -14,6 +14,7 @@
 #include "cli/commands.hpp"
 #include "cli/ladder.hpp"
 #include "cli/print.hpp"
+#include "cli/shell_command.hpp"
 #include "processes/guard.hpp"
 #include "processes/programs.hpp"
 #include "scenario/text.hpp"
@@ -101,10 +102,11 @@ struct InitOptions {
 std::string text_for_program(const InitOptions& options) {
   const std::vector<Rung> rungs = ladder(options.crash || options.rung == "crash", options.seed);
   const auto rung = std::ranges::find(rungs, options.rung, &Rung::name);
+  const std::string command = checked_command(options.node);
   processes::be_guarded();
-  const processes::Found found = processes::try_out(options.node);
-  if (found.workload.empty()) throw CannotRun(found.why_not);
-  return scenario_of(*rung, options.node, found.workload, options.seed);
+  const processes::Found found = processes::try_out(command);
+  if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
+  return scenario_of(*rung, command, found.workload, options.seed);
 }
 
 void init(const InitOptions& options) {
@@ -112,7 +114,7 @@ void init(const InitOptions& options) {
   const auto text = [&] {
     return options.node.empty() ? text_for(name == "-" ? kFile : name) : text_for_program(options);
   };
-  if (name == "-") return print(text());
+  if (name == "-") return print(Verbatim{text()});
   const auto refuse = [&](const std::string& why) {
     throw InputError(fmt::format("{}: cannot be created: {}", name, why));
   };
@@ -141,7 +143,7 @@ void add_init(CLI::App& app, int&) {
       .add_option("--with", options->rung,
                   fmt::format("Which test of `try` to write: {}", fmt::join(rungs, ", ")))
       ->type_name("TEST")
-      ->check(CLI::IsMember(rungs).description(""))
+      ->transform(CLI::IsMember(rungs, CLI::ignore_case).description(""))
       ->needs(node);
   command.add_flag("--crash", options->crash, "Mixed faults also kill nodes, as with `try --crash`")
       ->needs(node);

@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/unicode.hpp"
+#include "cli/shell_command.hpp"
 #include "cli/worlds.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
@@ -33,12 +35,17 @@ scenario::Known make_known() {
 
 std::vector<fs::path> files_of(const std::string& path) {
   std::error_code error;
+  if ((path.starts_with("–") || path.starts_with("—")) && !fs::exists(path, error))
+    throw InputError(path + ": no such file; options begin with two hyphens, not with a dash");
   if (!fs::is_directory(path, error)) return {path};
   std::vector<fs::path> files;
   fs::directory_iterator entries(path, error);
   if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
-  for (const fs::directory_entry& entry : entries)
-    if (entry.path().extension() == ".toml") files.push_back(entry.path());
+  for (const fs::directory_entry& entry : entries) {
+    const std::string name = lower_case(entry.path().filename().string());
+    if (name.ends_with(".toml") && !name.starts_with('.') && !entry.is_directory(error))
+      files.push_back(entry.path());
+  }
   if (files.empty()) throw InputError(fmt::format("{}: there is no .toml file in this folder", path));
   std::sort(files.begin(), files.end());
   return files;
@@ -95,6 +102,8 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
   const auto load_one = [&](const fs::path& file) {
     scenarios.push_back(scenario::read(file, known(), settings));
     validate(scenarios.back());
+    scenario::Programs& programs = scenarios.back().programs;
+    if (!programs.command.empty()) programs.command = checked_command(programs.command, programs.folder);
   };
   for (const std::string& path : paths)
     collect(problems, [&] {
@@ -110,6 +119,7 @@ scenario::Scenario load_text(const std::string& text, const std::string& file,
                              const std::vector<std::string>& settings) {
   scenario::Scenario scenario = scenario::read_text(text, file, known(), settings);
   validate(scenario);
+  scenario.programs.command = shell_command(scenario.programs.command, scenario.programs.folder);
   return scenario;
 }
 

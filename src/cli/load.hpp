@@ -11,8 +11,8 @@ namespace hearsay::cli {
 /// All worlds, protocols and faults that a scenario may name.
 const scenario::Known& known();
 
-/// Reads every file, and every .toml file of every folder, in order of names. Applies `settings` on top, and
-/// checks everything. Throws one InputError with the problems of all files.
+/// Reads every file, and every .toml file of every folder that is not hidden, in order of names. Applies
+/// `settings` on top, and checks everything. Throws one InputError with the problems of all files.
 std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
                                      const std::vector<std::string>& settings);
 

@@ -13,11 +13,14 @@
 #include <filesystem>
 #include <system_error>
 #include <thread>
+#include <utility>
 
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
+#include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/interrupt.hpp"
+#include "cli/precious.hpp"
 #include "cli/print.hpp"
 #include "report/table.hpp"
 
@@ -129,6 +132,10 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
     if (any_is_same(inputs.begin(), inputs.end(), *name))
       throw InputError(fmt::format(
           "{}: this command needs this file, and the output would replace it; write to another file", *name));
+    if (const std::string_view kind = *name == kStdout ? "" : precious(*name); !kind.empty())
+      throw InputError(fmt::format(
+          "{}: is {}, and the output would replace it; write to another file, or delete this one first",
+          *name, kind));
     if (any_is_same(names.begin(), name, *name))
       throw InputError(fmt::format("{}: two outputs cannot go to the same file", *name));
   }
@@ -147,20 +154,22 @@ File Outputs::open_trace() const {
   return file;
 }
 
-void Outputs::say(const std::string& text) const { to_stdout() ? tell(text) : print(text); }
+void Outputs::say(const std::string& text) const { say(Verbatim{harmless(text, style().colour)}); }
+
+void Outputs::say(const Verbatim& verbatim) const { to_stdout() ? tell(verbatim) : print(verbatim); }
 
 void Outputs::say_line(const std::string& sentence) const {
-  say(report::wrapped(sentence, 2, style().width) + '\n');
+  say(report::wrapped(printable(sentence, "\n"), 2, style().width) + '\n');
 }
 
 int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
   int exit_code = kPass;
   for (std::size_t i = 0; i < files_.size(); ++i) {
     if (files_[i].empty()) continue;
-    const std::string written = text(i);
+    std::string written = text(i);
     if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
     if (files_[i] == kStdout) {
-      print(written);
+      print(Verbatim{std::move(written)});
     } else if (const std::string wrong = write_file(files_[i], written); !wrong.empty()) {
       complain(fmt::format("cannot write {}: {}\n", files_[i], wrong));
       exit_code = kCannotRun;

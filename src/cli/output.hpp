@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/print.hpp"
 #include "report/report.hpp"
 
 namespace hearsay::cli {
@@ -37,12 +38,13 @@ class Outputs {
   /// Whether a format was asked for. `format` is its index, in the order of `add_to`.
   bool wants(std::size_t format) const { return !files_[format].empty(); }
 
-  /// Call this before anything starts. Throws InputError if a file cannot be written, is one of `inputs`, or
-  /// is named twice. Does not change existing files.
+  /// Call this before anything starts. Throws InputError if a file cannot be written, is one of `inputs`, is
+  /// named twice, or is any scenario, baseline or store. Does not change existing files.
   void check(const std::vector<std::string>& inputs) const;
 
   /// Prints a text for people.
   void say(const std::string& text) const;
+  void say(const Verbatim& verbatim) const;
 
   /// Prints a sentence, wrapped into lines.
   void say_line(const std::string& sentence) const;

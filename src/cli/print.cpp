@@ -10,8 +10,10 @@
 #include <string>
 #include <system_error>
 
+#include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "report/table.hpp"
+#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -22,16 +24,53 @@ void note_error(bool failed) {
   if (failed && first_error == 0) first_error = errno;
 }
 
+/// The length of the colour code that `text` begins with, if Hearsay uses that code. Else 0.
+std::size_t own_colour(std::string_view text) {
+  for (const std::string_view code : {"\x1b[31m", "\x1b[32m", "\x1b[33m", "\x1b[0m"})
+    if (text.starts_with(code)) return code.size();
+  return 0;
+}
+
+/// GitHub ignores spaces of any script at the beginning of a line.
+std::string without_commands(std::string_view text) {
+  std::string out;
+  bool begins_line = true;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char letter = text[at];
+    if ((begins_line && text.substr(at, 2) == "::") || (letter == '[' && out.ends_with("##"))) out += '\\';
+    out += letter;
+    const bool is_visible = letter > ' ' && letter <= '~';
+    begins_line = letter == '\n' || (begins_line && !is_visible);
+  }
+  return out;
+}
+
 }  // namespace
 
-void print(std::string_view text) {
+std::string harmless(std::string_view text, bool colour) {
+  std::string out;
+  while (!text.empty()) {
+    const std::size_t code = colour ? own_colour(text) : 0;
+    const std::string_view part = text.substr(0, code > 0 ? code : text.find('\x1b', 1));
+    out += code > 0 ? std::string(part) : printable(part, "\n\t");
+    text.remove_prefix(part.size());
+  }
+  return without_commands(out);
+}
+
+void print(std::string_view text) { print(Verbatim{harmless(text)}); }
+
+void print(const Verbatim& verbatim) {
+  const std::string& text = verbatim.text;
   note_error(std::fwrite(text.data(), 1, text.size(), stdout) != text.size() || std::fflush(stdout) != 0);
 }
 
 bool lost_output() { return first_error != 0; }
 
-void tell(std::string_view text) {
-  static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
+void tell(std::string_view text) { tell(Verbatim{harmless(text)}); }
+
+void tell(const Verbatim& verbatim) {
+  static_cast<void>(std::fwrite(verbatim.text.data(), 1, verbatim.text.size(), stderr));
   std::fflush(stderr);
 }
 
@@ -45,7 +84,10 @@ void complain(std::string_view problems) {
 }
 
 void tell_progress(std::string_view line) {
-  tell("\r\x1b[K" + std::string(line.substr(0, columns_of(STDERR_FILENO) - 1)));
+  const std::string shown = printable(line);
+  std::size_t end = std::min(shown.size(), columns_of(STDERR_FILENO) - 1);
+  while (!scenario::starts_character(shown[end])) --end;
+  tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
 }
 
 std::size_t columns_of(int descriptor) {

@@ -1,19 +1,34 @@
 #pragma once
 
+// All output goes through here. Text for people may hold what users wrote, so it is made harmless first.
+
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace hearsay::cli {
 
+/// Text that is printed exactly as it is: results in a format, and Hearsay's own commands to GitHub.
+struct Verbatim {
+  std::string text;
+};
+
+/// `text` with nothing that a terminal or GitHub Actions would obey. Control characters are escaped, except
+/// line ends, tabs and, with `colour`, the colours of verdicts. A backslash breaks "::" at the beginning of a
+/// line, and "##[" anywhere.
+std::string harmless(std::string_view text, bool colour = false);
+
 /// Prints to standard output, and flushes it. If that fails, the text is lost, and `lost_output` returns
 /// true.
 void print(std::string_view text);
+void print(const Verbatim& verbatim);
 
 /// Whether something could not be printed.
 bool lost_output();
 
 /// Prints a notice to stderr. The results must be complete without it.
 void tell(std::string_view text);
+void tell(const Verbatim& verbatim);
 
 /// Prints problems to stderr, one per line. Wraps the lines only on a terminal: editors and logs need whole
 /// ones.

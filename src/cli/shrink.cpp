@@ -41,7 +41,8 @@ int shrink(const ShrinkOptions& options) {
   std::string text = fmt::format("# The smallest failure like {}, found in {} runs:\n#\n",
                                  scenario::escaped(options.path), found->runs);
   for (const std::string& line : found->story) text += "# " + line + '\n';
-  print(text + '\n' + found->toml);
+  print(text + '\n');
+  print(Verbatim{found->toml});
   return kPass;
 }
 

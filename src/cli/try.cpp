@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
@@ -24,6 +23,7 @@
 #include "cli/measure.hpp"
 #include "cli/print.hpp"
 #include "cli/progress.hpp"
+#include "cli/shell_command.hpp"
 #include "cli/smallest.hpp"
 #include "processes/guard.hpp"
 #include "processes/programs.hpp"
@@ -44,16 +44,13 @@ struct TryOptions {
   std::vector<std::string> command;
 };
 
-/// The command for the shell. A single word may be a whole command, as in `try "python3 node.py"`.
+/// The command for the shell.
 std::string command_of(const std::vector<std::string>& words) {
   if (words.empty()) throw InputError("which program? For example: hearsay try ./my-node");
   if (words[0].starts_with('-'))
     throw InputError(
         fmt::format("try: there is no option {}; --help lists all options", scenario::quote(words[0])));
-  if (words.size() == 1) return words[0];
-  std::string command;
-  for (const std::string& word : words) command += (command.empty() ? "" : " ") + shell_word(word);
-  return command;
+  return checked_command(joined_command(words));
 }
 
 std::string held(const measure::Outcome& outcome) {
@@ -276,11 +273,7 @@ int try_program(const TryOptions& options) {
   processes::be_guarded();
   catch_interrupts();
   const processes::Found found = processes::try_out(command);
-  if (found.workload.empty()) {
-    const std::string file = command.substr(0, command.find(' '));
-    const bool is_here = file.find('/') == std::string::npos && std::filesystem::is_regular_file(file);
-    throw CannotRun(found.why_not + (is_here ? fmt::format("; did you mean ./{}?", command) : ""));
-  }
+  if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
   const std::string heading = fmt::format("{}: a program for Maelstrom's \"{}\"", command, found.workload);
   print(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
   ProgramTrial trial(options, command, found.workload);
