@@ -11,10 +11,21 @@
 namespace hearsay::store {
 namespace {
 
-template <typename Record>
-void add_all(Checksum& checksum, const std::vector<Record>& records) {
+template <typename Record, typename... More>
+void add_all(Checksum& checksum, const std::vector<Record>& records, More... more) {
   checksum(records.size());
-  for (const Record& record : records) each_column(record, checksum);
+  for (const Record& record : records) each_column(record, checksum, more...);
+}
+
+void add_findings(Checksum& checksum, const measure::Outcome& outcome) {
+  if (outcome.programs)
+    for (const auto& [name, list] : kFindingLists) add_all(checksum, *outcome.programs.*list);
+  if (!outcome.served) return;
+  add_all(checksum, outcome.served->apart);
+  for (const measure::Apart& apart : outcome.served->apart) {
+    checksum(apart.behind.size());
+    for (const NodeId node : apart.behind) checksum(node);
+  }
 }
 
 }  // namespace
@@ -47,16 +58,17 @@ std::string Checksum::text() const {
   return fmt::format("{:016x}{:016x}", hash.high64, hash.low64);
 }
 
-std::string checksum_of(const Totals& totals, const measure::Outcome& outcome) {
+std::string checksum_of(const Totals& totals, const measure::Outcome& outcome, Schema schema) {
   Checksum checksum;
-  each_column(totals, checksum);
-  add_all(checksum, outcome.versions);
+  each_column(totals, checksum, schema);
+  add_all(checksum, outcome.versions, schema);
   for (const measure::VersionRecord& version : outcome.versions) add_all(checksum, version.taken);
   add_all(checksum, outcome.faults);
   for (const measure::Evidence& fault : outcome.faults)
     for (const Tick at : fault.times) checksum(at);
   add_all(checksum, outcome.phases);
-  add_all(checksum, outcome.facts);
+  if (schema >= Schema::second) add_all(checksum, outcome.facts);
+  if (schema == Schema::present) add_findings(checksum, outcome);
   return checksum.text();
 }
 

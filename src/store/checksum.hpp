@@ -46,7 +46,8 @@ class Checksum {
   std::unique_ptr<XXH3_state_s, Free> state_;
 };
 
-/// The checksum of all results of a row.
-std::string checksum_of(const Totals& totals, const measure::Outcome& outcome);
+/// The checksum of all results of a row that this schema holds.
+std::string checksum_of(const Totals& totals, const measure::Outcome& outcome,
+                        Schema schema = Schema::present);
 
 }  // namespace hearsay::store

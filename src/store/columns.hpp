@@ -9,10 +9,23 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
+#include "measure/method.hpp"
 #include "measure/outcome.hpp"
 
 namespace hearsay::store {
+
+/// The released schemas, by their `user_version`. Hearsay reads all of them, and writes the present one.
+enum class Schema { first = 1, second = 4, present = 5 };
+
+/// What measured a row.
+struct Origin {
+  std::string program = {};  ///< with its version
+  measure::Method method = measure::Method::present;
+
+  friend bool operator==(const Origin&, const Origin&) = default;
+};
 
 template <typename T, typename Record>
 concept Of = std::same_as<std::remove_const_t<T>, Record>;
@@ -49,28 +62,42 @@ struct Totals {
   measure::Served served = {};
   std::optional<std::string> trace_digest = {};
   std::string learned_digest = {};
+  std::string program = {};
+  int method = 0;
+  bool has_programs = false;
+  std::uint64_t unanswered = 0;
+  bool busy = false;
+  std::string repeats = {};
 };
 
 template <Of<Totals> Record, typename Each>
-void each_column(Record& totals, Each&& each) {
+void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
   for_all(each, totals.theory, totals.world, totals.seed, totals.runs, totals.nodes, totals.duration,
           totals.by_run);
   auto& messages = totals.messages;
   for_all(each, messages.sent, messages.delivered, messages.dropped, messages.failed, messages.in_flight,
-          messages.duplicated, messages.delayed, messages.rejected, messages.foreign, messages.bytes,
-          totals.asks_recovery, OrNever{totals.recovery.longest}, totals.recovery.unhealed, totals.has_lag,
-          totals.lag.p50, totals.lag.p99, totals.lag.max);
+          messages.duplicated, messages.delayed, messages.rejected, messages.foreign);
+  if (schema >= Schema::second) each(messages.bytes);
+  for_all(each, totals.asks_recovery, OrNever{totals.recovery.longest}, totals.recovery.unhealed,
+          totals.has_lag, totals.lag.p50, totals.lag.p99, totals.lag.max);
   auto& stale = totals.served.staleness;
-  for_all(each, totals.serves, OrNever{stale.p50}, OrNever{stale.p99}, OrNever{stale.max},
-          totals.served.beaten, totals.trace_digest, totals.learned_digest);
+  if (schema >= Schema::second)
+    for_all(each, totals.serves, OrNever{stale.p50}, OrNever{stale.p99}, OrNever{stale.max},
+            totals.served.beaten);
+  for_all(each, totals.trace_digest, totals.learned_digest);
+  if (schema == Schema::present)
+    for_all(each, totals.program, totals.method, totals.has_programs, totals.unanswered, totals.busy,
+            totals.repeats);
 }
 
 /// A record of `versions`. A finished row has no open versions: a version that did not commit is lost.
 template <Of<measure::VersionRecord> Record, typename Each>
-void each_column(Record& version, Each&& each) {
+void each_column(Record& version, Each&& each, Schema schema = Schema::present) {
   for_all(each, version.run, version.version, version.published, OrNever{version.committed}, version.required,
-          version.holding, version.learnings, version.sent, OrNever{version.last_learned}, version.refused,
-          version.down, OrNever{version.earliest}, version.latest, version.unsure, version.overtaken);
+          version.holding, version.learnings, version.sent, OrNever{version.last_learned}, version.refused);
+  if (schema == Schema::first) return;
+  for_all(each, version.down, OrNever{version.earliest}, version.latest, version.unsure, version.overtaken);
+  if (schema == Schema::present) each(version.coverage);
 }
 
 /// How many messages a fault took: a record of `taken`.
@@ -96,6 +123,24 @@ void each_column(Record& fact, Each&& each) {
 template <Of<measure::PhaseMessages> Record, typename Each>
 void each_column(Record& phase, Each&& each) {
   for_all(each, phase.name, phase.sent, phase.dropped, phase.duplicated, phase.delayed);
+}
+
+/// The lists of findings, by their names in the column `list`.
+inline constexpr std::pair<const char*, std::vector<measure::Finding> measure::Programs::*> kFindingLists[] =
+    {{"gone", &measure::Programs::gone},
+     {"missing", &measure::Programs::missing},
+     {"crashes", &measure::Programs::crashes}};
+
+/// A record of `findings`.
+template <Of<measure::Finding> Record, typename Each>
+void each_column(Record& finding, Each&& each) {
+  for_all(each, finding.run, finding.flaw.kind, finding.flaw.should, finding.text, finding.version);
+}
+
+/// A record of `apart`.
+template <Of<measure::Apart> Record, typename Each>
+void each_column(Record& apart, Each&& each) {
+  for_all(each, apart.run, apart.key, apart.since, apart.newest);
 }
 
 }  // namespace hearsay::store

@@ -75,9 +75,11 @@ std::string to_string(const Settings& settings) {
   return text;
 }
 
-Stored read_plan(Database& database) {
+Stored read_plan(Database& database, Schema schema) {
   Stored stored;
-  Statement sweep = database.prepare("SELECT program, command, file, scenario, repeat, checksum FROM sweep");
+  const bool has_checksum = schema != Schema::first;
+  Statement sweep = database.prepare(fmt::format(
+      "SELECT program, command, file, scenario, repeat, {} FROM sweep", has_checksum ? "checksum" : "NULL"));
   if (!sweep.next()) refuse(database, "it does not say what was measured");
   Plan& plan = stored.plan;
   plan.program = sweep.take_text();
@@ -90,7 +92,8 @@ Stored read_plan(Database& database) {
   if (plan.rows.empty()) refuse(database, "it has no rows");
   if (std::set(plan.rows.begin(), plan.rows.end()).size() != plan.rows.size())
     refuse(database, "two rows are alike");
-  if (checksum_of(plan) != checksum) refuse(database, "its scenario or its rows are not what was measured");
+  if (has_checksum && checksum_of(plan) != checksum)
+    refuse(database, "its scenario or its rows are not what was measured");
   return stored;
 }
 
@@ -142,9 +145,6 @@ void write_rows(Database& database, const Plan& plan, const Stored& stored) {
 }
 
 std::optional<std::string> difference(const Plan& stored, const Plan& asked) {
-  if (stored.program != asked.program)
-    return fmt::format("it was started by {}; this is {}, which may give other results", stored.program,
-                       asked.program);
   if (stored.scenario != asked.scenario) {
     return fmt::format("its scenario has {} where this one has {}",
                        shown(first_not_in(asked.scenario, stored.scenario)),

@@ -7,6 +7,7 @@
 
 #include "base/setting.hpp"
 #include "base/time.hpp"
+#include "store/columns.hpp"
 #include "store/sqlite.hpp"
 
 namespace hearsay::store {
@@ -16,7 +17,7 @@ std::string to_string(const Settings& settings);
 
 /// What a sweep measures: everything that its results depend on.
 struct Plan {
-  std::string program;         ///< the program that measures, with its version
+  std::string program;         ///< the program that started the sweep, with its version
   std::string command;         ///< the command that started the sweep; only for show
   std::string file;            ///< the scenario, as the user named it; only for show
   std::string scenario;        ///< all of it, with the settings in force, as TOML
@@ -31,7 +32,7 @@ struct Stored {
 };
 
 /// Reads the plan of a store. Throws InputError if the plan makes no sense.
-Stored read_plan(Database& database);
+Stored read_plan(Database& database, Schema schema);
 
 /// Writes all of the plan but its rows. Call this within a transaction.
 void write_plan(Database& database, const Plan& plan);

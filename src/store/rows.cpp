@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/check.hpp"
@@ -50,7 +51,15 @@ Totals totals_of(const Measured& measured) {
                 .lag = outcome.lag.value_or(measure::Lag{}),
                 .serves = outcome.served.has_value(),
                 .served = outcome.served.value_or(measure::Served{}),
-                .learned_digest = to_string(outcome.learned_digest)};
+                .learned_digest = to_string(outcome.learned_digest),
+                .program = measured.origin.program,
+                .method = static_cast<int>(measured.origin.method)};
+  if (const auto& programs = outcome.programs) {
+    totals.has_programs = true;
+    totals.unanswered = programs->unanswered;
+    totals.busy = programs->busy;
+    totals.repeats = programs->repeats;
+  }
   if (outcome.trace_digest) totals.trace_digest = to_string(*outcome.trace_digest);
   return totals;
 }
@@ -69,6 +78,8 @@ Measured measured_of(const Totals& totals) {
   if (totals.asks_recovery) outcome.recovery = totals.recovery;
   if (totals.has_lag) outcome.lag = totals.lag;
   if (totals.serves) outcome.served = totals.served;
+  if (totals.has_programs)
+    outcome.programs = {.unanswered = totals.unanswered, .busy = totals.busy, .repeats = totals.repeats};
   if (totals.trace_digest) outcome.trace_digest = digest_of(*totals.trace_digest);
   outcome.learned_digest = digest_of(totals.learned_digest);
   return measured;
@@ -141,6 +152,27 @@ void write_facts(Database& database, std::int64_t row, const Outcome& outcome) {
   for (std::size_t i = 0; i < outcome.facts.size(); ++i) facts.write(outcome.facts[i], row, i);
 }
 
+void write_findings(Database& database, std::int64_t row, const measure::Programs& programs) {
+  Writer<measure::Finding, std::int64_t, std::string, std::size_t> findings(database, "findings");
+  for (const auto& [name, list] : kFindingLists)
+    for (std::size_t i = 0; i < (programs.*list).size(); ++i)
+      findings.write((programs.*list)[i], row, name, i);
+}
+
+void write_apart(Database& database, std::int64_t row, const measure::Served& served) {
+  Writer<measure::Apart, std::int64_t, std::size_t> keys(database, "apart");
+  Statement behind = insertion(database, "behind", 4);
+  const Bind bind(behind);
+  for (std::size_t key = 0; key < served.apart.size(); ++key) {
+    keys.write(served.apart[key], row, key);
+    const std::vector<NodeId>& nodes = served.apart[key].behind;
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      bind(row), bind(key), bind(i), bind(nodes[i]);
+      behind.execute();
+    }
+  }
+}
+
 /// Selects the records of a table that belong to a row of the sweep.
 Statement records_of(Database& database, std::string_view table, std::int64_t row, std::string_view order) {
   Statement records =
@@ -150,18 +182,18 @@ Statement records_of(Database& database, std::string_view table, std::int64_t ro
 }
 
 /// Reads the current record, after the columns of its key.
-template <typename Record>
-Record record_at(Statement& found, int key_columns) {
+template <typename Record, typename... More>
+Record record_at(Statement& found, int key_columns, More... more) {
   for (int i = 0; i < key_columns; ++i) found.skip();
   Record record;
-  each_column(record, Take(found));
+  each_column(record, Take(found), more...);
   return record;
 }
 
-void read_versions(Database& database, std::int64_t row, Outcome& outcome) {
+void read_versions(Database& database, std::int64_t row, Schema schema, Outcome& outcome) {
   Statement records = records_of(database, "versions", row, "run, version");
   while (records.next()) {
-    outcome.versions.push_back(record_at<VersionRecord>(records, 1));
+    outcome.versions.push_back(record_at<VersionRecord>(records, 1, schema));
     VersionRecord& version = outcome.versions.back();
     version.end = version.committed == kNever ? End::lost : End::committed;
   }
@@ -203,6 +235,29 @@ void read_facts(Database& database, std::int64_t row, Outcome& outcome) {
   while (records.next()) outcome.facts.push_back(record_at<Fact>(records, 2));
 }
 
+void read_findings(Database& database, std::int64_t row, measure::Programs& programs) {
+  Statement records = records_of(database, "findings", row, "list, place");
+  while (records.next()) {
+    records.skip();
+    const std::string its_list = records.take_text();
+    for (const auto& [name, list] : kFindingLists)
+      if (its_list == name) (programs.*list).push_back(record_at<measure::Finding>(records, 1));
+  }
+}
+
+void read_apart(Database& database, std::int64_t row, measure::Served& served) {
+  Statement records = records_of(database, "apart", row, "apart");
+  while (records.next()) served.apart.push_back(record_at<measure::Apart>(records, 2));
+  Statement behind = records_of(database, "behind", row, "apart, place");
+  while (behind.next()) {
+    behind.skip();
+    const auto key = static_cast<std::size_t>(behind.take_number());
+    behind.skip();
+    if (key < served.apart.size())
+      served.apart[key].behind.push_back(static_cast<NodeId>(behind.take_number()));
+  }
+}
+
 /// Whether an outcome is consistent, so that later code can rely on it.
 bool is_whole(const Outcome& outcome) {
   const auto of_known_fault = [&](const Taken& taken) { return taken.fault < outcome.faults.size(); };
@@ -225,21 +280,37 @@ void write_row(Database& database, std::int64_t row, const Measured& measured) {
   write_faults(database, row, outcome);
   write_phases(database, row, outcome);
   write_facts(database, row, outcome);
+  if (outcome.programs) write_findings(database, row, *outcome.programs);
+  if (outcome.served) write_apart(database, row, *outcome.served);
 }
 
-Measured read_row(Database& database, std::int64_t row) {
+Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
+  if (schema != Schema::present)
+    return {started_by, schema == Schema::first ? measure::Method::first : measure::Method::second};
+  Statement found = database.prepare("SELECT program, method FROM results WHERE cell = ?");
+  found.bind(row);
+  HEARSAY_CHECK(found.next(), "only a finished row has an origin");
+  std::string program = found.take_text();
+  return {std::move(program), static_cast<measure::Method>(found.take_number())};
+}
+
+Measured read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
   Statement found = records_of(database, "results", row, "cell");
   HEARSAY_CHECK(found.next(), "only a finished row is read");
   found.skip();
   const std::string checksum = found.take_text();
-  const auto totals = record_at<Totals>(found, 0);
+  const auto totals = record_at<Totals>(found, 0, schema);
   Measured measured = measured_of(totals);
-  read_versions(database, row, measured.outcome);
+  measured.origin = read_origin(database, row, schema, started_by);
+  read_versions(database, row, schema, measured.outcome);
   read_taken(database, row, measured.outcome);
   read_faults(database, row, measured.outcome);
   read_phases(database, row, measured.outcome);
-  read_facts(database, row, measured.outcome);
-  if (checksum_of(totals, measured.outcome) != checksum || !is_whole(measured.outcome))
+  if (schema >= Schema::second) read_facts(database, row, measured.outcome);
+  if (measured.outcome.programs) read_findings(database, row, *measured.outcome.programs);
+  if (measured.outcome.served && schema == Schema::present)
+    read_apart(database, row, *measured.outcome.served);
+  if (checksum_of(totals, measured.outcome, schema) != checksum || !is_whole(measured.outcome))
     throw InputError(
         fmt::format("{}: is damaged: the results of row {} are not what was measured", database.path(), row));
   return measured;

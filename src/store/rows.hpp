@@ -2,8 +2,10 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "measure/outcome.hpp"
+#include "store/columns.hpp"
 #include "store/sqlite.hpp"
 
 namespace hearsay::store {
@@ -12,12 +14,17 @@ namespace hearsay::store {
 struct Measured {
   measure::Outcome outcome;           ///< of runs that all ended by themselves
   std::optional<double> theory = {};  ///< the exact chance that a version commits, where it is known
+  Origin origin = {};
 };
 
 /// Writes the results of a row. Call this within a transaction.
 void write_row(Database& database, std::int64_t row, const Measured& measured);
 
-/// Reads the results of a row. Throws InputError if they are not as they were written.
-Measured read_row(Database& database, std::int64_t row);
+/// Reads the results of a row. Throws InputError if they are not as they were written. The rows of earlier
+/// schemas do not name their program, so they get `started_by`.
+Measured read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
+
+/// What measured a finished row.
+Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
 
 }  // namespace hearsay::store

@@ -14,7 +14,7 @@ namespace hearsay::store {
 namespace {
 
 constexpr std::int64_t kApplicationId = 0x48525359;  // "HRSY"
-constexpr std::int64_t kSchemaVersion = 4;
+constexpr auto kSchemaVersion = static_cast<std::int64_t>(Schema::present);
 
 // As SQLite keeps them, to be compared with what a file has.
 constexpr std::string_view kTables[] = {
@@ -71,7 +71,13 @@ constexpr std::string_view kTables[] = {
   stale_max_us INTEGER CHECK (stale_max_us >= 0),
   beaten INTEGER NOT NULL CHECK (beaten >= 0),
   trace_digest TEXT CHECK (length(trace_digest) = 32),
-  learned_digest TEXT NOT NULL CHECK (length(learned_digest) = 32)
+  learned_digest TEXT NOT NULL CHECK (length(learned_digest) = 32),
+  program TEXT NOT NULL,
+  method INTEGER NOT NULL CHECK (method >= 1),
+  has_programs INTEGER NOT NULL CHECK (has_programs IN (0, 1)),
+  unanswered INTEGER NOT NULL CHECK (unanswered >= 0),
+  busy INTEGER NOT NULL CHECK (busy IN (0, 1)),
+  repeats TEXT NOT NULL
 ) STRICT)",
     R"(CREATE TABLE versions (
   cell INTEGER NOT NULL REFERENCES results,
@@ -90,6 +96,7 @@ constexpr std::string_view kTables[] = {
   latest_us INTEGER NOT NULL CHECK (latest_us >= 0),
   unsure INTEGER NOT NULL CHECK (unsure IN (0, 1)),
   overtaken INTEGER NOT NULL CHECK (overtaken >= 0),
+  coverage REAL CHECK (coverage BETWEEN 0 AND 1),
   PRIMARY KEY (cell, run, version)
 ) STRICT, WITHOUT ROWID)",
     R"(CREATE TABLE taken (
@@ -144,19 +151,69 @@ constexpr std::string_view kTables[] = {
   delayed INTEGER NOT NULL CHECK (delayed >= 0),
   PRIMARY KEY (cell, place)
 ) STRICT, WITHOUT ROWID)",
+    R"(CREATE TABLE findings (
+  cell INTEGER NOT NULL REFERENCES results,
+  list TEXT NOT NULL CHECK (list IN ('gone', 'missing', 'crashes')),
+  place INTEGER NOT NULL CHECK (place >= 0),
+  run INTEGER NOT NULL CHECK (run >= 0),
+  kind TEXT NOT NULL,
+  should TEXT NOT NULL,
+  text TEXT NOT NULL,
+  version INTEGER NOT NULL,
+  PRIMARY KEY (cell, list, place)
+) STRICT, WITHOUT ROWID)",
+    R"(CREATE TABLE apart (
+  cell INTEGER NOT NULL REFERENCES results,
+  apart INTEGER NOT NULL CHECK (apart >= 0),
+  run INTEGER NOT NULL CHECK (run >= 0),
+  key TEXT NOT NULL,
+  since_us INTEGER NOT NULL,
+  newest INTEGER NOT NULL,
+  PRIMARY KEY (cell, apart)
+) STRICT, WITHOUT ROWID)",
+    R"(CREATE TABLE behind (
+  cell INTEGER NOT NULL,
+  apart INTEGER NOT NULL,
+  place INTEGER NOT NULL CHECK (place >= 0),
+  node INTEGER NOT NULL CHECK (node >= 0),
+  PRIMARY KEY (cell, apart, place),
+  FOREIGN KEY (cell, apart) REFERENCES apart
+) STRICT, WITHOUT ROWID)",
 };
 
+/// The names of the tables of an earlier schema. The checksums of its rows vouch for the columns.
+std::vector<std::string> earlier_tables(Schema schema) {
+  std::vector<std::string> names = {"sweep", "cells",  "settings",    "results", "versions",
+                                    "taken", "faults", "fault_times", "facts",   "phases"};
+  if (schema == Schema::first) std::erase(names, "facts");
+  return names;
+}
+
 /// Without what SQLite makes by itself: indexes of keys, statistics.
-std::vector<std::string> tables_in(Database& database) {
+std::vector<std::string> tables_in(Database& database, std::string_view column) {
   std::vector<std::string> tables;
-  Statement rows = database.prepare(
-      "SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*' ORDER BY rowid");
+  Statement rows = database.prepare(fmt::format(
+      "SELECT {} FROM sqlite_schema WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*' ORDER BY rowid",
+      column));
   while (rows.next()) tables.push_back(rows.take_text());
   return tables;
 }
 
-bool has_our_tables(Database& database) {
-  const std::vector<std::string> tables = tables_in(database);
+Schema schema_of(Database& database) {
+  const std::int64_t version = database.number("PRAGMA user_version");
+  for (const Schema schema : {Schema::first, Schema::second, Schema::present})
+    if (version == static_cast<std::int64_t>(schema)) return schema;
+  if (version > kSchemaVersion)
+    database.refuse(
+        fmt::format("is a store of a newer release of Hearsay: its schema is {}, and this release reads "
+                    "schemas up to {}; upgrade Hearsay",
+                    version, kSchemaVersion));
+  database.refuse(fmt::format("is a store of schema {}, which no release of Hearsay wrote", version));
+}
+
+bool has_our_tables(Database& database, Schema schema) {
+  if (schema != Schema::present) return tables_in(database, "name") == earlier_tables(schema);
+  const std::vector<std::string> tables = tables_in(database, "sql");
   return std::equal(tables.begin(), tables.end(), std::begin(kTables), std::end(kTables));
 }
 
@@ -173,19 +230,22 @@ void create_schema(Database& database) {
   for (const std::string_view table : kTables) database.run(std::string(table));
 }
 
-void check_schema(Database& database) {
+void drop_schema(Database& database, Schema schema) {
+  for (const std::string& table : earlier_tables(schema)) database.run("DROP TABLE " + table);
+}
+
+Schema check_schema(Database& database) {
   if (database.number("PRAGMA application_id") != kApplicationId)
     database.refuse("is not a store of Hearsay, but an SQLite file of another program");
-  if (const std::int64_t version = database.number("PRAGMA user_version"); version != kSchemaVersion)
-    database.refuse(
-        fmt::format("is a store of schema {}; this program knows schema {}", version, kSchemaVersion));
-  if (!has_our_tables(database))
+  const Schema schema = schema_of(database);
+  if (!has_our_tables(database, schema))
     database.refuse("is damaged, or not a store: its tables are not those of a store");
   database.run("PRAGMA cell_size_check = ON");
   if (const std::string found = database.text("PRAGMA quick_check(1)"); found != "ok")
     database.refuse("is damaged: " + found);
   Statement lost = database.prepare("PRAGMA foreign_key_check");
   if (lost.next()) database.refuse("is damaged: a record of " + lost.take_text() + " belongs to nothing");
+  return schema;
 }
 
 }  // namespace hearsay::store

@@ -2,6 +2,7 @@
 
 // The tables of a store; docs/store.md explains them.
 
+#include "store/columns.hpp"
 #include "store/sqlite.hpp"
 
 namespace hearsay::store {
@@ -12,8 +13,11 @@ bool is_empty(Database& database);
 /// Creates the tables in an empty file. Call this within a transaction.
 void create_schema(Database& database);
 
-/// Throws InputError unless the file has exactly these tables, is not damaged, and each record fits its
-/// table.
-void check_schema(Database& database);
+/// Deletes the tables of an earlier schema. Call this within a transaction.
+void drop_schema(Database& database, Schema schema);
+
+/// Returns the schema of the file. Throws InputError unless the file has the tables of a released schema, is
+/// not damaged, and each record fits its table.
+Schema check_schema(Database& database);
 
 }  // namespace hearsay::store

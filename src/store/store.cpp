@@ -52,7 +52,7 @@ Store::Store(const std::string& path, const Plan& plan)
   if (is_empty(database_)) {
     create(plan);
   } else {
-    check_schema(database_);
+    schema_ = check_schema(database_);
     use_wal(database_);
     resume(plan);
   }
@@ -65,7 +65,7 @@ Store::Store(const std::string& path) : database_(path, access_to_read(path)) {
   database_.set_patience(kPatience);
   database_.run("PRAGMA query_only = ON; BEGIN");  // all that is read is of one instant
   if (is_empty(database_)) throw InputError(path + ": is empty: no sweep has begun in it");
-  check_schema(database_);
+  schema_ = check_schema(database_);
   read();
 }
 
@@ -78,21 +78,38 @@ void Store::create(const Plan& plan) {
   transaction.commit();
 }
 
-void Store::resume(const Plan& plan) {
+void Store::resume(Plan plan) {
   Transaction transaction(database_);
-  const Stored stored = read_plan(database_);
+  const Stored stored = read_plan(database_, schema_);
   if (const auto why = difference(stored.plan, plan))
     throw InputError(
         fmt::format("{} is the store of another sweep: {}; use another --store, or the options that the "
                     "sweep started with",
                     database_.path(), *why));
+  if (schema_ != Schema::present) migrate(stored);
+  plan.program = stored.plan.program;
   write_names(database_, plan);
   if (stored.plan.rows != plan.rows) write_rows(database_, plan, stored);
   transaction.commit();
 }
 
+// Call this within a transaction. Each row must pass its old checksum before it gets a new one.
+void Store::migrate(const Stored& stored) {
+  std::map<std::int64_t, Measured> finished;
+  for (Statement results = database_.prepare("SELECT cell FROM results"); results.next();) {
+    const std::int64_t row = results.take_number();
+    finished.emplace(row, read_row(database_, row, schema_, stored.plan.program));
+  }
+  drop_schema(database_, schema_);
+  create_schema(database_);
+  write_plan(database_, stored.plan);
+  write_rows(database_, stored.plan, stored);
+  for (const auto& [row, measured] : finished) write_row(database_, row, measured);
+  schema_ = Schema::present;
+}
+
 void Store::read() {
-  Stored stored = read_plan(database_);
+  Stored stored = read_plan(database_, schema_);
   plan_ = std::move(stored.plan);
   numbers_ = std::move(stored.numbers);
   std::map<std::int64_t, std::size_t> indices;
@@ -112,6 +129,14 @@ std::size_t Store::finished() const {
   return static_cast<std::size_t>(std::count(finished_.begin(), finished_.end(), true));
 }
 
+std::vector<Origin> Store::origins() {
+  const std::lock_guard lock(mutex_);
+  std::vector<Origin> all;
+  for (std::size_t row = 0; row < numbers_.size(); ++row)
+    if (finished_[row]) all.push_back(read_origin(database_, numbers_[row], schema_, plan_.program));
+  return all;
+}
+
 void Store::keep(std::size_t row, const Measured& measured) {
   const std::lock_guard lock(mutex_);
   HEARSAY_CHECK(!finished_[row], "a row is measured once");
@@ -125,7 +150,8 @@ void Store::keep(std::size_t row, const Measured& measured) {
 std::vector<Measured> Store::load(std::span<const std::size_t> rows) {
   const std::lock_guard lock(mutex_);
   std::vector<Measured> all;
-  for (const std::size_t row : rows) all.push_back(read_row(database_, numbers_[row]));
+  for (const std::size_t row : rows)
+    all.push_back(read_row(database_, numbers_[row], schema_, plan_.program));
   return all;
 }
 

@@ -24,14 +24,15 @@ class Store {
   /// Opens a store to fill it. Creates the store if there is no file at `path`, or an empty one. A store that
   /// exists must have the same plan, but `plan` may have more rows. Then the store gets the new rows and
   /// their order. It also gets the new names of the scenario and the command. Nobody else can fill the store
-  /// meanwhile.
+  /// meanwhile. Another program may have started the sweep. A store of an earlier schema gets the present
+  /// one, with all of its rows.
   ///
   /// Throws InputError if the file is not a store, is damaged, cannot be written, or has another plan, and
   /// says what differs. Throws CannotRun if another process fills or locks the file.
   Store(const std::string& path, const Plan& plan);
 
   /// Opens a store to read it, as it is at this instant. Another process may fill it meanwhile, and the file
-  /// need not be writable. Throws as above, and also if there is no file.
+  /// need not be writable. It keeps its schema. Throws as above, and also if there is no file.
   explicit Store(const std::string& path);
 
   const Plan& plan() const { return plan_; }
@@ -39,6 +40,9 @@ class Store {
   /// Whether a row is finished. `row` is its index in the plan.
   bool has(std::size_t row) const;
   std::size_t finished() const;
+
+  /// What measured each finished row.
+  std::vector<Origin> origins();
 
   /// Stores the results of a row that is not finished yet. Throws CannotRun, or InputError if the file turns
   /// out to be damaged. Then the store is unchanged.
@@ -49,11 +53,13 @@ class Store {
 
  private:
   void create(const Plan& plan);
-  void resume(const Plan& plan);
+  void resume(Plan plan);
+  void migrate(const Stored& stored);
   void read();
 
   std::optional<Claim> claim_;  // declared first, so that it outlives all that opens the file
   Database database_;
+  Schema schema_ = Schema::present;
   Plan plan_;
   std::vector<std::int64_t> numbers_;  // of the rows in the file
   mutable std::mutex mutex_;           // of the database and of what is finished

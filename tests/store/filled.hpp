@@ -69,6 +69,7 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
     lost.taken = {{0, 31}, {1, 2}};
     lost.refused = 3 + run;
     lost.down = 4;
+    lost.coverage = 0.25;
     lost.earliest = 2'500'000;
     lost.latest = 4'500'000;
     lost.unsure = true;
@@ -88,11 +89,20 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
   kill.instants = 4;
   outcome.faults = {drop, kill};
   outcome.recovery = {.longest = kNever, .unhealed = 1};
-  outcome.served = {.staleness = {.p50 = 40, .p99 = 50, .max = kNever}, .beaten = 2};
+  outcome.served = {.apart = {{1, "k1", 70, {4, 2}, 3}, {1, "k2", 80, {9}, 5}},
+                    .staleness = {.p50 = 40, .p99 = 50, .max = kNever},
+                    .beaten = 2};
+  outcome.programs = {.gone = {{0, "version 1 is gone", {"not-kept", "keep it"}, 1},
+                               {1, "so is 2", {"forgets-all", "read it"}, 2}},
+                      .missing = {{1, "node 3 lacks 2", {"not-retried", "send it again"}, 2}},
+                      .crashes = {{0, "node 4 ended", {"crashes", "keep running"}, 0}},
+                      .unanswered = 6,
+                      .busy = true,
+                      .repeats = "a second run was the same"};
   outcome.trace_digest = {0xFEDCBA9876543210, 0x1};
   outcome.learned_digest = {0x1, 0xFEDCBA9876543210};
   outcome.lag = {.p50 = 10, .p99 = 20, .max = 30};
-  return {outcome, 0.1 + 0.2};
+  return {outcome, 0.1 + 0.2, {"hearsay 1.0"}};
 }
 
 }  // namespace hearsay::store

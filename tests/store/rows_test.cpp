@@ -14,9 +14,9 @@ namespace {
 using measure::Outcome;
 
 // These functions name all fields of a structure. If it gets a new field, they no longer compile, as a
-// reminder that the store must keep the field. The store leaves out what foreign clients did, what versions
-// carried, and which nodes differed in that. It also leaves out how a late machine may have changed recovery
-// and messages, since the facts include this. A stored row is never merged with other runs.
+// reminder that the store must keep the field. The store leaves out what foreign clients did, and what
+// versions carried. It also leaves out how a late machine may have changed recovery and messages, since the
+// facts include this. A stored row is never merged with other runs.
 auto parts(const measure::Taken& taken) {
   const auto& [fault, messages] = taken;
   return std::tuple(fault, messages);
@@ -24,14 +24,15 @@ auto parts(const measure::Taken& taken) {
 
 auto parts(const measure::VersionRecord& record) {
   const auto& [run, version, end, published, committed, required, holding, learnings, sent, last_learned,
-               taken, refused, foreign, down, overtaken, write, earliest, latest, unsure, sure] = record;
+               taken, refused, foreign, down, overtaken, write, coverage, earliest, latest, unsure, sure] =
+      record;
   static_cast<void>(write);
   static_cast<void>(foreign);
   static_cast<void>(sure);
   std::vector<decltype(parts(taken[0]))> by_fault;
   for (const measure::Taken& each : taken) by_fault.push_back(parts(each));
   return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,
-                    by_fault, refused, down, overtaken, earliest, latest, unsure);
+                    by_fault, refused, down, overtaken, earliest, latest, unsure, coverage);
 }
 
 auto parts(const measure::Messages& messages) {
@@ -72,11 +73,15 @@ auto parts(const std::optional<measure::Lag>& lag) {
   return std::tuple(p50, p99, max);
 }
 
-auto parts(const std::optional<measure::Served>& served) {
-  const auto& [apart, staleness, late, beaten] = served.value_or(measure::Served{});
-  static_cast<void>(apart);
-  static_cast<void>(late);
-  return std::tuple(served.has_value(), staleness.p50, staleness.p99, staleness.max, beaten);
+auto parts(const measure::Apart& apart) {
+  const auto& [run, key, since, behind, newest] = apart;
+  return std::tuple(run, key, since, behind, newest);
+}
+
+auto parts(const measure::Finding& finding) {
+  const auto& [run, text, flaw, version] = finding;
+  const auto& [kind, should] = flaw;
+  return std::tuple(run, text, kind, should, version);
 }
 
 template <typename Record>
@@ -86,11 +91,22 @@ auto parts(const std::vector<Record>& records) {
   return all;
 }
 
+auto parts(const std::optional<measure::Served>& served) {
+  const auto& [apart, staleness, late, beaten] = served.value_or(measure::Served{});
+  static_cast<void>(late);
+  return std::tuple(served.has_value(), parts(apart), staleness.p50, staleness.p99, staleness.max, beaten);
+}
+
+auto parts(const std::optional<measure::Programs>& programs) {
+  const auto& [gone, missing, crashes, unanswered, busy, repeats] = programs.value_or(measure::Programs{});
+  return std::tuple(programs.has_value(), parts(gone), parts(missing), parts(crashes), unanswered, busy,
+                    repeats);
+}
+
 void expect_same(const Measured& a, const Measured& b) {
   const auto& [world, seed, runs, added, nodes, duration, interrupted, unit, sequential, versions, foreign,
                meddled, near_windows, messages, phases, faults, recovery, served, programs, facts,
                trace_digest, learned_digest, lag] = a.outcome;
-  static_cast<void>(programs);  // each run reports what users' programs did; it is not kept
   EXPECT_TRUE(foreign.empty() && meddled == 0 && near_windows.sent == 0 && added == 0);
   EXPECT_EQ(std::tie(world, seed, runs, nodes, duration, interrupted, unit, sequential, trace_digest,
                      learned_digest),
@@ -105,7 +121,9 @@ void expect_same(const Measured& a, const Measured& b) {
   EXPECT_EQ(parts(served), parts(b.outcome.served));
   EXPECT_EQ(parts(lag), parts(b.outcome.lag));
   EXPECT_EQ(parts(facts), parts(b.outcome.facts));
+  EXPECT_EQ(parts(programs), parts(b.outcome.programs));
   EXPECT_EQ(a.theory, b.theory);
+  EXPECT_EQ(a.origin, b.origin);
 }
 
 class Rows : public InAFolder {};
@@ -120,7 +138,7 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   Store(path(), three_rows()).keep(0, all_kinds());
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
-            "6b7567b359259602660758970764e1ec");
+            "17d3aa26091e21b52571c937aa970cd0");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {
@@ -129,6 +147,7 @@ TEST_F(Rows, MayLackWhatNotEveryRunHas) {
   bare.outcome.recovery.reset();
   bare.outcome.trace_digest.reset();
   bare.outcome.lag.reset();
+  bare.outcome.programs.reset();
   bare.outcome.phases.clear();
   bare.outcome.faults.clear();
   for (measure::VersionRecord& version : bare.outcome.versions) version.taken.clear();

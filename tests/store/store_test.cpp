@@ -102,6 +102,17 @@ TEST_F(Stores, GetRoomForMoreRows) {
   EXPECT_EQ(Store(path()).plan().rows, plan.rows);
 }
 
+TEST_F(Stores, GoOnUnderAnotherProgram) {
+  fill();
+  Plan plan = three_rows();
+  plan.program = "hearsay 2.0";
+  plan.rows.push_back(fanout("5"));
+  Measured newer = all_kinds();
+  newer.origin.program = plan.program;
+  Store(path(), plan).keep(3, newer);
+  EXPECT_THAT(Store(path()).origins(), ::testing::ElementsAre(all_kinds().origin, newer.origin));
+}
+
 TEST_F(Stores, OfAnotherSweepAreRefused) {
   fill();
   const auto with = [](const std::function<void(Plan&)>& change) {
@@ -116,8 +127,6 @@ TEST_F(Stores, OfAnotherSweepAreRefused) {
             HasSubstr("use another --store, or the options that the sweep started with")));
   EXPECT_THAT(refusal(with([](Plan& plan) { plan.scenario = "name = \"it\"\n"; })),
               HasSubstr("one has nothing"));
-  EXPECT_THAT(refusal(with([](Plan& plan) { plan.program = "2.0"; })),
-              HasSubstr("it was started by hearsay 1.0; this is 2.0"));
   EXPECT_THAT(refusal(with([](Plan& plan) { plan.repeat = 3; })), HasSubstr("have --repeat 2, not 3"));
   EXPECT_THAT(refusal(with([](Plan& plan) { plan.rows.pop_back(); })),
               HasSubstr("it has the row gossip.fanout=4, which this grid does not have"));
@@ -145,9 +154,13 @@ TEST_F(Stores, OfOtherProgramsAreRefused) {
 
 TEST_F(Stores, OfAnotherSchemaAreRefused) {
   fill();
-  change("PRAGMA user_version = 5");
-  EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of schema 5; this program knows schema 4"));
-  change("PRAGMA user_version = 4; CREATE VIEW more AS SELECT 1");
+  change("PRAGMA user_version = 6");
+  EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of a newer release of Hearsay: its schema is 6"));
+  change("PRAGMA user_version = 2");
+  EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of schema 2, which no release of Hearsay wrote"));
+  change("PRAGMA user_version = 4");
+  EXPECT_THAT(refusal_to_read(), HasSubstr("its tables are not those of a store"));
+  change("PRAGMA user_version = 5; CREATE VIEW more AS SELECT 1");
   EXPECT_THAT(refusal_to_read(), HasSubstr("its tables are not those of a store"));
 }
 

@@ -1,0 +1,13 @@
+#pragma once
+
+namespace hearsay::measure {
+
+/// The rules by which a release measured. Stored results keep this, because a figure may have had another
+/// meaning. Stores keep the numbers, so a number never changes.
+enum class Method {
+  first = 1,   ///< the initiator never sent a version again; expectations judged the merged runs
+  second = 2,  ///< coverage counted nodes when a version settled; a seed gave programs other runs
+  present = 3,
+};
+
+}  // namespace hearsay::measure
