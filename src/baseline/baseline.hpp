@@ -4,7 +4,7 @@
 //
 // Sorted JSON, one block per scenario, by its name:
 //
-//   schema      "hearsay/baseline/2", of the file
+//   schema      "hearsay/baseline/3", of the file
 //   program     the version of Hearsay that measured the block
 //   world, nodes, versions, commit, and for programs: time
 //               must be the same as today, or nothing can be compared
@@ -18,6 +18,10 @@
 //   within      how many versions committed within each time limit of an expectation
 //   expected    for each expectation that is not on a rate: 1 for a run in which it held, else 0
 //   sum         of all these numbers: it detects edits by hand or by a merge
+//
+// Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp). first_schema.hpp
+// describes schema 1. A block of an earlier schema stays as it is until it is measured again. In a file of
+// the present schema, such a block has a `schema` of its own.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,11 +29,12 @@
 #include <string>
 #include <string_view>
 
+#include "measure/method.hpp"
 #include "verdict/change.hpp"
 
 namespace hearsay::baseline {
 
-inline constexpr std::string_view kSchema = "hearsay/baseline/2";
+inline constexpr std::string_view kSchema = "hearsay/baseline/3";
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.
@@ -44,14 +49,17 @@ struct Block {
   std::map<std::string, std::string> keys = {};
   verdict::Figures figures = {};
   std::string time = {};  ///< "virtual" or "real" for a user's program; else empty
+  measure::Method method = measure::Method::present;
+  std::string earlier =
+      {};  ///< of an earlier schema: the whole block as JSON, which is written back unchanged
 };
 
 /// The blocks, by scenario name.
 using Baseline = std::map<std::string, Block>;
 
 /// Reads the file at `path`. Throws InputError if the file cannot be read, is not a regular file, is too
-/// large, or is not JSON (with line and column). Also throws it if the JSON is not a baseline or contradicts
-/// itself (with the place in it).
+/// large, or is not JSON (with line and column). Also throws it if the JSON is not a baseline, is of a newer
+/// release, or contradicts itself (with the place in it).
 Baseline read(const std::string& path);
 
 /// Reads a baseline from a text, which errors call `file`.

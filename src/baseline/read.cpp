@@ -10,6 +10,7 @@
 #include "base/errors.hpp"
 #include "base/ids.hpp"
 #include "baseline/baseline.hpp"
+#include "baseline/first_schema.hpp"
 #include "baseline/json_object.hpp"
 #include "baseline/rows.hpp"
 #include "scenario/text.hpp"
@@ -19,7 +20,25 @@ namespace hearsay::baseline {
 namespace {
 
 namespace fs = std::filesystem;
+using measure::Method;
 using scenario::quote;
+
+constexpr std::string_view kSchemas = "hearsay/baseline/";
+
+/// The number of a schema is that of the method that measured it.
+Method method_of(const Object& object) {
+  const std::string schema = object.text("schema");
+  for (const Method method : {Method::first, Method::second, Method::present})
+    if (schema == fmt::format("{}{}", kSchemas, static_cast<int>(method))) return method;
+  const std::string number = schema.starts_with(kSchemas) ? schema.substr(kSchemas.size()) : "";
+  if (!number.empty() && number[0] != '0' && number.find_first_not_of("0123456789") == std::string::npos)
+    object.refuse(
+        "schema",
+        fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
+                    quote(scenario::shortened(schema)), kSchema));
+  object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
+                                      kSchema, quote(scenario::shortened(schema))));
+}
 
 /// Reads rows of one number a run.
 class Rows {
@@ -86,20 +105,30 @@ std::map<std::string, std::string> read_keys(const Object& keys) {
   return all;
 }
 
-Block read_block(const Object& object, std::uint64_t& numbers_left) {
-  object.allow({"program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "committed",
-                "learned", "reached", "sent", "acknowledged", "latency", "within", "expected", "sum",
-                "time"});
+Block read_block(const Object& object, Method method, std::uint64_t& numbers_left) {
+  if (method == Method::first)
+    object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
+                  "first", "fresh"});
+  else
+    object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys",
+                  "committed", "learned", "reached", "sent", "acknowledged", "latency", "within", "expected",
+                  "sum", "time"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
   Block block{.program = object.text("program"),
               .world = object.text("world"),
               .commit = one_of(object, "commit", "all", "alive"),
-              .keys = read_keys(object.object("keys"))};
+              .keys = read_keys(object.object("keys")),
+              .method = method};
   if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
   block.figures = {.seed = object.number("seed", 0, kAny),
                    .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
                    .versions = object.number("versions", 1, kMaxVersions)};
-  read_rows(object, Rows(object.number("runs", 1, kMostRuns), numbers_left), block.figures);
+  const std::uint64_t runs = object.number("runs", 1, kMostRuns);
+  if (method == Method::first) {
+    read_first_schema(object.object("first"), runs, numbers_left, block.figures);
+    return block;
+  }
+  read_rows(object, Rows(runs, numbers_left), block.figures);
   const std::uint64_t sum = sum_of(block.figures);
   if (object.number("sum", 0, kAny) != sum)
     object.refuse(
@@ -124,16 +153,20 @@ Baseline read_text(std::string_view text, const std::string& file) {
   if (!json.contains("schema"))
     throw InputError(
         fmt::format("{}: is not a baseline: it has no \"schema\", which must be \"{}\"", file, kSchema));
-  if (object.text("schema") != kSchema)
-    object.refuse("schema",
-                  fmt::format("must be \"{}\", not {}; measure again with --update into another file",
-                              kSchema, quote(scenario::shortened(object.text("schema")))));
+  const Method method = method_of(object);
   object.allow({"schema", "scenarios"});
   Baseline baseline;
   std::uint64_t numbers_left = kMostNumbers;
   const Object scenarios = object.object("scenarios");
-  scenarios.each([&](const std::string& name, const std::string&, const nlohmann::json&) {
-    baseline.emplace(name, read_block(scenarios.object(name), numbers_left));
+  scenarios.each([&](const std::string& name, const std::string&, const nlohmann::json& value) {
+    const Object written = scenarios.object(name);
+    Block block = read_block(written, written.has("schema") ? method_of(written) : method, numbers_left);
+    if (block.method != Method::present) {
+      nlohmann::json earlier = value;
+      earlier.emplace("schema", object.text("schema"));
+      block.earlier = earlier.dump();
+    }
+    baseline.emplace(name, std::move(block));
   });
   return baseline;
 }

@@ -4,6 +4,7 @@
 
 #include <numeric>
 
+#include <algorithm>
 #include <charconv>
 #include <cstddef>
 #include <iterator>
@@ -70,6 +71,25 @@ std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::ui
     values.insert(values.end(), times, *value);
   }
   return values.size() == count ? std::optional(std::move(values)) : std::nullopt;
+}
+
+std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view text, std::uint64_t runs,
+                                                        std::uint64_t versions) {
+  std::vector<std::uint64_t> commits(runs);
+  std::uint64_t at = 0;  // versions so far
+  Line line(text);
+  for (bool committed = true; !line.at_end(); committed = !committed) {
+    const std::optional<std::uint64_t> length = line.number();
+    if (!length || *length > runs * versions - at || !line.parted()) return {};
+    const std::uint64_t end = at + *length;
+    while (committed && at < end) {
+      const std::uint64_t in_this_run = std::min(end - at, versions - at % versions);
+      commits[at / versions] += in_this_run;
+      at += in_this_run;
+    }
+    at = end;
+  }
+  return at == runs * versions ? std::optional(std::move(commits)) : std::nullopt;
 }
 
 std::uint64_t sum_of(const verdict::Figures& figures) {

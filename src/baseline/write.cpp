@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 using Json = nlohmann::json;
 
 Json object(const Block& block) {
+  if (!block.earlier.empty()) return Json::parse(block.earlier);
   const verdict::Figures& figures = block.figures;
   Json latency = Json::object();
   for (const auto& [name, pace] : figures.pace)

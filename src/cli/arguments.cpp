@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <limits>
 
 #include "cli/worlds.hpp"
@@ -12,6 +13,12 @@ namespace hearsay::cli {
 namespace {
 
 constexpr std::uint32_t kMostRuns = 1'000'000;
+
+std::string without_leading_zeros(std::string text) {
+  const std::size_t first = std::min(text.find_first_not_of(" +-"), text.size());
+  if (first == text.size() || text.find_first_not_of("0123456789", first) != std::string::npos) return text;
+  return text.erase(first, std::min(text.find_first_not_of('0', first), text.size() - 1) - first);
+}
 
 }  // namespace
 
@@ -31,23 +38,38 @@ CLI::Option* add_repeatable(CLI::App& command, const std::string& name, std::vec
   return command.add_option(name, values, meaning)->expected(1)->allow_extra_args(false)->take_all();
 }
 
-void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const std::string& meaning) {
-  const auto take = [&value](const std::string& text) {
-    std::uint32_t runs = 0;
-    if (!CLI::detail::lexical_cast(text, runs) || runs < 1 || runs > kMostRuns)
-      throw CLI::ValidationError("--repeat",
-                                 fmt::format("takes a number of runs from 1 to {}{}", kMostRuns,
-                                             text == "auto" ? "; leave it out for the default" : ""));
-    value = runs;
+std::uint32_t runs_of(const std::string& option, const std::string& text) {
+  std::uint32_t runs = 0;
+  if (!CLI::detail::lexical_cast(without_leading_zeros(text), runs) || runs < 1 || runs > kMostRuns)
+    throw CLI::ValidationError(option, fmt::format("takes a number of runs from 1 to {}{}", kMostRuns,
+                                                   text == "auto" ? "; leave it out for the default" : ""));
+  return runs;
+}
+
+void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const std::string& meaning,
+                bool* automatic) {
+  const auto take = [&value, automatic](const std::string& text) {
+    if (automatic != nullptr && text == "auto")
+      *automatic = true;
+    else
+      value = runs_of("--repeat", text);
   };
   command.add_option_function<std::string>("--repeat", take, meaning)->type_name("N");
 }
 
-void add_gone(CLI::App& command, const std::string& name, const std::string& instead) {
-  const auto refuse = [name, instead](const CLI::results_t&) -> bool {
-    throw CLI::ValidationError(name, "is no longer needed; " + instead);
-  };
-  command.add_option(name, refuse)->expected(0, 1)->group("");
+void read_integers_as_decimal(CLI::App& app) {
+  std::vector<CLI::App*> commands = {&app};
+  while (!commands.empty()) {
+    CLI::App& command = *commands.back();
+    commands.pop_back();
+    for (CLI::App* inner : command.get_subcommands([](CLI::App*) { return true; })) commands.push_back(inner);
+    for (CLI::Option* option : command.get_options([](CLI::Option*) { return true; })) {
+      const std::string name = option->get_type_name();
+      const std::string type = name.substr(0, name.find(':'));
+      if (type == "INT" || type == "UINT" || type == "N" || type == "J")
+        option->transform(without_leading_zeros);
+    }
+  }
 }
 
 void add_jobs(CLI::App& command, std::uint32_t& value) {
@@ -67,7 +89,8 @@ void Overrides::add_to(CLI::App& command) {
                   simulated_ ? "live: in real time, on real sockets; default: sim, whatever the scenario says"
                              : "live: in real time, on real sockets; sim: simulated, in virtual time; "
                                "default: what the scenario says")
-      ->transform(CLI::IsMember(names, CLI::ignore_case));
+      ->transform(CLI::IsMember(names, CLI::ignore_case))
+      ->each([this](const std::string&) { world_given = true; });
   command.add_option("--seed", seed, "The seed, instead of the scenario's own")
       ->check(CLI::Range(std::int64_t{0}, std::numeric_limits<std::int64_t>::max()));
   add_repeatable(command, "--set", set,

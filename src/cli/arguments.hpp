@@ -21,11 +21,15 @@ CLI::Option* add_duration(CLI::App& command, const std::string& name, std::optio
 CLI::Option* add_repeatable(CLI::App& command, const std::string& name, std::vector<std::string>& values,
                             const std::string& meaning);
 
-/// Adds `--repeat N`.
-void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const std::string& meaning);
+/// Reads the value of an option that takes a number of runs. Throws CLI::ValidationError.
+std::uint32_t runs_of(const std::string& option, const std::string& text);
 
-/// Refuses an option that no longer exists, and says what to do instead.
-void add_gone(CLI::App& command, const std::string& name, const std::string& instead);
+/// Adds `--repeat N`. With `automatic`, the option also takes "auto", and then sets that.
+void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const std::string& meaning,
+                bool* automatic = nullptr);
+
+/// Makes the integer options of `app` and of all its commands read 010 as ten. CLI11 would read it as octal.
+void read_integers_as_decimal(CLI::App& app);
 
 /// Adds `--jobs J`.
 void add_jobs(CLI::App& command, std::uint32_t& value);
@@ -37,6 +41,8 @@ struct Overrides {
   std::vector<std::string> set;
   std::optional<std::string>
       loss;  ///< the probability of the fault called "loss"; the fault is added if the scenario has none
+
+  bool world_given = false;  ///< false: `world` is only the default of the command
 
   /// --world, --seed and --set.
   void add_to(CLI::App& command);

@@ -9,6 +9,7 @@
 
 #include "faults/kinds.hpp"
 #include "scenario/keys.hpp"
+#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -36,11 +37,14 @@ std::multiset<Keys> node_faults(const Keys& keys) {
   return all;
 }
 
-/// Whether the scenario had this expectation before. An expectation from `after_heal` is only in the facts,
-/// not in the keys.
+/// Whether the scenario had this expectation before.
 bool is_known(const std::string& text, const verdict::Figures& before, const Keys& keys) {
   constexpr std::string_view kThat = ".that";
   const auto is_same = [&](const auto& key) {
+    if (key.first.starts_with("expect.") && key.first.ends_with(".after_heal")) {
+      const auto longest = scenario::parse_duration(key.second);
+      return longest && text == "recovery <= " + scenario::format_duration(*longest);
+    }
     if (!key.first.starts_with("expect.") || !key.first.ends_with(kThat)) return false;
     const auto during = keys.find(key.first.substr(0, key.first.size() - kThat.size()) + ".during");
     return verdict::same_expectation(verdict::text_of(key.second, during == keys.end() ? "" : during->second),
@@ -77,6 +81,12 @@ bool same_node_faults(const Keys& before, const scenario::Scenario& now) {
   return node_faults(before) == node_faults(rules_of(now));
 }
 
+bool kills_nodes(const Keys& keys) {
+  return std::ranges::any_of(node_faults(keys), [](const Keys& fault) {
+    return fault.at("kind") == "kill" || fault.at("kind") == "churn";
+  });
+}
+
 std::vector<Change> changes_since(const verdict::Figures& before, const Keys& keys, const report::Result& now,
                                   double error) {
   std::vector<Change> all =
@@ -91,6 +101,13 @@ std::vector<Change> changes_since(const verdict::Figures& before, const Keys& ke
           {.subject = text, .of = Change::Of::expectation, .worse = true, .seed = failing_seed(now, i)});
   }
   return all;
+}
+
+bool set_retry_as_at_first(scenario::Scenario& scenario) {
+  const bool has_initiator = scenario.programs.command.empty() && scenario.publish.entries == 0;
+  if (!has_initiator || scenario::keys_of(*scenario.written).contains("publish.retry")) return false;
+  scenario.publish.retry = false;
+  return true;
 }
 
 }  // namespace hearsay::cli

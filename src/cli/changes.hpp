@@ -21,9 +21,16 @@ Keys rules_of(const scenario::Scenario& scenario);
 /// Whether the faults on nodes are the same as before, apart from their names.
 bool same_node_faults(const Keys& before, const scenario::Scenario& now);
 
+/// Whether one of the faults in `keys` takes nodes down.
+bool kills_nodes(const Keys& keys);
+
 /// Returns all comparisons, then the new expectations that do not hold. `before` and `keys` belong to the
 /// scenario before the change. For `error` see verdict::changes.
 std::vector<verdict::Change> changes_since(const verdict::Figures& before, const Keys& keys,
                                            const report::Result& now, double error);
+
+/// Turns `publish.retry` off, as the first release had it, so that results can be compared with its results.
+/// Returns false, and does nothing, if the scenario sets that key itself or has no initiator.
+bool set_retry_as_at_first(scenario::Scenario& scenario);
 
 }  // namespace hearsay::cli

@@ -17,6 +17,7 @@
 #include "cli/held_to.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
+#include "cli/other_hearsay.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/variants.hpp"
@@ -41,16 +42,17 @@ constexpr std::uint32_t kRunsInRealTime = 50;
 const std::set<std::string> kNoKeys = {
     "name", "seed", "world", "cluster.nodes", "cluster.commit", "cluster.start_port", "publish.versions"};
 
-std::vector<Work> work_of(const CheckOptions& options) {
+std::vector<Work> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
+                          const CheckOptions& options) {
   std::vector<Work> all;
   std::vector<Problem> problems;
   std::map<std::string, std::string> files;
-  for (Scenario& scenario : load(options.paths, options.overrides)) {
+  for (Scenario& scenario : load(paths, overrides)) {
     const bool simulated = world_named(scenario.world).deterministic;
-    Keys keys = scenario::keys_of(scenario.file, options.overrides.settings());
+    Keys keys = scenario::keys_of(scenario.file, overrides.settings());
     for (const auto& [key, usual] : scenario::keys_of(*scenario.written))  // "KILL" is "kill"
       if (keys.contains(key)) keys[key] = usual;
-    if (options.overrides.loss) keys[kLossKey] = *options.overrides.loss;
+    if (overrides.loss) keys[kLossKey] = *overrides.loss;
     std::erase_if(keys, [](const auto& key) { return kNoKeys.contains(key.first); });
     const auto [first, is_new] = files.emplace(scenario.name, scenario.file);
     if (!is_new)
@@ -123,15 +125,20 @@ Work older(Work work, const CheckOptions& options) {
 }
 
 int judge(std::vector<Work>& all, const CheckOptions& options) {
-  Baseline before;  // of the older program
   const auto measure_one = [&](Work& work) -> std::optional<measure::Outcome> {
-    if (options.against.empty())
+    const bool is_model = work.scenario.programs.command.empty();
+    if (work.against && is_model) {
+      auto before = measure_with(options.against, work.scenario, options.overrides, work.runs, options.jobs);
+      if (!before) return {};
+      hold_to(*std::move(before), options, work);
+    }
+    if (!work.against || is_model)
       return measure(work.scenario, work.runs, options.jobs, options.quiet, work.scenario.name);
     const Work old = older(work, options);
     auto both =
         measure_both(old.scenario, work.scenario, work.runs, options.jobs, options.quiet, work.scenario.name);
     if (!both) return {};
-    work.before = &(before[work.scenario.name] = block_of(old, both->older, options));
+    work.before = block_of(old, both->older, options);
     return std::move(both->newer);
   };
   report::Checks checks;
@@ -216,13 +223,24 @@ void check_storable(const std::vector<Work>& all, const CheckOptions& options) {
   }
 }
 
-void check_against(const CheckOptions& options, const std::vector<Work>& all) {
-  if (!options.baseline.empty() && !options.against.empty())
-    throw InputError("give either --baseline FILE or --against COMMAND, not both");
-  for (const Work& work : all)
-    if (!options.against.empty() && work.scenario.programs.command.empty())
-      throw InputError(work.scenario.file +
-                       ": has no [nodes], and --against only compares programs; use --baseline instead");
+/// The same scenarios, to be compared with --against.
+std::vector<Work> work_against(std::vector<Work> all, const CheckOptions& options) {
+  if (std::ranges::any_of(all, [](const Work& work) { return work.scenario.programs.command.empty(); }))
+    need_hearsay(options.against);
+  for (Work& work : all) work.against = true;
+  return all;
+}
+
+/// Without --world, a model runs in real time if its baseline did.
+void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::vector<Work>& all) {
+  if (options.overrides.world_given) return;
+  Overrides live = options.overrides;
+  live.world = "live";
+  for (Work& work : all) {
+    const auto found = baseline.find(work.scenario.name);
+    if (found != baseline.end() && found->second.world == "live" && work.scenario.world == "sim")
+      work = work_of({work.scenario.file}, live, options).front();
+  }
 }
 
 /// Reports scenarios that are in the baseline but no longer in the folders that are checked.
@@ -236,39 +254,43 @@ void tell_missing(const Baseline& baseline, const std::vector<Work>& all, const 
 }
 
 int check(const CheckOptions& options) {
-  std::vector<Work> all = work_of(options);
-  check_against(options, all);
+  std::vector<Work> all = work_of(options.paths, options.overrides, options);
+  for (const Work& work : all) tell_old_keys(work.scenario);
   std::vector<std::string> files;
-  std::vector<const Scenario*> scenarios;
-  for (const Work& work : all) {
+  for (const Work& work : all)
     files.insert(files.end(), work.scenario.files.begin(), work.scenario.files.end());
-    scenarios.push_back(&work.scenario);
-  }
   std::error_code error;
   for (const std::string& file : files)
     if (std::filesystem::equivalent(file, options.baseline, error))
       throw InputError(options.baseline + ": is a scenario file; give --baseline another file");
-  Baseline baseline;
+  const std::vector<Work> others = options.against.empty() ? std::vector<Work>() : work_against(all, options);
   if (options.update) {
     check_storable(all, options);
-  } else if (options.against.empty()) {
-    baseline = baseline::read(options.baseline);
+  } else if (options.baseline.empty()) {
+    all.clear();
+  } else {
+    const Baseline baseline = baseline::read(options.baseline);
+    follow_worlds(baseline, options, all);
     hold_to(baseline, options, all);
     tell_missing(baseline, all, options);
   }
-  if (!options.baseline.empty()) files.push_back(options.baseline);
+  all.insert(all.end(), others.begin(), others.end());
+  for (const std::string& file : {options.baseline, options.against})
+    if (!file.empty()) files.push_back(file);
   options.outputs.check(files);
   catch_interrupts();
   for (const Work& work : all)
     options.outputs.say_line(fmt::format(
         "{}: seed {}, {} nodes, {} versions, {} runs, {} {}", work.scenario.file, work.scenario.seed,
         work.scenario.cluster.nodes, work.scenario.publish.versions, work.runs,
-        options.update ? "into" : "against", options.against.empty() ? options.baseline : options.against));
+        options.update ? "into" : "against", work.against ? options.against : options.baseline));
   if (options.dry_run) {
     for (const Work& work : all) check_that_it_fits(work.scenario, work.runs);
     return kPass;
   }
-  options.outputs.say(real_time_notice(scenarios, all.front().runs * (options.against.empty() ? 1 : 2)));
+  std::vector<const Scenario*> scenarios;
+  for (const Work& work : all) scenarios.insert(scenarios.end(), work.against ? 2 : 1, &work.scenario);
+  options.outputs.say(real_time_notice(scenarios, all.front().runs));
   return options.update ? update(all, options) : judge(all, options);
 }
 
@@ -292,8 +314,9 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
       ->check(file_given);
   command
       .add_option("--against", options->against,
-                  "Compare with an older program instead of a baseline. This is its command. Only for "
-                  "scenarios with [nodes]")
+                  "Compare with an older program instead of a baseline. For scenarios with [nodes], this is "
+                  "its command. "
+                  "For others, it is the path of another hearsay")
       ->type_name("COMMAND");
   CLI::Option* update = command.add_flag(
       "--update", options->update,
@@ -312,8 +335,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
     options->outputs.add_to(command, format.name, format.summary);
     command.get_option(fmt::format("--{}", format.name))->excludes(update);
   }
-  add_gone(command, "--alpha", "remove it: one command in 10,000 gives a false alarm");
-  add_gone(command, "--max-lag", "remove it: a result is never worse only because the machine was slow");
+  add_old_options(command, options->old);
   update->excludes("--against");
   command.callback([options, &exit_code] {
     if (options->baseline.empty() && options->against.empty()) options->baseline = "baseline.json";

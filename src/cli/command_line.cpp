@@ -74,7 +74,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   add_compare(app, exit_code);
   add_check(app, exit_code, program);
   add_sweep(app, exit_code, program);
-  add_report(app, exit_code);
+  add_report(app, exit_code, program);
   add_limit(app, exit_code);
   add_explain(app, exit_code);
   add_shrink(app, exit_code);
@@ -82,6 +82,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   add_list(app, exit_code);
   add_init(app, exit_code);
   find_examples(app);
+  read_integers_as_decimal(app);
   const int parsed = parse(app, argc, argv);
   return parsed == kPass ? exit_code : parsed;
 }

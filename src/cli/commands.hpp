@@ -17,7 +17,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program);  ///<
 void add_sweep(CLI::App& app, int& exit_code, const std::string& program);
 void add_limit(CLI::App& app, int& exit_code);
 void add_explain(CLI::App& app, int& exit_code);
-void add_report(CLI::App& app, int& exit_code);
+void add_report(CLI::App& app, int& exit_code, const std::string& program);
 void add_up(CLI::App& app, int& exit_code);
 void add_list(CLI::App& app, int& exit_code);
 void add_try(CLI::App& app, int& exit_code);

@@ -142,6 +142,7 @@ int compare(const CompareOptions& options) {
   const std::vector<Variant> all = variants(options.paths, options.overrides, options.grid.rows());
   check(all, options);
   const std::size_t reference = reference_of(all, options.rows.reference);
+  for (const Variant& variant : all) tell_old_keys(variant.scenario);
   catch_interrupts();
   options.rows.outputs.say_line(in_force(all, options));
   std::vector<const scenario::Scenario*> scenarios;
@@ -166,7 +167,6 @@ void add_compare(CLI::App& app, int& exit_code) {
       ->required();
   options->add_measuring_to(command, "row");
   options->rows.add_to(command);
-  add_gone(command, "--max-lag", "remove it: a result is never worse only because the machine was slow");
   command.callback([options, &exit_code] { exit_code = compare(*options); });
 }
 

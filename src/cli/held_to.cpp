@@ -13,6 +13,7 @@
 #include "scenario/text.hpp"
 #include "scenario/units.hpp"
 #include "verdict/change.hpp"
+#include "verdict/comparable.hpp"
 #include "verdict/doubt.hpp"
 
 namespace hearsay::cli {
@@ -32,7 +33,9 @@ bool says_the_same(const std::string& a, const std::string& b) {
 
 void tell_changes(const Block& before, const std::string& program, Work& work) {
   if (before.program != program)
-    work.told.push_back(fmt::format("the baseline was measured by {}, this is {}", before.program, program));
+    work.told.push_back(fmt::format("{} {}, this is {}",
+                                    work.against ? "the other program is" : "the baseline was measured by",
+                                    before.program, program));
   std::set<std::string> names;
   for (const auto& [key, value] : before.keys) names.insert(key);
   for (const auto& [key, value] : work.keys) names.insert(key);
@@ -49,9 +52,9 @@ void tell_changes(const Block& before, const std::string& program, Work& work) {
 }
 
 /// Why it is not sure yet that nothing got worse. Empty if it is sure. Fewer runs than `least` cannot show
-/// any change. `of_programs`: both programs run now, so both can get more runs.
+/// any change.
 std::string not_sure_yet(const Work& work, const std::vector<verdict::Change>& changes, std::uint64_t least,
-                         const measure::Outcome& outcome, bool of_programs) {
+                         const measure::Outcome& outcome) {
   std::vector<std::string> names;
   std::uint64_t runs = least;
   for (const verdict::Change& change : changes) {
@@ -66,7 +69,7 @@ std::string not_sure_yet(const Work& work, const std::vector<verdict::Change>& c
                        report::plural(work.runs, "run"), least);
   const std::string what = fmt::format("not sure yet whether this is worse: {}", fmt::join(names, ", "));
   const std::size_t there = work.before->figures.runs();
-  if (runs <= there || of_programs) return fmt::format("{}; --repeat {} would show it", what, runs);
+  if (runs <= there || work.against) return fmt::format("{}; --repeat {} would show it", what, runs);
   return fmt::format(
       "{}; this needs about {} runs, and the baseline has {}: go back to before the change, and measure with "
       "--update --repeat {}",
@@ -90,14 +93,35 @@ std::vector<std::string> no_longer_held(const Work& work, const verdict::Judgeme
 std::string command_of(const CheckOptions& options) {
   std::string command = program_name() + " check";
   for (const std::string& path : options.paths) command += " " + shell_file(path);
-  command += options.against.empty() ? " --baseline " + shell_file(options.baseline)
-                                     : " --against " + shell_word(options.against);
+  if (!options.baseline.empty()) command += " --baseline " + shell_file(options.baseline);
+  if (!options.against.empty()) command += " --against " + shell_word(options.against);
   command += options.overrides.options();
   return command + (options.repeat ? fmt::format(" --repeat {}", *options.repeat) : "");
 }
 
 std::string commit_rule(const Scenario& scenario) {
   return scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive";
+}
+
+void hold_to(Block before, const CheckOptions& options, Work& work) {
+  const bool is_first = before.method == measure::Method::first;
+  if (is_first && work.keys.contains("publish.retry")) before.keys["publish.retry"] = "false";
+  tell_changes(before, options.program, work);
+  if (is_first && set_retry_as_at_first(work.scenario)) {
+    work.set.emplace_back("publish.retry=false");
+    work.told.emplace_back(
+        "that release never sent a version again, so this check runs with publish.retry = false");
+  }
+  const bool loses = std::ranges::min(before.figures.committed) < before.figures.versions;
+  const std::vector<std::string> left_out = verdict::keep_comparable(
+      before.figures,
+      {before.method, !work.scenario.programs.command.empty(), kills_nodes(before.keys), loses});
+  if (!left_out.empty())
+    work.told.push_back(
+        fmt::format("not compared, since that release measured them otherwise or not at all: {}{}",
+                    fmt::join(left_out, ", "), work.against ? "" : "; --update renews the baseline"));
+  work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.figures.runs()));
+  work.before = std::move(before);
 }
 
 void hold_to(const Baseline& baseline, const CheckOptions& options, std::vector<Work>& all) {
@@ -111,7 +135,7 @@ void hold_to(const Baseline& baseline, const CheckOptions& options, std::vector<
                          quote(scenario.name)));
       continue;
     }
-    work.before = &found->second;
+    hold_to(found->second, options, work);
     const verdict::Figures& before = work.before->figures;
     const auto same = [&](std::string_view what, const auto& then, const auto& now) {
       if (then != now)
@@ -123,8 +147,6 @@ void hold_to(const Baseline& baseline, const CheckOptions& options, std::vector<
     same("cluster.nodes", before.nodes, scenario.cluster.nodes);
     same("cluster.commit", work.before->commit, commit_rule(scenario));
     same("publish.versions", before.versions, scenario.publish.versions);
-    tell_changes(*work.before, options.program, work);
-    work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.runs()));
   }
   if (!problems.empty()) throw InputError(std::move(problems));
 }
@@ -139,15 +161,16 @@ std::vector<std::string> failing(const verdict::Judgement& judgement) {
 
 Checking::Checking(const CheckOptions& options, const std::vector<Work>& all) : options_(options) {
   for (const Work& work : all)
-    if (work.before != nullptr) changes_ += verdict::count_changes(work.before->figures);
+    if (work.before) changes_ += verdict::count_changes(work.before->figures);
 }
 
 report::Check Checking::check(const Work& work, measure::Outcome outcome) const {
   Overrides alone = options_.overrides;
   alone.world = work.scenario.programs.command.empty() ? std::optional(work.scenario.world) : std::nullopt;
   alone.seed.reset();
+  alone.set.insert(alone.set.end(), work.set.begin(), work.set.end());
   report::Check check{.result = {work.scenario, std::move(outcome), {}, command_of(options_)},
-                      .against = options_.against.empty() ? options_.baseline : options_.against,
+                      .against = work.against ? options_.against : options_.baseline,
                       .told = work.told,
                       .show = program_name() + " run " + shell_file(work.scenario.file) +
                               alone.options(true) + " --repeat 1"};
@@ -168,8 +191,7 @@ report::Check Checking::check(const Work& work, measure::Outcome outcome) const 
   }
   for (std::string& line : no_longer_held(work, check.result.judgement))
     check.reasons.push_back(std::move(line));
-  const std::string unsure =
-      not_sure_yet(work, check.changes, verdict::least_runs(error), now, !options_.against.empty());
+  const std::string unsure = not_sure_yet(work, check.changes, verdict::least_runs(error), now);
   if (!unsure.empty()) check.reasons.push_back(unsure);
   check.verdict = check.reasons.empty() ? Verdict::pass : Verdict::inconclusive;
   constexpr std::uint32_t kFew = 200;

@@ -10,6 +10,7 @@
 #include "baseline/baseline.hpp"
 #include "cli/arguments.hpp"
 #include "cli/changes.hpp"
+#include "cli/old_options.hpp"
 #include "cli/output.hpp"
 #include "repeat/at_once.hpp"
 #include "report/check.hpp"
@@ -22,13 +23,14 @@ struct CheckOptions {
   std::vector<std::string> paths;
   Overrides overrides;
   std::string baseline;
-  std::string against;  ///< the command of an older program, instead of a baseline
+  std::string against;  ///< the command of an older program; for a model, the path of another hearsay
   bool update = false;
   std::optional<std::uint32_t> repeat;
   std::uint32_t jobs = repeat::processors();
   bool dry_run = false;
   bool quiet = false;
   Outputs outputs;
+  OldOptions old;
   std::string program;  ///< the version of this program
 };
 
@@ -43,13 +45,19 @@ struct Work {
   scenario::Scenario scenario;
   Keys keys;
   std::uint32_t runs;
-  const baseline::Block* before = nullptr;  ///< null: there is none yet
+  bool against = false;                        ///< it is compared with --against, not with --baseline
+  std::optional<baseline::Block> before = {};  ///< only what can be compared; nothing: there is none yet
   std::vector<std::string> told = {};
+  std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
 };
 
 /// Gives each scenario its baseline. Throws InputError if the two cannot be compared. Notes all other
 /// differences in `told`.
 void hold_to(const baseline::Baseline& baseline, const CheckOptions& options, std::vector<Work>& all);
+
+/// Gives one scenario the results that it is compared with. If an earlier release measured them, leaves out
+/// what had another meaning, and gives the scenario the defaults of that release.
+void hold_to(baseline::Block before, const CheckOptions& options, Work& work);
 
 /// The expectations that fail, whether they held before or not.
 std::vector<std::string> failing(const verdict::Judgement& judgement);

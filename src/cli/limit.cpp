@@ -14,6 +14,7 @@
 #include "cli/interrupt.hpp"
 #include "cli/limit_search.hpp"
 #include "cli/measure.hpp"
+#include "cli/old_options.hpp"
 #include "cli/output.hpp"
 #include "cli/variants.hpp"
 #include "report/comparison_cells.hpp"
@@ -30,6 +31,7 @@ struct LimitOptions {
   std::string loss;
   SearchOptions search;
   Outputs outputs;
+  OldOptions old;
 };
 
 /// Whether the scenario takes this value. Other errors show later, when all rows are read.
@@ -79,12 +81,14 @@ int search(const LimitOptions& options) {
   if (rows.size() != axis.values.size()) throw InputError(options.path + ": limit takes one scenario");
   options.outputs.check(rows.front().scenario.files);
   validate_search(rows, options.search);
+  tell_old_keys(rows.front().scenario);
   catch_interrupts();
   options.outputs.say_line(fmt::format("{}: seed {}, world {}, {} from {} to {}", options.path,
                                        rows.front().scenario.seed, rows.front().scenario.world,
                                        report::short_key(axis.key), rows.front().settings.front().value,
                                        rows.back().settings.front().value));
   SearchOptions search = options.search;
+  search.max_runs = options.old.max_runs.value_or(search.max_runs);
   search.few_runs = !rows.front().scenario.programs.command.empty();
   constexpr std::uint32_t kAboutRuns = 2'000;  // of the whole search
   options.outputs.say(
@@ -121,8 +125,7 @@ void add_limit(CLI::App& app, int& exit_code) {
       ->type_name("CONDITION");
   options->overrides.add_simulated_to(command);
   add_jobs(command, options->search.jobs);
-  add_gone(command, "--max-runs", "remove it: the search makes as many runs as it needs");
-  add_gone(command, "--confidence", "remove it: the answer is right in 19 of 20 searches");
+  add_old_options(command, options->old);
   command.add_flag("--quiet", options->search.quiet, "Do not show progress");
   for (const report::LimitFormat& format : report::limit_formats())
     options->outputs.add_to(command, format.name, format.summary);

@@ -151,9 +151,10 @@ class Search {
   void make_sure() {
     while (!spent()) {
       const std::vector<std::size_t> unknown = stretches().unknown;
-      if (unknown.empty()) return;
       const std::vector<std::size_t> rows = tried_rows();
-      for (const std::size_t i : unknown) measure(least_known_around(rows, i));
+      bool any = false;
+      for (const std::size_t i : unknown) any |= measure(least_known_around(rows, i));
+      if (!any) return;
     }
   }
 
@@ -163,8 +164,7 @@ class Search {
       std::optional<std::size_t> least;
       for (const auto& [row, tried] : tried_)
         if (!is_sure(row) && (!least || tried.runs < tried_.at(*least).runs)) least = row;
-      if (!least) return;
-      measure(*least);
+      if (!least || !measure(*least)) return;
     }
   }
 
@@ -200,8 +200,7 @@ class Search {
     for (const std::size_t end : {begin, begin + near_}) {
       const std::size_t row = row_at(end);
       if (end <= from || end >= to || (leans() && tried_.contains(row) && is_left_open(row))) continue;
-      measure(row);
-      any = true;
+      any |= measure(row);
     }
     return any;
   }
@@ -235,9 +234,7 @@ class Search {
     const auto gap = this->gap();
     const auto [low, high] = gap.value_or(std::pair(tried_.begin()->first, tried_.rbegin()->first));
     for (const std::size_t end : {low, high}) {
-      if (is_sure(end) || is_left_open(end)) continue;
-      measure(end);
-      return true;
+      if (!is_sure(end) && !is_left_open(end) && measure(end)) return true;
     }
     return false;
   }
@@ -250,8 +247,7 @@ class Search {
     for (std::size_t i = 1; i < all.size(); ++i) {
       for (const std::size_t end : {rows[all[i - 1].last], rows[all[i].first]}) {
         if (tried_.at(end).demand.rate.versions() >= kSureVersions) continue;
-        measure(end);
-        few = true;
+        few |= measure(end);
       }
     }
     return few;
@@ -296,7 +292,7 @@ class Search {
   Verdict verdict_at(std::size_t row) const {
     constexpr double kSeemingly = 0.25;
     if (leans() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).leaning();
-    const bool may_seem = !leans() && spent() && !is_sure(row);
+    const bool may_seem = !leans() && (spent() || is_full(row)) && !is_sure(row);
     return may_seem ? tried_.at(row).verdict(kSeemingly) : sure_verdict(row);
   }
 
@@ -324,6 +320,7 @@ class Search {
 
   std::size_t row_at(std::size_t stride) const { return stride * last_ / strides_; }
   std::size_t stride_of(std::size_t row) const { return (row * strides_ + last_ - 1) / last_; }
+  bool is_full(std::size_t row) const { return tried_.at(row).runs >= options_.max_runs; }
   bool spent() const { return work_ >= kMostWork; }
 
   std::string time_left() const {
@@ -337,14 +334,16 @@ class Search {
   }
 
   /// Adds runs to a row: first the usual number, later a quarter more each time. If runs are expensive, it
-  /// begins with two.
-  void measure(std::size_t row) {
+  /// begins with two. Returns false if the row already has the most runs that it may have.
+  bool measure(std::size_t row) {
     constexpr std::uint64_t kLook = 2;
     const std::uint64_t first = first_runs(row);
-    const auto before = tried_.find(row);
-    if (before == tried_.end()) return add_runs(row, options_.few_runs ? std::min(first, kLook) : first);
-    const std::uint64_t runs = before->second.runs;
-    add_runs(row, runs < first ? first - runs : std::max(first, runs / 4));
+    const std::uint64_t runs = tried_.contains(row) ? tried_.at(row).runs : 0;
+    const std::uint64_t usual = runs < first ? first - runs : std::max(first, runs / 4);
+    const std::uint64_t wanted = runs == 0 && options_.few_runs ? std::min(first, kLook) : usual;
+    const std::uint64_t more = std::min(wanted, options_.max_runs - runs);
+    if (more > 0) add_runs(row, more);
+    return more > 0;
   }
 
   /// Every row has its own seeds, so that chance does not affect all rows in the same way.

@@ -3,6 +3,7 @@
 // The search of `hearsay limit`.
 
 #include <cstdint>
+#include <limits>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,7 @@ struct SearchOptions {
   bool quiet = false;
   bool next_fanout = true;  ///< whether to search again with a greater fanout
   bool few_runs = false;    ///< runs are expensive: use at most kRunsOfASearch, for a less exact answer
+  std::uint32_t max_runs = std::numeric_limits<std::uint32_t>::max();  ///< of each row
 };
 
 /// The most runs of a user's program in one search. Runs that have begun may exceed it.

@@ -21,26 +21,27 @@ struct ReportOptions {
   RowOptions rows;
 };
 
-int report_on(const ReportOptions& options) {
+int report_on(const ReportOptions& options, const std::string& program) {
   options.rows.outputs.check(files_of_store(options.path));
   store::Store store(options.path);
   const std::vector<Variant> rows =
       variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
   const std::size_t reference = reference_of(rows, options.rows.reference);
   options.rows.outputs.say_line(headline(store.plan(), rows));
+  for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
   return show(store, rows, reference, options.rows);
 }
 
 }  // namespace
 
-void add_report(CLI::App& app, int& exit_code) {
+void add_report(CLI::App& app, int& exit_code, const std::string& program) {
   auto options = std::make_shared<ReportOptions>();
   CLI::App& command = *app.add_subcommand("report", "Show the results of a sweep");
   command.add_option("store", options->path, "The store of a sweep, finished or not")
       ->type_name("FILE.db")
       ->required();
   options->rows.add_to(command);
-  command.callback([options, &exit_code] { exit_code = report_on(*options); });
+  command.callback([options, program, &exit_code] { exit_code = report_on(*options, program); });
 }
 
 }  // namespace hearsay::cli

@@ -8,9 +8,9 @@
 
 #include "base/errors.hpp"
 #include "cli/annotate.hpp"
-#include "cli/changes.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/print.hpp"
+#include "cli/standing.hpp"
 #include "report/test_suite.hpp"
 #include "scenario/text.hpp"
 #include "verdict/doubt.hpp"
@@ -31,50 +31,6 @@ bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
   return std::all_of(asked.begin(), asked.end(), [&](const std::string& name) {
     return std::find(own.begin(), own.end(), name) != own.end();
   });
-}
-
-/// The subject of the first change for the worse; empty: there is none.
-std::string worse_in(const std::vector<verdict::Change>& changes) {
-  const auto worse = std::ranges::find_if(changes, &verdict::Change::worse);
-  return worse == changes.end() ? "" : worse->subject;
-}
-
-/// A row is not praised for its latency while it seems to lose more.
-bool may_be_worse(const verdict::Change& change) {
-  const bool falls = change.of == verdict::Change::Of::share && change.interval && change.interval->high < 0;
-  return change.worse || change.unsure || falls;
-}
-
-std::vector<verdict::Change> changes_between(const report::Result& one, const report::Result& other,
-                                             double error) {
-  const verdict::Figures before = verdict::figures_of(one.scenario, one.outcome);
-  return changes_since(before, rules_of(one.scenario), other,
-                       error / static_cast<double>(verdict::count_changes(before)));
-}
-
-/// The subject of the first change for the better: it would be worse in the other direction. Fewer
-/// expectations are not an improvement.
-std::string better_in(const report::Result& one, const report::Result& other, double error) {
-  std::vector<verdict::Change> changes = changes_between(other, one, error);
-  std::erase_if(changes, [](const auto& change) { return change.of == verdict::Change::Of::expectation; });
-  return worse_in(changes);
-}
-
-void set_against(std::vector<report::Row>& rows, std::size_t reference) {
-  rows[reference].reference = true;
-  const double error = verdict::kFalseAlarm / static_cast<double>(rows.size() - 1);
-  const report::Result& ours = rows[reference].result;
-  for (report::Row& row : rows) {
-    if (row.reference || ours.outcome.interrupted || row.result.outcome.interrupted) continue;
-    std::vector<verdict::Change> changes = changes_between(ours, row.result, error);
-    const std::string worse = worse_in(changes);
-    const bool is_no_worse = std::ranges::none_of(changes, may_be_worse);
-    const std::string better = is_no_worse ? better_in(ours, row.result, error) : "";
-    row.standing = {std::move(changes)};
-    if (!worse.empty()) row.standing->is = report::Standing::Is::worse;
-    if (!better.empty()) row.standing->is = report::Standing::Is::better;
-    row.standing->in = worse + better;
-  }
 }
 
 std::string settings_of(const report::Row& row) {
@@ -133,6 +89,7 @@ void GridMeasuring::add_measuring_to(CLI::App& command, std::string_view each) {
   add_jobs(command, jobs);
   command.add_flag("--dry-run", dry_run, "Validate everything and start nothing");
   command.add_flag("--quiet", quiet, "Do not show progress");
+  add_old_options(command, old);
 }
 
 std::string GridMeasuring::measuring() const {
@@ -145,8 +102,9 @@ void RowOptions::add_to(CLI::App& command) {
                  "default: the first row")
       ->type_name("FILE|KEY=VALUE");
   command.add_flag("--gate", gate,
-                   "End with exit code 1 if a row is worse than the reference, or with 2 if that is not "
-                   "sure. Without --gate, a worse row does not change the exit code");
+                   "End with exit code 1 if a row is worse than the reference or fails an expectation, or "
+                   "with 2 if it is not "
+                   "sure whether a row is worse. Without --gate, rows do not change the exit code");
   for (const report::ComparisonFormat& format : report::comparison_formats())
     outputs.add_to(command, format.name, format.summary);
 }
@@ -180,6 +138,8 @@ report::Row row_of(const Variant& variant, measure::Outcome outcome, std::option
 
 int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options) {
   if (reference) set_against(comparison.rows, *reference);
+  if (comparison.missing.empty() && options.outputs.any())
+    mark_winner(comparison.rows);  // only files show it
   options.outputs.say(report::to_text(comparison, options.outputs.style()));
   const std::string unsure = not_sure_yet(comparison);
   if (!unsure.empty()) options.outputs.say(unsure + "\n");
@@ -188,6 +148,7 @@ int conclude(report::Comparison comparison, std::optional<std::size_t> reference
   };
   const int exit_code = worse(tell_bugs(comparison), options.outputs.write(text));
   if (!options.gate) return exit_code;
+  for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
   options.outputs.say(annotations_of(report::test_suites(comparison)));
   return worse(exit_code, worse(gate(comparison), unsure.empty() ? kPass : kInconclusive));
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "cli/arguments.hpp"
+#include "cli/old_options.hpp"
 #include "cli/output.hpp"
 #include "cli/variants.hpp"
 #include "repeat/at_once.hpp"
@@ -27,6 +28,7 @@ struct GridMeasuring {
   std::uint32_t jobs = repeat::processors();
   bool dry_run = false;
   bool quiet = false;
+  OldOptions old;
 
   /// Adds these options to `command`. `each` is the command's word for one setting.
   void add_measuring_to(CLI::App& command, std::string_view each);

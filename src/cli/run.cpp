@@ -19,6 +19,8 @@ namespace hearsay::cli {
 namespace {
 
 void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options) {
+  if (options.repeat && options.old.max_runs)
+    throw InputError("--max-runs limits runs that are added; it cannot be combined with --repeat N");
   if (options.outputs.has_trace() && scenarios.size() > 1)
     throw InputError(fmt::format("--trace works with one scenario, not with {}", scenarios.size()));
   if (options.wants_page() && scenarios.size() > 1)
@@ -43,7 +45,8 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
 int run(const RunOptions& options) {
   const std::vector<scenario::Scenario> scenarios = load(options.paths, options.overrides);
   check(scenarios, options);
-  if (options.dry_run) {
+  for (const scenario::Scenario& scenario : scenarios) tell_old_keys(scenario);
+  if (options.dry_run || options.old.plan) {
     for (const scenario::Scenario& scenario : scenarios) {
       options.outputs.say_line(options_in_force(scenario, options));
       jobs_in_force(scenario, options);  // throws if the scenario does not fit in memory
@@ -66,7 +69,8 @@ void add_run(CLI::App& app, int& exit_code) {
   options->overrides.add_loss_to(command);
   add_repeat(command, options->repeat,
              "Run each scenario exactly N times, with seed, seed + 1, …; default: once, or in sim until each "
-             "rate is sure");
+             "rate is sure",
+             &options->until_sure);
   add_jobs(command, options->jobs);
   command.add_flag("--check-determinism", options->check_determinism,
                    "Run twice with each seed, and show the first event that differs; only in sim");
@@ -79,11 +83,7 @@ void add_run(CLI::App& app, int& exit_code) {
     options->outputs.add_to(command, format.name, format.summary);
   options->outputs.add_to(command, "html", kPageSummary);
   options->outputs.add_trace_to(command);
-  add_gone(command, "--max-runs",
-           "remove it: runs are added until each rate is sure. For a fixed number, give --repeat N");
-  add_gone(command, "--plan", "remove it: a result that is not sure yet says how many more runs it takes");
-  add_gone(command, "--alpha", "remove it: a good rate fails at most once in 1,000 commands");
-  add_gone(command, "--max-lag", "remove it: a scenario never fails only because the machine was slow");
+  add_old_options(command, options->old);
   command.callback([options, &exit_code] { exit_code = run(*options); });
 }
 

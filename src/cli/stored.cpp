@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <span>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "cli/arguments.hpp"
 #include "cli/exit_code.hpp"
 #include "repeat/at_once.hpp"
+#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 
@@ -28,6 +30,23 @@ std::string headline(const store::Plan& plan, const std::vector<Variant>& rows) 
                      in_common(rows, plan.repeat));
 }
 
+std::vector<std::string> other_origins(store::Store& store, const std::string& program) {
+  std::map<std::pair<measure::Method, std::string>, std::size_t> rows;
+  for (const store::Origin& origin : store.origins())
+    if (origin.program != program) ++rows[{origin.method, origin.program}];
+  std::vector<std::string> lines;
+  for (const auto& [origin, count] : rows) {
+    const auto& [method, other] = origin;
+    lines.push_back(fmt::format("Another release, {}, measured {} of {} rows.", scenario::escaped(other),
+                                count, store.plan().rows.size()));
+    if (method == measure::Method::first)
+      lines.back() += " So this sweep has publish.retry = false in all rows.";
+    if (method != measure::Method::present)
+      lines.back() += " Its coverage, and its figures of programs, may have another meaning than today.";
+  }
+  return lines;
+}
+
 namespace {
 
 std::string command_from_here(const store::Plan& plan) {
@@ -39,6 +58,7 @@ std::string command_from_here(const store::Plan& plan) {
 /// the user's file.
 report::Row row_of_stored(store::Measured measured, const store::Plan& plan, const Variant& variant) {
   report::Row row = row_of(variant, std::move(measured.outcome), measured.theory, command_from_here(plan));
+  row.method = measured.origin.method;
   for (scenario::Expectation& expectation : row.result.scenario.expectations) expectation.where = {plan.file};
   return row;
 }

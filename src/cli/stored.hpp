@@ -21,6 +21,9 @@ std::vector<std::string> files_of_store(const std::string& path);
 /// "my.toml: 13 rows, seed 1, world sim, 10 versions, 20 runs each", without an end of line.
 std::string headline(const store::Plan& plan, const std::vector<Variant>& rows);
 
+/// One sentence for each program other than `program` that measured rows of the store.
+std::vector<std::string> other_origins(store::Store& store, const std::string& program);
+
 /// Prints and writes the finished rows of a store, as `compare` does. `reference` is the index of
 /// the row that the others are compared with. If rows are missing, says how to go on. The same store always
 /// gives the same text. Returns the exit code. Throws InputError if results are damaged.

@@ -32,6 +32,7 @@ namespace {
 /// on work, not on time, so that every machine gives the same result.
 constexpr std::uint64_t kMostMessagesOfAll = 100'000'000;
 constexpr std::uint32_t kMostRunsOfOne = 1'000'000;
+constexpr std::uint32_t kMostRunsOfAuto = 10'000;  // --repeat auto has no limit on messages
 
 std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptions& options) {
   Overrides alone = options.overrides;
@@ -39,6 +40,8 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
   alone.seed = scenario.seed;
   std::string command = program_name() + " run " + shell_file(scenario.file) + alone.options();
   if (options.repeat) command += fmt::format(" --repeat {}", *options.repeat);
+  if (options.until_sure) command += " --repeat auto";
+  if (options.old.max_runs) command += fmt::format(" --max-runs {}", *options.old.max_runs);
   if (options.check_determinism) command += " --check-determinism";
   if (options.timeout) command += " --timeout " + scenario::format_duration(*options.timeout);
   return command;
@@ -120,18 +123,22 @@ class Suite {
     File trace(nullptr, &std::fclose);
     if (options_.outputs.has_trace()) {
       trace = options_.outputs.open_trace();
-      const auto first_seed = asked > 1 ? std::optional(scenario.seed) : std::nullopt;
+      const auto first_seed = asked > 1 || options_.until_sure ? std::optional(scenario.seed) : std::nullopt;
       run = traced(run, {trace.get(), options_.outputs.trace_name()}, first_seed);
     }
     if (options_.check_determinism) run = checked(run, world.run);
-    const bool adds = !options_.repeat && world.deterministic && trace == nullptr &&
-                      !options_.check_determinism && verdict::count_rates(scenario) > 0;
+    const bool is_cheap = world.deterministic && trace == nullptr && !options_.check_determinism;
+    const bool adds =
+        !options_.repeat && (is_cheap || options_.until_sure) && verdict::count_rates(scenario) > 0;
     if (!adds) return repeat::run_all(scenario, asked, jobs, run, watch);
     const std::uint64_t most = kMostMessagesOfAll / scenarios_.size();
     const repeat::Enough enough = [&](const measure::Outcome& merged) {
-      return merged.messages.sent >= most || verdict::rates_decided(scenario, merged, rates_);
+      return (!options_.until_sure && merged.messages.sent >= most) ||
+             verdict::rates_decided(scenario, merged, rates_);
     };
-    return repeat::run_all(scenario, kMostRunsOfOne, jobs, run, watch, enough);
+    const std::uint32_t runs =
+        options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
+    return repeat::run_all(scenario, runs, jobs, run, watch, enough);
   }
 
   void conclude(report::Result& result) {

@@ -7,6 +7,7 @@
 
 #include "base/time.hpp"
 #include "cli/arguments.hpp"
+#include "cli/old_options.hpp"
 #include "cli/output.hpp"
 #include "repeat/at_once.hpp"
 #include "scenario/scenario.hpp"
@@ -18,6 +19,8 @@ struct RunOptions {
   std::vector<std::string> paths;
   Overrides overrides;
   std::optional<std::uint32_t> repeat;  ///< nothing: in `sim`, runs are added until each rate is sure
+  bool until_sure = false;              ///< --repeat auto: runs are added in real time too, and with a trace
+  OldOptions old;
   std::uint32_t jobs = repeat::processors();
   bool check_determinism = false;
   bool dry_run = false;

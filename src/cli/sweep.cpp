@@ -18,6 +18,7 @@
 
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
+#include "cli/changes.hpp"
 #include "cli/commands.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
@@ -133,8 +134,9 @@ class Watch final : public repeat::RowWatch {
 
 class Sweep {
  public:
-  Sweep(const SweepOptions& options, const std::vector<Variant>& rows, store::Store& store)
-      : options_(options), rows_(rows), store_(store) {}
+  Sweep(const SweepOptions& options, const std::vector<Variant>& rows, store::Store& store,
+        const std::string& program)
+      : options_(options), rows_(rows), store_(store), program_(program) {}
 
   /// Measures what the store lacks. Returns the exit code.
   int fill() {
@@ -174,12 +176,13 @@ class Sweep {
   }
 
   void keep(std::size_t row, measure::Outcome outcome) {
-    store_.keep(row, {std::move(outcome), theory::commit_chance(rows_[row].scenario)});
+    store_.keep(row, {std::move(outcome), theory::commit_chance(rows_[row].scenario), {program_}});
   }
 
   const SweepOptions& options_;
   const std::vector<Variant>& rows_;
   store::Store& store_;
+  const std::string& program_;
   std::vector<std::size_t> missing_;
 };
 
@@ -200,8 +203,29 @@ std::string sweep_in_force(const store::Plan& plan, const std::vector<Variant>& 
   return line;
 }
 
+/// Whether the store holds a sweep in the scenario's own world, and not in `sim`. The first release had that
+/// default.
+bool continues_in_own_world(const SweepOptions& options) {
+  if (options.overrides.world_given || !std::filesystem::exists(options.store)) return false;
+  Overrides own = options.overrides;
+  own.world.reset();
+  try {
+    const std::string text = scenario::text_in_force(options.path, known(), own.settings());
+    return text != scenario::text_in_force(options.path, known(), options.overrides.settings()) &&
+           text == store::Store(options.store).plan().scenario;
+  } catch (const InputError&) {
+    return false;  // the sweep reports it
+  }
+}
+
+bool has_rows_of_the_first_release(store::Store& store) {
+  return std::ranges::any_of(
+      store.origins(), [](const store::Origin& origin) { return origin.method == measure::Method::first; });
+}
+
 int sweep(const SweepOptions& options, const std::string& program) {
   std::vector<Variant> rows = read_rows(options);
+  tell_old_keys(rows.front().scenario);
   const std::size_t reference = reference_of(rows, options.rows.reference);
   const store::Plan plan = plan_of(options, program, rows);
   if (options.dry_run) {
@@ -216,7 +240,10 @@ int sweep(const SweepOptions& options, const std::string& program) {
   if (store.finished() > 0)
     options.rows.outputs.say(fmt::format("{} of {} rows were measured before{}\n", store.finished(),
                                          rows.size(), unknown_program(rows, options)));
-  const int filled = Sweep(options, rows, store).fill();
+  for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
+  if (has_rows_of_the_first_release(store))
+    for (Variant& row : rows) set_retry_as_at_first(row.scenario);
+  const int filled = Sweep(options, rows, store, program).fill();
   return worse(filled, show(store, rows, reference, options.rows));
 }
 
@@ -237,6 +264,7 @@ void add_sweep(CLI::App& app, int& exit_code, const std::string& program) {
   command.callback([options, program, &exit_code] {
     if (options->store.empty())
       options->store = std::filesystem::path(options->path).filename().replace_extension(".db");
+    if (continues_in_own_world(*options)) options->overrides.world.reset();
     exit_code = sweep(*options, program);
   });
 }

@@ -17,17 +17,26 @@ Json value(const Change& change, double value) {
   return value >= static_cast<double>(kNever) ? Json() : Json(value / kMillisecond);
 }
 
+/// The limits of a difference of shares. If no pair differs, the difference is at most the chance that one
+/// does.
+std::optional<verdict::Interval> limits_of(const Change& change) {
+  if (change.of != Change::Of::share) return {};
+  if (change.interval || change.pairs == 0) return change.interval;
+  const double most = verdict::upper_limit(change.fell + change.rose, change.pairs, kConfidence);
+  return verdict::Interval{-most, most};
+}
+
 Json subject(const Check& check, const Change& change) {
-  const auto limit = [&](double verdict::Interval::*end) {
-    return change.interval && change.of == Change::Of::share ? Json(*change.interval.*end) : Json();
-  };
+  const std::optional<verdict::Interval> limits = limits_of(change);
+  const auto limit = [&](double verdict::Interval::*end) { return limits ? Json(*limits.*end) : Json(); };
+  const auto of_pairs = [&](std::uint64_t count) { return change.pairs > 0 ? Json(count) : Json(); };
   return {{"subject", change.subject},
           {"unit", "run"},
           {"baseline", value(change, change.before)},
           {"now", value(change, change.now)},
-          {"pairs", nullptr},
-          {"worse", nullptr},
-          {"better", nullptr},
+          {"pairs", of_pairs(change.pairs)},
+          {"worse", of_pairs(change.fell)},
+          {"better", of_pairs(change.rose)},
           {"p_value", nullptr},
           {"adjusted_p_value", nullptr},
           {"difference", change.of == Change::Of::share ? Json(change.now - change.before) : Json()},

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/setting.hpp"
+#include "measure/method.hpp"
 #include "report/report.hpp"
 #include "verdict/change.hpp"
 
@@ -28,9 +29,11 @@ struct Row {
   std::optional<double> theory = {};      ///< the exact chance that a version commits, where it is known
   bool reference = false;                 ///< the row that the others are compared with
   std::optional<Standing> standing = {};  ///< nothing if this is the reference, or that was not measured
+  bool winner = false;                    ///< it is better than every other row
+  measure::Method method = measure::Method::present;  ///< a row from a store may have an earlier one
 };
 
-/// Fail if the row is worse than the reference. Its own expectations do not count.
+/// Fail if the row is worse than the reference, or fails an expectation.
 verdict::Verdict verdict_on(const Row& row);
 
 struct Comparison {
@@ -38,6 +41,13 @@ struct Comparison {
   bool by_scenario = false;           ///< the rows come from several files
   std::vector<Missing> missing = {};  ///< rows that could not be measured
 };
+
+/// The limits of the difference between the commit rates of a row and the reference. The row must have a
+/// standing. If the pairs of runs give no limits, they come from the limits of the two rates.
+verdict::Interval difference_limits(const Comparison& comparison, const Row& row);
+
+/// One sentence for each reason why a row fails the gate.
+std::vector<std::string> gate_failures(const Comparison& comparison);
 
 /// A table with a small plot, and an explanation below.
 std::string to_text(const Comparison& comparison, const TextStyle& style);
@@ -55,7 +65,8 @@ std::string to_csv(const Comparison& comparison);
 /// A table as GitHub and GitLab show it.
 std::string to_markdown(const Comparison& comparison);
 
-/// JUnit XML: one suite for each row, with one case that says whether the row is worse than the reference.
+/// JUnit XML: one suite for each row, with a case for each expectation, and one that says whether the row is
+/// worse than the reference.
 std::string to_junit(const Comparison& comparison);
 
 /// A format that `hearsay compare --NAME FILE` writes.

@@ -70,6 +70,21 @@ std::string_view to_string(Standing::Is is) {
   return "undecided";
 }
 
+// Source: R. G. Newcombe, "Interval estimation for the difference between independent proportions",
+// Statistics in Medicine 17 (1998), 873-890. The distances from each rate to its limits are squared and
+// added.
+verdict::Interval difference_limits(const Comparison& comparison, const Row& row) {
+  const verdict::Change& commits = row.standing->changes.front();
+  if (commits.interval) return *commits.interval;
+  const auto reference = std::ranges::find_if(comparison.rows, &Row::reference);
+  if (reference == comparison.rows.end()) return {-1, 1};
+  const verdict::Interval before = verdict::CommitRate(reference->result.outcome).interval();
+  const verdict::Interval now = verdict::CommitRate(row.result.outcome).interval();
+  const double difference = commits.now - commits.before;
+  return {difference - std::hypot(commits.now - now.low, before.high - commits.before),
+          difference + std::hypot(now.high - commits.now, commits.before - before.low)};
+}
+
 std::string named(const std::string& key, const std::string& value) {
   return key == "fault.loss.probability" ? "a loss of " + value : scenario::escaped(key) + " = " + value;
 }

@@ -33,15 +33,15 @@ std::vector<std::string> header(const Comparison& comparison) {
   return names;
 }
 
-void add_standing(const Row& row, std::vector<std::string>& values) {
+void add_standing(const Comparison& comparison, const Row& row, std::vector<std::string>& values) {
   if (!row.standing) {
     values.insert(values.end(), {"", "", "", "", "", row.reference ? "reference" : ""});
     return;
   }
   const verdict::Change& commits = row.standing->changes.front();
   values.push_back(fmt::format("{}", commits.now - commits.before));
-  values.push_back(commits.interval ? fmt::format("{}", commits.interval->low) : "");
-  values.push_back(commits.interval ? fmt::format("{}", commits.interval->high) : "");
+  const verdict::Interval limits = difference_limits(comparison, row);
+  values.insert(values.end(), {fmt::format("{}", limits.low), fmt::format("{}", limits.high)});
   values.insert(values.end(), {"", "", std::string(to_string(row.standing->is))});
 }
 
@@ -59,8 +59,8 @@ std::vector<std::string> values(const Comparison& comparison, const Row& row) {
   all.push_back(summary.latencies.empty() ? "" : fmt::format("{}", summary.coverage));
   all.push_back(fmt::format("{}", summary.per_version));
   all.push_back(or_empty(row.theory));
-  add_standing(row, all);
-  all.emplace_back("");
+  add_standing(comparison, row, all);
+  all.emplace_back(row.winner ? "yes" : "no");
   return all;
 }
 

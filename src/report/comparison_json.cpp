@@ -15,29 +15,28 @@ Json settings(const Row& row) {
   return all;
 }
 
-Json versus_reference(const std::optional<Standing>& standing) {
+Json versus_reference(const Comparison& comparison, const Row& row) {
+  const std::optional<Standing>& standing = row.standing;
   if (!standing) return nullptr;
   const verdict::Change& commits = standing->changes.front();
-  const auto limit = [&](double verdict::Interval::*end) {
-    return commits.interval ? Json(*commits.interval.*end) : Json();
-  };
+  const verdict::Interval limits = difference_limits(comparison, row);
   return {{"commit_rate",
            {{"difference", commits.now - commits.before},
-            {"low", limit(&verdict::Interval::low)},
-            {"high", limit(&verdict::Interval::high)},
+            {"low", limits.low},
+            {"high", limits.high},
             {"confidence", kConfidence}}},
           {"p_value", nullptr},
           {"adjusted_p_value", nullptr},
           {"standing", to_string(standing->is)}};
 }
 
-Json object(const Row& row) {
+Json object(const Comparison& comparison, const Row& row) {
   Json shown = result_object(row.result);
   shown["settings"] = settings(row);
   shown["reference"] = row.reference;
-  shown["versus_reference"] = versus_reference(row.standing);
+  shown["versus_reference"] = versus_reference(comparison, row);
   shown["theory"] = row.theory ? Json({{"commit_rate", *row.theory}}) : Json();
-  shown["winner"] = nullptr;
+  shown["winner"] = row.winner;
   return shown;
 }
 
@@ -45,7 +44,7 @@ Json object(const Row& row) {
 
 std::string to_json(const Comparison& comparison) {
   Json all = Json::array();
-  for (const Row& row : comparison.rows) all.push_back(object(row));
+  for (const Row& row : comparison.rows) all.push_back(object(comparison, row));
   return json_text(all);
 }
 

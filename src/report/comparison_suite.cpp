@@ -1,7 +1,11 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "report/check.hpp"
+#include "report/result_tables.hpp"
 #include "report/test_suite.hpp"
+#include "scenario/text.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -25,19 +29,47 @@ TestCase difference_case(const Row& row, const std::string& command) {
   return shown;
 }
 
+bool fails_the_gate(const verdict::Judged& judged) {
+  return judged.verdict == verdict::Verdict::fail && judged.severity == scenario::Severity::fail;
+}
+
+/// An inconclusive expectation does not stop the gate, so its case only warns.
+TestSuite suite_of_row(const Row& row) {
+  Result result = row.result;
+  result.judgement.verdict = verdict_on(row);
+  for (verdict::Judged& judged : result.judgement.expectations)
+    if (judged.verdict == verdict::Verdict::inconclusive) judged.severity = scenario::Severity::warn;
+  return test_suite(result);
+}
+
 }  // namespace
 
 verdict::Verdict verdict_on(const Row& row) {
   if (row.standing && row.standing->is == Standing::Is::worse) return verdict::Verdict::fail;
   const verdict::Judgement& judgement = row.result.judgement;
+  if (std::ranges::any_of(judgement.expectations, fails_the_gate)) return verdict::Verdict::fail;
   const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
   return sound ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
+}
+
+std::vector<std::string> gate_failures(const Comparison& comparison) {
+  std::vector<std::string> lines;
+  for (const Row& row : comparison.rows) {
+    const auto add = [&](const std::string& why) {
+      lines.push_back(scenario::escaped(title(row) + " " + why));
+    };
+    if (row.standing && row.standing->is == Standing::Is::worse)
+      add("is worse than the reference: " + difference_case(row, "").message);
+    for (const verdict::Judged& judged : row.result.judgement.expectations)
+      if (fails_the_gate(judged)) add(fmt::format("fails {}: {}", in_full(judged), judged.why));
+  }
+  return lines;
 }
 
 std::vector<TestSuite> test_suites(const Comparison& comparison) {
   std::vector<TestSuite> suites;
   for (const Row& row : comparison.rows) {
-    TestSuite suite = compared_suite(row.result, verdict_on(row), row.result.judgement.reasons);
+    TestSuite suite = suite_of_row(row);
     suite.name = title(row);
     for (const Setting& setting : row.settings) suite.properties.emplace_back(setting.key, setting.value);
     if (row.standing) suite.cases.push_back(difference_case(row, row.result.command));

@@ -104,6 +104,8 @@ Json expectation_object(const verdict::Judged& judged) {
   shown["confidence"] = judged.interval ? Json(kConfidence) : Json();
   shown["during"] = judged.during.empty() ? Json() : Json(judged.during);
   shown["severity"] = judged.severity == scenario::Severity::warn ? "warn" : "fail";
+  shown["alpha"] = nullptr;  // released keys stay
+  shown["sequential_test"] = nullptr;
   shown["why"] = judged.why;
   return shown;
 }
@@ -137,7 +139,8 @@ Json served_object(const std::optional<measure::Served>& served) {
 
 Json findings(const std::vector<measure::Finding>& all) {
   Json texts = Json::array();
-  for (const measure::Finding& finding : all) texts.push_back({{"run", finding.run}, {"text", finding.text}});
+  for (const measure::Finding& finding : all)
+    texts.push_back({{"run", finding.run}, {"kind", finding.flaw.kind}, {"text", finding.text}});
   return texts;
 }
 

@@ -30,7 +30,7 @@ class ExpectationReader {
 
   Expectation read(const std::vector<std::string>& phases) {
     read_that();
-    refuse_what_is_gone();
+    for (const char* key : {"confidence", "indifference"}) fields_.ignore(key);
     if (fields_.read("during", phase(phases), expectation_.during))
       expectation_.during_at = fields_.find("during")->where;
     read_after_heal();
@@ -42,11 +42,6 @@ class ExpectationReader {
   }
 
  private:
-  void refuse_what_is_gone() {
-    for (const char* key : {"confidence", "indifference"})
-      if (const Member* member = fields_.find(key)) fields_.refuse(*member, "is no longer needed; remove it");
-  }
-
   void read_that() {
     ValueType<Text> text = placed_text("commit_rate >= 99%");
     Text that;

@@ -50,7 +50,7 @@ void Fields::refuse(const Member& member, const std::string& why, const std::str
 void Fields::finish() const {
   std::vector<std::string_view> meant;
   for (const Member& member : table_.members) {
-    if (accepts_others_ || is_known(member.key)) continue;
+    if (accepts_others_ || is_known(member.key) || std::ranges::count(ignored_, member.key) > 0) continue;
     if (problems_.size() > kMostProblems) return;
     meant.push_back(nearest(member.key, known_));
     const std::string_view path = elsewhere(member.key, label_);

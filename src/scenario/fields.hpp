@@ -40,6 +40,9 @@ class Fields {
   /// Reports `why` about a key, at its value: `"fanout" in [gossip] must be …`.
   void refuse(const Member& member, const std::string& why, const std::string& allowed = {}) const;
 
+  /// Accepts a key of an earlier release that has no effect any more. Errors do not suggest it.
+  void ignore(std::string_view key) { ignored_.push_back(key); }
+
   /// From now on, does not report unknown keys: nobody knows which keys this table takes.
   void accept_others() { accepts_others_ = true; }
 
@@ -64,6 +67,7 @@ class Fields {
   std::string label_;
   std::vector<Problem>& problems_;
   std::vector<std::string_view> known_;
+  std::vector<std::string_view> ignored_;
   std::vector<Missing> missing_;
   bool accepts_others_ = false;
 };

@@ -107,7 +107,7 @@ Figures figures_after(const Figures& before, const scenario::Scenario& scenario,
     const auto pace = before.pace.find(name);
     if (pace == before.pace.end()) continue;
     const double allowed = kLatencyThatMatters * static_cast<double>(pace->second.latency);
-    const double sooner = static_cast<double>(pace->second.latency) / kMessagesThatMatter;
+    const double sooner = static_cast<double>(pace->second.latency) / kLatencyThatMatters;
     figures.pace[name] = {measure::latency(summary, share).value_or(kNever),
                           committed_by(scenario, outcome, static_cast<Duration>(allowed)),
                           count_by_run(outcome, [=](const auto& version) {
@@ -132,6 +132,7 @@ class Comparing {
     Change change{.subject = subject};
     change.before = sum(before) / (most_before * static_cast<double>(before.size()));
     change.now = sum(now) / (most_now * static_cast<double>(now.size()));
+    if (!before_.paired) return add_unpaired(change, before, now, most_before == most_now);
     add(change, [&](std::size_t run) {
       return static_cast<double>(now[run]) / most_now - static_cast<double>(before[run]) / most_before;
     });
@@ -169,15 +170,26 @@ class Comparing {
     for (std::size_t run = 0; run < runs_; ++run) {
       const double by = difference(run);
       differences.add(by);
+      change.fell += by < 0 ? 1 : 0;
+      change.rose += by > 0 ? 1 : 0;
       if (by >= most) continue;
       most = by;
       change.seed = now_.seed + run;
     }
+    change.pairs = runs_;
     change.interval = differences.interval();
     const bool matters = differences.mean() <= -kShareThatMatters;
     change.worse = matters && differences.show_fall(error_);
     change.unsure = matters && !change.worse && differences.show_fall(kUnsure * error_);
     if (change.unsure) change.runs = differences.count_to_show(error_);
+    all_.push_back(std::move(change));
+  }
+
+  /// Counts can be compared only if `same_size`: the runs of both sides have as many versions.
+  void add_unpaired(Change change, const Row& before, const Row& now, bool same_size) {
+    const bool matters = same_size && change.now - change.before <= -kShareThatMatters;
+    change.worse = matters && chance_of_fall(before, now) <= error_;
+    change.seed = now_.seed + static_cast<std::uint64_t>(std::ranges::min_element(now) - now.begin());
     all_.push_back(std::move(change));
   }
 
@@ -192,15 +204,17 @@ class Comparing {
   }
 
   /// Whether all runs together show that more versions committed, that more nodes learned them, or that
-  /// commits came sooner.
+  /// commits came sooner. The gain must be as large as a loss that matters.
   bool gained() const {
-    return rose(before_.committed, now_.committed) || rose(before_.learned, now_.learned) ||
+    const auto versions = static_cast<double>(now_.versions);
+    return rose(before_.committed, now_.committed, versions) ||
+           rose(before_.learned, now_.learned, versions * now_.nodes) ||
            std::ranges::any_of(kPace,
                                [this](const auto& pace) { return is_sooner(pace.first, pace.second); });
   }
 
-  /// Whether clearly more than this share of the versions now commits sooner than this share did before. That
-  /// time was measured in as many runs, so the difference must be twice as large as its margin.
+  /// Whether clearly more than this share of the versions now commits a tenth sooner than this share did
+  /// before. That time was measured in as many runs, so the difference must be twice as large as its margin.
   bool is_sooner(const char* quantile, double share) const {
     const auto pace = now_.pace.find(quantile);
     if (pace == now_.pace.end()) return false;
@@ -213,12 +227,13 @@ class Comparing {
     return interval && 2 * interval->low > differences.mean();
   }
 
-  bool rose(const Row& before, const Row& now) const {
+  /// `most` is the count of a perfect run.
+  bool rose(const Row& before, const Row& now, double most) const {
     Differences differences;
     for (std::size_t run = 0; run < runs_; ++run)
       differences.add(static_cast<double>(now[run]) - static_cast<double>(before[run]));
     const std::optional<Interval> interval = differences.interval();
-    return interval && interval->low > 0;
+    return interval && interval->low > 0 && differences.mean() >= kShareThatMatters * most;
   }
 
   const Figures& before_;
@@ -254,8 +269,10 @@ bool same_expectation(const std::string& one, const std::string& other) {
 std::uint64_t least_runs(double error) { return Differences::least_count(error); }
 
 std::size_t count_changes(const Figures& before) {
-  return 3 + (before.acknowledged.empty() ? 0 : 1) + before.pace.size() + before.within.size() +
-         before.facts.size();
+  std::size_t count = before.pace.size() + before.within.size() + before.facts.size();
+  for (const Row* row : {&before.committed, &before.reached, &before.acknowledged, &before.sent})
+    if (!row->empty()) ++count;
+  return count;
 }
 
 namespace {
@@ -265,8 +282,9 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
   const auto versions_before = static_cast<double>(before.versions);
   const auto versions_now = static_cast<double>(now.versions);
   comparing.share("commit_rate", before.committed, now.committed, versions_before, versions_now);
-  comparing.share("coverage", before.reached, now.reached, versions_before * before.nodes,
-                  versions_now * now.nodes);
+  if (!before.reached.empty())
+    comparing.share("coverage", before.reached, now.reached, versions_before * before.nodes,
+                    versions_now * now.nodes);
   if (!before.acknowledged.empty() && !now.acknowledged.empty())
     comparing.share("acknowledged", before.acknowledged, now.acknowledged, versions_before, versions_now);
   for (const auto& [name, pace] : before.pace) comparing.latency(name, pace, now.pace.at(name));
@@ -277,7 +295,8 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
   for (const auto& [that, row] : before.facts)
     for (const auto& [today, held] : now.facts)
       if (same_expectation(that, today)) comparing.share(that, row, held, 1, 1);
-  comparing.messages(judge_messages && before.nodes == now.nodes && before.versions == now.versions);
+  if (!before.sent.empty())
+    comparing.messages(judge_messages && before.nodes == now.nodes && before.versions == now.versions);
   return std::move(comparing).all();
 }
 

@@ -5,8 +5,8 @@
 // Runs are compared in pairs: each run with the one of the same number before the change. A figure is worse
 // if the difference is significant and large enough to matter. That is 0.1 percentage points for commits,
 // nodes reached and expectations that hold, 10 % for latency, and 1 % for messages. More messages are worse
-// only if they reached no more nodes, and no sooner. A difference that matters but is not significant is
-// `unsure`: then nobody can say that nothing got worse.
+// unless they bring a gain that is itself significant and large enough to matter. A difference that matters
+// but is not significant is `unsure`: then nobody can say that nothing got worse.
 
 #include <map>
 #include <optional>
@@ -23,7 +23,7 @@ namespace hearsay::verdict {
 /// The probability that a command finds a change for the worse although nothing changed.
 inline constexpr double kFalseAlarm = 1.0 / 10'000;
 
-/// The figures of a scenario, run by run.
+/// The figures of a scenario, run by run. An empty row is not known, and is not compared.
 struct Figures {
   using Row = std::vector<std::uint64_t>;  ///< a number for each run
 
@@ -31,7 +31,7 @@ struct Figures {
   struct Pace {
     Duration latency = kNever;
     Row committed = {};
-    Row sooner = {};  ///< now: how many committed in clearly less time than this quantile was before
+    Row sooner = {};  ///< now: how many committed so much sooner than this quantile that it matters
   };
 
   std::uint64_t seed = 0;  ///< of the first run
@@ -45,6 +45,7 @@ struct Figures {
   std::map<std::string, Pace> pace = {};  ///< "p50", "p90" and "p99", unless they fall on a lost version
   std::map<Duration, Row> within = {};    ///< versions committed by the times that expectations judge
   std::map<std::string, Row> facts = {};  ///< by `text_of` the expectation: 1 if it held
+  bool paired = true;  ///< a seed gives the same faults and choices today as it did for these runs
 
   std::size_t runs() const { return committed.size(); }
 };
@@ -68,9 +69,12 @@ struct Change {
   double now = 0;
   std::optional<Interval> interval = {};  ///< of the difference of shares
   bool worse = false;
-  bool unsure = false;     ///< it may be worse, but that is not sure yet
-  std::uint64_t runs = 0;  ///< if unsure: about how many runs would decide it; 0: no number would
-  std::uint64_t seed = 0;  ///< if worse: the seed of the run that shows it most
+  bool unsure = false;      ///< it may be worse, but that is not sure yet
+  std::uint64_t runs = 0;   ///< if unsure: about how many runs would decide it; 0: no number would
+  std::uint64_t seed = 0;   ///< if worse: the seed of the run that shows it most
+  std::uint64_t pairs = 0;  ///< how many pairs of runs were compared; 0: the runs are not pairs
+  std::uint64_t fell = 0;   ///< in how many pairs the run is worse now
+  std::uint64_t rose = 0;   ///< in how many it is better
 };
 
 /// "lost == 0", or "lost == 0 during split".

@@ -123,6 +123,9 @@ Worst worst_of(const Condition& condition, std::span<const Fact> runs) {
   return worst;
 }
 
+/// False for rows of the first stores, which have only the figures of the merged runs.
+bool knows_each_run(const Outcome& outcome) { return outcome.runs == 1 || !outcome.facts.empty(); }
+
 /// What each run shows of one expectation.
 std::vector<Fact> by_run(const Scenario& scenario, std::size_t expectation, const Outcome& outcome) {
   const std::vector<Fact> facts = outcome.facts.empty() ? facts_of(scenario, outcome) : outcome.facts;
@@ -194,7 +197,7 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
 std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
   const bool is_of_programs = condition.metric == Metric::gone || condition.metric == Metric::missing ||
                               condition.metric == Metric::crashes;
-  if (!is_of_programs || !outcome.programs) return "";  // a store does not keep them
+  if (!is_of_programs || !outcome.programs) return "";  // early stores did not keep them
   for (const measure::Finding& finding : findings(condition.metric, *outcome.programs))
     if (finding.run == run) return ": " + finding.text;
   return "";
@@ -222,7 +225,7 @@ std::vector<Fact> facts_of(const Scenario& scenario, const Outcome& run) {
 std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenario, std::size_t expectation,
                                                          const Outcome& outcome, Verdict least) {
   const Condition condition = conditions(scenario).at(expectation);
-  if (condition.is_rate()) return {};
+  if (condition.is_rate() || !knows_each_run(outcome)) return {};
   std::vector<std::uint64_t> held;
   for (const Fact& fact : by_run(scenario, expectation, outcome))
     held.push_back(judge(condition, fact) >= least ? 1 : 0);
@@ -254,7 +257,8 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Conditi
   judged.why =
       condition.metric == Metric::converged ? apart(outcome, worst.run, value) : seen(condition, worst);
   if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);
-  if (outcome.runs > 1) judged.why += fmt::format(" in seed {}", outcome.seed + worst.run);
+  if (outcome.runs > 1 && knows_each_run(outcome))
+    judged.why += fmt::format(" in seed {}", outcome.seed + worst.run);
   if (asked > 1) judged.why += fmt::format(", the worst of {} runs", asked);
   if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(outcome);
   look_at_added_runs(condition, std::span(runs).subspan(asked), judged);

@@ -103,8 +103,8 @@ bool rates_decided(const scenario::Scenario& scenario, const measure::Outcome& o
 /// merged.
 std::vector<measure::Fact> facts_of(const scenario::Scenario& scenario, const measure::Outcome& run);
 
-/// For each run, 1 if the expectation held, else 0. Nothing if the expectation is on a rate. `least` is the
-/// lowest verdict that counts as held.
+/// For each run, 1 if the expectation held, else 0. Nothing if the expectation is on a rate, or if the
+/// outcome has no facts of single runs. `least` is the lowest verdict that counts as held.
 std::optional<std::vector<std::uint64_t>> runs_that_hold(const scenario::Scenario& scenario,
                                                          std::size_t expectation,
                                                          const measure::Outcome& outcome,

@@ -61,9 +61,9 @@ TEST(RefusedBaseline, IsQuotedShortly) {
 
 TEST(RefusedBaseline, OfAForeignSchema) {
   EXPECT_THAT(refusal_of("[]"), HasSubstr("it.json: must be an object, not an array"));
-  EXPECT_THAT(refusal_of("{}"), HasSubstr("it has no \"schema\", which must be \"hearsay/baseline/2\""));
-  EXPECT_THAT(refusal_of(changed("baseline/2", "baseline/1")),
-              HasSubstr("it.json: schema: must be \"hearsay/baseline/2\", not \"hearsay/baseline/1\""));
+  EXPECT_THAT(refusal_of("{}"), HasSubstr("it has no \"schema\", which must be \"hearsay/baseline/3\""));
+  EXPECT_THAT(refusal_of(changed("baseline/3", "baseline/4")),
+              HasSubstr("it.json: schema: \"hearsay/baseline/4\" is of a newer release of Hearsay"));
   EXPECT_THAT(refusal_of("{\"schema\": \"hearsay/result/1\"}"), HasSubstr("not \"hearsay/result/1\""));
 }
 

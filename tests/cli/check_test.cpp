@@ -81,7 +81,10 @@ TEST_F(Check, WhatIsAsItWasPasses) {
     subjects.push_back(subject["subject"]);
     EXPECT_EQ(subject["regression"], false);
     EXPECT_EQ(subject["baseline"], subject["now"]);
+    EXPECT_EQ(subject["pairs"], 100);
+    EXPECT_EQ(subject["worse"], 0);
   }
+  EXPECT_NEAR(subject(result, "commit_rate")["low"].get<double>(), -0.0295, 1e-4) << "0 of 100 pairs differ";
   EXPECT_THAT(subjects, ElementsAre("commit_rate", "coverage", "commit_latency.p50", "commit_latency.p90",
                                     "commit_rate(within = \"600ms\")", "messages.sent"));
   EXPECT_EQ(check({}).exit_code, 0);
@@ -339,9 +342,10 @@ TEST_F(Check, WhatCannotBeComparedIsRefused) {
       {{"--set", "publish.versions=6"}, "publish.versions is 6 and was 5 in "},
       {{"--set", "cluster.commit=\"alive\""}, "cluster.commit is alive and was all in "},
       {{"--set", "name=\"else\""}, "has no scenario called \"else\"; --update adds it"},
-      {{"--alpha", "0.01"}, "--alpha: is no longer needed; remove it"},
+      {{"--alpha", "2"}, "--alpha: takes a share"},
       {{"--repeat", "0"}, "--repeat"},
-      {{"--against", "other"}, "either --baseline FILE or --against COMMAND"},
+      {{"--against", "other"}, "--against other: cannot be started"},
+      {{"--against", "/bin/true"}, "--against /bin/true: is not a hearsay"},
       {{"--update", "--json", "-"}, "--json"},
       {{"--json", baseline_}, "base.json"},
   };
@@ -365,7 +369,7 @@ TEST_F(Check, ABadBaselineIsRefusedBeforeAnythingStarts) {
   refused({}, "base.json:2:13: is not valid JSON");
   refused({"--update"}, "base.json:2:13: is not valid JSON");
   folder_.write("base.json", "{\"schema\": \"else/1\"}");
-  refused({"--update"}, "schema: must be \"hearsay/baseline/2\", not \"else/1\"");
+  refused({"--update"}, "schema: must be \"hearsay/baseline/3\", not \"else/1\"");
   baseline_ = folder_.path("no/base.json");
   refused({"--update"}, "no/base.json: cannot be written");
   baseline_ = folder_.path(".");

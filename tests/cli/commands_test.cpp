@@ -80,7 +80,7 @@ class AllCommands {
     add_compare(app_, exit_code_);
     add_check(app_, exit_code_, "");
     add_sweep(app_, exit_code_, "");
-    add_report(app_, exit_code_);
+    add_report(app_, exit_code_, "hearsay");
     add_limit(app_, exit_code_);
     add_up(app_, exit_code_);
     add_list(app_, exit_code_);

@@ -158,8 +158,41 @@ TEST_F(Compare, AGateHoldsRowsToNewExpectationsToo) {
   const Ended ended = hearsay({"compare", plain, one, "--repeat", "50", "--gate"});
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, HasSubstr("worse: messages.sent <= 9"));
-  EXPECT_EQ(hearsay({"compare", one, one, "--repeat", "50", "--gate"}).exit_code, 0)
-      << "it does not hold in the reference either";
+}
+
+TEST_F(Compare, AGateFailsIfRowsFailAnExpectationThoughNoneIsWorse) {
+  const auto gate = [&](const std::string& expectation) {
+    const std::string one =
+        folder_.write("one.toml", std::string(kFifty) + "expect = [{ " + expectation + " }]\n");
+    return hearsay({"compare", one, one, "--repeat", "20", "--gate", "--junit", folder_.path("it.xml")});
+  };
+  const Ended ended = gate("that = 'messages.sent <= 9'");
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("one fails messages.sent <= 9: it is "));
+  EXPECT_THAT(text_of(folder_.path("it.xml")), AllOf(HasSubstr("name=\"messages.sent &lt;= 9\""),
+                                                     HasSubstr("<failure"), HasSubstr("nothing is worse")));
+  EXPECT_EQ(gate("that = 'messages.sent <= 9', severity = 'warn'").exit_code, 0);
+}
+
+TEST_F(Compare, TheWinnerIsBetterThanEveryOtherRow) {
+  const auto winners = [&](const std::string& losses) {
+    std::vector<bool> all;
+    for (const auto& row :
+         nlohmann::json::parse(compare({"--loss", losses, "--repeat", "30", "--json", "-"}).out))
+      all.push_back(row["winner"].get<bool>());
+    return all;
+  };
+  EXPECT_EQ(winners("60%,0,70%"), std::vector({false, true, false}));
+  EXPECT_EQ(winners("70%,0,0.01%"), std::vector({false, false, false})) << "two rows are as good";
+}
+
+TEST_F(Compare, ADifferenceHasLimitsEvenAfterOneRun) {
+  const auto rows = nlohmann::json::parse(compare({"--loss", "0,1%", "--repeat", "1", "--json", "-"}).out);
+  const auto& rate = rows[1]["versus_reference"]["commit_rate"];
+  ASSERT_EQ(rate["difference"], 0);
+  const double margin = 1 - rows[0]["commit_rate"]["low"].get<double>();
+  EXPECT_DOUBLE_EQ(rate["low"].get<double>(), -margin);
+  EXPECT_DOUBLE_EQ(rate["high"].get<double>(), margin);
 }
 
 // The second row is much worse, but three runs are too few to prove it.

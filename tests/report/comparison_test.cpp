@@ -86,7 +86,7 @@ TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
 TEST(ComparisonCsv, HasOneLineARow) {
   const std::string text = to_csv(three());
   EXPECT_THAT(text, StartsWith("scenario,fault.bad wifi.probability,gossip.fanout,world,runs,"));
-  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,,,reference,\r\n"), HasSubstr(",-0.4,-0.1,,,worse,\r\n")));
+  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,,,reference,no\r\n"), HasSubstr(",-0.4,-0.1,,,worse,no\r\n")));
 }
 
 TEST(ComparisonMarkdown, IsATableWhoseTextIsEscaped) {

@@ -49,10 +49,6 @@ TEST(BadExpectation, SaysWhatIsWrongWithIt) {
            {"that = 'x'\nduring = 'settle'", "10:10: \"during\" in [[expect]] " + during +
                                                  "\"settle\"; known names: \"warmup\" and \"bad wifi\""},
            {"that = 'x'\nduring = 5", "10:10: \"during\" in [[expect]] " + during + "5"},
-           {"that = 'x'\nindifference = 0.95",
-            "10:16: \"indifference\" in [[expect]] is no longer needed; remove it"},
-           {"that = 'x'\nconfidence = 0.95",
-            "10:14: \"confidence\" in [[expect]] is no longer needed; remove it"},
            {"that = 'x'\nseverity = 'warm'",
             "10:12: \"severity\" in [[expect]] must be \"fail\" or \"warn\", not \"warm\"; did you mean "
             "\"warn\"?"},

@@ -9,6 +9,7 @@
 #include <random>
 
 #include "tests/verdict/samples.hpp"
+#include "verdict/comparable.hpp"
 #include "verdict/differences.hpp"
 
 namespace hearsay::verdict {
@@ -138,12 +139,59 @@ TEST(Change, MoreMessagesThatSaveAFewVersionsAreATrade) {
       << "two versions more may be chance";
 }
 
-TEST(Change, MoreMessagesThatSpeedUpTheSlowestAreATrade) {
-  const measure::Outcome faster = runs([](std::uint32_t, measure::Outcome& one) {
-    one.versions.back().committed = one.versions[8].committed;
-    for (measure::VersionRecord& version : one.versions) version.sent = 120;
-  });
-  EXPECT_THAT(worse(runs(), faster), IsEmpty());
+TEST(Change, MoreMessagesThatSpeedUpTheSlowestAreATradeIfThatMatters) {
+  const auto none_slower_than = [](std::size_t slowest) {
+    return runs([slowest](std::uint32_t, measure::Outcome& one) {
+      for (measure::VersionRecord& version : one.versions) {
+        version.committed = std::min(version.committed, one.versions[slowest].committed);
+        version.sent = 120;
+      }
+    });
+  };
+  EXPECT_THAT(worse(runs(), none_slower_than(7)), IsEmpty()) << "p99 falls from 1.9 s to 1.7 s";
+  EXPECT_THAT(worse(runs(), none_slower_than(8)), ElementsAre("messages.sent")) << "only to 1.8 s";
+}
+
+// Forty versions in 80,000 are a sure gain, but only 0.05 points.
+TEST(Change, ASureButTinyGainDoesNotExcuseMoreMessages) {
+  constexpr std::uint32_t kMany = 8'000;
+  const measure::Outcome before = runs(
+      [](std::uint32_t run, measure::Outcome& one) {
+        if (run % 200 == 0) lose(one.versions.back());
+      },
+      kMany);
+  EXPECT_THAT(worse(before, runs(sends(150), kMany)), ElementsAre("messages.sent"));
+}
+
+TEST(Change, RunsThatAreNoPairsAreComparedAsGroups) {
+  const scenario::Scenario scenario = expecting({"lost == 0"});
+  const auto losing = [](std::uint32_t from, std::uint32_t to) {
+    return runs([=](std::uint32_t run, measure::Outcome& one) {
+      if (run >= from && run < to) lose(one.versions.back());
+    });
+  };
+  Figures before = figures_of(scenario, losing(0, 20));
+  keep_comparable(before,
+                  {.method = measure::Method::second, .of_programs = true, .kills = false, .loses = true});
+  const auto found = [&](const measure::Outcome& now) {
+    std::vector<std::string> all;
+    for (const Change& change : changes(before, scenario, now, kAlarm))
+      if (change.worse || change.unsure) all.push_back(change.subject);
+    return all;
+  };
+  EXPECT_THAT(found(losing(100, 125)), IsEmpty());
+  EXPECT_THAT(found(runs(slower_by(2))), IsEmpty());
+  EXPECT_THAT(found(runs(sends(200))), IsEmpty());
+  EXPECT_THAT(found(losing(0, 100)), ElementsAre("commit_rate", "lost == 0"));
+}
+
+// Of the 70 ways to choose four of eight runs, one has all four bad runs, and 16 have three.
+TEST(Change, TheChanceOfAFallIsExact) {
+  using Runs = std::vector<std::uint64_t>;
+  EXPECT_NEAR(chance_of_fall(Runs{1, 1, 1, 1}, Runs{0, 0, 0, 0}), 1.0 / 70, 1e-12);
+  EXPECT_NEAR(chance_of_fall(Runs{9, 8, 7, 2}, Runs{1, 3, 4, 9}), 17.0 / 70, 1e-12);
+  EXPECT_EQ(chance_of_fall(Runs{0, 0, 0, 0}, Runs{1, 1, 1, 1}), 1);
+  EXPECT_EQ(chance_of_fall(Runs{5, 5}, Runs{5, 5}), 1);
 }
 
 // Some quantile is a little lower in most pairs of measurements. That is chance, and no gain.

@@ -1,0 +1,66 @@
+// Baselines that releases wrote.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+#include <iterator>
+#include <string>
+
+#include "base/errors.hpp"
+#include "baseline/baseline.hpp"
+#include "baseline/rows.hpp"
+#include "tests/baseline/blocks.hpp"
+
+namespace hearsay::baseline {
+namespace {
+
+std::string released_text(const std::string& name) {
+  std::ifstream file(HEARSAY_SOURCE_DIR "/tests/support/released/" + name);
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+// The file says "56 1 1 1 38 1 57 1 93 1 50": versions 57, 59, 98, 156 and 250 were lost.
+TEST(ReleasedBaseline, OfSchema1HasTheCommitsOfEachRun) {
+  const Block block = read_text(released_text("baseline-1.json"), "it.json").at("lossy");
+  EXPECT_EQ(block.method, measure::Method::first);
+  EXPECT_EQ(coded(block.figures.committed), "5*10 8 3*10 9 5*10 9 8*10 9 5*10");
+  EXPECT_EQ(coded(block.figures.sent), "5*3030 2430 3*3030 2730 5*3030 2730 8*3030 2730 5*3030");
+  EXPECT_EQ(block.keys.at("fault.loss.probability"), "0.3");
+}
+
+TEST(ReleasedBaseline, OfSchema1IsRefusedIfALineWasChanged) {
+  const auto changed_to = [](const std::string& line) {
+    std::string text = released_text("baseline-1.json");
+    read_text(text.replace(text.find("56 1 1 1 38"), 11, line), "it.json");
+  };
+  using ::testing::HasSubstr;
+  using ::testing::ThrowsMessage;
+  EXPECT_THAT([&] { changed_to("55 2 1 1 38"); },
+              ThrowsMessage<InputError>(HasSubstr("totals.committed: is 295, but the line adds up to 294")));
+  for (const char* line : {"56 1 1 1 39", "56 1 1 1 37", "18446744073709551615 2", "x"})
+    EXPECT_THAT([&] { changed_to(line); },
+                ThrowsMessage<InputError>(HasSubstr("first.committed: does not fit")))
+        << line;
+}
+
+TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
+  for (const char* name : {"baseline-1.json", "baseline-2.json"}) {
+    Baseline all = read_text(released_text(name), name);
+    const Block old = all.at("lossy");
+    all.merge(small_baseline("new"));
+    const Baseline again = read_text(to_text(all), name);
+    EXPECT_EQ(again.at("lossy").earlier, old.earlier);
+    EXPECT_EQ(again.at("lossy").method, old.method);
+    EXPECT_EQ(again.at("lossy").figures.committed, old.figures.committed);
+    EXPECT_EQ(again.at("new").method, measure::Method::present);
+  }
+}
+
+TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
+  const std::string text = released_text("baseline-3.json");
+  EXPECT_EQ(to_text(read_text(text, "it.json")), text);
+}
+
+}  // namespace
+}  // namespace hearsay::baseline
