@@ -24,7 +24,8 @@ room(store     IN front  FOLDER src/store     USES base measure OWNS PkgConfig::
 room(report    IN front  FOLDER src/report    USES base scenario measure verdict OWNS ${json} pugixml::pugixml)
 room(page      IN front  FOLDER src/page      USES base scenario measure faults run report OWNS ${json} ZLIB::ZLIB)
 room(live      IN worlds FOLDER src/live      USES run control page OWNS PkgConfig::EVENT CURL::libcurl)
-room(processes IN worlds FOLDER src/processes USES base scenario measure faults run OWNS ${json})
+room(host      IN worlds FOLDER src/host      USES base)
+room(processes IN worlds FOLDER src/processes USES host base scenario measure faults run OWNS ${json})
 room(cli       IN front  FOLDER src/cli       USES sim live processes repeat theory verdict baseline store report page
                                                    CLI11::CLI11)
 

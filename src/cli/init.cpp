@@ -15,7 +15,7 @@
 #include "cli/ladder.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
-#include "processes/guard.hpp"
+#include "host/guard.hpp"
 #include "processes/programs.hpp"
 #include "scenario/text.hpp"
 
@@ -103,7 +103,7 @@ std::string text_for_program(const InitOptions& options) {
   const std::vector<Rung> rungs = ladder(options.crash || options.rung == "crash", options.seed);
   const auto rung = std::ranges::find(rungs, options.rung, &Rung::name);
   const std::string command = checked_command(options.node);
-  processes::be_guarded();
+  host::be_guarded();
   const processes::Found found = processes::try_out(command);
   if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
   return scenario_of(*rung, command, found.workload, options.seed);

@@ -12,7 +12,7 @@
 #include "cli/worlds.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
-#include "processes/guard.hpp"
+#include "host/guard.hpp"
 #include "protocol/protocols.hpp"
 #include "scenario/text.hpp"
 #include "scenario/units.hpp"
@@ -111,7 +111,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     });
   if (!problems.empty()) throw InputError(std::move(problems));
   if (std::ranges::any_of(scenarios, [](const auto& scenario) { return !scenario.programs.command.empty(); }))
-    processes::be_guarded();
+    host::be_guarded();
   return scenarios;
 }
 

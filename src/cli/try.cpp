@@ -25,7 +25,7 @@
 #include "cli/progress.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/smallest.hpp"
-#include "processes/guard.hpp"
+#include "host/guard.hpp"
 #include "processes/programs.hpp"
 #include "repeat/at_once.hpp"
 #include "report/table.hpp"
@@ -270,7 +270,7 @@ class ProgramTrial {
 
 int try_program(const TryOptions& options) {
   const std::string command = command_of(options.command);
-  processes::be_guarded();
+  host::be_guarded();
   catch_interrupts();
   const processes::Found found = processes::try_out(command);
   if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));

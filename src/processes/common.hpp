@@ -10,7 +10,7 @@
 
 #include "base/errors.hpp"
 #include "base/time.hpp"
-#include "processes/guard.hpp"
+#include "host/guard.hpp"
 #include "scenario/text.hpp"
 
 namespace hearsay::processes {
@@ -49,7 +49,7 @@ class Patience {
 /// A folder for the files of nodes. The destructor removes it.
 class Folder {
  public:
-  Folder() : path_(make_folder()) {}
+  Folder() : path_(host::make_folder()) {}
   ~Folder() {
     std::error_code error;
     std::filesystem::remove_all(path_, error);
@@ -66,7 +66,7 @@ class Folder {
 /// Its destructor ends all processes that nodes started and left behind.
 struct NothingLeft {
   NothingLeft() = default;
-  ~NothingLeft() { end_descendants(); }
+  ~NothingLeft() { host::end_descendants(); }
   NothingLeft(const NothingLeft&) = delete;
   NothingLeft& operator=(const NothingLeft&) = delete;
 };

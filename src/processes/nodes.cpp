@@ -10,26 +10,30 @@
 #include <utility>
 
 #include "processes/maelstrom.hpp"
+#include "processes/times.hpp"
 
 namespace hearsay::processes {
 namespace fs = std::filesystem;
-namespace {
 
 /// Lets a node run. If it cannot have virtual time, the error names the node.
 template <class Act>
-void let(NodeId node, Act act) {
+void Nodes::let(NodeId node, Act act) {
   try {
-    act();
-  } catch (const NotVirtual& why) {
-    throw NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
+    try {
+      act();
+    } catch (const host::NeverPauses&) {
+      if (!times().is_virtual(programs_)) throw;
+      all_[node].process->hangs();
+    }
+  } catch (const host::NotVirtual& why) {
+    throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
   }
 }
 
-}  // namespace
-
 Nodes::Nodes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& chance)
-    : is_virtual_(chance.has_value()), faults_(count) {
+    : programs_(programs), is_virtual_(chance.has_value()), faults_(count) {
   const std::string logs = programs.logs.empty() ? folder_.path() : programs.logs;
+  const host::Command command = {programs.command, programs.folder, programs.environment};
   std::error_code error;
   fs::create_directories(logs, error);
   for (NodeId node = 0; node < count; ++node) {
@@ -38,7 +42,7 @@ Nodes::Nodes(const scenario::Programs& programs, NodeId count, const std::option
     const std::string log = fmt::format("{}/{}.log", logs, name_of(node));
     fs::remove(log, error);
     const std::optional<Key> its_chance = chance ? std::optional(chance->with(node)) : std::nullopt;
-    all_.push_back({.process = std::make_unique<Process>(programs, own, log, its_chance), .folder = own});
+    all_.push_back({.process = std::make_unique<host::Node>(command, own, log, its_chance), .folder = own});
   }
 }
 
@@ -133,7 +137,7 @@ std::vector<NodeId> Nodes::run_next(Duration most) {
   std::vector<NodeId> ran;
   for (NodeId node = 0; node < count(); ++node)
     if (next(node) <= virtual_now_) {
-      Process& process = *all_[node].process;
+      host::Node& process = *all_[node].process;
       let(node,
           [&] { process.run(std::max(clock_of(node), process.next())); });  // never just before it is due
       ran.push_back(node);
@@ -155,7 +159,7 @@ void Nodes::finish(Duration within) {
     try {
       serve(
           10 * kMillisecond, [](NodeId, const std::string&) {}, [](NodeId, const std::string&) {});
-    } catch (const NotVirtual&) {
+    } catch (const host::NotVirtual&) {
       for (const Node& node : all_) node.process->kill();
     }
 }

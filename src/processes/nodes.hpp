@@ -10,8 +10,8 @@
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "host/node.hpp"
 #include "processes/common.hpp"
-#include "processes/process.hpp"
 #include "run/nodes.hpp"
 #include "scenario/scenario.hpp"
 
@@ -21,7 +21,7 @@ namespace hearsay::processes {
 class Nodes {
  public:
   /// With `chance` the programs run in virtual time, and `chance` gives their random numbers. Then every
-  /// function that lets them run may throw NotVirtual.
+  /// function that lets them run may throw host::NotVirtual.
   Nodes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& chance);
 
   /// The time since construction. Virtual time advances only in `serve`.
@@ -70,16 +70,19 @@ class Nodes {
  private:
   enum class State { down, starting, up };
   struct Node {
-    std::unique_ptr<Process> process;
+    std::unique_ptr<host::Node> process;
     std::string folder;
     State state = State::down;
   };
 
+  template <class Act>
+  void let(NodeId node, Act act);
   Tick next(NodeId node) const;
   Tick clock_of(NodeId node) const;
   std::vector<NodeId> run_next(Duration most);
   std::vector<NodeId> wait(Duration most) const;
 
+  scenario::Programs programs_;
   bool is_virtual_;
   Tick virtual_now_ = 0;
   int at_once_ = 0;  // how often nodes have run since time last advanced

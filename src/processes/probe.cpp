@@ -7,9 +7,9 @@
 #include <csignal>
 #include <string>
 
+#include "host/node.hpp"
 #include "processes/common.hpp"
 #include "processes/maelstrom.hpp"
-#include "processes/process.hpp"
 #include "processes/programs.hpp"
 #include "scenario/units.hpp"
 
@@ -24,7 +24,7 @@ constexpr int kMostNonsense = 1'000;  // lines
 class Probe {
  public:
   explicit Probe(const std::string& command)
-      : command_(command), process_({.command = command}, folder_.path(), folder_.path() + "/log") {}
+      : command_(command), process_({.line = command}, folder_.path(), folder_.path() + "/log") {}
 
   Found find() {
     if (!start()) return {.why_not = why_silent()};
@@ -123,7 +123,7 @@ class Probe {
 
   std::string command_;
   Folder folder_;
-  Process process_;
+  host::Node process_;
   std::int64_t last_id_ = 0;
   Json answer_;
   Store store_;

@@ -37,7 +37,7 @@ constexpr std::size_t kMostShown = 100;  // of a wrong name
 class World final : private faults::NodeControl {
  public:
   /// If `transcript` is not null, time is virtual, and `transcript` gets what nodes write. Then a run may
-  /// throw NotVirtual.
+  /// throw host::NotVirtual.
   World(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript)
       : scenario_(scenario),
         transcript_(transcript),
@@ -318,12 +318,12 @@ class World final : private faults::NodeControl {
   void crashed(NodeId node, const std::string& how) {
     const std::string log = nodes_.last_words(node);
     if (transcript_ != nullptr && log.find("no new privileges") != std::string::npos)
-      throw NotVirtual("it runs sudo");
+      throw host::NotVirtual("it runs sudo");
     if (!runs_) throw CannotRun(fmt::format("node {} {} before it answered \"init\"{}", node, how, log));
     found_.crashes.push_back(
         {.text = fmt::format("node {} {} at {}{}{}", node, how,
                              scenario::format_duration(now() / 1000 * 1000), last_messages_.text(node), log),
-         .flaw = how == Process::kHangs ? kHang : kCrash});
+         .flaw = how == host::Node::kHangs ? kHang : kCrash});
     if (is_up(node)) note_down(node);
   }
 

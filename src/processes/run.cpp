@@ -5,8 +5,8 @@
 #include <mutex>
 #include <shared_mutex>
 
+#include "host/program.hpp"
 #include "processes/common.hpp"
-#include "processes/program.hpp"
 #include "processes/programs.hpp"
 #include "processes/run_once.hpp"
 #include "processes/times.hpp"
@@ -54,7 +54,7 @@ measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer
       measure::Outcome outcome = run_in_virtual_time(scenario, observer);
       times().had_virtual(scenario);
       return outcome;
-    } catch (const NotVirtual& why) {
+    } catch (const host::NotVirtual& why) {
       times().needs_real(scenario, why.what());
     }
   if (beside_others) {

@@ -8,8 +8,8 @@
 namespace hearsay::processes {
 
 /// Runs the programs of a scenario. If `transcript` is null, time is real. Else time is virtual, `transcript`
-/// gets what nodes write, and this throws NotVirtual if a program cannot have virtual time. Throws CannotRun
-/// if a program does not answer "init".
+/// gets what nodes write, and this throws host::NotVirtual if a program cannot have virtual time. Throws
+/// CannotRun if a program does not answer "init".
 measure::Outcome run_once(const scenario::Scenario& scenario, run::Observer& observer,
                           Transcript* transcript);
 

@@ -36,7 +36,7 @@ std::vector<Line> written_by(const std::string& command, std::uint64_t seed = 1)
   const std::string own = folder.path() + "/n0";
   std::filesystem::create_directory(own);
   const std::string log = folder.path() + "/log";
-  Process process({.command = command}, own, log, Key(seed, "test"));
+  host::Node process({.line = command}, own, log, Key(seed, "test"));
   std::vector<Line> lines;
   Tick now = 0;
   process.start(now);
@@ -254,7 +254,7 @@ TEST(EventLog, TellsThePublishOfAVersionFirst) {
 std::string refusal_of(const std::string& program) {
   try {
     written_by(python(program));
-  } catch (const NotVirtual& why) {
+  } catch (const host::NotVirtual& why) {
     return why.what();
   }
   return "";

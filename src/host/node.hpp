@@ -8,24 +8,30 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/random.hpp"
 #include "base/time.hpp"
-#include "processes/supervisor.hpp"
-#include "scenario/scenario.hpp"
+#include "host/supervisor.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
+
+/// How a node starts.
+struct Command {
+  std::string line;                           ///< for a shell
+  std::string folder = {};                    ///< where it starts; empty: where Hearsay was started
+  std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
+};
 
 /// A node: a program of the user that reads lines and writes lines. Its standard error goes to a file.
-class Process {
+class Node {
  public:
   /// `folder` belongs to the node: NODE_DIR tells the program its path. With `chance` the program runs in
   /// virtual time, and `chance` gives its random numbers.
-  Process(const scenario::Programs& program, std::string folder, std::string log,
-          std::optional<Key> chance = {});
-  ~Process();
-  Process(const Process&) = delete;
-  Process& operator=(const Process&) = delete;
+  Node(const Command& command, std::string folder, std::string log, std::optional<Key> chance = {});
+  ~Node();
+  Node(const Node&) = delete;
+  Node& operator=(const Node&) = delete;
 
   /// Throws CannotRun if no process can be started. In virtual time the program starts at `now`, and runs
   /// until it waits; then this may also throw NotVirtual.
@@ -46,6 +52,9 @@ class Process {
   /// at `now` until it waits; throws NotVirtual.
   Tick next() const { return !runs() ? kNever : has_news_ ? 0 : supervisor_->next(); }
   void run(Tick now);
+
+  /// Call this after `run` threw NeverPauses, if that is a bug of the program. `serve` then reports it.
+  void hangs() { hangs_ = has_news_ = true; }
 
   /// Sends a line. Keeps it while the program does not read.
   void send(std::string_view line);
@@ -83,7 +92,7 @@ class Process {
   void make_room();
   std::string reap();
 
-  scenario::Programs program_;
+  Command command_;
   std::string folder_;
   std::string log_;
   pid_t process_ = 0;
@@ -98,4 +107,4 @@ class Process {
   bool hangs_ = false;     // it computes without a pause
 };
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -10,7 +10,7 @@
 #include <limits>
 #include <optional>
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 class Program;
 
@@ -65,4 +65,4 @@ struct Thread {
   std::uint64_t argument(int which) const { return call.data.args[which]; }
 };
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -1,4 +1,4 @@
-#include "processes/file_waits.hpp"
+#include "host/file_waits.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -14,12 +14,12 @@
 #include <mutex>
 #include <vector>
 
-#include "processes/launch.hpp"
-#include "processes/program.hpp"
-#include "processes/system_calls.hpp"
-#include "processes/virtual_clock.hpp"
+#include "host/launch.hpp"
+#include "host/program.hpp"
+#include "host/system_calls.hpp"
+#include "host/virtual_clock.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 constexpr int kNone = -1;
@@ -203,4 +203,4 @@ void tell_no_file_is_ready(const Thread& thread) {
   tell_time_left(thread, call, 0);
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

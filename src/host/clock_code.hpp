@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 /// New code for the function at `offset` in the vDSO.
 struct Replacement {
@@ -21,4 +21,4 @@ struct Replacement {
 std::vector<Replacement> clock_code(std::uint64_t address);
 inline constexpr int kClockBits = 54;
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -2,9 +2,9 @@
 
 // System calls that wait until files are ready: read, poll, select, epoll and the like.
 
-#include "processes/thread.hpp"
+#include "host/thread.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 /// The timeout of the thread's call. kForever: it waits until a file is ready.
 Nanos most_wait(const Thread& thread);
@@ -26,4 +26,4 @@ std::optional<std::int64_t> end_select(const Thread& thread, Nanos left);
 /// Writes the result "no file is ready" into the thread's memory, as the kernel does after a timeout.
 void tell_no_file_is_ready(const Thread& thread);
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

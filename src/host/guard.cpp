@@ -1,4 +1,4 @@
-#include "processes/guard.hpp"
+#include "host/guard.hpp"
 
 #include <errno.h>
 #include <signal.h>
@@ -20,7 +20,7 @@
 
 #include "base/errors.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 volatile sig_atomic_t guarded = 0;  // the process that is guarded
@@ -135,4 +135,4 @@ void end_descendants() {
   }
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

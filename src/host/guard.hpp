@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 /// Forks, and returns in the child. This process becomes the guard: it waits for the child, passes signals on
 /// to it, kills all processes that the child left behind, and ends as the child did. So nothing is left if
@@ -18,4 +18,4 @@ std::string make_folder();
 /// Kills all descendants of this process, even those that detached from their parents.
 void end_descendants();
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -18,12 +18,12 @@
 #include <string>
 #include <utility>
 
-#include "processes/file_waits.hpp"
-#include "processes/supervisor.hpp"
-#include "processes/system_calls.hpp"
-#include "processes/virtual_clock.hpp"
+#include "host/file_waits.hpp"
+#include "host/supervisor.hpp"
+#include "host/system_calls.hpp"
+#include "host/virtual_clock.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 const std::vector<Supervisor::TrappedCall>& Supervisor::table() {
   static const std::vector<TrappedCall> table = {
@@ -404,4 +404,4 @@ Answer Supervisor::reach_outside(Thread& thread) {
   }
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

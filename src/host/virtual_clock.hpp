@@ -3,9 +3,9 @@
 #include <sys/time.h>
 #include <time.h>
 
-#include "processes/thread.hpp"
+#include "host/thread.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 /// What the clocks of all programs show at time 0 of the run: the machine has been up for some minutes, and
 /// the date is 2026-01-01.
@@ -22,4 +22,4 @@ constexpr Nanos nanos(const timeval& time) { return time.tv_sec * kNanosInSecond
 constexpr timespec timespec_of(Nanos time) { return {time / kNanosInSecond, time % kNanosInSecond}; }
 constexpr timeval timeval_of(Nanos time) { return {time / kNanosInSecond, time % kNanosInSecond / 1000}; }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -1,11 +1,11 @@
-#include "processes/clock_code.hpp"
+#include "host/clock_code.hpp"
 
 #include <elf.h>
 #include <sys/auxv.h>
 
 #include <string_view>
 
-#include "processes/virtual_clock.hpp"
+#include "host/virtual_clock.hpp"
 
 // clock_gettime(%edi, %rsi). After the code comes what `Data` has.
 extern "C" const char hearsay_look[], hearsay_look_end[];
@@ -54,7 +54,7 @@ hearsay_look_end:
 const char hearsay_look[1] = {}, hearsay_look_end[1] = {};
 #endif
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 struct Data {
@@ -101,4 +101,4 @@ std::vector<Replacement> clock_code(std::uint64_t address) {
   return all;
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "processes/thread.hpp"
+#include "host/thread.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 /// The program cannot run in virtual time, on this machine or at all; what() says why. It can still run in
 /// real time.
@@ -107,4 +107,4 @@ std::vector<pid_t> children_of(pid_t process);
 /// The value of `key` in /proc/THREAD/status.
 std::string status_of(pid_t thread, const std::string& key);
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -33,10 +33,10 @@
 
 #include "base/random.hpp"
 #include "base/time.hpp"
-#include "processes/program.hpp"
-#include "processes/thread.hpp"
+#include "host/program.hpp"
+#include "host/thread.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 /// Runs one node: a process, and all that it starts.
 class Supervisor {
@@ -164,4 +164,4 @@ class Supervisor {
   std::size_t last_look_ = 0;          // the thread that `look_again` last let go on
 };
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -1,4 +1,4 @@
-#include "processes/program.hpp"
+#include "host/program.hpp"
 
 #include <elf.h>
 #include <errno.h>
@@ -18,9 +18,9 @@
 #include <string_view>
 
 #include "base/errors.hpp"
-#include "processes/clock_code.hpp"
+#include "host/clock_code.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 /// A value from the auxiliary vector, which the kernel gives to each new program.
@@ -133,4 +133,4 @@ std::string status_of(pid_t thread, const std::string& key) {
   return "";
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -5,7 +5,7 @@
 
 #include <sys/types.h>
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 class TrappedStart {
  public:
@@ -26,4 +26,4 @@ class TrappedStart {
   int ends_[2];  // a pipe through which the new process reports success or an error
 };
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -1,4 +1,4 @@
-#include "processes/launch.hpp"
+#include "host/launch.hpp"
 
 #include <errno.h>
 #include <fmt/format.h>
@@ -15,7 +15,7 @@
 
 #include "base/errors.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 constexpr std::string_view kNodeDir = "NODE_DIR=";
@@ -130,4 +130,4 @@ Launch with_folder(Launch launch, const std::string& folder) {
   return launch;
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

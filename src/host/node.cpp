@@ -1,4 +1,4 @@
-#include "processes/process.hpp"
+#include "host/node.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -22,12 +22,10 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "processes/launch.hpp"
-#include "processes/times.hpp"
-#include "processes/trapped_start.hpp"
-#include "scenario/text.hpp"
+#include "host/launch.hpp"
+#include "host/trapped_start.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 void close_once(int& descriptor) {
@@ -36,14 +34,20 @@ void close_once(int& descriptor) {
   descriptor = -1;
 }
 
+std::string in_quotes(const std::string& word) {
+  std::string text = "'";
+  for (const char letter : word) text += letter == '\'' ? "'\\''" : std::string(1, letter);
+  return text + "'";
+}
+
 /// The shell script that starts the program. If the command is a single program, that replaces the shell;
 /// then it may begin with A=b.
-std::string script_of(const scenario::Programs& program, const std::string& folder) {
-  std::string script = "export NODE_DIR=" + scenario::shell_word(folder);
-  for (const std::string& variable : program.environment) script += " " + scenario::shell_word(variable);
-  if (!program.folder.empty()) script += "; cd " + scenario::shell_word(program.folder) + " || exit";
-  const bool is_one = program.command.find_first_of(";&|<>()\n") == std::string::npos;
-  return script + (is_one ? "; exec env " : "; ") + program.command;
+std::string script_of(const Command& command, const std::string& folder) {
+  std::string script = "export NODE_DIR=" + in_quotes(folder);
+  for (const std::string& variable : command.environment) script += " " + in_quotes(variable);
+  if (!command.folder.empty()) script += "; cd " + in_quotes(command.folder) + " || exit";
+  const bool is_one = command.line.find_first_of(";&|<>()\n") == std::string::npos;
+  return script + (is_one ? "; exec env " : "; ") + command.line;
 }
 
 /// Skips wrappers, such as pyenv's python3, which run dozens of programs before the real one. The first node
@@ -76,17 +80,16 @@ Shortcuts& shortcuts() {
 
 }  // namespace
 
-Process::Process(const scenario::Programs& program, std::string folder, std::string log,
-                 std::optional<Key> chance)
-    : program_(program), folder_(std::move(folder)), log_(std::move(log)), chance_(chance) {}
+Node::Node(const Command& command, std::string folder, std::string log, std::optional<Key> chance)
+    : command_(command), folder_(std::move(folder)), log_(std::move(log)), chance_(chance) {}
 
-Process::~Process() { kill(); }
+Node::~Node() { kill(); }
 
 /// The script may give each node something of its own, such as a random folder or a name. To see that, it
 /// runs again with other random numbers and another folder.
-void Process::start(Tick now) {
+void Node::start(Tick now) {
   launch(now);
-  const std::string script = script_of(program_, "");
+  const std::string script = script_of(command_, "");
   if (!supervisor_ || !supervisor_->is_left_by_others() || shortcuts().knows(script)) return;
   const std::optional<Launch> first = launch_of(process_, folder_);
   if (!first) return;
@@ -102,17 +105,12 @@ void Process::start(Tick now) {
   launch(now);
 }
 
-void Process::run(Tick now) {
+void Node::run(Tick now) {
   has_news_ = false;
-  try {
-    supervisor_->run(now);
-  } catch (const NeverPauses&) {
-    if (!times().is_virtual(program_)) throw;
-    hangs_ = has_news_ = true;
-  }
+  supervisor_->run(now);
 }
 
-void Process::launch(Tick now) {
+void Node::launch(Tick now) {
   std::unique_lock lock(new_process());
   int in[2];
   int out[2];
@@ -127,10 +125,10 @@ void Process::launch(Tick now) {
   // A script may start a node that finds files in its folder in another way.
   std::error_code removed;
   const bool is_first = trapped && std::filesystem::is_empty(folder_, removed);
-  const std::optional<Launch> shortcut = is_first ? shortcuts().find(script_of(program_, "")) : std::nullopt;
-  process_ = processes::start(
-      shortcut ? with_folder(*shortcut, folder_) : launch_of_script(script_of(program_, folder_)),
-      {in[0], out[1], log}, trapped.get());
+  const std::optional<Launch> shortcut = is_first ? shortcuts().find(script_of(command_, "")) : std::nullopt;
+  process_ =
+      host::start(shortcut ? with_folder(*shortcut, folder_) : launch_of_script(script_of(command_, folder_)),
+                  {in[0], out[1], log}, trapped.get());
   for (const int descriptor : {in[0], out[1], log}) close(descriptor);
   if (!trapped) return;
   const int listener =
@@ -142,12 +140,12 @@ void Process::launch(Tick now) {
   has_news_ = true;  // its output, or how it ended, is to be read
 }
 
-void Process::signal(int number) const {
+void Node::signal(int number) const {
   if (process_ > 0) ::kill(-process_, number);
 }
 
 /// A program that runs as another user is left behind. It may end when nobody writes to it.
-void Process::kill() {
+void Node::kill() {
   signal(SIGKILL);
   supervisor_.reset();
   const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;
@@ -158,18 +156,18 @@ void Process::kill() {
   unread_.clear();
 }
 
-void Process::end_input() {
+void Node::end_input() {
   close_once(input_);
   has_news_ = true;
 }
 
-void Process::send(std::string_view line) {
+void Node::send(std::string_view line) {
   if (input_ < 0 || unsent_.size() > kMostUnsent) return;
   unsent_.append(line).push_back('\n');
   write_on();
 }
 
-void Process::write_on() {
+void Node::write_on() {
   std::size_t written = 0;
   while (written < unsent_.size()) {
     const ssize_t more = write(input_, unsent_.data() + written, unsent_.size() - written);
@@ -181,7 +179,7 @@ void Process::write_on() {
 }
 
 /// Reads the available output, but not for ever. Returns false if the program has closed its output.
-bool Process::read_on() {
+bool Node::read_on() {
   constexpr int kMostReads = 16;
   constexpr ssize_t kFull = 32'768;  // from here on, the program may wait for room
   std::array<char, 65'536> room;
@@ -196,12 +194,12 @@ bool Process::read_on() {
 }
 
 /// Reads the output, so that a program which writes more than a pipe holds can go on.
-void Process::make_room() {
+void Node::make_room() {
   read_on();
   if (unread_.size() > 8 * kMostLine) throw NotVirtual("it writes without a pause");
 }
 
-std::string Process::serve(const std::function<void(std::string_view)>& heard) {
+std::string Node::serve(const std::function<void(std::string_view)>& heard) {
   if (std::exchange(hangs_, false)) {
     kill();
     return std::string(kHangs);
@@ -226,7 +224,7 @@ std::string Process::serve(const std::function<void(std::string_view)>& heard) {
 
 /// Call this when the program closed its output. Waits briefly for its exit, else kills it. Returns how it
 /// ended.
-std::string Process::reap() {
+std::string Node::reap() {
   int status = 0;
   for (int waits = 0; waits < 100 && waitpid(process_, &status, WNOHANG) == 0; ++waits) {
     if (waits == 99) {
@@ -243,7 +241,7 @@ std::string Process::reap() {
   return fmt::format("exited with status {}", WEXITSTATUS(status));
 }
 
-Duration Process::work() const {
+Duration Node::work() const {
   std::ifstream file(fmt::format("/proc/{}/stat", process_));
   std::string text;
   std::getline(file, text);
@@ -258,7 +256,7 @@ Duration Process::work() const {
   return std::accumulate(std::begin(ticks), std::end(ticks), Duration{0}) * kSecond / sysconf(_SC_CLK_TCK);
 }
 
-int Process::port() const {
+int Node::port() const {
   const std::string folder = fmt::format("/proc/{}/", process_);
   std::set<std::string> sockets;
   std::error_code error;
@@ -281,7 +279,7 @@ int Process::port() const {
 }
 
 /// Skips indented lines, where runtimes write the stack trace of an error, and the version line of Node.js.
-std::string Process::last_words() const {
+std::string Node::last_words() const {
   std::ifstream file(log_);
   std::string last;
   for (std::string line; std::getline(file, line);) {
@@ -294,4 +292,4 @@ std::string Process::last_words() const {
   return last.substr(0, kMost);
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

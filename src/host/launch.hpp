@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "processes/trapped_start.hpp"
+#include "host/trapped_start.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 
 /// How a program is started.
 struct Launch {
@@ -42,4 +42,4 @@ std::optional<Launch> launch_of(pid_t process, const std::string& folder);
 /// The same Launch, with `folder` as NODE_DIR.
 Launch with_folder(Launch launch, const std::string& folder);
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

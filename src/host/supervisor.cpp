@@ -1,4 +1,4 @@
-#include "processes/supervisor.hpp"
+#include "host/supervisor.hpp"
 
 #include <errno.h>
 #include <fmt/format.h>
@@ -17,10 +17,10 @@
 #include <string_view>
 #include <utility>
 
-#include "processes/system_calls.hpp"
-#include "processes/virtual_clock.hpp"
+#include "host/system_calls.hpp"
+#include "host/virtual_clock.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 constexpr int kPatience = 10;  // milliseconds to wait for a call before we look why none comes
@@ -357,4 +357,4 @@ bool Supervisor::wake_replaced(const Program& program) {
   return false;
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host

@@ -1,4 +1,4 @@
-#include "processes/trapped_start.hpp"
+#include "host/trapped_start.hpp"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,11 +17,11 @@
 #include <cstring>
 #include <vector>
 
-#include "processes/program.hpp"
-#include "processes/supervisor.hpp"
-#include "processes/system_calls.hpp"
+#include "host/program.hpp"
+#include "host/supervisor.hpp"
+#include "host/system_calls.hpp"
 
-namespace hearsay::processes {
+namespace hearsay::host {
 namespace {
 
 /// The seccomp filter, which the kernel runs at every system call. It decides whether the call is trapped.
@@ -113,4 +113,4 @@ int TrappedStart::listener_of(pid_t process) const {
   return listener;
 }
 
-}  // namespace hearsay::processes
+}  // namespace hearsay::host
