@@ -25,8 +25,9 @@ room(report    IN front  FOLDER src/report    USES base scenario measure verdict
 room(page      IN front  FOLDER src/page      USES base scenario measure faults run report OWNS ${json} ZLIB::ZLIB)
 room(live      IN worlds FOLDER src/live      USES run control page OWNS PkgConfig::EVENT CURL::libcurl)
 room(host      IN worlds FOLDER src/host      USES base)
-room(processes IN worlds FOLDER src/processes USES host base scenario measure faults run OWNS ${json})
-room(cli       IN front  FOLDER src/cli       USES sim live processes repeat theory verdict baseline store report page
+room(workload  IN worlds FOLDER src/workload  USES base scenario measure ${json})
+room(programs  IN worlds FOLDER src/programs  USES host workload faults run)
+room(cli       IN front  FOLDER src/cli       USES sim live programs repeat theory verdict baseline store report page
                                                    CLI11::CLI11)
 
 # The page consists of plain JavaScript modules, which are compiled into the program.

@@ -87,7 +87,7 @@ tests(repeat    IN outer USES hearsay_repeat THREADS)
 tests(store     IN outer USES hearsay_store THREADS)
 tests(live      IN outer USES hearsay_live hearsay_theory ${json} CURL::libcurl PkgConfig::EVENT THREADS)
 tests(worlds    IN outer USES hearsay_sim hearsay_live)
-tests(processes IN outer USES hearsay_processes)
+tests(programs  IN outer USES hearsay_programs)
 tests(cli       IN outer USES hearsay_cli ${json})
 target_sources(${run_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)
 

@@ -16,7 +16,7 @@
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
-#include "processes/programs.hpp"
+#include "programs/programs.hpp"
 #include "scenario/text.hpp"
 
 namespace hearsay::cli {
@@ -104,7 +104,7 @@ std::string text_for_program(const InitOptions& options) {
   const auto rung = std::ranges::find(rungs, options.rung, &Rung::name);
   const std::string command = checked_command(options.node);
   host::be_guarded();
-  const processes::Found found = processes::try_out(command);
+  const programs::Found found = programs::try_out(command);
   if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
   return scenario_of(*rung, command, found.workload, options.seed);
 }

@@ -26,7 +26,7 @@
 #include "cli/shell_command.hpp"
 #include "cli/smallest.hpp"
 #include "host/guard.hpp"
-#include "processes/programs.hpp"
+#include "programs/programs.hpp"
 #include "repeat/at_once.hpp"
 #include "report/table.hpp"
 #include "scenario/text.hpp"
@@ -272,7 +272,7 @@ int try_program(const TryOptions& options) {
   const std::string command = command_of(options.command);
   host::be_guarded();
   catch_interrupts();
-  const processes::Found found = processes::try_out(command);
+  const programs::Found found = programs::try_out(command);
   if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
   const std::string heading = fmt::format("{}: a program for Maelstrom's \"{}\"", command, found.workload);
   print(report::wrapped(heading, 2, columns_of(1)) + "\n\n");

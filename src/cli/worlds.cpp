@@ -3,7 +3,7 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "live/cluster.hpp"
-#include "processes/programs.hpp"
+#include "programs/programs.hpp"
 #include "sim/simulation.hpp"
 
 namespace hearsay::cli {
@@ -16,7 +16,7 @@ const std::vector<World>& worlds() {
 }
 
 const World& world_named(std::string_view name) {
-  static const World of_programs = {.name = "processes", .run = processes::run, .deterministic = false};
+  static const World of_programs = {.name = "processes", .run = programs::run, .deterministic = false};
   if (name == of_programs.name) return of_programs;
   for (const World& world : worlds())
     if (world.name == name) return world;

@@ -2,7 +2,9 @@
 
 // Nothing that a program starts or writes may be left behind, however Hearsay ends.
 
+#include <filesystem>
 #include <string>
+#include <system_error>
 
 namespace hearsay::host {
 
@@ -17,5 +19,30 @@ std::string make_folder();
 
 /// Kills all descendants of this process, even those that detached from their parents.
 void end_descendants();
+
+/// A folder for the files of nodes. The destructor removes it.
+class Folder {
+ public:
+  Folder() : path_(make_folder()) {}
+  ~Folder() {
+    std::error_code error;
+    std::filesystem::remove_all(path_, error);
+  }
+  Folder(const Folder&) = delete;
+  Folder& operator=(const Folder&) = delete;
+
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
+/// Its destructor ends all processes that nodes started and left behind.
+struct NothingLeft {
+  NothingLeft() = default;
+  ~NothingLeft() { end_descendants(); }
+  NothingLeft(const NothingLeft&) = delete;
+  NothingLeft& operator=(const NothingLeft&) = delete;
+};
 
 }  // namespace hearsay::host

@@ -127,7 +127,8 @@ const Arrows& designed_arrows() {
       {"control", {"base", "scenario", "measure", "faults"}},
       {"live", {"run", "control", "page"}},
       {"host", {"base"}},
-      {"processes", {"host", "base", "scenario", "measure", "faults", "run"}},
+      {"workload", {"base", "scenario", "measure"}},
+      {"programs", {"host", "workload", "faults", "run"}},
       {"repeat", {"run"}},
       {"theory", {"base", "scenario"}},
       {"verdict", {"base", "scenario", "measure"}},
@@ -136,7 +137,7 @@ const Arrows& designed_arrows() {
       {"report", {"base", "scenario", "measure", "verdict"}},
       {"page", {"base", "scenario", "measure", "faults", "run", "report"}},
       {"cli",
-       {"sim", "live", "processes", "repeat", "theory", "verdict", "baseline", "store", "report", "page"}},
+       {"sim", "live", "programs", "repeat", "theory", "verdict", "baseline", "store", "report", "page"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},
   };
@@ -165,7 +166,7 @@ Arrows arrows_of_cmake(const std::string& text) {
     for (std::string word; words >> word;) {
       if (word == "USES" || word == "OWNS" || word == "FOLDER")
         using_rooms = word == "USES";
-      else if (using_rooms && word.find("::") == std::string::npos)
+      else if (using_rooms && word.find_first_of(":$") == std::string::npos)
         uses.insert(word);
     }
   }

@@ -1,0 +1,59 @@
+#pragma once
+
+// Keeps the events of a run, and tells them at its end, in order of time. Only then is it known which node
+// held which version.
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "faults/layer.hpp"
+#include "measure/event.hpp"
+
+namespace hearsay::programs {
+
+class EventLog {
+ public:
+  /// `sink` is null if nobody asked for events.
+  explicit EventLog(measure::EventSink* sink) : sink_(sink) {}
+
+  void add(measure::Event event) {
+    if (sink_ != nullptr) events_.push_back(std::move(event));
+  }
+
+  /// Adds an event of a message that tells these versions.
+  void add_message(measure::Event event, const std::vector<Slot>& told) {
+    if (sink_ == nullptr) return;
+    for (const Slot slot : told) event.more.push_back(Version{slot} + 1);
+    if (!told.empty()) {
+      event.version = event.more.front();
+      event.more.erase(event.more.begin());
+    }
+    add(std::move(event));
+  }
+
+  /// Adds an event for each fault that opens or closes until `end`.
+  void add_windows(const faults::Layer& faults, Tick end) {
+    constexpr std::size_t kMost = 10'000;
+    for (Tick at = faults.next_window(-1); at <= end && events_.size() < kMost && sink_ != nullptr;
+         at = faults.next_window(at))
+      faults.for_each_window_change(at, [&](const measure::Event& event) { add(event); });
+  }
+
+  void tell() {
+    const auto when = [](const measure::Event& event) {  // a version is published before anybody learns it
+      return std::tuple(event.at, event.kind != measure::Event::Kind::publish, event.kind);
+    };
+    std::ranges::stable_sort(events_, {}, when);
+    for (const measure::Event& event : events_) {
+      sink_->reached(event.at);
+      sink_->happened(event);
+    }
+  }
+
+ private:
+  measure::EventSink* sink_;
+  std::vector<measure::Event> events_;
+};
+
+}  // namespace hearsay::programs

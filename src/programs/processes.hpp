@@ -1,0 +1,95 @@
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "host/guard.hpp"
+#include "host/node.hpp"
+#include "run/nodes.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::programs {
+
+/// The programs of a run. Each node is a process with its own folder and log.
+class Processes {
+ public:
+  /// With `randomness` the programs run in virtual time, and `randomness` gives their random numbers. Then
+  /// every function that lets them run may throw host::NotVirtual.
+  Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness);
+
+  /// The time since construction. Virtual time advances only in `serve`.
+  Tick now() const;
+
+  NodeId count() const { return static_cast<NodeId>(all_.size()); }
+  bool is_down(NodeId node) const { return all_[node].state == State::down; }
+  bool is_up(NodeId node) const { return all_[node].state == State::up; }
+  std::vector<NodeId> all_up() const;
+
+  /// Starts the program. When it has answered "init", call `ready`.
+  void start(NodeId node);
+  void ready(NodeId node) { all_[node].state = State::up; }
+
+  /// Ends the program. `wipe`: its folder is empty when it starts again.
+  void kill(NodeId node, bool wipe);
+
+  /// What faults do to nodes. A node that several faults paused goes on when the last of them ends. Clocks
+  /// can be skewed only in virtual time.
+  void pause(NodeId node);
+  void resume(NodeId node);
+  void slow(NodeId node, faults::Slowness& by) { faults_.slow(node, by); }
+  void unslow(NodeId node, faults::Slowness& by) { faults_.unslow(node, by); }
+  void skew(NodeId node, double factor) { faults_.skew(node, factor, now()); }
+  void unskew(NodeId node, double factor) { faults_.unskew(node, factor, now()); }
+  const run::Nodes& faults() const { return faults_; }
+
+  /// Ends the input of all programs, and gives them this long to exit by themselves.
+  void finish(Duration within);
+
+  /// The CPU time that all programs have used.
+  Duration work() const;
+
+  void send(NodeId node, std::string_view line) { all_[node].process->send(line); }
+
+  using Heard = std::function<void(NodeId node, std::string line)>;
+  using Ended = std::function<void(NodeId node, const std::string& how)>;
+  /// Waits at most `most` for output of the nodes. Calls `heard` for each line, and `ended` for each program
+  /// that ended. Its node is then down.
+  void serve(Duration most, const Heard& heard, const Ended& ended);
+
+  /// The last line of the node's log, as the end of a sentence: "; its log ends: …". `whose` replaces "its".
+  /// Empty if there is no such line.
+  std::string last_words(NodeId node, std::string_view whose = "its") const;
+
+ private:
+  enum class State { down, starting, up };
+  struct Node {
+    std::unique_ptr<host::Node> process;
+    std::string folder;
+    State state = State::down;
+  };
+
+  template <class Act>
+  void let(NodeId node, Act act);
+  Tick next(NodeId node) const;
+  Tick clock_of(NodeId node) const;
+  std::vector<NodeId> run_next(Duration most);
+  std::vector<NodeId> wait(Duration most) const;
+
+  scenario::Programs programs_;
+  bool is_virtual_;
+  Tick virtual_now_ = 0;
+  int at_once_ = 0;  // how often nodes have run since time last advanced
+  std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
+  host::Folder folder_;
+  run::Nodes faults_;
+  std::vector<Node> all_;
+};
+
+}  // namespace hearsay::programs

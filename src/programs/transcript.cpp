@@ -1,0 +1,28 @@
+#include "programs/transcript.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "scenario/units.hpp"
+#include "workload/shown.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+std::string told(const Transcript& run, Transcript::const_iterator written) {
+  if (written == run.end()) return "nothing";
+  return fmt::format("node {} wrote {} at {}", written->node, workload::shown(written->line),
+                     scenario::format_duration(written->at));
+}
+
+}  // namespace
+
+std::string how_it_repeats(const Transcript& first, const Transcript& second) {
+  const auto [one, other] = std::ranges::mismatch(first, second);
+  if (one == first.end() && other == second.end()) return "repeats exactly under this seed";
+  return fmt::format("does not repeat exactly: first {}, then, in a second run, {}", told(first, one),
+                     told(second, other));
+}
+
+}  // namespace hearsay::programs

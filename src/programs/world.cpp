@@ -1,0 +1,225 @@
+#include "programs/world.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "programs/learnings.hpp"
+#include "run/finish.hpp"
+#include "workload/flaws.hpp"
+#include "workload/maelstrom.hpp"
+#include "workload/shown.hpp"
+
+namespace hearsay::programs {
+
+using workload::Workload;
+
+ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& observer,
+                           Transcript* transcript)
+    : scenario_(scenario),
+      observer_(observer),
+      transcript_(transcript),
+      events_(observer.events()),
+      network_(scenario, {}),
+      ledger_(run::make_ledger(scenario)),
+      processes_(scenario.programs, scenario.cluster.nodes,
+                 transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs"))),
+      workload_([&] {
+        const workload::Kind& kind = workload::kind_named(scenario.programs.workload);
+        return kind.make({kind, scenario, *this, services_, transcript != nullptr});
+      }()),
+      clients_(workload::kind_named(scenario.programs.workload).words, scenario,
+               [this](NodeId node, const std::string& line) { processes_.send(node, line); }),
+      links_(scenario, processes_.faults(), network_, ledger_, *workload_, events_),
+      mistakes_(scenario.cluster.nodes),
+      spoke_(scenario.cluster.nodes) {}
+
+void ProgramWorld::start_all() {
+  for (NodeId node = 0; node < processes_.count(); ++node) start(node);
+}
+
+void ProgramWorld::start(NodeId node) {
+  processes_.start(node);
+  clients_.introduce(node);
+}
+
+void ProgramWorld::begin() {
+  began_ = processes_.now();
+  has_begun_ = true;
+  observer_.ready({});
+  for (workload::Message& message : std::exchange(early_, {})) links_.send(std::move(message), now());
+  events_.add_windows(network_.faults(), scenario::last_deadline(scenario_));
+}
+
+// ---- Time passes.
+
+void ProgramWorld::step(Tick until) {
+  workload_->act();
+  faults::Layer& faults = network_.faults();
+  while (faults.next_action() <= now()) faults.act(faults.next_action(), *this, true);
+  links_.release(now());
+  flow(std::min({until, workload_->next(), faults.next_action()}));
+}
+
+void ProgramWorld::flow(Tick until) {
+  while (const workload::Message* message =
+             links_.deliver(now(), [this](NodeId node) { return is_up(node); }))
+    processes_.send(message->to, message->line);
+  processes_.serve(
+      std::max<Duration>(std::min(until, links_.next()) - now(), 0),
+      [this](NodeId node, std::string line) { hear(node, std::move(line)); },
+      [this](NodeId node, const std::string& how) { crashed(node, how); });
+}
+
+void ProgramWorld::end_faults() {
+  const std::vector<NodeId> up = processes_.all_up();
+  network_.faults().replace({}, now(), *this);
+  for (NodeId node = 0; node < processes_.count(); ++node)
+    if (!std::ranges::binary_search(up, node)) processes_.kill(node, false);
+}
+
+// ---- What nodes write.
+
+void ProgramWorld::hear(NodeId node, std::string line) {
+  using To = workload::Envelope::To;
+  if (transcript_ != nullptr) transcript_->push_back({now(), node, line});
+  spoke_[node] = true;
+  workload::Envelope envelope = workload::open_envelope(line, node, processes_.count());
+  if (envelope.mistake) blame(node, envelope.mistake->text, envelope.mistake->flaw);
+  if (envelope.to == To::client) return hear_answer(node, std::move(envelope.body));
+  if (envelope.to == To::service)
+    processes_.send(
+        node, workload::line_of(envelope.name, workload::name_of(node), services_.answer(envelope.body)));
+  if (envelope.to != To::node) return;
+  workload::Message message = {node, envelope.node, std::move(line), workload_->sent(node, envelope.body),
+                               std::move(envelope.type)};
+  if (!has_begun_) return early_.push_back(std::move(message));  // its receiver may need longer to start
+  links_.send(std::move(message), now());
+}
+
+void ProgramWorld::hear_answer(NodeId node, workload::Json body) {
+  using Heard = workload::Clients::Heard;
+  const std::string quoted = is_up(node) ? "" : workload::shown(body.dump());
+  const Heard heard = clients_.hear(node, std::move(body), *workload_);
+  if (heard == Heard::refused) {
+    if (!has_begun_) throw CannotRun(fmt::format("node {} refused \"init\": {}", node, quoted));
+    blame(node, "refused \"init\": " + quoted, workload::kInitRefused);
+  }
+  if (heard != Heard::ready) return;
+  processes_.ready(node);
+  workload_->came_up(node);
+  if (!has_begun_) return;
+  ledger_.up(node);
+  events_.add({.at = now(), .kind = measure::Event::Kind::up, .to = node});
+}
+
+void ProgramWorld::crashed(NodeId node, const std::string& how) {
+  const std::string log = processes_.last_words(node);
+  if (transcript_ != nullptr && log.find("no new privileges") != std::string::npos)
+    throw host::NotVirtual("it runs sudo");
+  if (!has_begun_) throw CannotRun(fmt::format("node {} {} before it answered \"init\"{}", node, how, log));
+  found_.crashes.push_back(
+      {.text = fmt::format("node {} {} at {}{}{}", node, how, workload::shown_time(now()),
+                           workload_->before_crash(node), log),
+       .flaw = how == host::Node::kHangs ? workload::kHang : workload::kCrash});
+  if (is_up(node)) note_down(node);
+  workload_->went_down(node, Workload::Down::crashed);
+}
+
+void ProgramWorld::note_down(NodeId node) {
+  links_.lose(node, now());
+  clients_.forget(node);
+  ledger_.down(node);
+  events_.add({.at = now(), .kind = measure::Event::Kind::down, .to = node});
+}
+
+// ---- What the workload does.
+
+void ProgramWorld::publish(Version version, Tick due) {
+  ledger_.open(version, due);
+  network_.faults().unsettled();
+  observer_.published(version);
+  events_.add({.at = due, .kind = measure::Event::Kind::publish, .version = version});
+}
+
+/// Notes only the first mistake of a node. Kills a node that makes thousands of them.
+void ProgramWorld::blame(NodeId node, const std::string& what, const measure::Flaw& flaw) {
+  constexpr std::uint32_t kMost = 10'000;
+  if (++mistakes_[node] == kMost && is_up(node)) kill(node, false);
+  if (mistakes_[node] == 1)
+    found_.crashes.push_back({.text = fmt::format("node {} {}", node, what), .flaw = flaw});
+}
+
+std::string ProgramWorld::log_end(NodeId node) const {
+  return processes_.last_words(node, fmt::format("node {}'s", node));
+}
+
+// ---- What faults do.
+
+bool ProgramWorld::kill(NodeId node, bool wipe) {
+  if (processes_.is_down(node)) return false;
+  if (is_up(node)) note_down(node);
+  processes_.kill(node, wipe);
+  workload_->went_down(node, wipe ? Workload::Down::wiped : Workload::Down::killed);
+  return true;
+}
+
+bool ProgramWorld::restart(NodeId node) {
+  if (!processes_.is_down(node)) return false;
+  start(node);
+  return true;
+}
+
+void ProgramWorld::pause(NodeId node) {
+  processes_.pause(node);
+  links_.attention_changed(node, now());
+}
+
+void ProgramWorld::resume(NodeId node) {
+  processes_.resume(node);
+  links_.attention_changed(node, now());
+}
+
+void ProgramWorld::slow(NodeId node, faults::Slowness& by) {
+  processes_.slow(node, by);
+  links_.attention_changed(node, now());
+}
+
+void ProgramWorld::unslow(NodeId node, faults::Slowness& by) {
+  processes_.unslow(node, by);
+  links_.attention_changed(node, now());
+}
+
+// ---- The end.
+
+measure::Outcome ProgramWorld::finish(bool interrupted, bool judge) {
+  const Tick end = now();
+  const workload::Spread spread = workload_->spread();
+  if (judge) workload_->conclude(found_);
+  if (!interrupted) processes_.finish(scenario_.programs.stop_within);
+  const Tick heal = run::heal_of(scenario_);
+  const Duration interval = std::max<Duration>(scenario_.publish.interval, 1);
+  const auto before_heal = static_cast<std::uint64_t>(heal == kNever ? 0 : heal / interval);
+  tell_learnings(spread.learnings,
+                 {heal, now(), static_cast<Slot>(std::min<std::uint64_t>(ledger_.opened(), before_heal))},
+                 ledger_, observer_, events_);
+  measure::Outcome outcome = run::finish(scenario_, network_, ledger_, end, interrupted);
+  std::erase_if(outcome.versions, [&](const measure::VersionRecord& version) {
+    return !spread.acknowledged[static_cast<Slot>(version.version - 1)];
+  });
+  outcome.world = transcript_ == nullptr ? "processes" : "processes in virtual time";
+  if (transcript_ == nullptr) outcome.lag = links_.lag();
+  if (spread.share_fate) outcome.unit = measure::Unit::run;
+  for (measure::VersionRecord& version : outcome.versions) {
+    if (version.never_entered()) version.learnings = 1;  // the node that acknowledged it has lost it
+    version.unsure |= found_.busy;
+  }
+  outcome.programs = std::move(found_);
+  events_.tell();
+  return outcome;
+}
+
+}  // namespace hearsay::programs

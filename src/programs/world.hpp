@@ -1,0 +1,106 @@
+#pragma once
+
+// The world of one run of programs. It joins the processes, the workload, the faults and the ledger, and
+// moves them through time. one_run.cpp decides how long.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "faults/node_control.hpp"
+#include "measure/ledger.hpp"
+#include "programs/event_log.hpp"
+#include "programs/links.hpp"
+#include "programs/processes.hpp"
+#include "programs/transcript.hpp"
+#include "run/network.hpp"
+#include "run/observer.hpp"
+#include "scenario/scenario.hpp"
+#include "workload/clients.hpp"
+#include "workload/workload.hpp"
+
+namespace hearsay::programs {
+
+class ProgramWorld final : private faults::NodeControl, private workload::Cluster {
+ public:
+  /// If `transcript` is not null, time is virtual, and `transcript` gets what nodes write. Then every
+  /// function that lets nodes run may throw host::NotVirtual. All arguments must outlive the world.
+  ProgramWorld(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript);
+
+  /// Starts the programs. When all are up, call `begin`: that instant is time 0.
+  void start_all();
+  void begin();
+
+  Tick now() const override { return processes_.now() - began_; }
+
+  /// Goes to the next instant at which something is due, but not beyond `until`, and lets it happen. `step`
+  /// does all. With `flow`, only messages and nodes move: faults and clients do nothing new.
+  void step(Tick until);
+  void flow(Tick until);
+
+  /// Removes all faults. Nodes that are down stay down.
+  void end_faults();
+
+  /// Whether no fault will act on a node any more, until `end`.
+  bool is_calm_until(Tick end) const { return network_.faults().next_action() > end; }
+
+  /// Whether a node wrote something since `forget_who_spoke`.
+  bool spoke(NodeId node) const { return spoke_[node]; }
+  void forget_who_spoke() { spoke_.assign(spoke_.size(), false); }
+
+  /// Describes an answer of the node that fits no request, as the end of a sentence.
+  std::string stray(NodeId node) const override { return clients_.stray(node); }
+
+  Processes& processes() { return processes_; }
+  workload::Workload& workload() { return *workload_; }
+  const measure::Ledger& ledger() const { return ledger_; }
+  measure::Programs& found() { return found_; }
+
+  /// Ends the run. Unless `judge`, the workload adds no findings.
+  measure::Outcome finish(bool interrupted, bool judge);
+
+ private:
+  void start(NodeId node);
+  void hear(NodeId node, std::string line);
+  void hear_answer(NodeId node, workload::Json body);
+  void crashed(NodeId node, const std::string& how);
+  void note_down(NodeId node);
+
+  // What the workload may do.
+  bool is_up(NodeId node) const override { return processes_.is_up(node); }
+  void ask(const workload::Request& request) override { clients_.ask(request); }
+  void publish(Version version, Tick due) override;
+  void blame(NodeId node, const std::string& what, const measure::Flaw& flaw) override;
+  std::string log_end(NodeId node) const override;
+
+  // What faults may do.
+  bool kill(NodeId node, bool wipe) override;
+  bool restart(NodeId node) override;
+  void pause(NodeId node) override;
+  void resume(NodeId node) override;
+  void slow(NodeId node, faults::Slowness& by) override;
+  void unslow(NodeId node, faults::Slowness& by) override;
+  void skew(NodeId node, double factor) override { processes_.skew(node, factor); }
+  void unskew(NodeId node, double factor) override { processes_.unskew(node, factor); }
+
+  const scenario::Scenario& scenario_;
+  run::Observer& observer_;
+  Transcript* transcript_;
+  EventLog events_;
+  run::Network network_;
+  measure::Ledger ledger_;
+  Processes processes_;
+  workload::Services services_;
+  std::unique_ptr<workload::Workload> workload_;
+  workload::Clients clients_;
+  Links links_;
+  Tick began_ = 0;
+  bool has_begun_ = false;
+  std::vector<workload::Message> early_;  // that nodes sent before time 0
+  std::vector<std::uint32_t> mistakes_;   // how many each node made
+  std::vector<bool> spoke_;
+  measure::Programs found_;
+};
+
+}  // namespace hearsay::programs

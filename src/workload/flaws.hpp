@@ -1,0 +1,58 @@
+#pragma once
+
+// The kinds of mistakes that programs make. Stores keep the names of the kinds, so a name never changes.
+
+#include "measure/outcome.hpp"
+
+namespace hearsay::workload {
+
+inline const measure::Flaw kNotKept = {"not-kept", "a node should keep every version that it receives"};
+inline const measure::Flaw kNotRecovered = {
+    "not-recovered", "a node that comes back empty should ask others for what it lacks"};
+inline const measure::Flaw kNotRetried = {
+    "not-retried", "a node should send a version again until the other one has answered"};
+inline const measure::Flaw kNotSent = {"not-sent",
+                                       "a node that gets a version from a client should send it to others"};
+inline const measure::Flaw kNotPassedOn = {"not-passed-on",
+                                           "nodes should pass a version on until all have it"};
+inline const measure::Flaw kNotServed = {"not-served",
+                                         "a node should answer \"read\" with every version that it received"};
+inline const measure::Flaw kForgetsAll = {"forgets-all",
+                                          "a node that starts should read what it wrote to disk"};
+inline const measure::Flaw kAnswersEarly = {"answers-early",
+                                            "a node should write a version to disk before it answers"};
+inline const measure::Flaw kCountsTwice = {"counts-twice",
+                                           "a sum should count each number once, however often it arrives"};
+inline const measure::Flaw kSumFalls = {"sum-falls",
+                                        "a node should never replace a newer sum by an older one"};
+inline const measure::Flaw kSumNotStored = {
+    "sum-not-stored", "a node should write to disk before it answers, and read the disk when it starts"};
+inline const measure::Flaw kWrongSum = {
+    "wrong-sum", "each number should reach every node, and be added there exactly once"};
+inline const measure::Flaw kLostUpdate = {
+    "lost-update",
+    "a node that reads a value and writes back another should use \"cas\": others may write in between"};
+inline const measure::Flaw kCasNotRepeated = {
+    "cas-not-repeated", "a node should read again, and repeat a \"cas\" that was refused"};
+inline const measure::Flaw kUnreadable = {
+    "unreadable", "a node should always answer \"read\" with the numbers that it holds"};
+inline const measure::Flaw kWrongValue = {
+    "wrong-value", "a node should have each number from clients exactly once, and no other numbers"};
+inline const measure::Flaw kReadUnanswered = {"read-unanswered", "a node should always answer"};
+inline const measure::Flaw kWriteUnanswered = {"write-unanswered",
+                                               "a node should answer each request, if only with an error"};
+inline const measure::Flaw kWrongReplyId = {
+    "wrong-reply-id", "an answer should have the \"msg_id\" of its request as \"in_reply_to\""};
+inline const measure::Flaw kWritesRefused = {"writes-refused", "a node should accept what clients write"};
+inline const measure::Flaw kInitRefused = {"init-refused", "a node should answer \"init\" with \"init_ok\""};
+inline const measure::Flaw kStrayOutput = {
+    "stray-output", "a node should write messages to standard output, and nothing else"};
+inline const measure::Flaw kWrongSource = {"wrong-source", "a node should send messages in its own name"};
+inline const measure::Flaw kUnknownDestination = {"unknown-destination",
+                                                  "a node should send messages only to nodes that exist"};
+inline const measure::Flaw kFlood = {"flood", "a node should send a version on only if it did not know it"};
+inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};
+inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
+inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
+
+}  // namespace hearsay::workload
