@@ -1,44 +1,45 @@
 #include "programs/links.hpp"
 
 #include <algorithm>
+#include <span>
 #include <string_view>
 
 #include "base/digest.hpp"
 
 namespace hearsay::programs {
-namespace {
 
-constexpr Slot kNoneOrSeveral = kMaxVersions;
+using workload::Message;
 
-}  // namespace
-
-Links::Links(const scenario::Scenario& scenario, const run::Nodes& nodes, run::Network& network,
+Links::Links(const scenario::Scenario& scenario, Processes& processes, run::Network& network,
              measure::Ledger& ledger, workload::Workload& workload, EventLog& events)
     : scenario_(scenario),
-      nodes_(nodes),
+      processes_(processes),
       network_(network),
       ledger_(ledger),
       workload_(workload),
       events_(events),
-      waiting_(nodes) {}
+      inbox_(processes.faults()) {}
 
 void Links::send(Message message, Tick now) {
   const Content place = messages_.keep(std::move(message));
-  name(messages_[place], place, now);
-  network_.judge(batch_);
-  note_sent(batch_, now);
-  while (const Batch* copies = network_.next_copies()) note_sent(*copies, now);
-  release(now);
+  address(place, now);
+  const auto sent = [&](const Batch& batch) {
+    note_sent(batch, now);
+    leave(batch, now);
+  };
+  network_.send(batch_, sent, [&](const Batch& held) { leave_late(held, now); });
   messages_.drop(place);
 }
 
 /// Gives a message its identity, which decides whether a fault drops it. The identity does not depend on
 /// time. If the message tells a single version, it depends on that version. So the same messages are dropped
 /// in every run, whatever else the program sends.
-void Links::name(const Message& message, Content place, Tick now) {
+void Links::address(Content place, Tick now) {
+  constexpr Slot kNoneOrSeveral = kMaxVersions;
+  const Message& message = messages_[place];
   const Slot about = message.told.size() == 1 ? message.told[0] : kNoneOrSeveral;
   const std::uint64_t link = std::uint64_t{message.from} << 32 | message.to;
-  const Round round = ++times_[{link, about}];
+  const Round round = ++sent_[{link, about}];
   batch_.start(place, about == kNoneOrSeveral ? 0 : Version{about} + 1, round, 1, message.from, 0, now);
   batch_.follow(static_cast<std::uint32_t>(hash_of(message.to, 0).low) | 1);
   batch_.weigh(message.line.size());
@@ -63,63 +64,67 @@ void Links::note_sent(const Batch& batch, Tick now) {
                          .type = message.type},
                         message.told);
   }
-  if (batch.marked()) network_.faults().holds().keep(batch);
-  leave(batch, now);
 }
 
+/// Queues each message that is neither dropped nor held.
 void Links::leave(const Batch& batch, Tick now) {
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (batch.fate()[i] != kGoesOn) continue;
     messages_.use(batch.what());
-    if ((batch.marks(i) & kHeldBack) == 0)
-      due_.push({now + batch.delay()[i], ++numbers_, batch.what(), batch.marks(i)});
+    const Marks marks = batch.marks(i);
+    if ((marks & kHeldBack) != 0) continue;
+    queue_.push({.at = now + batch.delay()[i],
+                 .node = batch.to()[i],
+                 .what = batch.what(),
+                 .number = ++departures_,
+                 .kind = run::Event::Kind::message,
+                 .garbled = (marks & kGarbled) != 0,
+                 .cut = (marks & kCut) != 0});
   }
 }
 
-void Links::release(Tick now) {
+void Links::leave_late(const Batch& held, Tick now) {
+  leave(held, now);
+  messages_.drop(held.what());
+}
+
+void Links::deliver(Tick now) {
   network_.faults().holds().pass(now);
-  while (network_.faults().holds().depart(held_back_)) {
-    leave(held_back_, now);
-    messages_.drop(held_back_.what());
-  }
-}
-
-const Message* Links::deliver(Tick now, const std::function<bool(NodeId)>& is_up) {
-  waiting_.serve(now, [this](NodeId, Tick at, const Due& due) { take_in(due, at); });
-  while (!due_.empty() && due_.top().at <= now) {
-    const Due due = due_.top();
-    due_.pop();
-    lag_.add(now - due.at);
-    arrived_ = messages_[due.message];
-    if (!due.waited && is_up(arrived_.to) && !nodes_.attends(arrived_.to)) {
-      waiting_.put(arrived_.to, now, due);
-      continue;
+  network_.release([&](const Batch& held) { leave_late(held, now); });
+  for (std::span<run::Event> due = queue_.take(now); !due.empty(); due = queue_.take(now)) {
+    std::ranges::sort(due, {}, &run::Event::number);
+    for (const run::Event& event : due) {
+      lag_.add(now - event.at);
+      const bool is_up = processes_.is_up(event.node);
+      if (is_up && !processes_.faults().attends(event.node))
+        inbox_.put(event.node, now, event);
+      else
+        take_in(event, now, is_up);
     }
-    messages_.drop(due.message);
-    if (arrives(due, arrived_, now, is_up(arrived_.to))) return &arrived_;
   }
-  return nullptr;
+  inbox_.serve(now, [&](NodeId, Tick, const run::Event& event) { take_in(event, now, true); });
 }
 
-bool Links::arrives(const Due& due, const Message& message, Tick now, bool up) {
-  const bool is_cut = (due.marks & kCut) != 0;
-  const bool is_garbled = (due.marks & kGarbled) != 0;
-  const bool fails = !up || is_cut;
-  ledger_.arrived({now, message.from, message.to, fails, is_garbled}, message.told);
+void Links::take_in(const run::Event& event, Tick now, bool is_up) {
+  const Message& message = messages_[event.what];
+  const bool fails = !is_up || event.cut;
+  ledger_.arrived({now, message.from, message.to, fails, event.garbled}, message.told);
   const auto end = fails ? measure::Event::Kind::fail : measure::Event::Kind::deliver;
   events_.add_message({.at = now, .kind = end, .from = message.from, .to = message.to}, message.told);
-  if (is_cut || is_garbled)
-    workload_.dropped(message, taker(due.marks));
-  else if (fails)
+  if (event.cut || event.garbled) {
+    workload_.dropped(message, fault_of(event));
+  } else if (fails) {
     workload_.refused(message);
-  else
+  } else {
     workload_.delivered(message);
-  return !fails && !is_garbled;
+    processes_.send(message.to, message.line);
+  }
+  messages_.drop(event.what);
 }
 
-/// The first fault of the kind that sets such marks.
-Fate Links::taker(Marks marks) const {
-  const std::string_view kind = (marks & kCut) != 0 ? "reset" : "corrupt";
+/// The first fault of the kind that cuts or garbles messages.
+Fate Links::fault_of(const run::Event& spoilt) const {
+  const std::string_view kind = spoilt.cut ? "reset" : "corrupt";
   const auto fault = std::ranges::find(scenario_.faults, kind, &scenario::Fault::kind);
   return static_cast<Fate>(fault - scenario_.faults.begin() + 1);
 }

@@ -1,15 +1,11 @@
 #pragma once
 
-// Carries the messages between programs. Applies faults to them, counts them in the ledger, and delivers each
-// when it is due.
+// Carries the messages between programs. They take the same way as those of the engine: through the network's
+// faults, the queue, and the inbox of a paused or slow node. The ledger counts them.
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
-#include <queue>
-#include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -18,79 +14,61 @@
 #include "measure/lag_meter.hpp"
 #include "measure/ledger.hpp"
 #include "programs/event_log.hpp"
+#include "programs/processes.hpp"
 #include "run/inbox.hpp"
 #include "run/network.hpp"
-#include "run/nodes.hpp"
+#include "run/queue.hpp"
 #include "scenario/scenario.hpp"
 #include "workload/workload.hpp"
 
 namespace hearsay::programs {
 
-using workload::Message;
-
 class Links {
  public:
   /// All arguments must outlive this object.
-  Links(const scenario::Scenario& scenario, const run::Nodes& nodes, run::Network& network,
+  Links(const scenario::Scenario& scenario, Processes& processes, run::Network& network,
         measure::Ledger& ledger, workload::Workload& workload, EventLog& events);
 
-  void send(Message message, Tick now);
+  void send(workload::Message message, Tick now);
 
-  /// Sends the messages that faults no longer hold.
-  void release(Tick now);
+  /// No message is due before this instant; kNever: none is under way.
+  Tick next() const { return std::min({queue_.next(), inbox_.next(), network_.faults().holds().next()}); }
+
+  /// Gives the nodes all messages that are due. Messages of one instant arrive in the order in which they
+  /// left.
+  void deliver(Tick now);
 
   /// A fault began or ceased to pause or slow the node.
-  void attention_changed(NodeId node, Tick now) { waiting_.attention_changed(node, now); }
+  void attention_changed(NodeId node, Tick now) { inbox_.attention_changed(node, now); }
 
   /// The node went down. The messages that waited there fail.
   void lose(NodeId node, Tick now) {
-    waiting_.clear(node, [&](const Due& due) { take_in(due, now); });
+    inbox_.clear(node, [&](const run::Event& event) { take_in(event, now, false); });
   }
-
-  /// When the next message is due; kNever: none is under way.
-  Tick next() const { return std::min(due_.empty() ? kNever : due_.top().at, waiting_.next()); }
-
-  /// Returns the next due message that reaches its receiver, or null. The pointer is valid until the next
-  /// call.
-  const Message* deliver(Tick now, const std::function<bool(NodeId)>& is_up);
 
   /// How late messages were delivered.
   measure::Lag lag() const { return lag_.lag(); }
 
  private:
-  struct Due {
-    Tick at;
-    std::uint64_t number;
-    Content message;
-    Marks marks;
-    bool waited = false;  // it already waited at a paused or slow node
-    friend bool operator>(const Due& a, const Due& b) {
-      return std::tie(a.at, a.number) > std::tie(b.at, b.number);
-    }
-  };
-
-  void name(const Message& message, Content place, Tick now);
+  void address(Content place, Tick now);
   void note_sent(const Batch& batch, Tick now);
   void leave(const Batch& batch, Tick now);
-  void take_in(const Due& due, Tick at) { due_.push({at, ++numbers_, due.message, due.marks, true}); }
-  bool arrives(const Due& due, const Message& message, Tick now, bool up);
-  Fate taker(Marks marks) const;
+  void leave_late(const Batch& held, Tick now);
+  void take_in(const run::Event& event, Tick now, bool is_up);
+  Fate fault_of(const run::Event& spoilt) const;
 
   const scenario::Scenario& scenario_;
-  const run::Nodes& nodes_;
+  Processes& processes_;
   run::Network& network_;
   measure::Ledger& ledger_;
   workload::Workload& workload_;
   EventLog& events_;
-  std::map<std::pair<std::uint64_t, Slot>, std::uint32_t>
-      times_;  // messages sent so far, by link and version (if it tells just one)
-  Kept<Message> messages_;
-  std::priority_queue<Due, std::vector<Due>, std::greater<>> due_;
-  run::Inbox<Due> waiting_;
-  std::uint64_t numbers_ = 0;
-  Message arrived_;
+  std::map<std::pair<std::uint64_t, Slot>, Round> sent_;  // how many, by link and version (if it tells one)
+  Kept<workload::Message> messages_;
+  run::Queue queue_;
+  run::Inbox<run::Event> inbox_;
+  std::uint32_t departures_ = 0;
   Batch batch_;
-  Batch held_back_;
   measure::LagMeter lag_;
 };
 

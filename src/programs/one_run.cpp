@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -23,7 +24,6 @@ namespace {
 
 constexpr Duration kToAnswer = 5 * kSecond;  // at the last read
 constexpr Duration kBusy = kSecond;          // a node that needs longer has too many messages to read
-constexpr Duration kStep = 2 * kMillisecond;
 
 class OneRun {
  public:
@@ -60,19 +60,18 @@ class OneRun {
   }
 
   /// Lets messages and nodes move until `is_done`, or until the patience is over.
-  void flow_until(Patience& patience, auto is_done, Duration step = kStep) {
+  void flow_until(Patience& patience, auto is_done) {
     const auto work = [this] { return is_virtual_ ? 0 : processes_.work(); };
-    while (!interrupted_ && !is_done() && !patience.is_over(now(), work)) {
-      world_.flow(now() + step);
-      interrupted_ = observer_.interrupted();
+    while (!interrupted_ && !floods_ && !is_done() && !patience.is_over(now(), work)) {
+      world_.flow(patience.next());
+      watch();
     }
   }
 
   void start() {
     Patience patience(scenario_.programs.start_within, now());
     world_.start_all();
-    flow_until(
-        patience, [this] { return starting().empty(); }, 10 * kMillisecond);
+    flow_until(patience, [this] { return starting().empty(); });
     if (const std::vector<NodeId> silent = starting(); !silent.empty() && !interrupted_)
       throw CannotRun(fmt::format("node {} did not answer \"init\" within {}{}{}", silent[0],
                                   scenario::format_duration(scenario_.programs.start_within),
@@ -84,9 +83,8 @@ class OneRun {
   bool work_until(Tick end) {
     while (!interrupted_ && !floods_ && !has_settled()) {
       if (now() >= end) return true;
-      world_.step(now() + kStep);
-      watch_for_flood();
-      tell_progress();
+      world_.step(heals_ > now() ? std::min(heals_, end) : end);
+      watch();
     }
     return false;
   }
@@ -97,11 +95,14 @@ class OneRun {
            world_.workload().has_settled(heals_) && starting().empty();
   }
 
-  void tell_progress() {
-    if (now() < next_progress_) return;
-    next_progress_ = now() + 100 * kMillisecond;
-    observer_.progress(run::progress_of(world_.ledger(), now(), scenario::last_deadline(scenario_)));
+  /// Call this after each step.
+  void watch() {
+    watch_for_flood();
     interrupted_ = observer_.interrupted();
+    const auto real = std::chrono::steady_clock::now();
+    if (real < next_progress_) return;
+    next_progress_ = real + std::chrono::milliseconds(100);
+    observer_.progress(run::progress_of(world_.ledger(), now(), scenario::last_deadline(scenario_)));
   }
 
   /// Nodes that answer each message with several others soon send more than any machine can carry. Messages
@@ -123,7 +124,7 @@ class OneRun {
   /// the last time.
   void recover() {
     wait_for_restarts();
-    if (interrupted_) return;
+    if (interrupted_ || floods_) return;
     world_.end_faults();
     heals_ = 0;
     if (work_until(now() + scenario_.publish.deadline)) ask_last();
@@ -138,6 +139,7 @@ class OneRun {
     };
     Patience patience(scenario_.programs.start_within, now());
     flow_until(patience, [&] { return late().empty(); });
+    if (interrupted_ || floods_) return;
     for (const NodeId node : late())
       note(
           fmt::format("node {} did not answer \"init\" after a restart{}", node, processes_.last_words(node)),
@@ -151,10 +153,10 @@ class OneRun {
     world_.workload().ask_last();
     world_.forget_who_spoke();
     const Tick soon = now() + kBusy;
-    while (now() < soon && !all_answered()) world_.flow(now() + kStep);
+    while (now() < soon && !all_answered()) world_.flow(soon);
     world_.found().busy = !all_answered();
     flow_until(patience, all_answered);
-    if (interrupted_) return;
+    if (interrupted_ || floods_) return;
     for (const NodeId node : awaited()) {
       const std::string_view what = world_.spoke(node) ? "still sends messages, but did not answer"
                                                        : "writes nothing any more, and did not answer";
@@ -173,7 +175,7 @@ class OneRun {
   ProgramWorld world_;
   Processes& processes_;
   Tick heals_ = 0;  // when the faults have healed, if they do
-  Tick next_progress_ = 0;
+  std::chrono::steady_clock::time_point next_progress_;
   bool interrupted_ = false;
   bool floods_ = false;
 };

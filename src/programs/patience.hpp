@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <functional>
 
 #include "base/time.hpp"
@@ -22,6 +23,9 @@ class Patience {
     }
     return now >= gives_up_ || (now >= ends_ && !works_);
   }
+
+  /// When `is_over` should be asked again.
+  Tick next() const { return works_ ? std::min(next_look_, gives_up_) : ends_; }
 
  private:
   static constexpr Duration kLook = 2 * kSecond;

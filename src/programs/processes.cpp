@@ -87,8 +87,9 @@ void Processes::resume(NodeId node) {
   if (!faults_.is_paused(node) && !is_virtual_) all_[node].process->resume();
 }
 
-void Processes::serve(Duration most, const Heard& heard, const Ended& ended) {
-  for (const NodeId node : is_virtual_ ? run_next(most) : wait(most)) {
+void Processes::run(const Heard& heard, const Ended& ended) {
+  if (is_virtual_) run_due();
+  for (const NodeId node : std::exchange(active_, {})) {
     if (!all_[node].process->runs()) continue;
     const std::string how =
         all_[node].process->serve([&](std::string_view line) { heard(node, std::string(line)); });
@@ -99,7 +100,7 @@ void Processes::serve(Duration most, const Heard& heard, const Ended& ended) {
 }
 
 /// Waits for nodes that wrote something, or whose input has room again.
-std::vector<NodeId> Processes::wait(Duration most) const {
+void Processes::wait_for_files(Duration most) {
   std::vector<pollfd> files;
   std::vector<NodeId> whose;
   for (NodeId node = 0; node < count(); ++node)
@@ -110,11 +111,9 @@ std::vector<NodeId> Processes::wait(Duration most) const {
         whose.push_back(node);
       }
   const timespec time = {most / kSecond, static_cast<long>(most % kSecond * 1000)};
-  if (ppoll(files.data(), files.size(), &time, nullptr) <= 0) return {};
-  std::vector<NodeId> ready;
+  if (ppoll(files.data(), files.size(), &time, nullptr) <= 0) return;
   for (std::size_t i = 0; i < files.size(); ++i)
-    if (files[i].revents != 0 && (ready.empty() || ready.back() != whose[i])) ready.push_back(whose[i]);
-  return ready;
+    if (files[i].revents != 0 && (active_.empty() || active_.back() != whose[i])) active_.push_back(whose[i]);
 }
 
 /// When the node next has something to do. kNever for a paused node.
@@ -127,9 +126,8 @@ Tick Processes::next(NodeId node) const {
 /// The current time on the node's clock, which may be skewed. The program sees no other clock.
 Tick Processes::clock_of(NodeId node) const { return std::llround(faults_.local_time(node, now())); }
 
-/// Time jumps to the moment when the next node has something to do. Then all nodes that have something to do
-/// run.
-std::vector<NodeId> Processes::run_next(Duration most) {
+void Processes::wait(Duration most) {
+  if (!is_virtual_) return wait_for_files(std::min(most, 100 * kMillisecond));
   Tick soonest = virtual_now_ + most;
   for (NodeId node = 0; node < count(); ++node) soonest = std::min(soonest, next(node));
   // Services answer at once. A node that keeps asking them waits for something, so time must advance for it.
@@ -137,15 +135,16 @@ std::vector<NodeId> Processes::run_next(Duration most) {
   constexpr Duration kToAsk = 50;
   at_once_ = soonest > virtual_now_ ? 0 : at_once_ + 1;
   virtual_now_ = std::max(soonest, virtual_now_ + (at_once_ > kMostAtOnce ? kToAsk : 0));
-  std::vector<NodeId> ran;
+}
+
+void Processes::run_due() {
   for (NodeId node = 0; node < count(); ++node)
     if (next(node) <= virtual_now_) {
       host::Node& process = *all_[node].process;
       let(node,
           [&] { process.run(std::max(clock_of(node), process.next())); });  // never just before it is due
-      ran.push_back(node);
+      active_.push_back(node);
     }
-  return ran;
 }
 
 Duration Processes::work() const {
@@ -158,10 +157,9 @@ Duration Processes::work() const {
 void Processes::finish(Duration within) {
   for (const Node& node : all_) node.process->end_input();
   const auto runs = [](const Node& node) { return node.process->runs(); };
-  for (Duration waited = 0; waited < within && std::ranges::any_of(all_, runs); waited += 10 * kMillisecond)
-    try {
-      serve(
-          10 * kMillisecond, [](NodeId, const std::string&) {}, [](NodeId, const std::string&) {});
+  for (const Tick end = now() + within; now() < end && std::ranges::any_of(all_, runs);) try {
+      wait(end - now());
+      run([](NodeId, const std::string&) {}, [](NodeId, const std::string&) {});
     } catch (const host::NotVirtual&) {
       for (const Node& node : all_) node.process->kill();
     }

@@ -24,7 +24,7 @@ class Processes {
   /// every function that lets them run may throw host::NotVirtual.
   Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness);
 
-  /// The time since construction. Virtual time advances only in `serve`.
+  /// The time since construction. Virtual time advances only in `wait`.
   Tick now() const;
 
   NodeId count() const { return static_cast<NodeId>(all_.size()); }
@@ -59,9 +59,13 @@ class Processes {
 
   using Heard = std::function<void(NodeId node, std::string line)>;
   using Ended = std::function<void(NodeId node, const std::string& how)>;
-  /// Waits at most `most` for output of the nodes. Calls `heard` for each line, and `ended` for each program
-  /// that ended. Its node is then down.
-  void serve(Duration most, const Heard& heard, const Ended& ended);
+  /// Lets time pass until a node has something to do, but at most for `most`. In real time it may return
+  /// earlier.
+  void wait(Duration most);
+
+  /// Lets the nodes work that have something to do. Calls `heard` for each line that they write, and `ended`
+  /// for each program that ended. Its node is then down.
+  void run(const Heard& heard, const Ended& ended);
 
   /// The last line of the node's log, as the end of a sentence: "; its log ends: …". `whose` replaces "its".
   /// Empty if there is no such line.
@@ -79,8 +83,8 @@ class Processes {
   void let(NodeId node, Act act);
   Tick next(NodeId node) const;
   Tick clock_of(NodeId node) const;
-  std::vector<NodeId> run_next(Duration most);
-  std::vector<NodeId> wait(Duration most) const;
+  void wait_for_files(Duration most);
+  void run_due();
 
   scenario::Programs programs_;
   bool is_virtual_;
@@ -90,6 +94,7 @@ class Processes {
   host::Folder folder_;
   run::Nodes faults_;
   std::vector<Node> all_;
+  std::vector<NodeId> active_;  // the nodes whose output `run` reads
 };
 
 }  // namespace hearsay::programs

@@ -33,7 +33,7 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
       }()),
       clients_(workload::kind_named(scenario.programs.workload).words, scenario,
                [this](NodeId node, const std::string& line) { processes_.send(node, line); }),
-      links_(scenario, processes_.faults(), network_, ledger_, *workload_, events_),
+      links_(scenario, processes_, network_, ledger_, *workload_, events_),
       mistakes_(scenario.cluster.nodes),
       spoke_(scenario.cluster.nodes) {}
 
@@ -56,22 +56,28 @@ void ProgramWorld::begin() {
 
 // ---- Time passes.
 
+/// The order is that of the engine: faults act, messages arrive, nodes work, and clients write.
 void ProgramWorld::step(Tick until) {
-  workload_->act();
   faults::Layer& faults = network_.faults();
+  wait(std::min({until, faults.next_action(), workload_->next()}));
   while (faults.next_action() <= now()) faults.act(faults.next_action(), *this, true);
-  links_.release(now());
-  flow(std::min({until, workload_->next(), faults.next_action()}));
+  let_nodes_work();
+  workload_->act();
 }
 
 void ProgramWorld::flow(Tick until) {
-  while (const workload::Message* message =
-             links_.deliver(now(), [this](NodeId node) { return is_up(node); }))
-    processes_.send(message->to, message->line);
-  processes_.serve(
-      std::max<Duration>(std::min(until, links_.next()) - now(), 0),
-      [this](NodeId node, std::string line) { hear(node, std::move(line)); },
-      [this](NodeId node, const std::string& how) { crashed(node, how); });
+  wait(until);
+  let_nodes_work();
+}
+
+void ProgramWorld::wait(Tick until) {
+  processes_.wait(std::max<Duration>(std::min(until, links_.next()) - now(), 0));
+}
+
+void ProgramWorld::let_nodes_work() {
+  if (has_begun_) links_.deliver(now());
+  processes_.run([this](NodeId node, std::string line) { hear(node, std::move(line)); },
+                 [this](NodeId node, const std::string& how) { crashed(node, how); });
 }
 
 void ProgramWorld::end_faults() {

@@ -62,6 +62,8 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
 
  private:
   void start(NodeId node);
+  void wait(Tick until);
+  void let_nodes_work();
   void hear(NodeId node, std::string line);
   void hear_answer(NodeId node, workload::Json body);
   void crashed(NodeId node, const std::string& how);

@@ -41,6 +41,25 @@ class Network {
   /// copies are already judged. Valid until the next call.
   Batch* next_copies();
 
+  /// Sends an addressed batch: faults judge it, copy it, and hold some of its messages. Calls `sent` with the
+  /// batch, and then with each batch of copies. Then calls `release`.
+  template <typename Sent, typename Released>
+  void send(Batch& batch, Sent sent, Released released) {
+    judge(batch);
+    for (Batch* each = &batch; each != nullptr; each = next_copies()) {
+      if (each->marked()) faults_.holds().keep(*each);
+      sent(*each);
+    }
+    release(released);
+  }
+
+  /// Calls `released` with each held message that may leave: others have passed it, or it has waited long
+  /// enough.
+  template <typename Released>
+  void release(Released released) {
+    while (faults_.holds().depart(held_back_)) released(held_back_);
+  }
+
   /// The latency of an answer that does not count as a message. `drawn` is its random word. Returns nothing
   /// if a fault cuts the link.
   std::optional<Duration> answer_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn);
@@ -71,6 +90,7 @@ class Network {
   bool drawn_;              // some latency is random
   Key key_;
   faults::Layer faults_;
+  Batch held_back_;
   std::vector<scenario::Window> phases_;
   std::vector<measure::PhaseMessages> by_phase_;
 };

@@ -5,21 +5,18 @@
 
 #include "base/check.hpp"
 
-// One row for each workload: the function that its file defines.
-#define HEARSAY_WORKLOADS(ROW) \
-  ROW(broadcast)               \
-  ROW(g_set)                   \
-  ROW(g_counter)
-
 namespace hearsay::workload {
 
-#define HEARSAY_DECLARE_WORKLOAD(name) Kind name();
-HEARSAY_WORKLOADS(HEARSAY_DECLARE_WORKLOAD)
-
 const std::vector<Kind>& kinds() {
-#define HEARSAY_MAKE_WORKLOAD(name) name(),
-  static const std::vector<Kind> all = {HEARSAY_WORKLOADS(HEARSAY_MAKE_WORKLOAD)};
-  return all;
+// Declares the function of a workload, and calls it.
+#define ROW(name)       \
+  [] {                  \
+    extern Kind name(); \
+    return name();      \
+  }()
+  static const std::vector<Kind> table = {ROW(broadcast), ROW(g_set), ROW(g_counter)};
+#undef ROW
+  return table;
 }
 
 const Kind& kind_named(std::string_view name) {

@@ -34,11 +34,13 @@ Writes::Writes(const Context& context)
       answered_(nodes_, true) {}
 
 void Writes::came_up(NodeId node) {
+  is_complete_.reset();
   answered_[node] = true;
   was_read_ = false;  // what the node held before says nothing now
 }
 
 void Writes::went_down(NodeId node, Down how) {
+  is_complete_.reset();
   std::erase_if(open_writes_, [node](const auto& write) { return write.second == node; });
   if (how != Down::crashed) history_.killed(node, how == Down::wiped, cluster().now());
 }
@@ -58,7 +60,7 @@ bool Writes::awaits_any() const {
 
 bool Writes::may_read() const { return (next_write() == kNever || reads_early()) && !awaits_any(); }
 
-Tick Writes::next() const { return next_write(); }
+Tick Writes::next() const { return std::min(next_write(), may_read() ? next_read_ : kNever); }
 
 void Writes::act() {
   while (next_write() <= cluster().now()) write();
@@ -97,6 +99,7 @@ void Writes::ask_last() {
 // ---- Nodes answer.
 
 void Writes::hear(const Answer& answer) {
+  is_complete_.reset();
   const Request& request = answer.request;
   if (request.what == Request::What::read) return hear_read(answer);
   open_writes_.erase(request.number);
@@ -148,7 +151,9 @@ bool Writes::has_settled(Tick healed) const {
   const Tick last_write = history_.versions() * publish.interval;
   const bool waits =
       !open_writes_.empty() && cluster().now() < std::max(last_write, healed) + publish.deadline;
-  return !waits && history_.complete(answering());
+  if (waits) return false;
+  if (!is_complete_) is_complete_ = history_.complete(answering());
+  return *is_complete_;
 }
 
 void Writes::conclude(measure::Programs& found) const {

@@ -79,6 +79,7 @@ class Writes : public Workload {
   Tick next_read_ = 0;
   bool was_read_ = false;  // since a node last came up
   bool is_last_read_ = false;
+  mutable std::optional<bool> is_complete_;  // all nodes hold all versions; nothing: that may have changed
 };
 
 }  // namespace hearsay::workload

@@ -14,6 +14,7 @@
 #include "host/guard.hpp"
 #include "programs/event_log.hpp"
 #include "programs/processes.hpp"
+#include "scenario/text.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -192,7 +193,10 @@ while True:
       EXPECT_LE(std::abs(shown - std::exchange(last, shown) - 1000), 2) << "the clock never jumps";
       ++lines;
     };
-    while (nodes.now() < end) nodes.serve(end - nodes.now(), hear, [](NodeId, const std::string&) {});
+    while (nodes.now() < end) {
+      nodes.wait(end - nodes.now());
+      nodes.run(hear, [](NodeId, const std::string&) {});
+    }
     return lines;
   };
   EXPECT_EQ(lines_until(10'500 * kMillisecond), 10);
