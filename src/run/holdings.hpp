@@ -14,25 +14,24 @@ namespace hearsay::run {
 /// What protocols ask about one node: its versions, and its notes on them. The ledger lists the nodes of each
 /// version, so its answer would take longer with every version of the run.
 ///
-/// `held` and `noted` each build their sets at their first call, so protocols that never ask pay nothing.
+/// `held` and `noted` each build their sets when they first need them, so protocols that never ask pay
+/// nothing.
 class Holdings {
  public:
   /// `ledger` must outlive this. Report each of its changes with `learned`, `released` and `went_down`.
   Holdings(NodeId nodes, const measure::Ledger& ledger) : nodes_(nodes), ledger_(ledger) {}
 
   /// See protocol::Node for these three.
-  const Versions& held(NodeId node) {
+  Versions held(NodeId node) {
+    if (ledger_.opened() <= kFew) return look_up(node);
     if (held_.empty()) held_ = held_by_all();
     return held_[node];
   }
 
   Versions noted(NodeId node) {
+    if (ledger_.opened() <= kFew) return with_notes(look_up(node), node);
     if (maybe_noted_.empty()) maybe_noted_ = held_by_all();
-    Versions noted;
-    maybe_noted_[node].for_each([&](Slot version) {
-      if (ledger_.holds(version, node) && stored_note(version, node) != 0) noted.add(version);
-    });
-    return maybe_noted_[node] = noted;
+    return maybe_noted_[node] = with_notes(maybe_noted_[node], node);
   }
 
   std::uint32_t& note(Slot version, NodeId node) {
@@ -58,12 +57,28 @@ class Holdings {
   }
 
  private:
+  /// With so few versions, the ledger answers faster: in a large cluster, its bits fit into the caches.
+  static constexpr Slot kFew = 4;
+
+  Versions look_up(NodeId node) const {
+    Versions held;
+    for (Slot version = 0; version < ledger_.opened(); ++version)
+      if (ledger_.holds(version, node)) held.add(version);
+    return held;
+  }
+
   std::vector<Versions> held_by_all() const {
     std::vector<Versions> all(nodes_);
-    for (Slot version = 0; version < ledger_.opened(); ++version)
-      for (NodeId node = 0; node < nodes_; ++node)
-        if (ledger_.holds(version, node)) all[node].add(version);
+    for (NodeId node = 0; node < nodes_; ++node) all[node] = look_up(node);
     return all;
+  }
+
+  Versions with_notes(const Versions& among, NodeId node) {
+    Versions noted;
+    among.for_each([&](Slot version) {
+      if (ledger_.holds(version, node) && stored_note(version, node) != 0) noted.add(version);
+    });
+    return noted;
   }
 
   std::uint32_t& stored_note(Slot version, NodeId node) {
