@@ -2,7 +2,7 @@
 
 #include "base/check.hpp"
 #include "base/random_duration.hpp"
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -47,8 +47,8 @@ void check_delays(const scenario::Scenario& scenario, std::vector<Problem>& prob
   for (const scenario::Fault& fault : scenario.faults)
     if (kind_of(fault).longest_delay != nullptr) last = place_of_delay(fault);
   problems.push_back({last,
-                      "latency and delays add up to " + scenario::format_duration(most) +
-                          "; at most 1h is allowed" + (bounded ? "" : "; a \"max\" would bound them"),
+                      "latency and delays add up to " + format_duration(most) + "; at most 1h is allowed" +
+                          (bounded ? "" : "; a \"max\" would bound them"),
                       "at most 1h"});
 }
 
@@ -71,7 +71,7 @@ void check_every(const scenario::Scenario& scenario, std::vector<Problem>& probl
     if (fault.window.every != 0 && fault.window.every < kLeastEvery && acts_or_draws(fault))
       problems.push_back({place_of("every", fault),
                           "\"every\" in fault \"" + fault.name + "\" must be at least 1ms, not " +
-                              scenario::format_duration(fault.window.every),
+                              format_duration(fault.window.every),
                           "at least 1ms"});
 }
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "base/units.hpp"
 #include "baseline/rows.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::baseline {
 namespace {
@@ -42,7 +42,7 @@ void read_first_schema(const Object& sample, std::uint64_t runs, std::uint64_t& 
   figures.sent = totalled(decoded(sample.text("sent"), runs), sample, totals, "sent");
   figures.learned = totalled(decoded(sample.text("learned"), runs), sample, totals, "learned");
   within.each([&](const std::string& time, const std::string&, const nlohmann::json&) {
-    const std::optional<Duration> span = scenario::parse_duration(time);
+    const std::optional<Duration> span = parse_duration(time);
     if (!span) within.refuse(time, "is not a duration; write a number and a unit, such as 5s");
     figures.within[*span] = commits(within, totals.object("within"), time);
   });

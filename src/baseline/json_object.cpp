@@ -8,7 +8,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "scenario/text.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
 
 namespace hearsay::baseline {
 namespace {
@@ -22,8 +23,8 @@ Location location(std::string_view text, const std::string& file, std::size_t by
   const std::string_view before = text.substr(0, std::min(text.size(), byte == 0 ? 0 : byte - 1));
   const auto lines = std::count(before.begin(), before.end(), '\n');
   const std::size_t start = before.rfind('\n') == std::string_view::npos ? 0 : before.rfind('\n') + 1;
-  const auto column = std::count_if(before.begin() + static_cast<std::ptrdiff_t>(start), before.end(),
-                                    scenario::starts_character);
+  const auto column =
+      std::count_if(before.begin() + static_cast<std::ptrdiff_t>(start), before.end(), starts_character);
   return {file, static_cast<unsigned>(lines + 1), static_cast<unsigned>(column + 1)};
 }
 
@@ -33,7 +34,7 @@ std::string reason(const Json::parse_error& error) {
   const std::size_t colon = what.find(": ");
   if (colon != std::string_view::npos) what.remove_prefix(colon + 2);
   const std::size_t quoted = std::min(what.find('\''), what.size());
-  return scenario::escaped(what.substr(0, quoted)) + scenario::shortened(what.substr(quoted));
+  return printable(what.substr(0, quoted)) + shortened(what.substr(quoted));
 }
 
 /// Checks the JSON while it is parsed: duplicate keys and nesting.
@@ -48,8 +49,7 @@ class Strictness {
     if (event != Json::parse_event_t::key) return;
     const std::string& key = parsed.get_ref<const std::string&>();
     if (!keys_.back().insert(key).second)
-      throw InputError(
-          fmt::format("{}: the key {} appears twice in one object", file_, scenario::quote(key)));
+      throw InputError(fmt::format("{}: the key {} appears twice in one object", file_, quote(key)));
   }
 
  private:
@@ -59,7 +59,7 @@ class Strictness {
 
 /// The value, as errors describe it.
 std::string described(const Json& value) {
-  if (value.is_string()) return scenario::quote(scenario::shortened(value.get_ref<const std::string&>()));
+  if (value.is_string()) return quote(shortened(value.get_ref<const std::string&>()));
   if (value.is_object()) return "an object";
   if (value.is_array()) return "an array";
   return value.dump();
@@ -77,12 +77,12 @@ Json parse_json(std::string_view text, const std::string& file) {
     return Json::parse(text, see);
   } catch (const Json::parse_error& error) {
     const bool is_merge = text.find("<<<<<<< ") != std::string_view::npos;
-    scenario::fail(location(text, file, error.byte),
-                   "is not valid JSON: " +
-                       (is_merge ? "it has merge conflict markers; keep one side, then run with --update"
-                                 : reason(error)));
+    fail(location(text, file, error.byte),
+         "is not valid JSON: " + (is_merge
+                                      ? "it has merge conflict markers; keep one side, then run with --update"
+                                      : reason(error)));
   } catch (const Json::out_of_range&) {
-    scenario::fail({file}, "is not a baseline: it has a number that is too large");
+    fail({file}, "is not a baseline: it has a number that is too large");
   }
 }
 
@@ -94,7 +94,7 @@ Object::Object(const Json& value, std::string place) : value_(value), place_(std
 std::string Object::place_of(std::string_view key) const {
   const char* between = place_.find(": ") == std::string::npos ? ": " : ".";
   const bool plain = key.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string_view::npos;
-  return place_ + between + (plain ? std::string(key) : scenario::quote(key));
+  return place_ + between + (plain ? std::string(key) : quote(key));
 }
 
 void Object::refuse(std::string_view key, const std::string& why) const {
@@ -127,7 +127,7 @@ Object Object::object(std::string_view key) const { return {at(key), place_of(ke
 void Object::allow(std::initializer_list<std::string_view> known) const {
   for (const auto& [key, value] : value_.items())
     if (std::find(known.begin(), known.end(), key) == known.end())
-      refuse(key, "is unknown" + scenario::suggestion(key, {known.begin(), known.end()}));
+      refuse(key, "is unknown" + suggestion(key, {known.begin(), known.end()}));
 }
 
 }  // namespace hearsay::baseline

@@ -9,19 +9,18 @@
 
 #include "base/errors.hpp"
 #include "base/ids.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "baseline/baseline.hpp"
 #include "baseline/first_schema.hpp"
 #include "baseline/json_object.hpp"
 #include "baseline/rows.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::baseline {
 namespace {
 
 namespace fs = std::filesystem;
 using measure::Method;
-using scenario::quote;
 
 constexpr std::string_view kSchemas = "hearsay/baseline/";
 
@@ -35,9 +34,9 @@ Method method_of(const Object& object) {
     object.refuse(
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
-                    quote(scenario::shortened(schema)), kSchema));
+                    quote(shortened(schema)), kSchema));
   object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
-                                      kSchema, quote(scenario::shortened(schema))));
+                                      kSchema, quote(shortened(schema))));
 }
 
 /// Reads rows of one number a run.
@@ -61,7 +60,7 @@ class Rows {
 };
 
 Duration duration_of(const std::string& text, const std::string& place) {
-  const std::optional<Duration> span = scenario::parse_duration(text);
+  const std::optional<Duration> span = parse_duration(text);
   if (!span) throw InputError(place + ": is not a duration; write a number and a unit, such as 5s");
   return *span;
 }
@@ -93,8 +92,7 @@ std::string one_of(const Object& object, const std::string& key, std::string_vie
                    std::string_view other) {
   std::string text = object.text(key);
   if (text != one && text != other)
-    object.refuse(key, fmt::format("must be {}, not {}", scenario::listed({one, other}, "or"),
-                                   quote(scenario::shortened(text))));
+    object.refuse(key, fmt::format("must be {}, not {}", listed({one, other}, "or"), quote(shortened(text))));
   return text;
 }
 
@@ -173,16 +171,16 @@ Baseline read_text(std::string_view text, const std::string& file) {
 
 Baseline read(const std::string& path) {
   const std::string why = unfit(path);
-  if (!why.empty()) scenario::fail({path}, why);
+  if (!why.empty()) fail({path}, why);
   std::ifstream in(path, std::ios::binary);
-  if (!in) scenario::fail({path}, "cannot be read: " + std::generic_category().message(errno));
+  if (!in) fail({path}, "cannot be read: " + std::generic_category().message(errno));
   std::error_code error;
   const std::uintmax_t size = fs::file_size(path, error);
   if (error || size > kMostBytes)
-    scenario::fail({path}, error ? "cannot be read: " + error.message()
-                                 : fmt::format("is larger than {} MiB", kMostBytes >> 20));
+    fail({path}, error ? "cannot be read: " + error.message()
+                       : fmt::format("is larger than {} MiB", kMostBytes >> 20));
   std::string text(size, '\0');
-  if (!in.read(text.data(), static_cast<std::streamsize>(size))) scenario::fail({path}, "cannot be read");
+  if (!in.read(text.data(), static_cast<std::streamsize>(size))) fail({path}, "cannot be read");
   return read_text(text, path);
 }
 

@@ -10,10 +10,10 @@
 
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "baseline/baseline.hpp"
 #include "baseline/rows.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::baseline {
 namespace {
@@ -26,9 +26,9 @@ Json object(const Block& block) {
   const verdict::Figures& figures = block.figures;
   Json latency = Json::object();
   for (const auto& [name, pace] : figures.pace)
-    latency[name] = {{"time", scenario::format_duration(pace.latency)}, {"committed", coded(pace.committed)}};
+    latency[name] = {{"time", format_duration(pace.latency)}, {"committed", coded(pace.committed)}};
   Json within = Json::object();
-  for (const auto& [time, row] : figures.within) within[scenario::format_duration(time)] = coded(row);
+  for (const auto& [time, row] : figures.within) within[format_duration(time)] = coded(row);
   Json expected = Json::object();
   for (const auto& [that, row] : figures.facts) expected[that] = coded(row);
   Json all = {{"program", block.program},
@@ -87,13 +87,13 @@ void check_writable(const std::string& path) {
   std::error_code error;
   const fs::file_status status = fs::status(path, error);
   if (status.type() != fs::file_type::not_found) {
-    if (error) scenario::fail({path}, "cannot be written: " + error.message());
-    if (!fs::is_regular_file(status)) scenario::fail({path}, "must be a regular file");
+    if (error) fail({path}, "cannot be written: " + error.message());
+    if (!fs::is_regular_file(status)) fail({path}, "must be a regular file");
     if (access(path.c_str(), W_OK) != 0)
-      scenario::fail({path}, "cannot be written: " + std::generic_category().message(errno));
+      fail({path}, "cannot be written: " + std::generic_category().message(errno));
   }
   const std::string why = why_not_replaceable(path);
-  if (!why.empty()) scenario::fail({path}, "cannot be written: " + why);
+  if (!why.empty()) fail({path}, "cannot be written: " + why);
 }
 
 std::size_t update(const std::string& path, const Baseline& blocks) {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/worlds.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -25,7 +25,7 @@ std::string without_leading_zeros(std::string text) {
 CLI::Option* add_duration(CLI::App& command, const std::string& name, std::optional<Duration>& value,
                           const std::string& meaning) {
   const auto take = [&value](const std::string& text) {
-    value = scenario::parse_duration(text);
+    value = parse_duration(text);
     if (!value)
       throw CLI::ValidationError(
           "\"" + text + "\" is not a duration; write a number and a unit (us, ms, s, m, h), such as 30s");
@@ -106,7 +106,7 @@ void Overrides::add_simulated_to(CLI::App& command) {
 
 void Overrides::add_loss_to(CLI::App& command) {
   const auto take = [this](const std::string& text) {
-    if (!scenario::parse_share(text))
+    if (!parse_share(text))
       throw CLI::ValidationError("--loss", "takes a share from 0 to 1 or from 0% to 100%, such as 30%");
     loss = text;
   };

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "base/text.hpp"
 #include "base/time.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 
@@ -67,8 +67,6 @@ struct Overrides {
 /// The command that started this program, quoted for a shell. Texts that suggest a command begin with it.
 const std::string& program_name();
 void set_program_name(const std::string& started_as);
-
-using scenario::shell_word;
 
 /// A file name, quoted for a shell, and written so that no command takes it for an option.
 std::string shell_file(const std::string& name);

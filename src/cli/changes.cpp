@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "scenario/keys.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -42,8 +42,8 @@ bool is_known(const std::string& text, const verdict::Figures& before, const Key
   constexpr std::string_view kThat = ".that";
   const auto is_same = [&](const auto& key) {
     if (key.first.starts_with("expect.") && key.first.ends_with(".after_heal")) {
-      const auto longest = scenario::parse_duration(key.second);
-      return longest && text == "recovery <= " + scenario::format_duration(*longest);
+      const auto longest = parse_duration(key.second);
+      return longest && text == "recovery <= " + format_duration(*longest);
     }
     if (!key.first.starts_with("expect.") || !key.first.ends_with(kThat)) return false;
     const auto during = keys.find(key.first.substr(0, key.first.size() - kThat.size()) + ".during");

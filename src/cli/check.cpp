@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "baseline/baseline.hpp"
 #include "cli/annotate.hpp"
 #include "cli/commands.hpp"
@@ -24,14 +25,12 @@
 #include "cli/worlds.hpp"
 #include "report/test_suite.hpp"
 #include "scenario/keys.hpp"
-#include "scenario/text.hpp"
 #include "verdict/doubt.hpp"
 
 namespace hearsay::cli {
 namespace {
 
 using baseline::Baseline;
-using scenario::quote;
 using scenario::Scenario;
 using verdict::Verdict;
 

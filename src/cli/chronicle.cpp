@@ -7,8 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -36,9 +36,8 @@ std::vector<Event> events_of(Version version, const std::vector<Event>& all) {
 
 /// "gossip" with versions 1, 2
 std::string what_is_sent(const Event& event) {
-  if (event.version == 0)
-    return event.type.empty() ? "a message without a version" : scenario::quote(event.type);
-  const std::string type = event.type.empty() ? "" : scenario::quote(event.type) + " with ";
+  if (event.version == 0) return event.type.empty() ? "a message without a version" : quote(event.type);
+  const std::string type = event.type.empty() ? "" : quote(event.type) + " with ";
   if (event.more.empty()) return fmt::format("{}version {}", type, event.version);
   return fmt::format("{}versions {}, {}", type, event.version, fmt::join(event.more, ", "));
 }
@@ -67,7 +66,7 @@ std::vector<std::string> Chronicle::story(const scenario::Scenario& scenario, Ve
       i += left_out;
     }
     const Duration at = told[i].at / kMillisecond * kMillisecond;
-    lines.push_back(fmt::format("{:>7}  {}", scenario::format_duration(at), sentence(told[i], scenario)));
+    lines.push_back(fmt::format("{:>7}  {}", format_duration(at), sentence(told[i], scenario)));
   }
   return lines;
 }
@@ -84,7 +83,7 @@ std::string Chronicle::sentence(const Event& event, const scenario::Scenario& sc
 }
 
 std::string Chronicle::fate_of(const Event& sent, const scenario::Scenario& scenario) const {
-  if (sent.fate != kGoesOn) return scenario::quote(scenario.faults.at(sent.fate - 1U).name) + " drops it";
+  if (sent.fate != kGoesOn) return quote(scenario.faults.at(sent.fate - 1U).name) + " drops it";
   if ((sent.marks & kCut) != 0) return "its connection breaks";
   if ((sent.marks & kGarbled) != 0) return "it is garbled";
   if ((sent.marks & kHeldBack) != 0) return "a fault holds it back";

@@ -9,8 +9,8 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "base/unicode.hpp"
 #include "cli/interrupt.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -24,8 +24,8 @@ std::ptrdiff_t rank(int exit_code) {
 std::string on_a_terminal(std::string_view text) {
   std::string shown;
   for (std::size_t end; (end = text.find('\n')) != std::string_view::npos; text.remove_prefix(end + 1))
-    shown += scenario::escaped(text.substr(0, end)) + '\n';
-  return shown + scenario::escaped(text);
+    shown += printable(text.substr(0, end)) + '\n';
+  return shown + printable(text);
 }
 
 Failure cannot_run(std::string_view why) { return {kCannotRun, "cannot run here: " + on_a_terminal(why)}; }

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
 #include "cli/fit.hpp"
@@ -24,8 +26,6 @@
 #include "cli/worlds.hpp"
 #include "repeat/at_once.hpp"
 #include "report/table.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -42,7 +42,7 @@ struct ExplainOptions {
 };
 
 /// "3, 7 and 12". If there are many, the first ones and the number of others.
-std::string listed(const std::vector<Version>& versions) {
+std::string some_versions(const std::vector<Version>& versions) {
   constexpr std::size_t kMost = 8;
   if (versions.empty()) return "none";
   const std::size_t shown = versions.size() > kMost ? kMost - 1 : versions.size();
@@ -113,8 +113,7 @@ std::string node(NodeId id, const Scenario& scenario) {
 }
 
 std::string why_missed(const Witness::Missed& missed, const Scenario& scenario) {
-  if (missed.fate != kGoesOn)
-    return "dropped by " + scenario::quote(scenario.faults.at(missed.fate - 1U).name);
+  if (missed.fate != kGoesOn) return "dropped by " + quote(scenario.faults.at(missed.fate - 1U).name);
   return missed.garbled ? "it arrived corrupted" : "the node was down, or the connection broke";
 }
 
@@ -124,7 +123,7 @@ void say_missed(const Scenario& scenario, const std::vector<Witness::Missed>& mi
   if (missed.empty()) return;
   report::Table table({{"", report::Align::left}, {"", report::Align::left}});
   for (std::size_t i = missed.size() > kMostShown ? missed.size() - kMostShown : 0; i < missed.size(); ++i) {
-    table.add({scenario::format_duration(missed[i].at),
+    table.add({format_duration(missed[i].at),
                fmt::format("{} to {}: {}", node(missed[i].from, scenario), node(missed[i].to, scenario),
                            why_missed(missed[i], scenario))});
   }
@@ -168,7 +167,7 @@ void explain_version(const Scenario& scenario, Version version, const ExplainOpt
   if (last && (record->holding > 0 || !outcome.programs))
     text += fmt::format("; {} learned it last,{} at {}", node(last->to, scenario),
                         last->from == last->to ? "" : " from " + node(last->from, scenario),
-                        scenario::format_duration(last->at));
+                        format_duration(last->at));
   options.outputs.say_line(text);
   if (!wrong.empty()) options.outputs.say_line(wrong);
   say_missed(scenario, witness.missed(), options.outputs);
@@ -252,7 +251,7 @@ void compare_with_live(const Scenario& scenario, const std::vector<Version>& los
       live == lost
           ? fmt::format("the {} run and the simulation lost the same versions", scenario.world)
           : fmt::format("the {} run lost these versions: {}; the rest of this text is about the simulation",
-                        scenario.world, listed(live)));
+                        scenario.world, some_versions(live)));
 }
 
 /// Reports expectations that fail although no version is lost. Returns whether there are any.
@@ -284,7 +283,7 @@ int explain(const ExplainOptions& options) {
   if (interrupted()) return kInterrupted;
   if (!lost.empty())
     options.outputs.say_line(fmt::format("{} of {} versions {} lost: {}", lost.size(), before.versions.size(),
-                                         lost.size() == 1 ? "is" : "are", listed(lost)));
+                                         lost.size() == 1 ? "is" : "are", some_versions(lost)));
   else if (const auto flaw = flaw_of(before))
     options.outputs.say_line("no version is lost, but " + flaw->text);
   else if (has_real_time)

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/print.hpp"
 #include "cli/worlds.hpp"
 #include "report/result_tables.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/change.hpp"
 #include "verdict/comparable.hpp"
 #include "verdict/doubt.hpp"
@@ -21,14 +21,13 @@ namespace {
 
 using baseline::Baseline;
 using baseline::Block;
-using scenario::quote;
 using scenario::Scenario;
 using verdict::Verdict;
 
 /// Whether two values mean the same, such as "20%" and "0.2".
 bool says_the_same(const std::string& a, const std::string& b) {
-  const std::optional<double> share = scenario::parse_share(a);
-  return a == b || (share && share == scenario::parse_share(b));
+  const std::optional<double> share = parse_share(a);
+  return a == b || (share && share == parse_share(b));
 }
 
 void tell_changes(const Block& before, const std::string& program, Work& work) {
@@ -42,7 +41,7 @@ void tell_changes(const Block& before, const std::string& program, Work& work) {
   for (const std::string& key : names) {
     const auto value_in = [&](const Keys& keys) {
       const auto found = keys.find(key);
-      return found == keys.end() ? "not set" : scenario::shortened(found->second);
+      return found == keys.end() ? "not set" : shortened(found->second);
     };
     if (says_the_same(value_in(before.keys), value_in(work.keys))) continue;
     work.told.push_back(fmt::format("{} was {}, now is {}", key, value_in(before.keys), value_in(work.keys)));

@@ -10,6 +10,7 @@
 
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
+#include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
 #include "cli/ladder.hpp"
@@ -17,7 +18,6 @@
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 #include "programs/programs.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -87,7 +87,7 @@ that = "coverage >= 95%"       # nodes that have a version, on average
 constexpr const char* kFile = "scenario.toml";
 
 std::string text_for(const std::string& name) {
-  return fmt::format(kScenario, program_name(), scenario::escaped(shell_file(name)));
+  return fmt::format(kScenario, program_name(), printable(shell_file(name)));
 }
 
 struct InitOptions {
@@ -124,8 +124,8 @@ void init(const InitOptions& options) {
   if (const std::string why = why_not_replaceable(name); !why.empty()) refuse(why);
   if (const std::string why = replace_file(name, text()); !why.empty())
     throw CannotRun(fmt::format("cannot write {}: {}", name, why));
-  print(fmt::format("created {}; edit it, then run: {} run {}\n", scenario::escaped(name), program_name(),
-                    scenario::escaped(shell_file(name))));
+  print(fmt::format("created {}; edit it, then run: {} run {}\n", printable(name), program_name(),
+                    printable(shell_file(name))));
 }
 
 }  // namespace

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "base/units.hpp"
 #include "cli/load.hpp"
 #include "scenario/scenario.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -23,7 +23,6 @@ struct Explained {
 /// come from a Scenario that nothing has changed.
 std::vector<Explained> explained_keys() {
   using fmt::to_string;
-  using scenario::format_duration;
   const scenario::Scenario plain;
   const scenario::Publish& publish = plain.publish;
   const scenario::Programs& programs = plain.programs;

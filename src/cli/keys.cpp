@@ -6,9 +6,10 @@
 #include <string_view>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "cli/load.hpp"
 #include "scenario/reader.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -34,7 +35,7 @@ std::string text_with(const Place& place, const std::string& line) {
 
 /// What the reader's error says is allowed instead of `line`.
 std::string allowed_for(const Place& place, const std::string& line) {
-  const std::string key = scenario::quote(line.substr(0, line.find(' ')));
+  const std::string key = quote(line.substr(0, line.find(' ')));
   try {
     static_cast<void>(scenario::read_text(text_with(place, line), "", known()));
   } catch (const InputError& error) {
@@ -93,7 +94,7 @@ bool is_choice(const std::string& takes) {
 
 std::string in_json(std::string_view text) {
   std::string quoted = "\"";
-  for (const char letter : scenario::escaped(text)) {
+  for (const char letter : printable(text)) {
     if (letter == '"') quoted += '\\';
     quoted += letter;
   }

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/units.hpp"
 #include "cli/mixture.hpp"
-#include "scenario/units.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -92,7 +92,7 @@ std::string scenario_of(const Rung& rung, const std::string& command, const std:
   const bool has_network = rung.toml.starts_with("[network]");
   return fmt::format(kTried, rung.about, rung.name, seed, written, workload,
                      workload == "g-counter" ? kMostOfCounter : kMostOfOthers, rung.interval,
-                     scenario::format_duration(patience),
+                     format_duration(patience),
                      has_network ? rung.toml : fmt::format("{}\n{}", kFast, rung.toml));
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
 #include "cli/interrupt.hpp"
@@ -19,7 +20,6 @@
 #include "cli/variants.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/limit.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -65,7 +65,7 @@ void suggest_searches(const scenario::Scenario& scenario, const std::string& key
   if (!scenario.programs.command.empty() && key != "publish.deadline")
     outputs.say_line(
         fmt::format("A version is lost if it needs more than {}. To change that, set publish.deadline.",
-                    scenario::format_duration(scenario.publish.deadline)));
+                    format_duration(scenario.publish.deadline)));
   if (scenario.publish.entries > 0 && scenario.publish.versions > 1)
     outputs.say_line(
         "Later writes of a key repair missed ones. For a single write, add --set publish.versions=1.");

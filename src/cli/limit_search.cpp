@@ -12,12 +12,12 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/measure.hpp"
 #include "cli/progress.hpp"
 #include "cli/remedies.hpp"
 #include "report/comparison_cells.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/stretches.hpp"
@@ -420,9 +420,8 @@ namespace {
 /// `"wifi"`, or `"wifi", which itself drops 20%`.
 std::string shown(const scenario::Fault& fault) {
   const bool drops = fault.kind == "drop" && fault.has("probability");
-  return scenario::quote(fault.name) +
-         (drops ? fmt::format(", which itself drops {}",
-                              scenario::rounded_share(fault.get<double>("probability")))
+  return quote(fault.name) +
+         (drops ? fmt::format(", which itself drops {}", rounded_share(fault.get<double>("probability")))
                 : "");
 }
 

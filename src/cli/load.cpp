@@ -8,14 +8,13 @@
 #include <utility>
 
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/worlds.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "host/guard.hpp"
 #include "protocol/protocols.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/during.hpp"
 #include "verdict/verdict.hpp"
 
@@ -61,7 +60,7 @@ std::optional<std::string> unseen_recovery(const scenario::Scenario& scenario) {
   if (outage->heals <= last) return {};
   return fmt::format(
       "the faults heal at {} or later, after the last deadline at {}, so the run cannot show a recovery",
-      scenario::format_duration(outage->heals), scenario::format_duration(last));
+      format_duration(outage->heals), format_duration(last));
 }
 
 void check(const scenario::Scenario& scenario, const scenario::Expectation& expectation,

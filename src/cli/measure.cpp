@@ -7,10 +7,10 @@
 #include <mutex>
 #include <utility>
 
+#include "base/units.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/progress.hpp"
 #include "cli/worlds.hpp"
-#include "scenario/units.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -96,7 +96,7 @@ std::string real_time_notice(const std::vector<const scenario::Scenario*>& scena
     return fmt::format("this runs the program up to {} times, about 100 times a minute\n", of_programs);
   if (longest == 0) return "";
   const Duration seconds = (longest + kSecond - 1) / kSecond;
-  return fmt::format("in real time: this takes up to {}\n", scenario::format_duration(seconds * kSecond));
+  return fmt::format("in real time: this takes up to {}\n", format_duration(seconds * kSecond));
 }
 
 }  // namespace hearsay::cli

@@ -8,11 +8,11 @@
 #include <string>
 #include <string_view>
 
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/print.hpp"
 #include "scenario/keys.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -57,11 +57,11 @@ void take_old_value(const OldWord& word, const std::string& text, OldOptions& ol
   const std::string name(word.name);
   double number = 0;
   const bool is_share =
-      scenario::parse_share(text) || (CLI::detail::lexical_cast(text, number) && number >= 0 && number <= 1);
+      parse_share(text) || (CLI::detail::lexical_cast(text, number) && number >= 0 && number <= 1);
   if (word.takes == OldWord::Takes::runs) old.max_runs = runs_of(name, text);
   if (word.takes == OldWord::Takes::share && !is_share)
     throw CLI::ValidationError(name, "takes a share from 0 to 1 or from 0% to 100%");
-  if (word.takes == OldWord::Takes::duration && !scenario::parse_duration(text))
+  if (word.takes == OldWord::Takes::duration && !parse_duration(text))
     throw CLI::ValidationError(name, "takes a duration, such as 20ms");
   if (word.takes == OldWord::Takes::nothing) old.plan = true;
   if (!word.instead.empty()) tell(fmt::format("{} {}\n", name, word.instead));
@@ -89,8 +89,7 @@ void tell_old_keys(const scenario::Scenario& scenario) {
       return key.first.starts_with("expect.") && key.first.ends_with(fmt::format(".{}", word.name));
     };
     if (word.of == kOfExpect && std::ranges::any_of(keys, is_it) && told.insert(word.name).second)
-      tell(fmt::format("{}: \"{}\" in {} {}\n", scenario::escaped(scenario.file), word.name, word.of,
-                       word.instead));
+      tell(fmt::format("{}: \"{}\" in {} {}\n", printable(scenario.file), word.name, word.of, word.instead));
   }
 }
 

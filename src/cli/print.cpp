@@ -10,10 +10,10 @@
 #include <string>
 #include <system_error>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "report/table.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -86,7 +86,7 @@ void complain(std::string_view problems) {
 void tell_progress(std::string_view line) {
   const std::string shown = printable(line);
   std::size_t end = std::min(shown.size(), columns_of(STDERR_FILENO) - 1);
-  while (!scenario::starts_character(shown[end])) --end;
+  while (!starts_character(shown[end])) --end;
   tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
 }
 

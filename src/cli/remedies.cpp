@@ -11,6 +11,8 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
@@ -18,8 +20,6 @@
 #include "cli/worlds.hpp"
 #include "protocol/protocols.hpp"
 #include "repeat/at_once.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -57,7 +57,7 @@ bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {
 
 /// The scenario without the faults of these names.
 Changed without(const std::vector<std::string_view>& names, const Scenario& scenario) {
-  Changed changed = {"without " + scenario::listed(names, "and"), scenario};
+  Changed changed = {"without " + listed(names, "and"), scenario};
   std::erase_if(changed.scenario.faults,
                 [&](const scenario::Fault& fault) { return std::ranges::count(names, fault.name) != 0; });
   return changed;
@@ -86,7 +86,7 @@ void more_sends(const Scenario& scenario, std::vector<Changed>& all) {
 void half_of(const char* parameter, const Scenario& scenario, std::vector<Changed>& all) {
   const Duration half = scenario.gossip.has(parameter) ? scenario.gossip.get<Duration>(parameter) / 2 : 0;
   if (half == 0) return;
-  all.push_back({fmt::format("{} {}", parameter, scenario::format_duration(half)), scenario});
+  all.push_back({fmt::format("{} {}", parameter, format_duration(half)), scenario});
   all.back().scenario.gossip.parameters[parameter] = half;
 }
 
@@ -133,7 +133,7 @@ std::vector<Changed> other_changes(const Scenario& scenario, const Outcome& befo
       goes_on(scenario) && any_lost(before, [](const auto& lost) { return lost.learnings > 0; });
   if (came_late || may_come) {
     const Duration deadline = 2 * scenario.publish.deadline;
-    all.push_back({"publish.deadline = " + scenario::format_duration(deadline), scenario, !came_late});
+    all.push_back({"publish.deadline = " + format_duration(deadline), scenario, !came_late});
     all.back().scenario.publish.deadline = deadline;
   }
   return all;

@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
 #include "cli/annotate.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/print.hpp"
 #include "cli/standing.hpp"
 #include "report/test_suite.hpp"
-#include "scenario/text.hpp"
 #include "verdict/doubt.hpp"
 #include "verdict/verdict.hpp"
 
@@ -124,8 +124,8 @@ std::size_t reference_of(const std::vector<Variant>& variants, const std::vector
   const std::vector<std::string> allowed = names_of(variants.front());
   throw InputError(fmt::format(
       "--reference {}: {} rows have this name, and exactly one must have it; the first row has the names {}",
-      scenario::shortened(fmt::format("{}", fmt::join(asked, " "))),
-      count == 0 ? "no" : fmt::to_string(count), scenario::listed({allowed.begin(), allowed.end()}, "and")));
+      shortened(fmt::format("{}", fmt::join(asked, " "))), count == 0 ? "no" : fmt::to_string(count),
+      listed({allowed.begin(), allowed.end()}, "and")));
 }
 
 report::Row row_of(const Variant& variant, measure::Outcome outcome, std::optional<double> theory,

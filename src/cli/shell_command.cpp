@@ -9,8 +9,8 @@
 #include <system_error>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
 #include "cli/examples.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -31,7 +31,7 @@ bool sets_variable(std::string_view word) {
 
 /// The path of a program, quoted so that the shell does not take it for a variable either.
 std::string program_word(const std::string& path) {
-  const std::string word = scenario::shell_word(path);
+  const std::string word = shell_word(path);
   return word == path && path.find('=') != std::string::npos ? "'" + path + "'" : word;
 }
 
@@ -75,7 +75,7 @@ constexpr std::string_view kMarkOfUtf8 = "\xEF\xBB\xBF";
 
 /// What an editor of Windows did to a script with this first line. Empty: nothing.
 std::string damage_in(std::string_view line, const std::string& script) {
-  const std::string file = scenario::shell_word(script);
+  const std::string file = shell_word(script);
   if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF"))
     return file + " is saved as UTF-16; save it as UTF-8 without a byte order mark";
   const bool has_mark = line.starts_with(kMarkOfUtf8);
@@ -104,9 +104,9 @@ std::string joined_command(const std::vector<std::string>& words) {
   for (const std::string& word : words) {
     if (!has_program && sets_variable(word) && !is_file(word)) {
       const std::size_t value = word.find('=') + 1;
-      quoted.push_back(word.substr(0, value) + scenario::shell_word(word.substr(value)));
+      quoted.push_back(word.substr(0, value) + shell_word(word.substr(value)));
     } else {
-      quoted.push_back(has_program ? scenario::shell_word(word) : program_word(word));
+      quoted.push_back(has_program ? shell_word(word) : program_word(word));
       has_program = true;
     }
   }

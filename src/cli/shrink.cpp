@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
 #include "cli/interrupt.hpp"
@@ -15,7 +16,6 @@
 #include "cli/print.hpp"
 #include "cli/smallest.hpp"
 #include "cli/variants.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -39,7 +39,7 @@ int shrink(const ShrinkOptions& options) {
     return kInconclusive;
   }
   std::string text = fmt::format("# The smallest failure like {}, found in {} runs:\n#\n",
-                                 scenario::escaped(options.path), found->runs);
+                                 printable(options.path), found->runs);
   for (const std::string& line : found->story) text += "# " + line + '\n';
   print(text + '\n');
   print(Verbatim{found->toml});

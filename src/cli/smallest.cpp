@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/units.hpp"
 #include "cli/chronicle.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
@@ -17,8 +18,6 @@
 #include "cli/worlds.hpp"
 #include "repeat/at_once.hpp"
 #include "report/table.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -233,8 +232,7 @@ class Shrinking {
         smaller.push_back(tree_);
         put(smaller.back(), "seed", static_cast<std::int64_t>(seed));
         put(publish_of(smaller.back()), "versions", less);
-        put(publish_of(smaller.back()), "interval",
-            scenario::Text{scenario::format_duration(lost / less), {}});
+        put(publish_of(smaller.back()), "interval", scenario::Text{format_duration(lost / less), {}});
       }
     take_first(std::move(smaller));
   }
@@ -242,8 +240,8 @@ class Shrinking {
   static void slow_down(Table& table, const std::string& key) {
     const scenario::Member* member = table.find(key);
     const auto* text = member == nullptr ? nullptr : member->node.as<scenario::Text>();
-    const auto time = text == nullptr ? std::nullopt : scenario::parse_duration(text->text);
-    if (time) put(table, key, scenario::Text{scenario::format_duration(kSlower * *time), {}});
+    const auto time = text == nullptr ? std::nullopt : parse_duration(text->text);
+    if (time) put(table, key, scenario::Text{format_duration(kSlower * *time), {}});
   }
 
   /// Publishes few versions, and leaves more time for each. Some failures need that: a node must know a
@@ -257,7 +255,7 @@ class Shrinking {
       smaller.push_back(tree_);
       Table& own = publish_of(smaller.back());
       put(own, "versions", less);
-      put(own, "interval", scenario::Text{scenario::format_duration(end / less), {}});
+      put(own, "interval", scenario::Text{format_duration(end / less), {}});
       for (std::size_t i = 0; i < count_faults(); ++i)
         for (const char* key : {"at", "every"}) slow_down(fault_of(smaller.back(), i), key);
     }

@@ -9,10 +9,11 @@
 #include <span>
 #include <utility>
 
+#include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/exit_code.hpp"
 #include "repeat/at_once.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::cli {
 
@@ -37,8 +38,8 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
   std::vector<std::string> lines;
   for (const auto& [origin, count] : rows) {
     const auto& [method, other] = origin;
-    lines.push_back(fmt::format("Another release, {}, measured {} of {} rows.", scenario::escaped(other),
-                                count, store.plan().rows.size()));
+    lines.push_back(fmt::format("Another release, {}, measured {} of {} rows.", printable(other), count,
+                                store.plan().rows.size()));
     if (method == measure::Method::first)
       lines.back() += " So this sweep has publish.retry = false in all rows.";
     if (method != measure::Method::present)

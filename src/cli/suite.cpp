@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "base/units.hpp"
 #include "cli/annotate.hpp"
 #include "cli/determinism.hpp"
 #include "cli/exit_code.hpp"
@@ -22,7 +23,6 @@
 #include "repeat/repeat.hpp"
 #include "report/report.hpp"
 #include "report/test_suite.hpp"
-#include "scenario/units.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -43,7 +43,7 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
   if (options.until_sure) command += " --repeat auto";
   if (options.old.max_runs) command += fmt::format(" --max-runs {}", *options.old.max_runs);
   if (options.check_determinism) command += " --check-determinism";
-  if (options.timeout) command += " --timeout " + scenario::format_duration(*options.timeout);
+  if (options.timeout) command += " --timeout " + format_duration(*options.timeout);
   return command;
 }
 
@@ -178,7 +178,7 @@ std::string options_in_force(const scenario::Scenario& scenario, const RunOption
                                  scenario.world, scenario.cluster.nodes, scenario.publish.versions);
   if (options.repeat && *options.repeat > 1) line += fmt::format(", {} runs", *options.repeat);
   if (options.check_determinism) line += ", checked for determinism";
-  if (options.timeout) line += ", timeout " + scenario::format_duration(*options.timeout);
+  if (options.timeout) line += ", timeout " + format_duration(*options.timeout);
   if (options.overrides.loss) line += ", loss " + *options.overrides.loss;
   for (const std::string& setting : options.overrides.set) line += fmt::format(", {}", setting);
   return line;

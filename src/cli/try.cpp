@@ -14,6 +14,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
 #include "cli/exit_code.hpp"
@@ -29,8 +31,6 @@
 #include "programs/programs.hpp"
 #include "repeat/at_once.hpp"
 #include "report/table.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -48,8 +48,7 @@ struct TryOptions {
 std::string command_of(const std::vector<std::string>& words) {
   if (words.empty()) throw InputError("which program? For example: hearsay try ./my-node");
   if (words[0].starts_with('-'))
-    throw InputError(
-        fmt::format("try: there is no option {}; --help lists all options", scenario::quote(words[0])));
+    throw InputError(fmt::format("try: there is no option {}; --help lists all options", quote(words[0])));
   return checked_command(joined_command(words));
 }
 
@@ -57,8 +56,8 @@ std::string held(const measure::Outcome& outcome) {
   const measure::Summary summary = measure::summarize(outcome);
   std::string text = fmt::format("all {} versions on all nodes", summary.published);
   if (const auto median = measure::latency(summary, 0.5))
-    text += ", half of them within " +
-            scenario::format_duration(std::max<Duration>(*median / 1000 * 1000, kMillisecond));
+    text +=
+        ", half of them within " + format_duration(std::max<Duration>(*median / 1000 * 1000, kMillisecond));
   return text;
 }
 
@@ -156,10 +155,9 @@ class ProgramTrial {
       return untested_.empty() ? kPass : kInconclusive;
     }
     const std::string seed = first_->seed == 1 ? "" : fmt::format(" --seed {}", first_->seed);
-    const std::string deadline =
-        first_->publish.deadline == kPatience
-            ? ""
-            : " --set publish.deadline=" + scenario::format_duration(first_->publish.deadline);
+    const std::string deadline = first_->publish.deadline == kPatience
+                                     ? ""
+                                     : " --set publish.deadline=" + format_duration(first_->publish.deadline);
     print(fmt::format("\nto repeat: {} init --node {} --with {}{}{} - > try.toml && {} run try.toml{}\n",
                       program_name(), shell_word(command_), shell_word(first_->name),
                       options_.crash && first_->name == kMixed ? " --crash" : "", seed, program_name(),

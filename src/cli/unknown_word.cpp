@@ -6,12 +6,11 @@
 #include <string_view>
 #include <vector>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::cli {
 namespace {
-
-using scenario::quote;
 
 /// A command, with its full name, such as "list faults".
 struct Named {
@@ -45,7 +44,7 @@ std::vector<std::string> options_of(const CLI::App& command) {
 std::string unknown_option(const Named& named, const std::string& word) {
   const std::string name = word.substr(0, word.find('='));
   const std::vector<std::string> options = options_of(named.command);
-  const std::string_view meant = scenario::nearest(name, {options.begin(), options.end()});
+  const std::string_view meant = nearest(name, {options.begin(), options.end()});
   std::string hint = meant.empty() ? "--help lists all options" : fmt::format("did you mean \"{}\"?", meant);
   std::string bare = name.substr(name.starts_with("--") ? 2 : 1);
   std::ranges::replace(bare, '-', '_');
@@ -67,7 +66,7 @@ std::optional<std::string> unknown_word(const CLI::App& app) {
   const std::vector<std::string> commands = commands_of(named.command);
   if (commands.empty()) return fmt::format("{}: unexpected argument {}", named.name, quote(word));
   return fmt::format("{}: there is no command {}{}", named.name, quote(word),
-                     scenario::suggestion(word, {commands.begin(), commands.end()}));
+                     suggestion(word, {commands.begin(), commands.end()}));
 }
 
 }  // namespace hearsay::cli

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
 #include "cli/interrupt.hpp"
@@ -21,8 +23,6 @@
 #include "control/guard.hpp"
 #include "live/cluster.hpp"
 #include "page/recorder.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -76,7 +76,7 @@ class Printer final : public run::Observer, private measure::EventSink {
       case Kind::open:
       case Kind::close:
         if (fault_)
-          print(fmt::format("Fault {} {}\n", scenario::quote(fault_(event.fate)),
+          print(fmt::format("Fault {} {}\n", quote(fault_(event.fate)),
                             event.kind == Kind::open ? "opens" : "closes"));
         return;
       case Kind::down:
@@ -196,7 +196,7 @@ std::vector<Flag> flags(const UpOptions& options) {
   add("--start-port", "cluster.start_port", options.start_port);
   add("--fanout", "gossip.fanout", options.fanout);
   if (options.interval) {
-    const std::string interval = scenario::format_duration(*options.interval);
+    const std::string interval = format_duration(*options.interval);
     flags.push_back({"--interval " + interval, "publish.interval=" + interval});
   }
   return flags;

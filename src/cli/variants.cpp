@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/load.hpp"
 #include "repeat/at_once.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -40,13 +40,13 @@ bool varies_seed(const Settings& row) {
 }  // namespace
 
 Axis parse_loss(const std::string& text) {
-  const std::string what = "--loss " + scenario::shortened(text);
+  const std::string what = "--loss " + shortened(text);
   Axis axis{kLossKey, parse_values(text, what)};
   for (const std::string& value : axis.values)
-    if (!scenario::parse_share(value))
-      scenario::fail({what}, fmt::format("{} is not a share; write shares from 0 to 1 or from 0% to 100%, "
-                                         "such as 0,10%,50% or 0..70%:10%",
-                                         scenario::quote(value)));
+    if (!parse_share(value))
+      fail({what}, fmt::format("{} is not a share; write shares from 0 to 1 or from 0% to 100%, "
+                               "such as 0,10%,50% or 0..70%:10%",
+                               quote(value)));
   return axis;
 }
 

@@ -9,9 +9,9 @@
 #include <optional>
 #include <string_view>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "report/comparison_cells.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -32,7 +32,7 @@ struct Written {
 
 std::optional<Written> read_number(std::string_view text) {
   constexpr std::size_t kMostDigits = 12;
-  text = scenario::trimmed(text);
+  text = trimmed(text);
   Written number;
   bool point = false;
   std::size_t count = 0;
@@ -49,7 +49,7 @@ std::optional<Written> read_number(std::string_view text) {
     }
     text.remove_prefix(1);
   }
-  text = scenario::trimmed(text);
+  text = trimmed(text);
   number.unit = text;
   const bool unit_like = text.find_first_of("0123456789.,:=\"[]{} ") == std::string_view::npos;
   return count > 0 && unit_like ? std::optional(number) : std::nullopt;
@@ -83,7 +83,7 @@ void unify(Range& range, std::string_view from, std::string_view to, std::string
   const std::string_view texts[] = {from, to, step};
   std::vector<Duration> spans;
   for (int i = 0; i < (range.step ? 3 : 2); ++i) {
-    const auto span = scenario::parse_duration(scenario::trimmed(texts[i]));
+    const auto span = parse_duration(trimmed(texts[i]));
     if (!span) return;
     spans.push_back(*span);
   }
@@ -141,14 +141,14 @@ std::vector<std::string> values_of(const Range& range, const Written& by, const 
   const std::int64_t to = scaled(range.to, places);
   const std::int64_t step = scaled(by, places);
   const std::int64_t from = scaled(range.from, places);
-  if (!unit || step == 0 || from > to) scenario::fail(where, std::string(kRangeForm));
+  if (!unit || step == 0 || from > to) fail(where, std::string(kRangeForm));
   if (static_cast<std::size_t>((to - from) / step) >= kMostRows)
-    scenario::fail(where, fmt::format("a range has at most {} values", kMostRows));
+    fail(where, fmt::format("a range has at most {} values", kMostRows));
   std::vector<std::string> values;
   for (std::int64_t value = from; value <= to; value += step)
-    values.push_back(range.has_units ? scenario::format_duration(
-                                           std::llround(static_cast<double>(value) / std::pow(10, places)))
-                                     : in_decimal(value, places) + std::string(*unit));
+    values.push_back(range.has_units
+                         ? format_duration(std::llround(static_cast<double>(value) / std::pow(10, places)))
+                         : in_decimal(value, places) + std::string(*unit));
   values.erase(std::unique(values.begin(), values.end()), values.end());  // durations are rounded
   return values;
 }
@@ -181,7 +181,7 @@ std::vector<std::string> split(std::string_view text) {
     }
     parts.back() += letter;
   }
-  for (std::string& part : parts) part = std::string(scenario::trimmed(part));
+  for (std::string& part : parts) part = std::string(trimmed(part));
   return parts;
 }
 
@@ -192,20 +192,19 @@ std::vector<std::string> parse_values(const std::string& text, const std::string
   std::vector<std::string> values = split(text);
   if (values.size() == 1 && text.find("..") != std::string::npos && text.front() != '"') {
     const std::optional<Range> range = read_range(text);
-    if (!range || !range->step) scenario::fail(where, std::string(kRangeForm));
+    if (!range || !range->step) fail(where, std::string(kRangeForm));
     return values_of(*range, *range->step, where);
   }
   if (std::find(values.begin(), values.end(), "") != values.end())
-    scenario::fail(where, "a value is missing before or after a comma");
+    fail(where, "a value is missing before or after a comma");
   return values;
 }
 
 Axis parse_axis(const std::string& text, const std::string& option) {
-  const std::string what = option + " " + scenario::shortened(text);
+  const std::string what = option + " " + shortened(text);
   const std::size_t equals = text.find('=');
-  if (equals == 0 || equals == std::string::npos) scenario::fail({what}, std::string(kForm));
-  return {std::string(scenario::trimmed(text.substr(0, equals))),
-          parse_values(text.substr(equals + 1), what)};
+  if (equals == 0 || equals == std::string::npos) fail({what}, std::string(kForm));
+  return {std::string(trimmed(text.substr(0, equals))), parse_values(text.substr(equals + 1), what)};
 }
 
 namespace {
@@ -224,20 +223,18 @@ bool are_mixed_up(const std::vector<std::string>& values) {
 }  // namespace
 
 Axis parse_search_axis(const std::string& text, const Taken& taken) {
-  const std::string what = "--vary " + scenario::shortened(text);
+  const std::string what = "--vary " + shortened(text);
   const std::size_t equals = text.find('=');
   const auto range =
       equals == std::string::npos ? std::nullopt : read_range(std::string_view(text).substr(equals + 1));
-  Axis axis = range && !range->step ? search_axis_of(std::string(scenario::trimmed(text.substr(0, equals))),
-                                                     *range, {what}, taken)
-                                    : parse_axis(text);
+  Axis axis = range && !range->step
+                  ? search_axis_of(std::string(trimmed(text.substr(0, equals))), *range, {what}, taken)
+                  : parse_axis(text);
   if (axis.values.size() < 2)
-    scenario::fail(
-        {what},
-        "a search needs at least two values, such as fault.loss.probability=0..70% or gossip.fanout=1..10");
+    fail({what},
+         "a search needs at least two values, such as fault.loss.probability=0..70% or gossip.fanout=1..10");
   if (are_mixed_up(axis.values))
-    scenario::fail({what},
-                   "the values must rise or fall: the search looks for the limit between two of them");
+    fail({what}, "the values must rise or fall: the search looks for the limit between two of them");
   return axis;
 }
 
@@ -245,8 +242,7 @@ std::vector<Settings> grid(const std::vector<Axis>& axes) {
   std::vector<Settings> rows(1);
   for (const Axis& axis : axes) {
     for (const Setting& other : rows.front())
-      if (other.key == axis.key)
-        throw InputError(fmt::format("{} is varied twice", scenario::quote(axis.key)));
+      if (other.key == axis.key) throw InputError(fmt::format("{} is varied twice", quote(axis.key)));
     if (rows.size() * axis.values.size() > kMostRows)
       throw InputError(fmt::format("these values make more than {} rows", kMostRows));
     std::vector<Settings> longer;

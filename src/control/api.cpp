@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
 #include "control/json_tree.hpp"
 #include "control/replies.hpp"
 #include "faults/kinds.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::control {
 namespace {
@@ -351,7 +351,7 @@ void Api::refuse_taken_name(const Table& rule, std::size_t own) const {
   const Text* name = rule.find_text("name");
   const std::size_t place = name != nullptr ? find(name->text) : own;
   if (place == own || place == rules_.size()) return;
-  refuse("/name", fmt::format("another fault is called {} already", scenario::quote(name->text)),
+  refuse("/name", fmt::format("another fault is called {} already", quote(name->text)),
          "a name that no other fault has");
 }
 

@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "base/units.hpp"
 #include "faults/window.hpp"
-#include "scenario/units.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::control {
@@ -23,13 +23,13 @@ void put(Table& table, std::string key, decltype(Node::value) value) {
 }
 
 void put_span(Table& table, std::string key, Duration span) {
-  put(table, std::move(key), Text{scenario::format_duration(span), {}});
+  put(table, std::move(key), Text{format_duration(span), {}});
 }
 
 /// The duration under `key` in the rule, or `otherwise` if it has none.
 Duration span_of(const Table& rule, std::string_view key, Duration otherwise) {
   const Text* text = rule.find_text(key);
-  return text != nullptr ? scenario::parse_duration(text->text).value_or(otherwise) : otherwise;
+  return text != nullptr ? parse_duration(text->text).value_or(otherwise) : otherwise;
 }
 
 bool kills(const Table& rule) {

@@ -7,10 +7,10 @@
 #include <utility>
 #include <variant>
 
+#include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "faults/window.hpp"
 #include "report/figures.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -35,7 +35,7 @@ Json value_of(const scenario::Value& value) {
   if (const auto* number = std::get_if<double>(&value)) return *number;
   if (const auto* count = std::get_if<std::uint64_t>(&value)) return *count;
   if (const auto* word = std::get_if<std::string>(&value)) return *word;
-  if (const auto* span = std::get_if<Duration>(&value)) return scenario::format_duration(*span);
+  if (const auto* span = std::get_if<Duration>(&value)) return format_duration(*span);
   return nullptr;
 }
 

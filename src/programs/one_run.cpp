@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/units.hpp"
 #include "faults/heal.hpp"
 #include "programs/patience.hpp"
 #include "programs/world.hpp"
 #include "run/finish.hpp"
-#include "scenario/units.hpp"
 #include "workload/flaws.hpp"
 #include "workload/shown.hpp"
 
@@ -74,8 +74,8 @@ class OneRun {
     flow_until(patience, [this] { return starting().empty(); });
     if (const std::vector<NodeId> silent = starting(); !silent.empty() && !interrupted_)
       throw CannotRun(fmt::format("node {} did not answer \"init\" within {}{}{}", silent[0],
-                                  scenario::format_duration(scenario_.programs.start_within),
-                                  world_.stray(silent[0]), processes_.last_words(silent[0])));
+                                  format_duration(scenario_.programs.start_within), world_.stray(silent[0]),
+                                  processes_.last_words(silent[0])));
     world_.begin();
   }
 

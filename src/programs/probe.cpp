@@ -8,11 +8,11 @@
 #include <string>
 #include <utility>
 
+#include "base/units.hpp"
 #include "host/guard.hpp"
 #include "host/node.hpp"
 #include "programs/patience.hpp"
 #include "programs/programs.hpp"
-#include "scenario/units.hpp"
 #include "workload/guess.hpp"
 #include "workload/maelstrom.hpp"
 #include "workload/services.hpp"
@@ -117,8 +117,8 @@ class Probe final : private workload::Candidate {
     if (!wrong_id_.empty()) return fmt::format("{} did not answer \"init\": {}", command_, wrong_id_);
     const std::string said = said_.empty() ? "" : ", but wrote " + workload::shown(said_);
     const char* hint = said_.empty() ? "; it must write each answer at once: does it flush its output?" : "";
-    return fmt::format("{} did not answer \"init\" within {}{}{}{}", command_,
-                       scenario::format_duration(kToStart), said, log, hint);
+    return fmt::format("{} did not answer \"init\" within {}{}{}{}", command_, format_duration(kToStart),
+                       said, log, hint);
   }
 
   std::string command_;

@@ -6,7 +6,7 @@
 #include <cstdio>
 
 #include "base/errors.hpp"
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -47,7 +47,7 @@ void TimeModes::needs_real(const scenario::Scenario& scenario, const std::string
   if (scenario.programs.time == "virtual")
     throw CannotRun(fmt::format("time = \"virtual\" in [nodes] is not possible: {}", why));
   if (const scenario::Fault* skew = skew_in(scenario))
-    throw CannotRun(fmt::format("fault {} needs virtual time, but {}", scenario::quote(skew->name), why));
+    throw CannotRun(fmt::format("fault {} needs virtual time, but {}", quote(skew->name), why));
   if (!is_virtual_.emplace(id_of(scenario), false).second && is_virtual_[id_of(scenario)])
     throw CannotRun(fmt::format("{}; but other runs had virtual time: set time = \"real\" in [nodes]", why));
   if (real_.insert(scenario.programs.command).second) fmt::print(stderr, "in real time: {}\n", why);

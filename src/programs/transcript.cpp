@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 #include "workload/shown.hpp"
 
 namespace hearsay::programs {
@@ -13,7 +13,7 @@ namespace {
 std::string told(const Transcript& run, Transcript::const_iterator written) {
   if (written == run.end()) return "nothing";
   return fmt::format("node {} wrote {} at {}", written->node, workload::shown(written->line),
-                     scenario::format_duration(written->at));
+                     format_duration(written->at));
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
+#include "base/unicode.hpp"
 #include "report/check.hpp"
 #include "report/test_suite.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -26,7 +26,7 @@ std::vector<TestSuite> test_suites(const Checks& checks) {
   std::vector<TestSuite> suites;
   for (const Check& check : checks.all) {
     TestSuite suite = compared_suite(check.result, check.verdict, check.reasons);
-    suite.properties.emplace_back("against", scenario::escaped(check.against));
+    suite.properties.emplace_back("against", printable(check.against));
     for (const verdict::Change& change : check.changes) suite.cases.push_back(subject_case(check, change));
     suites.push_back(std::move(suite));
   }

@@ -3,25 +3,23 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "report/check.hpp"
 #include "report/markdown.hpp"
 #include "report/table.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::report {
 namespace {
 
-using scenario::escaped;
 using verdict::Change;
 
 std::string shown_value(const Change& change, double value) {
   switch (change.of) {
     case Change::Of::share:
-      return scenario::rounded_share(value);
+      return rounded_share(value);
     case Change::Of::latency:
-      return value >= static_cast<double>(kNever) ? "lost"
-                                                  : scenario::format_duration(static_cast<Duration>(value));
+      return value >= static_cast<double>(kNever) ? "lost" : format_duration(static_cast<Duration>(value));
     case Change::Of::expectation:
       return "-";
     case Change::Of::messages:
@@ -39,11 +37,11 @@ Table table_of(const std::vector<Check>& checks, const TextStyle& style) {
                {"", Align::left}});
   for (const Check& check : checks) {
     std::string verdict = coloured(check.verdict, verdict::to_string(check.verdict), style);
-    std::string scenario = escaped(check.result.scenario.name);
+    std::string scenario = printable(check.result.scenario.name);
     if (check.changes.empty()) table.add({verdict, scenario, "", "", "", ""});
     for (const Change& change : check.changes) {
       const std::string worse = change.of == Change::Of::expectation ? "new, and fails" : "worse";
-      table.add({std::exchange(verdict, ""), std::exchange(scenario, ""), escaped(name(change)),
+      table.add({std::exchange(verdict, ""), std::exchange(scenario, ""), printable(name(change)),
                  shown_value(change, change.before), shown_value(change, change.now),
                  change.worse ? coloured(verdict::Verdict::fail, worse, style) : ""});
     }
@@ -59,18 +57,19 @@ constexpr std::string_view kLegend =
 std::vector<std::string> notes(const Checks& checks) {
   std::vector<std::string> all;
   for (const Check& check : checks.all) {
-    const std::string scenario = escaped(check.result.scenario.name) + ": ";
-    for (const std::string& line : check.told) all.push_back(scenario + escaped(line));
+    const std::string scenario = printable(check.result.scenario.name) + ": ";
+    for (const std::string& line : check.told) all.push_back(scenario + printable(line));
     const measure::Summary summary = measure::summarize(check.result.outcome);
     if (summary.never_entered > 0)
       all.push_back(fmt::format("{}{} of {} versions never entered the cluster", scenario,
                                 summary.never_entered, summary.published));
-    for (const std::string& line : check.reasons) all.push_back(scenario + "inconclusive: " + escaped(line));
+    for (const std::string& line : check.reasons)
+      all.push_back(scenario + "inconclusive: " + printable(line));
     for (const std::string& bug : check.result.judgement.bugs) all.push_back(scenario + bug_report(bug));
   }
   for (const Missing& missing : checks.missing)
-    all.push_back(escaped(missing.scenario.name) +
-                  (missing.why.empty() ? ": not run" : ": no result: " + escaped(missing.why)));
+    all.push_back(printable(missing.scenario.name) +
+                  (missing.why.empty() ? ": not run" : ": no result: " + printable(missing.why)));
   return all;
 }
 

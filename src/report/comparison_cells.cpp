@@ -5,15 +5,13 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "report/figures.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
 namespace {
-
-using scenario::rounded_share;
 
 std::string share_or_dash(const std::optional<double>& share) { return share ? rounded_share(*share) : "-"; }
 
@@ -47,7 +45,7 @@ std::string remark(const Row& row) {
                                     ? std::string_view(in).substr(in.find('.') + 1)
                                 : in == "messages.sent" ? "messages"
                                                         : std::string_view(in);
-  return fmt::format("{}{}{}", to_string(row.standing->is), in.empty() ? "" : ": ", scenario::escaped(what));
+  return fmt::format("{}{}{}", to_string(row.standing->is), in.empty() ? "" : ": ", printable(what));
 }
 
 bool any_never_entered(const Comparison& comparison) {
@@ -86,12 +84,12 @@ verdict::Interval difference_limits(const Comparison& comparison, const Row& row
 }
 
 std::string named(const std::string& key, const std::string& value) {
-  return key == "fault.loss.probability" ? "a loss of " + value : scenario::escaped(key) + " = " + value;
+  return key == "fault.loss.probability" ? "a loss of " + value : printable(key) + " = " + value;
 }
 
 std::optional<double> number_of(const std::string& value) {
-  if (const auto span = scenario::parse_duration(value)) return static_cast<double>(*span);
-  if (value.ends_with('%')) return scenario::parse_share(value);
+  if (const auto span = parse_duration(value)) return static_cast<double>(*span);
+  if (value.ends_with('%')) return parse_share(value);
   char* end = nullptr;
   const double number = std::strtod(value.c_str(), &end);
   return value.empty() || *end != '\0' ? std::nullopt : std::optional(number);
@@ -102,7 +100,7 @@ std::string short_key(const std::string& key) {
   constexpr std::string_view kProbability = ".probability";
   std::string name = key.starts_with(kFault) ? key.substr(kFault.size()) : key;
   if (name.ends_with(kProbability)) name.resize(name.size() - kProbability.size());
-  return scenario::escaped(name);
+  return printable(name);
 }
 
 std::string scenario_of(const Comparison& comparison, const Row& row) {
@@ -138,8 +136,8 @@ std::vector<std::string> cells(const Comparison& comparison, const Row& row) {
   const measure::Summary summary = measure::summarize(outcome);
   const verdict::CommitRate rate(outcome);
   std::vector<std::string> all;
-  if (comparison.by_scenario) all.push_back(scenario::escaped(scenario_of(comparison, row)));
-  for (const Setting& setting : row.settings) all.push_back(scenario::escaped(setting.value));
+  if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
+  for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
   all.push_back(share_or_dash(rate.value()));
   all.push_back(rate.value() ? outline(rate.interval()) : "-");
   all.push_back(fmt::to_string(summary.never_entered));

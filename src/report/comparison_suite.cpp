@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "base/unicode.hpp"
 #include "report/check.hpp"
 #include "report/result_tables.hpp"
 #include "report/test_suite.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -55,9 +55,7 @@ verdict::Verdict verdict_on(const Row& row) {
 std::vector<std::string> gate_failures(const Comparison& comparison) {
   std::vector<std::string> lines;
   for (const Row& row : comparison.rows) {
-    const auto add = [&](const std::string& why) {
-      lines.push_back(scenario::escaped(title(row) + " " + why));
-    };
+    const auto add = [&](const std::string& why) { lines.push_back(printable(title(row) + " " + why)); };
     if (row.standing && row.standing->is == Standing::Is::worse)
       add("is worse than the reference: " + difference_case(row, "").message);
     for (const verdict::Judged& judged : row.result.judgement.expectations)

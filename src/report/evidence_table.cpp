@@ -3,17 +3,15 @@
 #include <algorithm>
 #include <span>
 
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "report/figures.hpp"
 #include "report/result_tables.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::report {
 namespace {
 
 using measure::Evidence;
-using scenario::escaped;
-using scenario::format_duration;
 
 /// Four digits: a column of evidence is to be compared, not copied.
 std::string percent(double share) { return fmt::format("{:.4g}%", 100 * share); }
@@ -54,7 +52,7 @@ Table faults_of(const measure::Outcome& outcome) {
                {"expected", Align::right, 3},
                {"", Align::left}});
   for (const Evidence& fault : outcome.faults) {
-    table.add({escaped(fault.name), fault.kind, fmt::to_string(fault.eligible), fmt::to_string(fault.hit),
+    table.add({printable(fault.name), fault.kind, fmt::to_string(fault.eligible), fmt::to_string(fault.hit),
                percent_or_dash(hit_rate(fault)), interval_of(fault), percent_or_dash(fault.chance),
                remark(fault, outcome.runs)});
   }

@@ -5,12 +5,12 @@
 #include <tuple>
 #include <utility>
 
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/figures.hpp"
 #include "report/limit.hpp"
 #include "report/table.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -35,7 +35,7 @@ std::string in_table(const LimitRow& row) {
 std::string rate(const LimitRow& row) {
   if (row.versions == 0) return "-";
   const double share = static_cast<double>(row.committed) / static_cast<double>(row.versions);
-  return scenario::rounded_share(share);
+  return rounded_share(share);
 }
 
 /// "up to a loss of 41%", "from 3s to 5s", "from 7s on". The key is named only the first time.
@@ -131,8 +131,8 @@ std::string next_answer(const Limit& limit) {
 
 std::string answer(const Limit& limit) {
   if (limit.interrupted) return "The search was interrupted.";
-  return fmt::format("{}{} {}.{}", circumstances(limit), scenario::escaped(limit.until),
-                     course(limit, limit.rows), remarks(limit));
+  return fmt::format("{}{} {}.{}", circumstances(limit), printable(limit.until), course(limit, limit.rows),
+                     remarks(limit));
 }
 
 verdict::Stretches stretches(const std::vector<LimitRow>& rows) {

@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -32,7 +33,7 @@ std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
     return lacking == 1 ? "; the other is down" : "; the others are down";
   if (version.down > 0) text += fmt::format("; {} of the others down", version.down);
   for (const measure::Taken& taken : version.taken) {
-    text += fmt::format("; {} dropped {} to the others", scenario::quote(outcome.faults.at(taken.fault).name),
+    text += fmt::format("; {} dropped {} to the others", quote(outcome.faults.at(taken.fault).name),
                         plural(taken.messages, "message"));
   }
   if (version.refused > 0)
@@ -72,8 +73,8 @@ std::string plural(std::uint64_t count, std::string_view noun) {
 }
 
 std::string in_full(const verdict::Judged& judged) {
-  std::string text = scenario::escaped(judged.that);
-  if (!judged.during.empty()) text += " during " + scenario::quote(judged.during);
+  std::string text = printable(judged.that);
+  if (!judged.during.empty()) text += " during " + quote(judged.during);
   if (judged.severity == scenario::Severity::warn) text += " (warn)";
   return text;
 }

@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
 #include "base/check.hpp"
+#include "base/unicode.hpp"
 #include "report/markdown.hpp"
 #include "report/result_tables.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -15,7 +15,7 @@ std::string list(const std::vector<std::string>& sentences) {
 }
 
 std::string heading(const scenario::Scenario& scenario, std::string_view end) {
-  return fmt::format("\n### {}: {}\n", markdown_text(scenario::escaped(scenario.name)), end);
+  return fmt::format("\n### {}: {}\n", markdown_text(printable(scenario.name)), end);
 }
 
 std::string how_to_repeat(const std::string& command) {

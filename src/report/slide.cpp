@@ -6,16 +6,13 @@
 #include <map>
 #include <set>
 
+#include "base/units.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/next_setting.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
 namespace {
-
-using scenario::rounded_share;
 
 /// Places values on an axis: by number, or at equal distances if one of them is not a number.
 class Axis {

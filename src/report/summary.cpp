@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "report/figures.hpp"
 #include "report/report.hpp"
 #include "report/result_tables.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -12,7 +12,7 @@ namespace {
 
 std::string rate_cell(const measure::Outcome& outcome) {
   const std::optional<double> rate = verdict::CommitRate(outcome).value();
-  return rate ? scenario::rounded_share(*rate) : "-";
+  return rate ? rounded_share(*rate) : "-";
 }
 
 std::vector<std::string> row(const Result& result, const TextStyle& style) {
@@ -20,7 +20,7 @@ std::vector<std::string> row(const Result& result, const TextStyle& style) {
   const measure::Summary summary = measure::summarize(outcome);
   const verdict::Verdict verdict = result.judgement.verdict;
   return {coloured(verdict, verdict::to_string(verdict), style),
-          scenario::escaped(result.scenario.name),
+          printable(result.scenario.name),
           outcome.world,
           fmt::to_string(outcome.runs),
           committed_cell(summary.committed, summary.published, summary.never_entered),

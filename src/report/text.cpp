@@ -4,11 +4,12 @@
 #include <array>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "report/figures.hpp"
 #include "report/report.hpp"
 #include "report/result_tables.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -16,9 +17,6 @@ namespace {
 
 using measure::Outcome;
 using measure::Summary;
-using scenario::escaped;
-using scenario::format_duration;
-using scenario::rounded_share;
 
 std::string seeds(const Outcome& outcome) {
   if (outcome.runs == 1) return fmt::format("seed {}", outcome.seed);
@@ -28,7 +26,7 @@ std::string seeds(const Outcome& outcome) {
 std::string heading(const Result& result, const TextStyle& style) {
   const Outcome& outcome = result.outcome;
   const std::string line =
-      fmt::format("{}  ({}, {}, {}, {})", escaped(result.scenario.name), outcome.world,
+      fmt::format("{}  ({}, {}, {}, {})", printable(result.scenario.name), outcome.world,
                   plural(outcome.nodes, "node"), seeds(outcome), format_duration(outcome.duration));
   return wrapped(line, 2, style.width) + '\n';
 }
@@ -188,7 +186,7 @@ std::string faults(const Result& result, const TextStyle& style) {
         "  {}\n", wrapped(fmt::format("{} cuts between = [A, B], but not the initiator: it publishes to "
                                       "both sides. To put it on side A: between = [[A, B], "
                                       "[\"initiator\", B]]",
-                                      scenario::quote(spared->name)),
+                                      quote(spared->name)),
                           4, style.width));
   return text;
 }
@@ -204,7 +202,7 @@ std::string lost(const Outcome& outcome, const TextStyle& style) {
 
 std::string repeats(const Outcome& outcome, const TextStyle& style) {
   if (!outcome.programs || outcome.programs->repeats.empty()) return "";
-  return fmt::format("\n  {}\n", wrapped(escaped(outcome.programs->repeats), 2, style.width));
+  return fmt::format("\n  {}\n", wrapped(printable(outcome.programs->repeats), 2, style.width));
 }
 
 std::string expectations(const verdict::Judgement& judgement, const TextStyle& style) {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 
 namespace hearsay::scenario {
 namespace {

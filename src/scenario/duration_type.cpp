@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "scenario/fields.hpp"
-#include "scenario/text.hpp"
 #include "scenario/types.hpp"
-#include "scenario/units.hpp"
 
 namespace hearsay::scenario {
 namespace {

@@ -5,9 +5,10 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "scenario/fields.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -18,7 +19,7 @@ ValueType<std::string> phase(const std::vector<std::string>& names) {
             const auto* text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
             if (std::find(names.begin(), names.end(), text->text) != names.end()) return {text->text};
-            return {{}, mismatch(allowed, node) + suggestion(text->text, {names.begin(), names.end()})};
+            return {{}, mismatch(allowed, node) + hint_for(text->text, {names.begin(), names.end()})};
           }};
 }
 

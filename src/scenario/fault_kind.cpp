@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 
 namespace hearsay::scenario {
 

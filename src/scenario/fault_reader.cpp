@@ -7,11 +7,11 @@
 #include <string>
 #include <utility>
 
+#include "base/text.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/ramp_reader.hpp"
-#include "scenario/text.hpp"
 #include "scenario/window_reader.hpp"
 
 namespace hearsay::scenario {

@@ -5,7 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -52,13 +53,13 @@ void Fields::finish() const {
   for (const Member& member : table_.members) {
     if (accepts_others_ || is_known(member.key) || std::ranges::count(ignored_, member.key) > 0) continue;
     if (problems_.size() > kMostProblems) return;
-    meant.push_back(nearest(member.key, known_));
+    meant.push_back(word_meant(member.key, known_));
     const std::string_view path = elsewhere(member.key, label_);
     problems_.push_back(
         {member.where,
          fmt::format(
              "unknown {} {}{}{}", is_table(member.node) ? "table" : "key", quote(member.key), label_,
-             path.empty() ? suggestion(member.key, known_) : fmt::format("; did you mean {}?", quote(path))),
+             path.empty() ? hint_for(member.key, known_) : fmt::format("; did you mean {}?", quote(path))),
          listed(known_, "and")});
   }
   for (const Missing& missing : missing_) {

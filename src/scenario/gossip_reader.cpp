@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/settings.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::scenario {
 namespace {

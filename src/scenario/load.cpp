@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "scenario/decode.hpp"
 #include "scenario/gossip_reader.hpp"
-#include "scenario/text.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/types.hpp"
 

@@ -7,7 +7,6 @@
 #include <string_view>
 
 #include "scenario/settings.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::scenario {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::scenario {
 namespace {

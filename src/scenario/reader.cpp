@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "scenario/cluster_reader.hpp"
 #include "scenario/expectation_reader.hpp"
 #include "scenario/fault_reader.hpp"
@@ -15,9 +17,7 @@
 #include "scenario/phase.hpp"
 #include "scenario/programs_reader.hpp"
 #include "scenario/settings.hpp"
-#include "scenario/text.hpp"
 #include "scenario/toml.hpp"
-#include "scenario/units.hpp"
 #include "scenario/window_reader.hpp"
 #include "scenario/written.hpp"
 

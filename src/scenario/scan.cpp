@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::scenario {
 namespace {

@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 #include "scenario/types.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -139,7 +140,7 @@ class SelectorReader {
     if (text == nullptr || what_ == Selects::group) return "";
     std::vector<std::string_view> names;
     for (const auto& [name, group] : members_.groups) names.push_back(name);
-    const std::string_view likely = nearest(text->text, names);
+    const std::string_view likely = word_meant(text->text, names);
     if (!likely.empty()) return fmt::format("; did you mean {}?", quote(likely));
     return names.empty() ? "" : "; known groups: " + listed(names, "and");
   }
@@ -164,7 +165,7 @@ class SelectorReader {
       if (member.key == "count") return count(member.node);
       if (member.key == "share") return portion(member.node);
       return refuse(fmt::format("has an unknown key {}{}", quote(member.key),
-                                suggestion(member.key, {"count", "share"})));
+                                hint_for(member.key, {"count", "share"})));
     }
     return refuse(mismatch(allowed_, node));
   }

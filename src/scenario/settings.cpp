@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "scenario/text.hpp"
 #include "scenario/toml.hpp"
 
 namespace hearsay::scenario {

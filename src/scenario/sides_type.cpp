@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 #include "scenario/types.hpp"
 
 namespace hearsay::scenario {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <variant>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::scenario {
 namespace {

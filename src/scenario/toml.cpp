@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "scenario/scan.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::scenario {
 namespace {

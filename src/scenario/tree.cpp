@@ -6,7 +6,7 @@
 #include <iterator>
 #include <utility>
 
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 
 namespace hearsay::scenario {
 namespace {

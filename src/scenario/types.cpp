@@ -8,9 +8,10 @@
 #include <limits>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/units.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -158,8 +159,8 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
             const auto* text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
             if (std::find(words.begin(), words.end(), text->text) != words.end()) return {text->text, {}};
-            const std::string_view meant = nearest(text->text, words);
-            return {{}, mismatch(allowed, node) + (meant.empty() ? "" : suggestion(text->text, words))};
+            const std::string_view meant = word_meant(text->text, words);
+            return {{}, mismatch(allowed, node) + (meant.empty() ? "" : hint_for(text->text, words))};
           }};
 }
 

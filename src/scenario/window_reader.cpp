@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::scenario {
 namespace {

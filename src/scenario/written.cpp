@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "scenario/text.hpp"
+#include "base/unicode.hpp"
 
 namespace hearsay::scenario {
 std::string toml_string(std::string_view text) {
@@ -14,7 +14,7 @@ std::string toml_string(std::string_view text) {
     if (letter == '"' || letter == '\\') quoted += '\\';
     quoted += letter;
   }
-  return '"' + escaped(quoted) + '"';
+  return '"' + printable(quoted) + '"';
 }
 
 namespace {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/differences.hpp"
 #include "verdict/doubt.hpp"
@@ -290,8 +290,8 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
   for (const auto& [name, pace] : before.pace) comparing.latency(name, pace, now.pace.at(name));
   for (const auto& [time, row] : before.within)
     if (const auto found = now.within.find(time); found != now.within.end())
-      comparing.share(fmt::format("commit_rate(within = \"{}\")", scenario::format_duration(time)), row,
-                      found->second, versions_before, versions_now);
+      comparing.share(fmt::format("commit_rate(within = \"{}\")", format_duration(time)), row, found->second,
+                      versions_before, versions_now);
   for (const auto& [that, row] : before.facts)
     for (const auto& [today, held] : now.facts)
       if (same_expectation(that, today)) comparing.share(that, row, held, 1, 1);

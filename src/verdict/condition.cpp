@@ -4,16 +4,14 @@
 #include <array>
 #include <charconv>
 
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "scenario/words.hpp"
 #include "verdict/facts.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 namespace {
-
-using scenario::quote;
-using scenario::trimmed;
 
 constexpr std::string_view kSpace = " \t\r\n";
 
@@ -44,9 +42,8 @@ class Cursor {
   /// Throws an InputError at the cursor's place.
   [[noreturn]] void fail(const std::string& what) const {
     Location here = where_;
-    for (const char letter : text_.substr(0, at_))
-      here.column += scenario::starts_character(letter) ? 1U : 0U;
-    scenario::fail(here, what);
+    for (const char letter : text_.substr(0, at_)) here.column += starts_character(letter) ? 1U : 0U;
+    hearsay::fail(here, what);
   }
 
   /// Throws an error that says what is allowed here.
@@ -93,11 +90,11 @@ Words names(const Named& table) {
 template <typename Named>
 const auto& choice(Cursor& cursor, const Named& table, std::string_view kind) {
   const std::string_view word = cursor.until(". \t\r\n(<>=");
-  if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, scenario::listed(names(table), "or")));
+  if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, listed(names(table), "or")));
   const auto found =
       std::find_if(table.begin(), table.end(), [&](const auto& entry) { return entry.name == word; });
   if (found == table.end()) {
-    cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), scenario::suggestion(word, names(table))));
+    cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), scenario::hint_for(word, names(table))));
   }
   cursor.advance(word.size());
   return *found;
@@ -106,7 +103,7 @@ const auto& choice(Cursor& cursor, const Named& table, std::string_view kind) {
 /// 0.99 for "p99". Nothing if the word is not a quantile.
 std::optional<double> parse_quantile(std::string_view word) {
   if (word.empty() || word.front() != 'p') return {};
-  const std::optional<double> share = scenario::parse_share(std::string(word.substr(1)) + '%');
+  const std::optional<double> share = parse_share(std::string(word.substr(1)) + '%');
   return share && *share > 0 && *share < 1 ? share : std::nullopt;
 }
 
@@ -125,7 +122,7 @@ void read_fault(Cursor& cursor, Condition& condition, const std::vector<std::str
   const std::string_view name = cursor.until(".<>=");
   if (std::find(faults.begin(), faults.end(), name) == faults.end()) {
     cursor.fail(fmt::format("there is no fault {}{}", quote(name),
-                            scenario::suggestion(name, Words(faults.begin(), faults.end()))));
+                            scenario::hint_for(name, Words(faults.begin(), faults.end()))));
   }
   condition.fault = name;
   cursor.advance(name.size());
@@ -138,7 +135,7 @@ void read_within(Cursor& cursor, Condition& condition) {
   if (!cursor.take("=")) cursor.expected("=");
   const bool in_quotes = cursor.take("\"");
   const std::string_view word = cursor.until("\")");
-  condition.within = scenario::parse_duration(word);
+  condition.within = parse_duration(word);
   if (!condition.within) cursor.expected("a duration such as 5s (units us, ms, s, m, h)");
   cursor.advance(word.size());
   if (in_quotes && !cursor.take("\"")) cursor.expected("a closing quote");
@@ -150,7 +147,7 @@ void refuse_without_field(Cursor& cursor) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   if (word.find('.') != std::string_view::npos) return;
   const auto* meant =
-      std::ranges::find(kMetrics, scenario::nearest(word, names(kMetrics)), &MetricName::name);
+      std::ranges::find(kMetrics, scenario::word_meant(word, names(kMetrics)), &MetricName::name);
   if (meant != kMetrics.end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
 }
@@ -205,7 +202,7 @@ std::optional<double> parse_count(std::string_view text) {
 }
 
 std::optional<double> parse_microseconds(std::string_view text) {
-  const std::optional<Duration> span = scenario::parse_duration(text);
+  const std::optional<Duration> span = parse_duration(text);
   return span ? std::optional(static_cast<double>(*span)) : std::nullopt;
 }
 
@@ -220,7 +217,7 @@ BoundKind bound_kind(const Condition& condition) {
     return condition.metric == Metric::messages && field.name == condition.field && !field.whole;
   };
   if (condition.metric == Metric::commit_rate || condition.metric == Metric::coverage) {
-    return {scenario::parse_share, "a share such as 99% or 0.99"};
+    return {parse_share, "a share such as 99% or 0.99"};
   }
   if (condition.is_time()) {
     return {parse_microseconds, "a duration such as 8s (units us, ms, s, m, h)"};
@@ -237,9 +234,8 @@ void refuse_certainty(const Cursor& cursor, const Condition& condition, double b
     cursor.fail("no number of versions can show a rate of 0%; write a rate above that, such as 1%");
   if (condition.comparison != Comparison::at_least || bound < 1) return;
   cursor.fail(fmt::format("no number of versions can show a rate of 100%; write \"{}\"",
-                          condition.within
-                              ? "commit_latency.max <= " + scenario::format_duration(*condition.within)
-                              : std::string("lost == 0")));
+                          condition.within ? "commit_latency.max <= " + format_duration(*condition.within)
+                                           : std::string("lost == 0")));
 }
 
 double read_bound(Cursor& cursor, const Condition& condition) {

@@ -4,14 +4,11 @@
 
 #include <algorithm>
 
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 #include "verdict/doubt.hpp"
 
 namespace hearsay::verdict {
 namespace {
-
-using scenario::format_duration;
-using scenario::format_share;
 
 /// The time limit, as explanations say it.
 std::string in_time(const Goal& goal) {
@@ -87,7 +84,7 @@ std::string explain(const Demand& demand, double wrong_fail, const measure::Outc
   const CommitRate& rate = demand.rate;
   if (rate.versions() == 0) return "no version has settled";
   std::string seen = fmt::format("{} of {} versions committed{}: {}", rate.committed(), rate.versions(),
-                                 in_time(demand.goal), scenario::rounded_share(*rate.value()));
+                                 in_time(demand.goal), rounded_share(*rate.value()));
   const auto lost = std::ranges::count_if(outcome.versions, [](const measure::VersionRecord& version) {
     return version.end == measure::End::lost && version.never_entered();
   });

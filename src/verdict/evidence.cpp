@@ -5,15 +5,13 @@
 #include <algorithm>
 
 #include "base/check.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::verdict {
 namespace {
 
 using measure::Evidence;
-using scenario::format_duration;
-using scenario::format_share;
 
 std::string cause_on_nodes(const Evidence& fault, Duration first_publish) {
   if (fault.eligible == 0) return "it acted on no node";
@@ -45,7 +43,7 @@ std::vector<std::string> faults_without_hit(const scenario::Scenario& scenario,
     const Evidence& fault = outcome.faults[i];
     if (fault.off || fault.hit > fault.added) continue;
     reasons.push_back(fmt::format(
-        "fault {} never hit{}", scenario::quote(fault.name),
+        "fault {} never hit{}", quote(fault.name),
         fault.added > 0 ? fmt::format(" in seed {}; runs that were added count only for rates", outcome.seed)
                         : ": " + cause(fault, scenario.faults[i].window.at, scenario.publish.interval)));
   }
@@ -62,7 +60,7 @@ std::vector<std::string> faults_off_their_chance(const measure::Outcome& outcome
     bugs.push_back(fmt::format(
         "fault {} hit {} of {} eligible messages ({}), but {} were expected at its probability of "
         "{}; such a difference has a probability of {:.2g}",
-        scenario::quote(fault.name), fault.hit, fault.eligible,
+        quote(fault.name), fault.hit, fault.eligible,
         format_share(static_cast<double>(fault.hit) / static_cast<double>(fault.eligible)),
         fmt::format("{:.6g}", fault.expected_hits), format_share(*fault.chance), rarity));
   }

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/during.hpp"
 #include "verdict/evidence.hpp"

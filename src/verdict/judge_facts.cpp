@@ -8,8 +8,8 @@
 #include <limits>
 #include <span>
 
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "verdict/doubt.hpp"
 #include "verdict/during.hpp"
 #include "verdict/facts.hpp"
@@ -54,8 +54,8 @@ std::string_view why_infinite(const Condition& condition) {
 
 std::string in_words(const Condition& condition, double observed) {
   if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition));
-  if (condition.is_time()) return scenario::format_duration(static_cast<Duration>(observed));
-  if (condition.metric == Metric::coverage) return scenario::rounded_share(observed);
+  if (condition.is_time()) return format_duration(static_cast<Duration>(observed));
+  if (condition.metric == Metric::coverage) return rounded_share(observed);
   return fmt::format("{:.15g}", observed);
 }
 
@@ -186,10 +186,9 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   int shown = 0;
   for (const measure::Apart& apart : outcome.served->apart)
     if (apart.run == run && ++shown <= kMostKeys)
-      text +=
-          fmt::format("; {} the newest value of {} (version {}),{} since {}", who_lacks(apart.behind),
-                      scenario::quote(apart.key), apart.newest, apart.behind.size() > 1 ? " the first" : "",
-                      scenario::format_duration(apart.since));
+      text += fmt::format("; {} the newest value of {} (version {}),{} since {}", who_lacks(apart.behind),
+                          quote(apart.key), apart.newest, apart.behind.size() > 1 ? " the first" : "",
+                          format_duration(apart.since));
   return text;
 }
 
@@ -239,7 +238,7 @@ std::string why_no_version(const Outcome& outcome) {
 }
 
 std::string nothing_during(const std::string& phase) {
-  return fmt::format("no version was published during {}", scenario::quote(phase));
+  return fmt::format("no version was published during {}", quote(phase));
 }
 
 void judge_fact(const Scenario& scenario, std::size_t expectation, const Condition& condition,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/text.hpp"
 #include "workload/flaws.hpp"
 #include "workload/shown.hpp"
 
@@ -15,10 +16,10 @@ namespace {
 /// such a fault gets the names of all: "a" or "b".
 std::string names_of(const std::vector<scenario::Fault>& faults, Fate fate) {
   const scenario::Fault& fault = faults.at(fate - 1U);
-  std::string names = scenario::quote(fault.name);
+  std::string names = quote(fault.name);
   if (fault.kind != "corrupt" && fault.kind != "reset") return names;
   for (const scenario::Fault& other : faults)
-    if (other.kind == fault.kind && &other != &fault) names += " or " + scenario::quote(other.name);
+    if (other.kind == fault.kind && &other != &fault) names += " or " + quote(other.name);
   return names;
 }
 

@@ -6,21 +6,21 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "base/time.hpp"
-#include "scenario/text.hpp"
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::workload {
 
 /// What a program wrote, in quotes, and shortened to fit into a sentence.
 inline std::string shown(std::string_view text) {
   constexpr std::size_t kMost = 200;
-  return scenario::quote(text.substr(0, kMost)) + (text.size() > kMost ? " and so on" : "");
+  return quote(text.substr(0, kMost)) + (text.size() > kMost ? " and so on" : "");
 }
 
 /// A time in whole milliseconds.
 inline std::string shown_time(Duration time) {
-  return scenario::format_duration(std::max<Duration>(time / kMillisecond * kMillisecond, 0));
+  return format_duration(std::max<Duration>(time / kMillisecond * kMillisecond, 0));
 }
 
 }  // namespace hearsay::workload

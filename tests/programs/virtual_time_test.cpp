@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "host/guard.hpp"
 #include "programs/event_log.hpp"
 #include "programs/processes.hpp"
-#include "scenario/text.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -51,7 +51,7 @@ std::vector<Line> written_by(const std::string& command, std::uint64_t seed = 1)
   return lines;
 }
 
-std::string python(const std::string& program) { return "python3 -c " + scenario::shell_word(program); }
+std::string python(const std::string& program) { return "python3 -c " + shell_word(program); }
 
 void expect_at(Duration time, const std::vector<Line>& lines) {
   ASSERT_EQ(lines.size(), 1);

@@ -9,7 +9,7 @@
 
 #include "base/time.hpp"
 
-namespace hearsay::scenario {
+namespace hearsay {
 
 /// "250us", "1.5s", "2m": a decimal number and a unit of us, ms, s, m, h; a whole number of microseconds
 /// from 0 to kLongest. Also as people type it: "1.5 sec", "2 Minutes", "1m30s". Nothing for any other text.
@@ -32,4 +32,4 @@ std::string format_share(double share);
 /// "99.93%": to a hundredth of a point, for people. Only 1 gives 100%, and only 0 gives 0%.
 std::string rounded_share(double share);
 
-}  // namespace hearsay::scenario
+}  // namespace hearsay

@@ -1,4 +1,4 @@
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 
 #include <fmt/format.h>
 
@@ -10,32 +10,14 @@
 
 #include "base/unicode.hpp"
 
-namespace hearsay::scenario {
+namespace hearsay {
 namespace {
 
 constexpr std::size_t kMostShown = 64;
 constexpr std::size_t kMostCompared = 100;
 
-struct Meant {
-  std::string_view said;
-  std::string_view name;
-};
-
-/// What people call faults and metrics, and what they are called here.
-constexpr std::array<Meant, 21> kOtherNames = {{{"loss", "drop"},          {"lose", "drop"},
-                                                {"latency", "delay"},      {"latency", "commit_latency"},
-                                                {"jitter", "delay"},       {"rate", "commit_rate"},
-                                                {"loss", "lost"},          {"split", "partition"},
-                                                {"crash", "kill"},         {"restart", "kill"},
-                                                {"freeze", "pause"},       {"copy", "duplicate"},
-                                                {"bandwidth", "throttle"}, {"clock", "skew"},
-                                                {"rate", "probability"},   {"chance", "probability"},
-                                                {"start", "at"},           {"stop", "until"},
-                                                {"end", "until"},          {"duration", "for"},
-                                                {"groups", "between"}}};
-
 /// The first kMostShown characters of `text`, and "…" if it has more.
-std::string cut(std::string_view text) {
+std::string cut_short(std::string_view text) {
   std::size_t end = 0;
   for (std::size_t shown = 0; end < text.size() && shown < kMostShown; ++shown)
     end += first_character(text.substr(end)).value_or(Character{0, 1}).bytes;
@@ -43,7 +25,7 @@ std::string cut(std::string_view text) {
 }
 
 /// Optimal string alignment: insertions, deletions, replacements and swaps of neighbours.
-std::size_t distance(std::string_view a, std::string_view b) {
+std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before(b.size() + 1), last(b.size() + 1), row(b.size() + 1);
   std::iota(last.begin(), last.end(), std::size_t{0});
   for (std::size_t i = 1; i <= a.size(); ++i) {
@@ -74,20 +56,10 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(0, end);
 }
 
-std::string_view full_key(std::string_view key) {
-  for (const std::string_view path :
-       {"gossip.fanout", "gossip.rounds", "gossip.interval", "gossip.protocol", "publish.versions",
-        "publish.deadline", "cluster.nodes", "cluster.start_port", "network.latency", "nodes.command"})
-    if (path.substr(path.find('.') + 1) == key) return path;
-  return "";
-}
-
-std::string escaped(std::string_view text) { return printable(text); }
-
-std::string shortened(std::string_view text) { return printable(cut(text)); }
+std::string shortened(std::string_view text) { return printable(cut_short(text)); }
 
 std::string quote(std::string_view text) {
-  const std::string shown = cut(text);
+  const std::string shown = cut_short(text);
   std::string inside;
   for (std::string_view rest = shown; !rest.empty();) {
     const Character next = first_character(rest).value_or(Character{0, 1});
@@ -116,11 +88,9 @@ std::string_view nearest(std::string_view written, const std::vector<std::string
   std::string_view best;
   if (written.size() > kMostCompared) return best;
   const std::string word = lower_case(written);
-  for (const auto& [said, name] : kOtherNames)
-    if (word == said && std::ranges::find(candidates, name) != candidates.end()) return name;
   std::size_t least = std::max<std::size_t>(2, word.size() / 3) + 1;
   for (const std::string_view candidate : candidates) {
-    const std::size_t edits = distance(word, lower_case(candidate));
+    const std::size_t edits = edit_distance(word, lower_case(candidate));
     const bool related = edits < std::min(word.size(), candidate.size());
     if (related && edits < least) {
       least = edits;
@@ -151,4 +121,4 @@ void fail(Location where, std::string what) {
   throw InputError(std::move(problems));
 }
 
-}  // namespace hearsay::scenario
+}  // namespace hearsay

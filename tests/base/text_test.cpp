@@ -1,8 +1,8 @@
-#include "scenario/text.hpp"
+#include "base/text.hpp"
 
 #include <gtest/gtest.h>
 
-namespace hearsay::scenario {
+namespace hearsay {
 namespace {
 
 TEST(Quote, LeavesPlainTextAlone) {
@@ -70,4 +70,4 @@ TEST(Suggestion, GuessesOrLists) {
 }
 
 }  // namespace
-}  // namespace hearsay::scenario
+}  // namespace hearsay

@@ -1,6 +1,6 @@
 #pragma once
 
-// Helpers for the reader's errors: they quote the user's text, and suggest corrections.
+// Helpers for errors about input: they quote the user's text, and suggest corrections.
 
 #include <string>
 #include <string_view>
@@ -8,7 +8,7 @@
 
 #include "base/errors.hpp"
 
-namespace hearsay::scenario {
+namespace hearsay {
 
 /// Whether a byte of UTF-8 is the first of its character.
 bool starts_character(char letter);
@@ -16,14 +16,7 @@ bool starts_character(char letter);
 /// `text` without space at its ends.
 std::string_view trimmed(std::string_view text);
 
-/// The full name of a key that people often write without its table: "gossip.fanout" for "fanout". Empty for
-/// other keys.
-std::string_view full_key(std::string_view key);
-
-/// `text` with control characters escaped as TOML does (\n, \u001b).
-std::string escaped(std::string_view text);
-
-/// The same, cut after 64 characters (the most that a fault's name has) with "…".
+/// `text`, printable, and cut after 64 characters with "…".
 std::string shortened(std::string_view text);
 
 /// The same within quotes. Quotes in `text` are escaped, and so are spaces that only look like a space.
@@ -49,4 +42,4 @@ std::string shell_word(const std::string& text);
 /// Throws an InputError of one problem.
 [[noreturn]] void fail(Location where, std::string what);
 
-}  // namespace hearsay::scenario
+}  // namespace hearsay

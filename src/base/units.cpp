@@ -1,4 +1,4 @@
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 
 #include <fmt/format.h>
 
@@ -9,16 +9,16 @@
 
 #include "base/unicode.hpp"
 
-namespace hearsay::scenario {
+namespace hearsay {
 namespace {
 
-struct Unit {
+struct TimeUnit {
   std::string_view name;
   Duration length;
   std::string_view words;  ///< all that people write for it, each between spaces
 };
 
-constexpr std::array<Unit, 5> kUnits = {
+constexpr std::array<TimeUnit, 5> kTimeUnits = {
     {{"h", kHour, " h hr hrs hour hours "},
      {"m", kMinute, " m min mins minute minutes "},
      {"s", kSecond, " s sec secs second seconds "},
@@ -28,7 +28,7 @@ constexpr std::array<Unit, 5> kUnits = {
 /// The length of the unit that `word` names, in any case.
 std::optional<Duration> unit_named(std::string_view word) {
   const std::string wanted = ' ' + lower_case(word) + ' ';
-  for (const Unit& unit : kUnits)
+  for (const TimeUnit& unit : kTimeUnits)
     if (word.find(' ') == std::string_view::npos && unit.words.find(wanted) != std::string_view::npos)
       return unit.length;
   return {};
@@ -57,7 +57,7 @@ std::optional<Decimal> parse_decimal(std::string_view text) {
   return decimal;
 }
 
-std::optional<Duration> integer(std::string_view digits) {
+std::optional<Duration> parse_digits(std::string_view digits) {
   Duration value = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
   if (error != std::errc{} || end != digits.data() + digits.size()) return {};
@@ -77,7 +77,7 @@ std::optional<Duration> fraction_of(Duration unit, std::string_view fraction) {
       divisor *= 10;
     }
   }
-  const std::optional<Duration> numerator = integer(fraction);
+  const std::optional<Duration> numerator = parse_digits(fraction);
   const bool exact = numerator && *numerator * unit % divisor == 0;
   return exact ? std::optional(*numerator * unit / divisor) : std::nullopt;
 }
@@ -107,16 +107,16 @@ std::string_view take_number(std::string_view& text) {
 }
 
 /// So many of a unit, if that is a whole number of microseconds, and about kLongest at most.
-std::optional<Duration> times(std::string_view digits, Duration unit) {
+std::optional<Duration> span_of_units(std::string_view digits, Duration unit) {
   const std::optional<Decimal> number = parse_decimal(digits);
   if (!number) return {};
-  const std::optional<Duration> whole = integer(number->whole);
+  const std::optional<Duration> whole = parse_digits(number->whole);
   const std::optional<Duration> rest = fraction_of(unit, number->fraction);
   if (!whole || !rest || *whole > kLongest / unit) return {};
   return *whole * unit + *rest;
 }
 
-std::optional<double> real(const std::string& digits) {
+std::optional<double> parse_real(const std::string& digits) {
   double number = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
   return error == std::errc{} ? std::optional(number) : std::nullopt;
@@ -131,7 +131,8 @@ std::optional<Duration> parse_duration(std::string_view text) {
     const std::string_view digits = take_number(text);
     const std::string_view word = text.substr(0, text.find_first_of("0123456789 "));
     const std::optional<Duration> unit = unit_named(word);
-    const std::optional<Duration> part = unit && *unit < last_unit ? times(digits, *unit) : std::nullopt;
+    const std::optional<Duration> part =
+        unit && *unit < last_unit ? span_of_units(digits, *unit) : std::nullopt;
     if (!part) return {};
     span += *part;
     last_unit = *unit;
@@ -144,7 +145,7 @@ std::optional<double> parse_share(std::string_view text) {
   const std::string_view digits = take_number(text);
   if (!parse_decimal(digits) || (!text.empty() && text != "%")) return {};
   // Shifting the text, not dividing the number, makes "0.1%" the very double that 0.001 is.
-  const std::optional<double> share = real(std::string(digits) + (text.empty() ? "" : "e-2"));
+  const std::optional<double> share = parse_real(std::string(digits) + (text.empty() ? "" : "e-2"));
   return share && *share <= 1 ? share : std::nullopt;
 }
 
@@ -152,13 +153,13 @@ std::optional<double> parse_rate(std::string_view text) {
   const std::string_view digits = take_number(text);
   if (!parse_decimal(digits) || !text.starts_with('/')) return {};
   const std::optional<Duration> unit = unit_named(after_space(text.substr(1)));
-  const std::optional<double> number = real(std::string(digits));
+  const std::optional<double> number = parse_real(std::string(digits));
   if (!unit || !number) return {};
   return *number / (static_cast<double>(*unit) / kSecond);
 }
 
 std::string format_duration(Duration span) {
-  for (const Unit& unit : kUnits) {
+  for (const TimeUnit& unit : kTimeUnits) {
     const bool whole_only = unit.length >= kMinute;
     if (span >= unit.length && (!whole_only || span % unit.length == 0)) {
       return quotient_text(span, unit.length) + std::string(unit.name);
@@ -182,4 +183,4 @@ std::string rounded_share(double share) {
   return format_share(rounded / kSteps);
 }
 
-}  // namespace hearsay::scenario
+}  // namespace hearsay

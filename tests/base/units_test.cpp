@@ -1,9 +1,9 @@
-#include "scenario/units.hpp"
+#include "base/units.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-namespace hearsay::scenario {
+namespace hearsay {
 namespace {
 
 TEST(Duration, ReadsEachUnit) {
@@ -113,4 +113,4 @@ TEST(Share, IsWrittenAsPercent) {
 }
 
 }  // namespace
-}  // namespace hearsay::scenario
+}  // namespace hearsay

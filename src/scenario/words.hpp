@@ -1,0 +1,21 @@
+#pragma once
+
+// What people mean by a word that scenarios do not have.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hearsay::scenario {
+
+/// The full name of a key that people often write without its table: "gossip.fanout" for "fanout". Empty for
+/// other keys.
+std::string_view full_key(std::string_view key);
+
+/// Like `nearest`, but also knows other names for faults, keys and metrics: "loss" means "drop".
+std::string_view word_meant(std::string_view written, const std::vector<std::string_view>& candidates);
+
+/// Like `suggestion`, with these other names.
+std::string hint_for(std::string_view written, const std::vector<std::string_view>& candidates);
+
+}  // namespace hearsay::scenario
