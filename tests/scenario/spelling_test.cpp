@@ -1,5 +1,6 @@
 // Scenarios as people type and paste them.
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -60,9 +61,9 @@ TEST(Spelling, AnErrorShowsWhatWasWritten) {
 
 TEST(Spelling, NamesMayBeInAnyScript) {
   for (const std::string name : {"Störung", "сбой", "網絡 故障", "عطل", "🔥"}) {
-    const Scenario scenario = good("cluster.groups.'" + name + "' = 3\n[[fault]]\nname = '" + name +
-                                       "'\nkind = 'drop'\nto = '" + name + "'",
-                                   {"fault." + name + ".probability = 30 %"});
+    const Scenario scenario = good(
+        fmt::format("cluster.groups.'{0}' = 3\n[[fault]]\nname = '{0}'\nkind = 'drop'\nto = '{0}'", name),
+        {fmt::format("fault.{}.probability = 30 %", name)});
     EXPECT_EQ(scenario.faults.at(0).name, name);
     EXPECT_EQ(scenario.faults.at(0).to, ids({{3, 3}}));
     EXPECT_EQ(scenario.faults.at(0).get<double>("probability"), 0.3);
