@@ -79,7 +79,7 @@ endif()
 # files together, so no two of them may have helpers with the same name.
 function(room name)
   cmake_parse_arguments(ROOM "" "IN;FOLDER" "USES;OWNS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${ROOM_FOLDER}/*.cpp)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${ROOM_FOLDER}/*.cpp)
   list(FILTER sources EXCLUDE REGEX /main.cpp$)
   if(CMAKE_UNITY_BUILD)
     set(library hearsay_${ROOM_IN})

@@ -30,7 +30,7 @@ hearsay_look:
   mov $0x21, %ecx                        # a bit for each clock that shows the date
   bt %edi, %ecx
   jnc 2f
-  add hearsay_look_end + 16(%rip), %rax  # date_of_zero
+  add hearsay_look_end + 16(%rip), %rax  # date_of_boot
 2:
   xor %edx, %edx
   mov $1000000000, %ecx
@@ -59,8 +59,8 @@ namespace {
 
 struct Data {
   std::uint64_t address;
-  std::uint64_t look = (std::uint64_t{1} << kClockBits) + kToLook;
-  std::int64_t date_of_zero = kDateOfZero;
+  std::uint64_t look = (std::uint64_t{1} << kClockBits) + kToReadClock;
+  std::int64_t date_of_boot = kDateOfBoot;
 };
 
 /// mov $number, %eax; syscall; ret

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,6 +12,8 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <mutex>
+#include <string_view>
 #include <system_error>
 
 #include "base/errors.hpp"
@@ -42,16 +45,45 @@ const rlimit& file_limit() {
   return first;
 }
 
-/// Runs in the new process, where only async-signal-safe calls are allowed. Resets the signals that this
-/// process ignores or blocks, and the limit on open files.
-void begin_anew(const std::array<int, 3>& files, const rlimit& open_files) {
+/// All that the new process needs, since it may not allocate.
+struct Plan {
+  struct Program {
+    const char* path;
+    std::vector<char*> arguments;
+    std::vector<char*> environment;
+  };
+  std::vector<Program> programs;
+  const char* folder;
+  std::array<int, 3> files;
+  rlimit open_files;
+  Filter* filter;
+};
+
+/// Runs in the new process, which shares our memory until it calls exec. Resets the signals that this process
+/// handles, ignores or blocks, and the limit on open files.
+[[gnu::noinline]] void become(const Plan& plan) {
+  constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
-  setrlimit(RLIMIT_NOFILE, &open_files);
-  for (int number = 1; number < NSIG; ++number) signal(number, SIG_DFL);
-  sigset_t none;
-  sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, nullptr);
-  for (int file = 0; file < 3; ++file) dup2(files[static_cast<std::size_t>(file)], file);
+  setrlimit(RLIMIT_NOFILE, &plan.open_files);
+  const std::array<std::uint64_t, 4> by_default = {};  // the kernel's sigaction, which no sanitizer sees
+  for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
+  syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
+  for (int file = 0; file < 3; ++file) dup2(plan.files[static_cast<std::size_t>(file)], file);
+  const bool is_there = *plan.folder == 0 || chdir(plan.folder) == 0;
+  if (!is_there) syscall(SYS_write, STDERR_FILENO, kNoFolder.data(), kNoFolder.size());
+  if ((plan.filter == nullptr || plan.filter->install()) && is_there)
+    for (const Plan::Program& program : plan.programs)
+      syscall(SYS_execve, program.path, program.arguments.data(), program.environment.data(), 0, 0,
+              kLaunchMark);
+  syscall(SYS_exit_group, 127, 0, 0, 0, 0, kLaunchMark);
+}
+
+/// fork would copy the page tables of this process, which takes longer than a small node needs to start.
+[[gnu::noinline]] pid_t spawn(const Plan& plan) {
+  const pid_t process =
+      vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork,bugprone-unsafe-functions)
+  if (process == 0) become(plan);  // NOLINT(clang-analyzer-unix.Vfork)
+  return process;                  // NOLINT(clang-analyzer-unix.Vfork)
 }
 
 /// Whether the process has other limits than this one gives to new processes.
@@ -78,32 +110,20 @@ std::vector<std::string> texts_in(const std::string& path) {
 
 }  // namespace
 
-Launch launch_of_script(const std::string& script) {
-  Launch launch = {.path = "/bin/sh", .arguments = {"sh", "-c", script}, .environment = {}};
-  for (char** variable = environ; *variable != nullptr; ++variable)
-    launch.environment.emplace_back(*variable);
-  return launch;
-}
-
-std::mutex& new_process() {
-  static std::mutex mutex;
-  return mutex;
-}
-
-pid_t start(const Launch& launch, const std::array<int, 3>& files, const TrappedStart* trapped) {
-  const std::vector<char*> arguments = pointers_to(launch.arguments);
-  const std::vector<char*> environment = pointers_to(launch.environment);
-  const rlimit& open_files = file_limit();
-  const pid_t process = fork();
-  if (process == 0) {
-    begin_anew(files, open_files);
-    if (trapped != nullptr) trapped->trap_calls();
-    if (launch.folder.empty() || chdir(launch.folder.c_str()) == 0)
-      execve(launch.path.c_str(), arguments.data(), environment.data());
-    _exit(127);
-  }
-  if (process < 0) throw CannotRun(fmt::format("cannot start another process: {}", std::strerror(errno)));
-  setpgid(process, process);  // parent and child both do this, as either may run first
+pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter) {
+  Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter};
+  for (const Launch& launch : launches)
+    plan.programs.push_back(
+        {launch.path.c_str(), pointers_to(launch.arguments), pointers_to(launch.environment)});
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  const std::scoped_lock lock(new_process());
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  const pid_t process = spawn(plan);
+  const int error = errno;
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  if (process < 0) throw CannotRun(fmt::format("cannot start another process: {}", std::strerror(error)));
   return process;
 }
 

@@ -1,68 +1,80 @@
 #pragma once
 
-// The state of a thread whose calls are trapped.
+// A thread whose calls are trapped, and how a trapped call ends.
 
 #include <linux/seccomp.h>
 #include <sys/types.h>
 
-#include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <optional>
+
+#include "host/virtual_clock.hpp"
 
 namespace hearsay::host {
 
-class Program;
+class Call;
+class Process;
+struct Answer;
 
-/// Nanoseconds of virtual time, as programs count them.
-using Nanos = std::int64_t;
-inline constexpr Nanos kForever = std::numeric_limits<Nanos>::max();
+/// What a call waits for. The supervisor calls these functions only when it can answer at once. So they may
+/// do what the call does.
+struct Wait {
+  /// When the call ends by itself.
+  Nanos until = kForever;
 
-/// How a trapped call ends.
+  /// Ends the call if what it waits for has come. Null: only time, a signal or another handler ends it.
+  std::optional<Answer> (*attempt)(Call& call) = nullptr;
+
+  /// Ends the call at `until`. Null: it returns 0.
+  Answer (*on_timeout)(Call& call) = nullptr;
+
+  /// Ends the call because a signal handler must run; nothing: it waits on. Null: the kernel executes the
+  /// call, sees the signal at once, and ends or restarts the call by its own rules.
+  std::optional<Answer> (*on_signal)(Call& call) = nullptr;
+
+  std::uint64_t futex = 0;       ///< the address of the futex that it waits for
+  bool reads_input = false;      ///< it takes the node's standard input past the pipe
+  bool has_no_work = false;      ///< a runtime waits like this with a thread that has nothing to do
+  Nanos asked_until = kForever;  ///< when a thread that oversleeps wanted to wake
+};
+
 struct Answer {
   enum class Kind {
-    go_on,  ///< the kernel executes it
-    end,    ///< the kernel executes it, and it never returns
-    give,   ///< it returns `result`, and the kernel never sees it
-    wait,   ///< it stays trapped until `until`, or until it can go on
+    go_on,     ///< the kernel executes the call
+    give,      ///< the call returns `result`, and the kernel never sees it
+    yield,     ///< like `give`, but other threads go first
+    wait,      ///< the call stays trapped
+    fork,      ///< like `go_on`, and a new thread will make calls
+    exit,      ///< the kernel executes the call, and the thread ends
+    exit_all,  ///< the same for its whole process
   } kind = Kind::go_on;
-  std::int64_t result = 0;  ///< negative: the number of an error
-  Nanos until = kForever;
-  bool others_first = false;  ///< other threads that can run go first
+  std::int64_t result = 0;  ///< negative: the number of an error. For `fork`: the flags of clone
+  Wait waits = {};
 
   static Answer go_on() { return {}; }
   static Answer give(std::int64_t result) { return {.kind = Kind::give, .result = result}; }
-  static Answer wait(Nanos until = kForever) { return {.kind = Kind::wait, .until = until}; }
-  Answer after_others() const {
-    Answer later = *this;
-    later.others_first = true;
-    return later;
-  }
+  static Answer wait(const Wait& waits) { return {.kind = Kind::wait, .waits = waits}; }
 };
 
 struct Thread {
   pid_t id = 0;
-  Program* program = nullptr;
+  Process* process = nullptr;
   enum class State {
     running,
-    trapped,   ///< its call waits
-    queued,    ///< it goes on when its turn comes
-    replaced,  ///< it called vfork: it sleeps until its child runs a program of its own
+    unhandled,  ///< it has lost its turn. No handler has seen its call
+    waiting,    ///< for `wait`
+    ready,      ///< its call returns `result` when its turn comes
+    vforked,    ///< it sleeps until its child runs a program of its own, or ends
   } state = State::running;
-  seccomp_notif call = {};            ///< the thread's last call
-  std::optional<Answer> answer = {};  ///< for a queued thread; none: its call was not handled yet
-  Nanos until = kForever;             ///< when a trapped call ends by itself
-  int looks = 0;                      ///< how often it waited because it polled, since its last real wait
-  std::uint64_t looked_after = 0;     ///< value of `calls_` when its files were last not ready
-
-  bool left_by_signal = false;  ///< a signal ended its last trapped call
-
-  /// Whether `other` has the same number and arguments as the last call.
-  bool repeats(const seccomp_data& other) const {
-    return other.nr == call.data.nr && std::ranges::equal(other.args, call.data.args);
-  }
-  int number() const { return call.data.nr; }
-  std::uint64_t argument(int which) const { return call.data.args[which]; }
+  seccomp_notif call = {};  ///< its last call
+  Wait wait = {};
+  std::int64_t result = 0;
+  std::uint64_t waits_since = 0;  ///< the number of the call in which it waits
+  std::uint64_t attempted = 0;    ///< how much had happened when `wait.attempt` last failed
+  int polls = 0;                  ///< how often it had to wait because it polled, since its last real wait
+  bool has_signal = false;        ///< a signal handler runs when its call ends
+  bool is_sysmon = false;         ///< it is Go's monitor thread
+  bool asks_for_sender = false;   ///< see calls/identity.cpp
 };
 
 }  // namespace hearsay::host

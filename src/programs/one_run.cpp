@@ -37,8 +37,12 @@ class OneRun {
   }
 
   measure::Outcome run() {
-    start();
-    if (work_until(scenario::last_deadline(scenario_))) recover();
+    try {
+      start();
+      if (work_until(scenario::last_deadline(scenario_))) recover();
+    } catch (const host::Abandoned&) {
+      interrupted_ = true;
+    }
     return world_.finish(interrupted_, !interrupted_ && !floods_);
   }
 
@@ -69,7 +73,8 @@ class OneRun {
   }
 
   void start() {
-    Patience patience(scenario_.programs.start_within, now());
+    Patience patience(scenario_.programs.start_within + (is_virtual_ ? ProgramWorld::kStartsWithin : 0),
+                      now());
     world_.start_all();
     flow_until(patience, [this] { return starting().empty(); });
     if (const std::vector<NodeId> silent = starting(); !silent.empty() && !interrupted_)

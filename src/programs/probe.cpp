@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <csignal>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -31,7 +32,7 @@ constexpr int kMostNonsense = 1'000;  // lines
 class Probe final : private workload::Candidate {
  public:
   explicit Probe(const std::string& command)
-      : command_(command), process_({.line = command}, folder_.path(), folder_.path() + "/log") {}
+      : command_(command), process_({{command}, folder_.path(), folder_.path() + "/log"}) {}
 
   Found find() {
     if (!start()) return {.why_not = why_silent()};
@@ -64,7 +65,7 @@ class Probe final : private workload::Candidate {
   bool is_answered(Json body, Duration most, bool is_first = false) {
     body["msg_id"] = ++last_id_;
     answer_ = nullptr;
-    process_.send(workload::line_of(workload::kClient, "n0", body));
+    send(workload::line_of(workload::kClient, "n0", body));
     Patience patience(most, 0);
     const auto begin = std::chrono::steady_clock::now();
     Duration next_look = kToListen;  // at the program's ports
@@ -73,16 +74,23 @@ class Probe final : private workload::Candidate {
           std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - begin)
               .count();
       if (patience.is_over(waited, [this] { return process_.work(); })) break;
-      pollfd file = {process_.output(), POLLIN, 0};
+      process_.run(0);
+      while (const std::optional<std::string> line = process_.standard().take_line()) hear(*line);
+      if (ended_.empty()) ended_ = process_.ending();
+      if (!answer_.is_null() || !ended_.empty()) break;
+      pollfd file = {process_.standard().output(), POLLIN, 0};
       poll(&file, 1, 10);
-      const std::string how = process_.serve([this](std::string_view line) { hear(std::string(line)); });
-      if (ended_.empty()) ended_ = how;
-      if (!is_first || waited < next_look || !answer_.is_null() || !ended_.empty()) continue;
+      if (!is_first || waited < next_look) continue;
       next_look += kSecond;
       port_ = process_.port();
       if (port_ != 0) return false;
     }
     return !answer_.is_null();
+  }
+
+  void send(const std::string& line) {
+    process_.standard().give(line + '\n');
+    process_.standard().flush();
   }
 
   void hear(const std::string& line) {
@@ -91,7 +99,7 @@ class Probe final : private workload::Candidate {
     const Json to = heard.is_object() ? heard.value("dest", Json()) : Json();
     if (is_message && to.is_string() && workload::Services::is_service(to.get<std::string>()) &&
         heard["body"].value("type", Json()).is_string())
-      return process_.send(workload::line_of(to.get<std::string>(), "n0", services_.answer(heard["body"])));
+      return send(workload::line_of(to.get<std::string>(), "n0", services_.answer(heard["body"])));
     const Json replies_to = is_message ? heard["body"].value("in_reply_to", Json()) : Json();
     if (replies_to == last_id_)
       answer_ = heard["body"];

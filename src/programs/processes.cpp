@@ -16,36 +16,22 @@
 namespace hearsay::programs {
 namespace fs = std::filesystem;
 
-/// Lets a node run. If it cannot have virtual time, the error names the node.
-template <class Act>
-void Processes::let(NodeId node, Act act) {
-  try {
-    try {
-      act();
-    } catch (const host::NeverPauses&) {
-      if (!time_modes().is_virtual(programs_)) throw;
-      all_[node].process->hangs();
-    }
-  } catch (const host::NotVirtual& why) {
-    throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
-  }
-}
-
-Processes::Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness)
+Processes::Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness,
+                     const std::function<bool()>& is_abandoned)
     : programs_(programs), is_virtual_(randomness.has_value()), faults_(count) {
   const std::string logs = programs.logs.empty() ? folder_.path() : programs.logs;
-  const host::Command command = {programs.command, programs.folder, programs.environment};
   std::error_code error;
-  fs::create_directories(logs, error);
+  if (!programs.logs.empty()) fs::create_directories(logs, error);
   for (NodeId node = 0; node < count; ++node) {
-    const std::string own = fmt::format("{}/{}", folder_.path(), workload::name_of(node));
-    fs::create_directories(own, error);
-    const std::string log = fmt::format("{}/{}.log", logs, workload::name_of(node));
-    fs::remove(log, error);
-    const std::optional<Key> its_randomness =
-        randomness ? std::optional(randomness->with(node)) : std::nullopt;
-    all_.push_back(
-        {.process = std::make_unique<host::Node>(command, own, log, its_randomness), .folder = own});
+    const host::Setup setup = {
+        .command = {programs.command, programs.folder, programs.environment},
+        .folder = fmt::format("{}/{}", folder_.path(), workload::name_of(node)),
+        .log = fmt::format("{}/{}.log", logs, workload::name_of(node)),
+        .randomness = randomness ? std::optional(randomness->with(node)) : std::nullopt,
+        .is_abandoned = is_abandoned};
+    fs::create_directory(setup.folder, error);
+    if (!programs.logs.empty()) fs::remove(setup.log, error);
+    all_.push_back({.program = std::make_unique<host::Node>(setup), .folder = setup.folder});
   }
 }
 
@@ -62,15 +48,20 @@ std::vector<NodeId> Processes::all_up() const {
   return nodes;
 }
 
-void Processes::start(NodeId node) {
+void Processes::start(NodeId node, Duration after) {
   all_[node].state = State::starting;
-  let(node, [&] { all_[node].process->start(clock_of(node)); });
-  if (faults_.is_paused(node) && !is_virtual_) all_[node].process->pause();
+  if (is_virtual_) {
+    all_[node].starts = now() + after;
+    return;
+  }
+  all_[node].program->start();
+  if (faults_.is_paused(node)) all_[node].program->pause();
 }
 
 void Processes::kill(NodeId node, bool wipe) {
-  all_[node].process->kill();
+  all_[node].program->kill();
   all_[node].state = State::down;
+  all_[node].starts = kNever;
   if (!wipe) return;
   std::error_code error;
   fs::remove_all(all_[node].folder, error);
@@ -78,53 +69,29 @@ void Processes::kill(NodeId node, bool wipe) {
 }
 
 void Processes::pause(NodeId node) {
-  if (!faults_.is_paused(node) && !is_virtual_) all_[node].process->pause();
+  if (!faults_.is_paused(node) && !is_virtual_) all_[node].program->pause();
   faults_.pause(node);
 }
 
 void Processes::resume(NodeId node) {
   faults_.resume(node);
-  if (!faults_.is_paused(node) && !is_virtual_) all_[node].process->resume();
+  if (!faults_.is_paused(node) && !is_virtual_) all_[node].program->resume();
 }
 
-void Processes::run(const Heard& heard, const Ended& ended) {
-  if (is_virtual_) run_due();
-  for (const NodeId node : std::exchange(active_, {})) {
-    if (!all_[node].process->runs()) continue;
-    const std::string how =
-        all_[node].process->serve([&](std::string_view line) { heard(node, std::string(line)); });
-    if (how.empty()) continue;
-    ended(node, how);
-    all_[node].state = State::down;
-  }
+void Processes::send(NodeId node, std::string_view line) {
+  if (!is_down(node)) all_[node].program->standard().give(std::string(line) + '\n');
 }
 
-/// Waits for nodes that wrote something, or whose input has room again.
-void Processes::wait_for_files(Duration most) {
-  std::vector<pollfd> files;
-  std::vector<NodeId> whose;
-  for (NodeId node = 0; node < count(); ++node)
-    for (const auto& [file, events] :
-         {std::pair(all_[node].process->output(), POLLIN), {all_[node].process->input(), POLLOUT}})
-      if (file >= 0) {
-        files.push_back({file, static_cast<short>(events), 0});
-        whose.push_back(node);
-      }
-  const timespec time = {most / kSecond, static_cast<long>(most % kSecond * 1000)};
-  if (ppoll(files.data(), files.size(), &time, nullptr) <= 0) return;
-  for (std::size_t i = 0; i < files.size(); ++i)
-    if (files[i].revents != 0 && (active_.empty() || active_.back() != whose[i])) active_.push_back(whose[i]);
-}
+// ---- Time passes.
 
 /// When the node next has something to do. kNever for a paused node.
 Tick Processes::next(NodeId node) const {
-  const Tick by_its_clock = all_[node].process->next();
-  if (faults_.is_paused(node) || by_its_clock == kNever) return kNever;
-  return faults_.when(node, static_cast<double>(by_its_clock));
+  const Node& own = all_[node];
+  if (!faults_.all_attend() && faults_.is_paused(node)) return kNever;
+  if (own.starts != kNever) return own.starts;
+  const Tick by_its_clock = own.program->next();
+  return by_its_clock == kNever ? kNever : faults_.when(node, static_cast<double>(by_its_clock));
 }
-
-/// The current time on the node's clock, which may be skewed. The program sees no other clock.
-Tick Processes::clock_of(NodeId node) const { return std::llround(faults_.local_time(node, now())); }
 
 void Processes::wait(Duration most) {
   if (!is_virtual_) return wait_for_files(std::min(most, 100 * kMillisecond));
@@ -137,36 +104,77 @@ void Processes::wait(Duration most) {
   virtual_now_ = std::max(soonest, virtual_now_ + (at_once_ > kMostAtOnce ? kToAsk : 0));
 }
 
-void Processes::run_due() {
-  for (NodeId node = 0; node < count(); ++node)
-    if (next(node) <= virtual_now_) {
-      host::Node& process = *all_[node].process;
-      let(node,
-          [&] { process.run(std::max(clock_of(node), process.next())); });  // never just before it is due
-      active_.push_back(node);
+/// Waits for nodes that wrote something, or whose input has room again.
+void Processes::wait_for_files(Duration most) const {
+  std::vector<pollfd> files;
+  for (const Node& node : all_) {
+    files.push_back({node.program->standard().output(), POLLIN, 0});
+    files.push_back({node.program->standard().input(), POLLOUT, 0});
+  }
+  const timespec time = {most / kSecond, static_cast<long>(most % kSecond * 1000)};
+  ppoll(files.data(), files.size(), &time, nullptr);
+}
+
+// ---- Nodes work.
+
+void Processes::run(const Heard& heard, const Ended& ended) {
+  for (NodeId node = 0; node < count(); ++node) {
+    if (is_virtual_ ? next(node) > virtual_now_ : !all_[node].program->runs()) continue;
+    try {
+      run_node(node, heard, ended);
+    } catch (const host::NotVirtual& why) {
+      throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
     }
+  }
+}
+
+void Processes::run_node(NodeId node, const Heard& heard, const Ended& ended) {
+  host::Node& program = *all_[node].program;
+  const bool hangs = !let_work(node);
+  while (std::optional<std::string> line = program.standard().take_line()) heard(node, *std::move(line));
+  if (!program.runs()) return;  // `heard` has killed it
+  const std::string how = hangs ? std::string(kHangs) : program.ending();
+  if (how.empty()) return;
+  ended(node, how);
+  kill(node, false);
+}
+
+/// Returns false if the program hangs. It sees only its own clock, which may be skewed.
+bool Processes::let_work(NodeId node) {
+  host::Node& program = *all_[node].program;
+  const Tick clock = std::llround(faults_.local_time(node, now()));
+  try {
+    if (std::exchange(all_[node].starts, kNever) != kNever)
+      program.start(clock);
+    else
+      program.run(is_virtual_ ? std::max(clock, program.next()) : clock);  // never just before it is due
+  } catch (const host::NeverPauses&) {
+    if (!time_modes().is_virtual(programs_)) throw;
+    return false;
+  }
+  return true;
 }
 
 Duration Processes::work() const {
   Duration sum = 0;
-  for (const Node& node : all_) sum += node.process->work();
+  for (const Node& node : all_) sum += node.program->work();
   return sum;
 }
 
 /// What the nodes do now changes no result. So one that never pauses is killed.
 void Processes::finish(Duration within) {
-  for (const Node& node : all_) node.process->end_input();
-  const auto runs = [](const Node& node) { return node.process->runs(); };
+  for (const Node& node : all_) node.program->standard().close();
+  const auto runs = [](const Node& node) { return node.program->runs(); };
   for (const Tick end = now() + within; now() < end && std::ranges::any_of(all_, runs);) try {
       wait(end - now());
       run([](NodeId, const std::string&) {}, [](NodeId, const std::string&) {});
-    } catch (const host::NotVirtual&) {
-      for (const Node& node : all_) node.process->kill();
+    } catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
+      for (const Node& node : all_) node.program->kill();
     }
 }
 
 std::string Processes::last_words(NodeId node, std::string_view whose) const {
-  const std::string words = all_[node].process->last_words();
+  const std::string words = all_[node].program->last_words();
   return words.empty() ? "" : fmt::format("; {} log ends: {}", whose, workload::shown(words));
 }
 

@@ -17,12 +17,13 @@
 
 namespace hearsay::programs {
 
-/// The programs of a run. Each node is a process with its own folder and log.
+/// The programs of a run, on one clock. Each node is a node of the host, with its own folder and log.
 class Processes {
  public:
-  /// With `randomness` the programs run in virtual time, and `randomness` gives their random numbers. Then
-  /// every function that lets them run may throw host::NotVirtual.
-  Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness);
+  /// With `randomness` the programs run in virtual time. Then `run` may throw host::NotVirtual, or
+  /// host::Abandoned once `is_abandoned` returns true.
+  Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness,
+            const std::function<bool()>& is_abandoned = {});
 
   /// The time since construction. Virtual time advances only in `wait`.
   Tick now() const;
@@ -32,12 +33,16 @@ class Processes {
   bool is_up(NodeId node) const { return all_[node].state == State::up; }
   std::vector<NodeId> all_up() const;
 
-  /// Starts the program. When it has answered "init", call `ready`.
-  void start(NodeId node);
+  /// Starts the program. In virtual time it starts only `after` some time. When it has answered "init", call
+  /// `ready`.
+  void start(NodeId node, Duration after = 0);
   void ready(NodeId node) { all_[node].state = State::up; }
 
   /// Ends the program. `wipe`: its folder is empty when it starts again.
   void kill(NodeId node, bool wipe);
+
+  /// The node of the host.
+  host::Node& host(NodeId node) { return *all_[node].program; }
 
   /// What faults do to nodes. A node that several faults paused goes on when the last of them ends. Clocks
   /// can be skewed only in virtual time.
@@ -55,7 +60,8 @@ class Processes {
   /// The CPU time that all programs have used.
   Duration work() const;
 
-  void send(NodeId node, std::string_view line) { all_[node].process->send(line); }
+  /// Gives the node a line. `line` has no line end.
+  void send(NodeId node, std::string_view line);
 
   using Heard = std::function<void(NodeId node, std::string line)>;
   using Ended = std::function<void(NodeId node, const std::string& how)>;
@@ -71,20 +77,22 @@ class Processes {
   /// Empty if there is no such line.
   std::string last_words(NodeId node, std::string_view whose = "its") const;
 
+  /// How `run` says that a program hangs.
+  static constexpr std::string_view kHangs = "computed for seconds without a pause";
+
  private:
   enum class State { down, starting, up };
   struct Node {
-    std::unique_ptr<host::Node> process;
+    std::unique_ptr<host::Node> program;
     std::string folder;
     State state = State::down;
+    Tick starts = kNever;  // in virtual time, until it has started
   };
 
-  template <class Act>
-  void let(NodeId node, Act act);
   Tick next(NodeId node) const;
-  Tick clock_of(NodeId node) const;
-  void wait_for_files(Duration most);
-  void run_due();
+  bool let_work(NodeId node);
+  void run_node(NodeId node, const Heard& heard, const Ended& ended);
+  void wait_for_files(Duration most) const;
 
   scenario::Programs programs_;
   bool is_virtual_;
@@ -94,7 +102,6 @@ class Processes {
   host::Folder folder_;
   run::Nodes faults_;
   std::vector<Node> all_;
-  std::vector<NodeId> active_;  // the nodes whose output `run` reads
 };
 
 }  // namespace hearsay::programs

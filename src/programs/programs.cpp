@@ -5,8 +5,8 @@
 #include <mutex>
 #include <shared_mutex>
 
+#include "host/errors.hpp"
 #include "host/guard.hpp"
-#include "host/program.hpp"
 #include "programs/one_run.hpp"
 #include "programs/programs.hpp"
 #include "programs/time_modes.hpp"

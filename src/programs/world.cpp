@@ -26,7 +26,8 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
       network_(scenario, {}),
       ledger_(run::make_ledger(scenario)),
       processes_(scenario.programs, scenario.cluster.nodes,
-                 transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs"))),
+                 transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs")),
+                 [&observer] { return observer.interrupted(); }),
       workload_([&] {
         const workload::Kind& kind = workload::kind_named(scenario.programs.workload);
         return kind.make({kind, scenario, *this, services_, transcript != nullptr});
@@ -37,12 +38,15 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
       mistakes_(scenario.cluster.nodes),
       spoke_(scenario.cluster.nodes) {}
 
+/// Nodes that start together would tick together, and every seed would show the same phase of their timers.
 void ProgramWorld::start_all() {
-  for (NodeId node = 0; node < processes_.count(); ++node) start(node);
+  const Key offsets(scenario_.seed, "starts");
+  for (NodeId node = 0; node < processes_.count(); ++node)
+    start(node, static_cast<Duration>(scaled(kStartsWithin, offsets.block(node, 0, 0, 0)[0])));
 }
 
-void ProgramWorld::start(NodeId node) {
-  processes_.start(node);
+void ProgramWorld::start(NodeId node, Duration after) {
+  processes_.start(node, after);
   clients_.introduce(node);
 }
 
@@ -130,7 +134,7 @@ void ProgramWorld::crashed(NodeId node, const std::string& how) {
   found_.crashes.push_back(
       {.text = fmt::format("node {} {} at {}{}{}", node, how, workload::shown_time(now()),
                            workload_->before_crash(node), log),
-       .flaw = how == host::Node::kHangs ? workload::kHang : workload::kCrash});
+       .flaw = how == Processes::kHangs ? workload::kHang : workload::kCrash});
   if (is_up(node)) note_down(node);
   workload_->went_down(node, Workload::Down::crashed);
 }
@@ -175,7 +179,7 @@ bool ProgramWorld::kill(NodeId node, bool wipe) {
 
 bool ProgramWorld::restart(NodeId node) {
   if (!processes_.is_down(node)) return false;
-  start(node);
+  start(node, 0);
   return true;
 }
 

@@ -28,7 +28,9 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   /// function that lets nodes run may throw host::NotVirtual. All arguments must outlive the world.
   ProgramWorld(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript);
 
-  /// Starts the programs. When all are up, call `begin`: that instant is time 0.
+  /// Starts the programs. In virtual time, each starts at a moment within kStartsWithin that the seed draws.
+  /// When all are up, call `begin`: that instant is time 0.
+  static constexpr Duration kStartsWithin = kSecond;
   void start_all();
   void begin();
 
@@ -61,7 +63,7 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   measure::Outcome finish(bool interrupted, bool judge);
 
  private:
-  void start(NodeId node);
+  void start(NodeId node, Duration after);
   void wait(Tick until);
   void let_nodes_work();
   void hear(NodeId node, std::string line);

@@ -37,13 +37,13 @@ std::vector<Line> written_by(const std::string& command, std::uint64_t seed = 1)
   const std::string own = folder.path() + "/n0";
   std::filesystem::create_directory(own);
   const std::string log = folder.path() + "/log";
-  host::Node process({.line = command}, own, log, Key(seed, "test"));
+  host::Node process({{command}, own, log, Key(seed, "test")});
   std::vector<Line> lines;
   Tick now = 0;
   process.start(now);
   while (process.runs()) {
-    process.serve([&](std::string_view line) { lines.push_back({now, std::string(line)}); });
-    if (!process.runs() || process.next() == kNever) break;
+    while (const auto line = process.standard().take_line()) lines.push_back({now, *line});
+    if (!process.ending().empty() || process.next() == kNever) break;
     now = std::max(now, process.next());
     process.run(now);
   }

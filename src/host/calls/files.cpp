@@ -1,0 +1,158 @@
+// Calls that open, copy and close descriptors. They keep the table of files.hpp true.
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/close_range.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/inotify.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <string>
+
+#include "host/calls/files.hpp"
+#include "host/calls/identity.hpp"
+#include "host/calls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+// ---- Files that have a path.
+
+Answer open_text(Call& call, const std::string& text, int flags) {
+  Descriptor file(memfd_create("text", MFD_CLOEXEC));
+  if (file && pwrite(file.number(), text.data(), text.size(), 0) < 0) return Answer::give(-errno);
+  return give_file(call, File::Kind::plain, std::move(file), flags);
+}
+
+Answer on_open(Call& call) {
+  const int first = call.number() == SYS_openat ? 1 : 0;
+  const std::string path = call.process.text_at(call.argument(first));
+  const int flags = call.integer(first + 1);
+  if (path == "/proc/uptime") {
+    const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
+    return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
+  }
+  // Java names a file there after its process id, and warns on standard output if two runs have the same.
+  if (path.starts_with("/tmp/hsperfdata_")) return Answer::give(-EACCES);
+  const std::string real = real_path(call.machine, path);
+  if (real == path) return Answer::go_on();
+  return give_file(call, File::Kind::plain, Descriptor(open(real.c_str(), flags | O_CLOEXEC, 0)), flags);
+}
+
+// ---- Files that we make for the process. O_CLOEXEC has the same value in the flags of all these calls.
+
+Answer on_pipe(Call& call) {
+  const int flags = call.number() == SYS_pipe2 ? call.integer(1) : 0;
+  std::array<int, 2> ends = {};
+  if (pipe2(ends.data(), flags | O_CLOEXEC) != 0) return Answer::give(-errno);
+  return give_pair(call, File::Kind::pollable, ends, flags, 0);
+}
+
+Answer on_epoll_create(Call& call) {
+  const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
+  return give_file(call, File::Kind::pollable, Descriptor(epoll_create1(flags | O_CLOEXEC)), flags);
+}
+
+Answer on_eventfd(Call& call) {
+  const int flags = call.number() == SYS_eventfd2 ? call.integer(1) : 0;
+  const auto count = static_cast<unsigned>(call.argument(0));
+  return give_file(call, File::Kind::pollable, Descriptor(eventfd(count, flags | O_CLOEXEC)), flags);
+}
+
+Answer on_inotify_init(Call& call) {
+  const int flags = call.number() == SYS_inotify_init1 ? call.integer(0) : 0;
+  return give_file(call, File::Kind::pollable, Descriptor(inotify_init1(flags | O_CLOEXEC)), flags);
+}
+
+Answer on_pidfd_open(Call& call) {
+  const pid_t process = real_id(call.machine, call.integer(0));
+  return give_file(call, File::Kind::pollable, Descriptor(syscall(SYS_pidfd_open, process, call.integer(1))),
+                   O_CLOEXEC);
+}
+
+/// Programs do without it, since older kernels and containers refuse it, too.
+Answer on_io_uring_setup(Call& call) {
+  call.machine.refused_io_uring = call.machine.calls;
+  return Answer::give(-ENOSYS);
+}
+
+// ---- Descriptors are copied and closed.
+
+/// dup, and fcntl with F_DUPFD. We make the copy, because only then do we learn its number.
+Answer on_dup(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || !file->ours || file->is_reopened) return Answer::go_on();
+  if (call.number() == SYS_dup) return Answer::give(call.add_file(file, 0));
+  int number = call.integer(2);
+  if (number < 0) return Answer::give(-EINVAL);
+  while (is_open(call.process.id(), number)) ++number;
+  return Answer::give(call.add_file(file, call.integer(1) == F_DUPFD_CLOEXEC ? O_CLOEXEC : 0, number));
+}
+
+Answer on_dup2(Call& call) {
+  Files& files = call.process.files;
+  const std::shared_ptr<File> file = files.known(call.integer(0));
+  if (file || is_open(call.process.id(), call.integer(0))) files.set(call.integer(1), file);
+  return Answer::go_on();
+}
+
+Answer on_close(Call& call) {
+  call.process.files.set(call.integer(0), nullptr);
+  return Answer::go_on();
+}
+
+Answer on_close_range(Call& call) {
+  if ((call.argument(2) & CLOSE_RANGE_CLOEXEC) == 0)
+    call.process.files.erase(static_cast<std::uint32_t>(call.argument(0)),
+                             static_cast<std::uint32_t>(call.argument(1)));
+  return Answer::go_on();
+}
+
+}  // namespace
+
+Answer give_file(Call& call, File::Kind kind, Descriptor ours, int flags) {
+  if (!ours) return Answer::give(-errno);
+  return Answer::give(call.add_file(std::make_shared<File>(File{kind, std::move(ours)}), flags));
+}
+
+Answer give_pair(Call& call, File::Kind kind, const std::array<int, 2>& ours, int flags, int argument) {
+  std::array<Descriptor, 2> files = {Descriptor(ours[0]), Descriptor(ours[1])};
+  std::array<int, 2> numbers = {};
+  for (std::size_t i = 0; i < 2; ++i) {
+    const Answer answer = give_file(call, kind, std::move(files[i]), flags);
+    if (answer.result < 0) return answer;
+    numbers[i] = static_cast<int>(answer.result);
+  }
+  call.put(argument, numbers);
+  return Answer::give(0);
+}
+
+Family file_calls() {
+  return {{HEARSAY_CALL(open), on_open},
+          {HEARSAY_CALL(openat), on_open},
+          {HEARSAY_CALL(pipe), on_pipe},
+          {HEARSAY_CALL(pipe2), on_pipe},
+          {HEARSAY_CALL(epoll_create), on_epoll_create},
+          {HEARSAY_CALL(epoll_create1), on_epoll_create},
+          {HEARSAY_CALL(eventfd), on_eventfd},
+          {HEARSAY_CALL(eventfd2), on_eventfd},
+          {HEARSAY_CALL(inotify_init), on_inotify_init},
+          {HEARSAY_CALL(inotify_init1), on_inotify_init},
+          {HEARSAY_CALL(pidfd_open), on_pidfd_open},
+          {HEARSAY_CALL(io_uring_setup), on_io_uring_setup},
+          {HEARSAY_CALL(dup), on_dup},
+          {HEARSAY_CALL(fcntl), on_dup, {1, {F_DUPFD, F_DUPFD_CLOEXEC}}},
+          {HEARSAY_CALL(dup2), on_dup2},
+          {HEARSAY_CALL(dup3), on_dup2},
+          {HEARSAY_CALL(close), on_close},
+          {HEARSAY_CALL(close_range), on_close_range},
+          // A killed process loses nothing that it wrote, so waiting for the disk would change no result.
+          {HEARSAY_CALL(fsync), nullptr},
+          {HEARSAY_CALL(fdatasync), nullptr}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,29 @@
+#pragma once
+
+// What the handlers of files, streams, polls and sockets share.
+
+#include <array>
+#include <optional>
+
+#include "host/calls/call.hpp"
+
+namespace hearsay::host {
+
+/// Ends a call that returns a new descriptor: `ours`, or the error in errno if that is not open.
+Answer give_file(Call& call, File::Kind kind, Descriptor ours, int flags);
+
+/// The same for two descriptors, which it takes over. Writes their numbers to where `argument` points.
+Answer give_pair(Call& call, File::Kind kind, const std::array<int, 2>& ours, int flags, int argument);
+
+/// Which of the `events` of poll the file has now.
+short events_of(const Call& call, const File& file, short events);
+
+/// For a call that reads from the descriptor in its first argument. Lets `attempt` end the call, as soon as
+/// it can. Unless `may_wait`, or if the file is non-blocking, the call fails instead of waiting.
+Answer wait_to_read(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&),
+                    bool may_wait = true);
+
+/// The usual `attempt`: the kernel executes the call once its file is readable.
+std::optional<Answer> go_on_if_readable(Call& call);
+
+}  // namespace hearsay::host

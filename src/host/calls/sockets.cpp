@@ -1,0 +1,124 @@
+// Sockets within one node. The world outside has real time, so a node that reaches it cannot have virtual
+// time.
+
+#include <netinet/in.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+#include <string>
+
+#include "host/calls/files.hpp"
+#include "host/calls/table.hpp"
+#include "host/errors.hpp"
+#include "host/filter.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// A netlink socket takes the id of its process as its address, so the process must make it.
+Answer on_socket(Call& call) {
+  if (call.integer(0) == AF_NETLINK) return Answer::go_on();
+  const int type = call.integer(1);
+  return give_file(call, File::Kind::socket,
+                   Descriptor(socket(call.integer(0), type | SOCK_CLOEXEC, call.integer(2))), type);
+}
+
+Answer on_socketpair(Call& call) {
+  std::array<int, 2> pair = {};
+  if (socketpair(call.integer(0), call.integer(1) | SOCK_CLOEXEC, call.integer(2), pair.data()) != 0)
+    return Answer::give(-errno);
+  return give_pair(call, File::Kind::socket, pair, call.integer(1), 3);
+}
+
+/// The local address that a call binds or connects to; empty: it is no local one.
+std::string local_address(const Call& call) {
+  constexpr std::uint64_t kFamily = offsetof(sockaddr_un, sun_path);
+  sockaddr_un address = {};
+  const std::uint64_t size = std::clamp<std::uint64_t>(call.argument(2), kFamily, sizeof address);
+  call.process.read(call.argument(1), &address, size);
+  if (address.sun_family != AF_UNIX) return "";
+  const bool is_abstract = address.sun_path[0] == 0;
+  return {address.sun_path, is_abstract ? size - kFamily : strnlen(address.sun_path, size - kFamily)};
+}
+
+/// Replaces the port by 0, so that parallel runs each get a free port and do not conflict.
+Answer on_bind(Call& call) {
+  if (std::string local = local_address(call); !local.empty())
+    call.machine.own_sockets.insert(std::move(local));
+  const auto family = call.get<sa_family_t>(1);
+  static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
+  if (family == AF_INET || family == AF_INET6)
+    call.process.put(call.argument(1) + offsetof(sockaddr_in, sin_port), in_port_t{0});
+  return Answer::go_on();
+}
+
+bool is_elsewhere(const Call& call, std::uint64_t address) {
+  const auto family = address == 0 ? sa_family_t{AF_UNSPEC} : call.process.at<sa_family_t>(address);
+  return family != AF_NETLINK && family != AF_UNSPEC;
+}
+
+/// Some functions of the C library connect to a path, to find out whether a system service runs.
+Answer on_connect(Call& call) {
+  const std::string path = local_address(call);
+  const bool is_nobody = !path.empty() && path[0] != 0 && access(path.c_str(), F_OK) != 0;
+  if (!is_elsewhere(call, call.argument(1)) || call.machine.own_sockets.contains(path) || is_nobody)
+    return Answer::go_on();
+  throw NotVirtual("it connects to a server");
+}
+
+/// A msghdr begins with the address.
+Answer on_send(Call& call) {
+  if (!is_elsewhere(call, call.number() == SYS_sendto ? call.argument(4) : call.get<std::uint64_t>(1)))
+    return Answer::go_on();
+  throw NotVirtual("it sends network packets");
+}
+
+std::optional<Answer> accept_connection(Call& call) {
+  const std::shared_ptr<File> listener = call.file(call.integer(0));
+  if (!listener) return Answer::give(-EBADF);
+  if (events_of(call, *listener, POLLIN) == 0) return {};
+  const int flags = call.number() == SYS_accept4 ? call.integer(3) : 0;
+  sockaddr_storage peer = {};
+  socklen_t size = sizeof peer;
+  Descriptor ours(
+      accept4(listener->ours.number(), reinterpret_cast<sockaddr*>(&peer), &size, flags | SOCK_CLOEXEC));
+  if (ours && call.argument(1) != 0) {
+    call.process.write(call.argument(1), &peer, std::min(size, call.get<socklen_t>(2)));
+    call.put(2, size);
+  }
+  return give_file(call, File::Kind::socket, std::move(ours), flags);
+}
+
+/// The kernel answers a netlink socket at once.
+Answer on_receive(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || file->kind != File::Kind::socket) return Answer::go_on();
+  if (call.number() == SYS_accept || call.number() == SYS_accept4)
+    return wait_to_read(call, *file, accept_connection);
+  const int flags = call.integer(call.number() == SYS_recvmsg ? 2 : 3);
+  return wait_to_read(call, *file, go_on_if_readable, (flags & MSG_DONTWAIT) == 0);
+}
+
+}  // namespace
+
+Family socket_calls() {
+  return {{HEARSAY_CALL(socket), on_socket},
+          {HEARSAY_CALL(socketpair), on_socketpair},
+          {HEARSAY_CALL(bind), on_bind},
+          {HEARSAY_CALL(connect), on_connect},
+          {HEARSAY_CALL(sendto), on_send, {5, {0}, true}},
+          {HEARSAY_CALL(sendmsg), on_send, {5, {kLaunchMark}, true}},
+          {HEARSAY_CALL(sendmmsg), on_send},
+          {HEARSAY_CALL(accept), on_receive},
+          {HEARSAY_CALL(accept4), on_receive},
+          {HEARSAY_CALL(recvfrom), on_receive},
+          {HEARSAY_CALL(recvmsg), on_receive}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,130 @@
+// Calls that read and write. We copy the node's standard input and output straight to and from its memory.
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <string>
+#include <vector>
+
+#include "host/calls/files.hpp"
+#include "host/calls/random.hpp"
+#include "host/calls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// An iovec of the process.
+struct Buffer {
+  std::uint64_t address;
+  std::uint64_t size;
+};
+
+/// Calls `use` with each buffer of a read or write, until it returns false.
+void for_each_buffer(const Call& call, auto use) {
+  if (call.number() == SYS_read || call.number() == SYS_write)
+    return static_cast<void>(use(Buffer{call.argument(1), call.argument(2)}));
+  std::vector<Buffer> buffers(std::min<std::uint64_t>(call.argument(2), IOV_MAX));
+  call.process.read(call.argument(1), buffers.data(), buffers.size() * sizeof(Buffer));
+  for (const Buffer& buffer : buffers)
+    if (!use(buffer)) return;
+}
+
+std::optional<Answer> read_input(Call& call) {
+  End& end = call.machine.standard;
+  if (!end.is_pipe_empty()) return Answer::go_on();
+  if (end.unsent().empty()) return end.is_closed() ? std::optional(Answer::give(0)) : std::nullopt;
+  std::size_t count = 0;
+  for_each_buffer(call, [&](const Buffer& buffer) {
+    const std::string_view bytes = end.unsent().substr(count, buffer.size);
+    if (!call.process.write(buffer.address, bytes.data(), bytes.size())) return false;
+    count += bytes.size();
+    return true;
+  });
+  end.sent(count);
+  return Answer::give(count == 0 ? -EFAULT : static_cast<std::int64_t>(count));
+}
+
+Answer read_random(Call& call) {
+  std::int64_t count = 0;
+  for_each_buffer(call, [&](const Buffer& buffer) {
+    const std::uint64_t drawn = draw_into(call.process, buffer.address, buffer.size);
+    count += static_cast<std::int64_t>(drawn);
+    return drawn == buffer.size;
+  });
+  return Answer::give(count);
+}
+
+Answer on_read(Call& call) {
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
+    return Answer::go_on();
+  if (file->kind == File::Kind::random) return read_random(call);
+  const bool is_input = file->kind == File::Kind::input;
+  Answer answer = wait_to_read(call, *file, is_input ? read_input : go_on_if_readable);
+  answer.waits.reads_input = is_input;
+  return answer;
+}
+
+/// Only writes to the descriptors 1 and 2 are trapped.
+Answer on_write(Call& call) {
+  constexpr std::uint64_t kMost = 64 << 20;  // bytes in one call; the program writes the rest again
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || file->kind != File::Kind::output) return Answer::go_on();
+  Machine& machine = call.machine;
+  if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
+  std::string bytes;
+  bool fails = false;
+  for_each_buffer(call, [&](const Buffer& buffer) {
+    const std::size_t before = bytes.size();
+    bytes.resize(before + std::min(buffer.size, kMost - before));
+    fails = !call.process.read(buffer.address, bytes.data() + before, bytes.size() - before);
+    return !fails;
+  });
+  if (fails) return Answer::give(-EFAULT);
+  machine.standard.receive(bytes);
+  machine.has_stopped = machine.stops_after && machine.stops_after(bytes);
+  return machine.has_stopped ? Answer::wait({}) : Answer::give(static_cast<std::int64_t>(bytes.size()));
+}
+
+bool is_non_blocking(const Call& call, const File& file) {
+  const long flags = file.is_reopened ? file_info(call.process.id(), call.integer(0), "flags:", 8)
+                                      : fcntl(file.ours.number(), F_GETFL);
+  return (flags & O_NONBLOCK) != 0;
+}
+
+Nanos receive_timeout(const File& file) {
+  timeval timeout = {};
+  socklen_t size = sizeof timeout;
+  if (file.kind == File::Kind::socket)
+    getsockopt(file.ours.number(), SOL_SOCKET, SO_RCVTIMEO, &timeout, &size);
+  return nanos(timeout) == 0 ? kForever : nanos(timeout);
+}
+
+}  // namespace
+
+std::optional<Answer> go_on_if_readable(Call& call) {
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  if (file && events_of(call, *file, POLLIN) == 0) return {};
+  return Answer::go_on();
+}
+
+Answer wait_to_read(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&), bool may_wait) {
+  const Nanos timeout = !may_wait || is_non_blocking(call, file) ? 0 : receive_timeout(file);
+  return call.wait_for({.attempt = attempt, .on_timeout = [](Call&) { return Answer::give(-EAGAIN); }},
+                       timeout);
+}
+
+Family stream_calls() {
+  const Condition to_output_or_error = {0, {STDOUT_FILENO, STDERR_FILENO}};
+  return {{HEARSAY_CALL(read), on_read},
+          {HEARSAY_CALL(readv), on_read},
+          {HEARSAY_CALL(write), on_write, to_output_or_error},
+          {HEARSAY_CALL(writev), on_write, to_output_or_error}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,42 @@
+#pragma once
+
+// All trapped calls. Each file of this folder has the handlers of one family, and their rows.
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "host/calls/call.hpp"
+
+namespace hearsay::host {
+
+/// A call is trapped only if the lower half of an argument has one of these values, or `unless` it has.
+/// Without values, it is always trapped.
+struct Condition {
+  std::size_t argument = 0;
+  std::vector<std::uint32_t> values = {};
+  bool unless = false;
+};
+
+struct TrappedCall {
+  int number;
+  std::string_view name;
+  Answer (*handle)(Call& call);  ///< null: the call does nothing, and returns 0 without being trapped
+  Condition when = {};
+};
+
+/// The number and the name of a call, for its row.
+#define HEARSAY_CALL(name) SYS_##name, #name
+
+using Family = std::vector<TrappedCall>;
+
+/// Sorted by number.
+const std::vector<TrappedCall>& trapped_calls();
+const TrappedCall& trapped_call(int number);
+
+/// Counts the trapped calls of all nodes of this process, for the benchmark.
+void count_call(int number);
+std::uint64_t count_of_call(int number);
+
+}  // namespace hearsay::host

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <unistd.h>
+
+#include <mutex>
+#include <utility>
+
+namespace hearsay::host {
+
+/// A new process has all open files of this one for a moment. Lock this to start a process, or to close a
+/// file so that its other side sees that at once.
+inline std::mutex& new_process() {
+  static std::mutex mutex;
+  return mutex;
+}
+
+/// A file descriptor of this process. The destructor closes it.
+class Descriptor {
+ public:
+  Descriptor() = default;
+  explicit Descriptor(long number) : number_(static_cast<int>(number)) {}
+  Descriptor(Descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
+  Descriptor& operator=(Descriptor&& other) noexcept {
+    std::swap(number_, other.number_);
+    return *this;
+  }
+  ~Descriptor() {
+    if (number_ < 0) return;
+    const std::scoped_lock lock(new_process());
+    close(number_);
+  }
+
+  /// Negative if there is none.
+  int number() const { return number_; }
+  explicit operator bool() const { return number_ >= 0; }
+
+ private:
+  int number_ = -1;
+};
+
+}  // namespace hearsay::host

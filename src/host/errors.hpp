@@ -1,0 +1,27 @@
+#pragma once
+
+#include <stdexcept>
+
+namespace hearsay::host {
+
+/// The program cannot run in virtual time, on this machine or at all; what() says why. It can still run in
+/// real time.
+class NotVirtual : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+/// The program computes for seconds without a pause. In a program that had virtual time before, that is a
+/// bug.
+class NeverPauses : public NotVirtual {
+ public:
+  NeverPauses() : NotVirtual("it computes for seconds without a pause") {}
+};
+
+/// The caller asked to stop while a node was still working. The node can only be killed.
+class Abandoned : public std::runtime_error {
+ public:
+  Abandoned() : std::runtime_error("interrupted") {}
+};
+
+}  // namespace hearsay::host

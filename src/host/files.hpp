@@ -1,0 +1,63 @@
+#pragma once
+
+// The open files of a process. We must see whether a file is ready without asking the process, and
+// containers forbid taking a descriptor out of it. So we make each pipe, socket and the like ourselves, keep
+// a descriptor, and hand a copy to the process.
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <map>
+#include <memory>
+
+#include "host/descriptor.hpp"
+
+namespace hearsay::host {
+
+/// An open file. Descriptors that were duplicated or inherited share it. Ours closes with the last of them.
+struct File {
+  enum class Kind {
+    plain,     ///< always ready, like a file on disk
+    random,    ///< /dev/random or /dev/urandom
+    input,     ///< the node's standard input
+    output,    ///< the node's standard output
+    pollable,  ///< `ours` shows whether it is ready
+    socket,    ///< pollable, and it may have a timeout
+    timer,     ///< a timerfd. It is really an eventfd, to which a virtual timer adds
+    signals,   ///< a signalfd: ready if the process has one of `signals` pending
+  } kind = Kind::plain;
+  Descriptor ours = {};
+  std::uint64_t signals = 0;
+  bool is_reopened = false;  ///< `ours` does not share the flags of the process's descriptor
+};
+
+class Files {
+ public:
+  /// The file that a descriptor of `process` refers to; null if it is not open. Looks up a file that we did
+  /// not make. Throws NotVirtual if the machine does not let us watch that file.
+  std::shared_ptr<File> find(pid_t process, int number);
+
+  /// The same, if we know the file already.
+  std::shared_ptr<File> known(int number) const;
+
+  /// With null: the descriptor is closed, or refers to a file that we do not know.
+  void set(int number, std::shared_ptr<File> file);
+  void erase(std::uint32_t first, std::uint32_t last);
+
+  /// Forgets the descriptors that exec closed.
+  void after_exec(pid_t process);
+
+  /// The signals for which the process has a signalfd.
+  std::uint64_t signals() const;
+
+ private:
+  std::map<int, std::shared_ptr<File>> files_;
+};
+
+/// Whether the process has a descriptor with this number.
+bool is_open(pid_t process, int number);
+
+/// A value in /proc/PROCESS/fdinfo/NUMBER, which is written in `base`. 0 if there is none.
+long file_info(pid_t process, int number, const char* key, int base);
+
+}  // namespace hearsay::host

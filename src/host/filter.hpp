@@ -1,0 +1,38 @@
+#pragma once
+
+// Makes the kernel trap the system calls of a new process (seccomp). The process itself must ask for that,
+// before it runs the program.
+
+#include <cstdint>
+
+#include "host/descriptor.hpp"
+
+namespace hearsay::host {
+
+/// The filter lets the calls that start a program pass if they have this as their sixth argument. Nobody
+/// could answer them: this process sleeps until the program has started.
+inline constexpr std::uint32_t kLaunchMark = 0x48656172;
+
+class Filter {
+ public:
+  /// Throws NotVirtual if this machine has no virtual time.
+  Filter();
+
+  /// Call this in the new process, just before exec. It allocates nothing. Returns false if it fails.
+  bool install();
+
+  /// Call this in the parent afterwards. Returns the descriptor that reports trapped calls. Throws NotVirtual
+  /// if the machine forbids them.
+  Descriptor listener() const;
+
+  /// See Machine::holds_signals.
+  bool holds_signals() const { return holds_signals_; }
+
+ private:
+  Descriptor ours_;  // of a pair of sockets, which carries the listener
+  Descriptor theirs_;
+  int error_ = 0;  // the new process shares our memory, and sets these two
+  bool holds_signals_ = true;
+};
+
+}  // namespace hearsay::host

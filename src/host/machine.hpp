@@ -1,0 +1,66 @@
+#pragma once
+
+// The machine that a node believes it runs on: its processes, threads, timers and clock. The handlers in
+// calls/ work on it, and the supervisor decides which thread goes next.
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/random.hpp"
+#include "host/descriptor.hpp"
+#include "host/end.hpp"
+#include "host/process.hpp"
+#include "host/thread.hpp"
+
+namespace hearsay::host {
+
+/// An alarm, a POSIX timer or a timerfd.
+struct Timer {
+  const Process* process = nullptr;  ///< gets its signal; null for a timerfd
+  int id = 0;                        ///< of a POSIX timer; 0: the alarm
+  std::weak_ptr<File> file = {};     ///< of a timerfd
+  Nanos at = kForever;
+  Nanos every = 0;
+  bool shows_date = false;
+  int signal = 0;           ///< 0: it sends none
+  pid_t thread = 0;         ///< that gets the signal; 0: any
+  std::uint64_t value = 0;  ///< that comes with the signal
+  int overruns = 0;
+};
+
+struct Machine {
+  End& standard;        ///< the node's standard input and output
+  Descriptor listener;  ///< reports the trapped calls
+  Key randomness;
+
+  /// Whether signals wait until we end a trapped call (Linux 5.19). If not, they end it by themselves.
+  bool holds_signals = true;
+
+  std::vector<std::unique_ptr<Process>> processes = {};
+  std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls
+  std::vector<pid_t> ended = {};                      ///< processes
+  std::vector<Timer> timers = {};
+  std::set<std::string> own_sockets = {};  ///< local addresses that the node bound
+
+  Nanos now = 0;    ///< polling moves it a little ahead of `began`
+  Nanos began = 0;  ///< the time that the caller of the supervisor gave last
+  std::uint64_t calls = 0;
+  bool has_new_signals = false;  ///< since the supervisor last looked at the threads
+  bool has_had_signals = false;
+  std::uint64_t refused_io_uring = 0;  ///< the number of the last call that asked for it
+
+  /// If set, the node stops for good after a write to standard output for which this returns true.
+  std::function<bool(std::string_view bytes)> stops_after = {};
+  bool has_stopped = false;
+
+  void signalled() { has_new_signals = has_had_signals = true; }
+};
+
+}  // namespace hearsay::host

@@ -1,0 +1,46 @@
+#pragma once
+
+// What /proc shows of threads and processes.
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.hpp"
+
+namespace hearsay::host {
+
+/// Empty if the file cannot be read.
+std::string read_small_file(const std::string& path);
+
+/// The rest of the line that begins with `key`. Empty if there is no such line.
+std::string value_in(std::string_view text, std::string_view key);
+
+/// The bit of a signal in a set of signals.
+constexpr std::uint64_t signal_bit(int signal) { return std::uint64_t{1} << (signal - 1); }
+
+struct Status {
+  char state = 'X';  ///< 'R' running, 'S' asleep, 'D' deaf to most signals, 'Z' ended, 'X' no such thread
+  std::string name = {};
+  std::uint64_t pending = 0;  ///< signals for the thread or its process
+  std::uint64_t blocked = 0;
+  pid_t process = 0;
+
+  bool has_ended() const { return state == 'X' || state == 'Z'; }
+};
+
+Status status_of(pid_t thread);
+
+/// The children of a process, except those whose end it has already waited for.
+std::vector<pid_t> children_of(pid_t process);
+
+/// The processor time of a process, and of its children that have ended.
+Duration processor_time_of(pid_t process);
+
+/// A TCP port that the process listens on; 0: none.
+int port_of(pid_t process);
+
+}  // namespace hearsay::host

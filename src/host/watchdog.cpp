@@ -1,0 +1,105 @@
+// What the supervisor does if a node does not come to rest.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <iterator>
+#include <string_view>
+#include <utility>
+
+#include "host/errors.hpp"
+#include "host/supervisor.hpp"
+#include "host/system_calls.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// Each limit is a number of silences. After it we assume: the sleeping thread waits for one that has no turn
+/// yet; it waits in a call that we do not trap; a started thread has ended unseen; no call will ever come.
+constexpr int kForAnother = 3;
+constexpr int kForUnknown = 200;
+constexpr int kForNobody = 100;
+constexpr int kForNothing = 6000;
+
+/// After this much computing we assume: the thread waits for another one in a loop; the program never rests.
+constexpr Nanos kSpins = kNanosInSecond / 2;
+constexpr Nanos kNeverRests = 5 * kNanosInSecond;
+
+/// A program that reads a file until it changes, and does nothing else, makes calls without end. After this
+/// much computing in one instant we assume that. Some programs need seconds to start.
+constexpr Nanos kNeverEnds = 20 * kNanosInSecond;
+
+constexpr std::size_t kMostInOneInstant = std::size_t{128} << 20;  // bytes of output
+
+std::string where_asleep(const Thread& thread) {
+  constexpr std::pair<int, std::string_view> kNames[] = {
+      {SYS_fcntl, "fcntl"}, {SYS_flock, "flock"},     {SYS_futex, "futex"}, {SYS_msgrcv, "msgrcv"},
+      {SYS_semop, "semop"}, {SYS_sendmsg, "sendmsg"}, {SYS_write, "write"}, {SYS_openat, "openat"}};
+  const long number =
+      std::strtol(read_small_file(fmt::format("/proc/{}/syscall", thread.id)).c_str(), nullptr, 10);
+  const auto known = std::ranges::find(kNames, number, &std::pair<int, std::string_view>::first);
+  return fmt::format("its thread \"{}\" waits in the system call {}", status_of(thread.id).name,
+                     known == std::end(kNames) ? std::to_string(number) : std::string(known->second));
+}
+
+}  // namespace
+
+void Supervisor::mind_caller() const {
+  if (is_abandoned_ && is_abandoned_()) throw Abandoned();
+}
+
+Nanos Supervisor::computed() const {
+  Nanos sum = 0;
+  for (const auto& process : machine_.processes) sum += process->computed();
+  return sum;
+}
+
+/// Looks once in many calls how long the node has computed since the first time that it looked.
+void Supervisor::mind_loops() {
+  constexpr std::uint64_t kSome = 100;
+  constexpr std::uint64_t kMany = 10'000;
+  if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");
+  const std::uint64_t calls = machine_.calls - first_call_;
+  if (calls % kSome == 0) mind_caller();
+  if (calls % kMany != 0) return;
+  if (calls == kMany) computed_in_calls_ = computed();
+  if (computed() - computed_in_calls_ > kNeverEnds) throw NeverPauses();
+}
+
+/// No trapped call came for a while. The running thread computes, or waits for room to write, or has ended.
+/// Or it waits in a call that is not trapped.
+void Supervisor::bear_silence() {
+  mind_caller();
+  const std::size_t written = machine_.standard.untaken().size();
+  machine_.standard.drain();
+  if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");
+  if (machine_.standard.untaken().size() > written) return;
+  if (++silence_.in_a_row == 1) silence_.computed = computed();
+  const Nanos computing = computed() - silence_.computed;
+  const Thread* asleep = nullptr;
+  const Thread* awake = nullptr;
+  for (const auto& thread : machine_.threads) {
+    if (thread->state != Thread::State::running) continue;
+    const Status status = status_of(thread->id);
+    if (status.has_ended()) return forget(*thread);
+    (status.state == 'S' ? asleep : awake) = thread.get();
+  }
+  if (poll(watched_.data(), 1, 0) > 0) return;  // it fell asleep in a call that has just been trapped
+  const bool is_stuck = asleep != nullptr && awake == nullptr;
+  if (is_stuck && ++silence_.asleep > kForUnknown) throw NotVirtual(where_asleep(*asleep));
+  if (is_stuck ? silence_.in_a_row >= kForAnother
+               : awake != nullptr && (computing > kSpins || awake == spinner_)) {
+    spinner_ = is_stuck ? asleep : awake;
+    ++happenings_;
+    if (give_turn()) {
+      silence_.in_a_row = silence_.asleep = 0;
+      return;
+    }
+  }
+  if (asleep == nullptr && awake == nullptr && silence_.in_a_row > kForNobody) birth_.reset();
+  if (computing > kNeverRests) throw NeverPauses();
+  if (silence_.in_a_row > kForNothing) throw NotVirtual("it neither waits nor computes");
+}
+
+}  // namespace hearsay::host
