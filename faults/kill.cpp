@@ -16,6 +16,7 @@ class Kill final : public NodeFault {
       : window_(context.rule.window),
         nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
         wipe_(context.rule.get<std::string>("state") == "wipe"),
+        busy_(context.rule.has("moment") && context.rule.get<std::string>("moment") == "busy"),
         limit_(context.rule.limit),
         opening_(window_.first_from(context.since)) {
     if (context.rule.has(kRestart)) restart_after_ = context.rule.get<Duration>(kRestart);
@@ -30,7 +31,7 @@ class Kill final : public NodeFault {
     for (; next_opening() <= now; ++opening_)
       for (const NodeId node : nodes_.nodes(opening_)) {
         if (limit_.spent()) break;
-        if (!control.kill(node, wipe_)) continue;
+        if (!(busy_ ? control.kill_busy(node, wipe_) : control.kill(node, wipe_))) continue;
         restarts_.add(restart_after_ ? now + *restart_after_ : kNever, node, control);
         limit_.count();
         ++killed;
@@ -46,6 +47,7 @@ class Kill final : public NodeFault {
   Window window_;
   Selection nodes_;
   bool wipe_;
+  bool busy_;
   std::optional<Duration> restart_after_;
   Limit limit_;
   std::uint64_t opening_;  // the number of the next opening
@@ -66,7 +68,11 @@ Kind kill() {
                                                 ParameterType::choice,
                                                 "wipe",
                                                 "what a restarted node still holds: nothing, or all it held",
-                                                {"wipe", "keep"}}},
+                                                {"wipe", "keep"}},
+                                               Parameter::choice(
+                                                   "moment", {"exact", "busy"},
+                                                   "busy: a program in virtual time dies right after one of "
+                                                   "its next writes, within 100ms")},
                                 .worlds = "sim, live, programs"},
                 .on_messages = false,
                 .lasting = false},

@@ -31,6 +31,10 @@ class NodeControl {
   /// node is down already.
   virtual bool kill(NodeId node, bool wipe) = 0;
 
+  /// The same, but a program of the user may first go on until one of its next writes. Nodes of a model have
+  /// no such moments.
+  virtual bool kill_busy(NodeId node, bool wipe) { return kill(node, wipe); }
+
   /// Restarts a node that is down. Returns false if the node is up already.
   virtual bool restart(NodeId node) = 0;
 

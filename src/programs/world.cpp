@@ -28,6 +28,7 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
       processes_(scenario.programs, scenario.cluster.nodes,
                  transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs")),
                  [&observer] { return observer.interrupted(); }),
+      busy_kills_(scenario.seed, processes_),
       workload_([&] {
         const workload::Kind& kind = workload::kind_named(scenario.programs.workload);
         return kind.make({kind, scenario, *this, services_, transcript != nullptr});
@@ -75,6 +76,7 @@ void ProgramWorld::flow(Tick until) {
 }
 
 void ProgramWorld::wait(Tick until) {
+  if (const std::optional<Duration> left = busy_kills_.next()) until = std::min(until, now() + *left);
   processes_.wait(std::max<Duration>(std::min(until, links_.next()) - now(), 0));
 }
 
@@ -82,6 +84,7 @@ void ProgramWorld::let_nodes_work() {
   if (has_begun_) links_.deliver(now());
   processes_.run([this](NodeId node, std::string line) { hear(node, std::move(line)); },
                  [this](NodeId node, const std::string& how) { crashed(node, how); });
+  while (const std::optional<NodeId> node = busy_kills_.due()) kill(*node, false);
 }
 
 void ProgramWorld::end_faults() {
@@ -170,6 +173,7 @@ std::string ProgramWorld::log_end(NodeId node) const {
 // ---- What faults do.
 
 bool ProgramWorld::kill(NodeId node, bool wipe) {
+  wipe |= busy_kills_.take(node).value_or(false);
   if (processes_.is_down(node)) return false;
   if (is_up(node)) note_down(node);
   processes_.kill(node, wipe);
@@ -177,7 +181,12 @@ bool ProgramWorld::kill(NodeId node, bool wipe) {
   return true;
 }
 
+bool ProgramWorld::kill_busy(NodeId node, bool wipe) {
+  return transcript_ != nullptr && is_up(node) ? busy_kills_.add(node, wipe) : kill(node, wipe);
+}
+
 bool ProgramWorld::restart(NodeId node) {
+  if (const std::optional<bool> wipe = busy_kills_.take(node)) kill(node, *wipe);
   if (!processes_.is_down(node)) return false;
   start(node, 0);
   return true;

@@ -10,6 +10,7 @@
 
 #include "faults/node_control.hpp"
 #include "measure/ledger.hpp"
+#include "programs/busy_kills.hpp"
 #include "programs/event_log.hpp"
 #include "programs/links.hpp"
 #include "programs/processes.hpp"
@@ -45,7 +46,7 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   void end_faults();
 
   /// Whether no fault will act on a node any more, until `end`.
-  bool is_calm_until(Tick end) const { return network_.faults().next_action() > end; }
+  bool is_calm_until(Tick end) const { return network_.faults().next_action() > end && !busy_kills_.next(); }
 
   /// Whether a node wrote something since `forget_who_spoke`.
   bool spoke(NodeId node) const { return spoke_[node]; }
@@ -80,6 +81,7 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
 
   // What faults may do.
   bool kill(NodeId node, bool wipe) override;
+  bool kill_busy(NodeId node, bool wipe) override;
   bool restart(NodeId node) override;
   void pause(NodeId node) override;
   void resume(NodeId node) override;
@@ -95,6 +97,7 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   run::Network network_;
   measure::Ledger ledger_;
   Processes processes_;
+  BusyKills busy_kills_;
   workload::Services services_;
   std::unique_ptr<workload::Workload> workload_;
   workload::Clients clients_;
