@@ -87,6 +87,7 @@ tests(repeat    IN outer USES hearsay_repeat THREADS)
 tests(store     IN outer USES hearsay_store THREADS)
 tests(live      IN outer USES hearsay_live hearsay_theory ${json} CURL::libcurl PkgConfig::EVENT THREADS)
 tests(worlds    IN outer USES hearsay_sim hearsay_live)
+tests(host      IN outer USES hearsay_host)
 tests(programs  IN outer USES hearsay_programs)
 tests(cli       IN outer USES hearsay_cli ${json})
 target_sources(${run_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)
@@ -105,6 +106,16 @@ target_compile_options(example_node PRIVATE -O0)
 target_compile_features(example_node PRIVATE cxx_std_20)
 target_compile_definitions(${cli_tests} PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_FILE:example_node>")
 add_dependencies(${cli_tests} hearsay example_node)
+
+# Programs that the tests of the host run. No sanitizer may change their system calls.
+foreach(program cases confined)
+  add_executable(host_${program} host/programs/${program}.cpp)
+  target_link_libraries(host_${program} PRIVATE Threads::Threads)
+  target_compile_options(host_${program} PRIVATE -O0)
+  add_dependencies(${host_tests} host_${program})
+endforeach()
+target_compile_definitions(${host_tests} PRIVATE HEARSAY_HOST_CASES="$<TARGET_FILE:host_cases>"
+                                                 HEARSAY_HOST_CONFINED="$<TARGET_FILE:host_confined>")
 
 # A node speaks plain HTTP, so a peer can be written in any language. The test needs the program hearsay,
 # which is not built for the thread sanitizer.

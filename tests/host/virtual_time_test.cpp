@@ -1,57 +1,18 @@
 // Programs in virtual time: hours pass at once, and the same seed gives the same run.
 
-#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <csignal>
-#include <cstdlib>
-#include <filesystem>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "base/text.hpp"
-#include "host/guard.hpp"
-#include "programs/event_log.hpp"
-#include "programs/processes.hpp"
+#include "host/errors.hpp"
+#include "tests/host/written.hpp"
 
-namespace hearsay::programs {
+namespace hearsay::host {
 namespace {
 
 using ::testing::HasSubstr;
-
-struct Line {
-  Tick at;
-  std::string text;
-
-  friend bool operator==(const Line&, const Line&) = default;
-};
-
-void PrintTo(const Line& line, std::ostream* out) { *out << line.at << "us: " << line.text; }
-
-/// All that a program writes until it ends, or waits for ever.
-std::vector<Line> written_by(const std::string& command, std::uint64_t seed = 1) {
-  std::signal(SIGPIPE, SIG_IGN);
-  const host::Folder folder;
-  const std::string own = folder.path() + "/n0";
-  std::filesystem::create_directory(own);
-  const std::string log = folder.path() + "/log";
-  host::Node process({{command}, own, log, Key(seed, "test")});
-  std::vector<Line> lines;
-  Tick now = 0;
-  process.start(now);
-  while (process.runs()) {
-    while (const auto line = process.standard().take_line()) lines.push_back({now, *line});
-    if (!process.ending().empty() || process.next() == kNever) break;
-    now = std::max(now, process.next());
-    process.run(now);
-  }
-  EXPECT_EQ(process.last_words(), "");
-  return lines;
-}
-
-std::string python(const std::string& program) { return "python3 -c " + shell_word(program); }
 
 void expect_at(Duration time, const std::vector<Line>& lines) {
   ASSERT_EQ(lines.size(), 1);
@@ -174,44 +135,10 @@ for listener in [socket.socket(), socket.socket()]:
 print('done'))")));
 }
 
-// The program prints its clock each second. For ten seconds, the clock runs at double speed, then at half
-// speed.
-TEST(VirtualTime, IsThatOfASkewedClock) {
-  const std::string program = R"(
-import time
-start = round(time.monotonic() * 1000)
-while True:
-    time.sleep(1)
-    print(round(time.monotonic() * 1000) - start, flush=True))";
-  Processes nodes({.command = python(program)}, 1, Key(1, "test"));
-  nodes.start(0);
-  Tick last = 0;
-  const auto lines_until = [&](Tick end) {
-    int lines = 0;
-    const auto hear = [&](NodeId, const std::string& line) {
-      const Tick shown = std::stoll(line);
-      EXPECT_LE(std::abs(shown - std::exchange(last, shown) - 1000), 2) << "the clock never jumps";
-      ++lines;
-    };
-    while (nodes.now() < end) {
-      nodes.wait(end - nodes.now());
-      nodes.run(hear, [](NodeId, const std::string&) {});
-    }
-    return lines;
-  };
-  EXPECT_EQ(lines_until(10'500 * kMillisecond), 10);
-  nodes.skew(0, 2);
-  EXPECT_EQ(lines_until(20'500 * kMillisecond), 20);
-  nodes.skew(0, .25);
-  EXPECT_EQ(lines_until(40'500 * kMillisecond), 10);
-  nodes.unskew(0, .25);
-  nodes.unskew(0, 2);
-  EXPECT_EQ(lines_until(50'500 * kMillisecond), 10);
-}
-
 TEST(VirtualTime, RunsOtherLanguages) {
   ASSERT_EQ(std::system("command -v node >/dev/null"), 0) << "there is no node here; tools/setup installs it";
   expect_at(kHour, written_by("node -e 'setTimeout(() => console.log(1), 3600 * 1000)'"));
+  expect_at(kHour, written_by("ruby -e 'Thread.new { sleep 3600 }.join; puts 1'"));
 }
 
 TEST(VirtualTime, GivesTheSameRunForTheSameSeed) {
@@ -240,25 +167,10 @@ for _ in range(3): print(os.popen('shuf -i 1-1000000000 -n 1').read().strip(), f
   EXPECT_NE(lines[2].text, lines[3].text);
 }
 
-// A client's write is acknowledged at once. The page forgets what happens to a version before its publish.
-TEST(EventLog, TellsThePublishOfAVersionFirst) {
-  using measure::Event;
-  struct Kinds final : measure::EventSink {
-    void happened(const Event& event) override { all.push_back(event.kind); }
-    void reached(Tick) override {}
-    std::vector<Event::Kind> all;
-  } sink;
-  EventLog events(&sink);
-  events.add({.at = 5, .kind = Event::Kind::learn, .version = 1});
-  events.add({.at = 5, .kind = Event::Kind::publish, .version = 1});
-  events.tell();
-  EXPECT_EQ(sink.all, (std::vector{Event::Kind::publish, Event::Kind::learn}));
-}
-
 std::string refusal_of(const std::string& program) {
   try {
     written_by(python(program));
-  } catch (const host::NotVirtual& why) {
+  } catch (const NotVirtual& why) {
     return why.what();
   }
   return "";
@@ -266,6 +178,8 @@ std::string refusal_of(const std::string& program) {
 
 TEST(VirtualTime, IsRefusedToThoseThatWaitForOthers) {
   EXPECT_THAT(refusal_of("import socket\nsocket.create_connection(('127.0.0.1', 9))"), HasSubstr("connects"));
+  EXPECT_THAT(refusal_of("import ctypes, os\nos._exit(ctypes.CDLL(None).syscall(425, 8, 0) < 0)"),
+              HasSubstr("insists on io_uring"));
   EXPECT_THAT(refusal_of(R"(
 import fcntl, os, threading
 path = os.environ['NODE_DIR'] + '/lock'
@@ -276,4 +190,4 @@ fcntl.flock(second, fcntl.LOCK_EX))"),
 }
 
 }  // namespace
-}  // namespace hearsay::programs
+}  // namespace hearsay::host
