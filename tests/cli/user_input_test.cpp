@@ -112,7 +112,7 @@ TEST_F(UserInput, ABaselineHasTheUsualSpelling) {
 }
 
 TEST_F(UserInput, APathOfAProgramMayHaveAnyCharacter) {
-  for (const std::string name : {"my node.sh", "knötchen.sh", "it's (1).sh"}) {
+  for (const std::string name : {"my node.sh", "a=b.sh", "knötchen.sh", "it's (1).sh"}) {
     write_script(name);
     const Ended written = here({"init", "--node", "./" + name, "-"});
     ASSERT_EQ(written.exit_code, 0) << written.err;
@@ -125,7 +125,7 @@ TEST_F(UserInput, APathOfAProgramMayHaveAnyCharacter) {
   }
   folder_.write("node.toml", "cluster.nodes = 1\npublish.versions = 1\nnodes.command = './my node.sh'");
   EXPECT_EQ(here({"run", "node.toml"}).exit_code, 0);
-  EXPECT_THAT(here({"try", "my node.sh"}).err, HasSubstr("did you mean ./'my node.sh'?"));
+  EXPECT_THAT(here({"try", "my node.sh", "a=b.sh"}).err, HasSubstr("did you mean ./'my node.sh'?"));
 }
 
 TEST_F(UserInput, WordsBecomeOneCommand) {
