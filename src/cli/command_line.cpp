@@ -13,7 +13,7 @@
 #include "base/memory.hpp"
 #include "cli/annotate.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/examples.hpp"
 #include "cli/help.hpp"
 #include "cli/print.hpp"

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "scenario/load.hpp"
 #include "tests/cli/process.hpp"
 

@@ -13,7 +13,7 @@
 #include "base/text.hpp"
 #include "baseline/baseline.hpp"
 #include "cli/annotate.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/held_to.hpp"
 #include "cli/interrupt.hpp"

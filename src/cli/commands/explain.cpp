@@ -14,7 +14,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/fit.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"

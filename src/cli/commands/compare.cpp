@@ -11,7 +11,7 @@
 
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/measure.hpp"
 #include "cli/print.hpp"

@@ -12,7 +12,7 @@
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/ladder.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/parameter.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/keys.hpp"
 #include "cli/output.hpp"
 #include "cli/print.hpp"

@@ -10,7 +10,7 @@
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/print.hpp"

@@ -16,7 +16,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/print.hpp"

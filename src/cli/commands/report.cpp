@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/rows.hpp"
 #include "cli/stored.hpp"
 #include "cli/variants.hpp"

@@ -11,7 +11,7 @@
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/limit_search.hpp"
 #include "cli/measure.hpp"

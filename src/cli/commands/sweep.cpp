@@ -19,7 +19,7 @@
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
 #include "cli/changes.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/print.hpp"

@@ -17,7 +17,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
-#include "cli/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/ladder.hpp"
