@@ -67,7 +67,7 @@ File trace_of(const scenario::Scenario& scenario, const std::function<void(measu
 std::string shown(const std::string& line) { return line.empty() ? "(the trace has ended)" : line; }
 
 /// Runs the scenario twice more, and says how the two traces differ.
-std::string explanation(const repeat::Run& run, const scenario::Scenario& scenario, run::Observer& observer) {
+std::string explanation(const runner::Run& run, const scenario::Scenario& scenario, run::Observer& observer) {
   bool interrupted = false;
   const auto once = [&](measure::EventSink& sink) {
     Listening listening(observer, sink);
@@ -82,7 +82,7 @@ std::string explanation(const repeat::Run& run, const scenario::Scenario& scenar
 }
 
 /// The outcome of a run, with the digest of its events.
-measure::Outcome digested(const repeat::Run& run, const scenario::Scenario& scenario,
+measure::Outcome digested(const runner::Run& run, const scenario::Scenario& scenario,
                           run::Observer& observer) {
   measure::EventDigest digest;
   Listening listening(observer, digest);
@@ -101,7 +101,7 @@ std::optional<Difference> first_difference(const scenario::Scenario& scenario,
   return compare(one.get(), other.get());
 }
 
-repeat::Run checked(repeat::Run run, repeat::Run again) {
+runner::Run checked(runner::Run run, runner::Run again) {
   return [run = std::move(run), again = std::move(again)](const scenario::Scenario& scenario,
                                                           run::Observer& observer) {
     measure::Outcome outcome = digested(run, scenario, observer);

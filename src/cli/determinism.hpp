@@ -8,7 +8,7 @@
 #include <string>
 
 #include "measure/event.hpp"
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 
 namespace hearsay::cli {
 
@@ -16,7 +16,7 @@ namespace hearsay::cli {
 /// deterministic world. It returns the outcome of `run`, and throws Bug if the digests of the two traces
 /// differ. To explain that, it runs `again` twice more and shows the first event that differs, if any does.
 /// An interrupted run is not checked.
-repeat::Run checked(repeat::Run run, repeat::Run again);
+runner::Run checked(runner::Run run, runner::Run again);
 
 /// The first place at which two traces differ.
 struct Difference {

@@ -12,8 +12,8 @@
 #include "cli/changes.hpp"
 #include "cli/old_options.hpp"
 #include "cli/output.hpp"
-#include "repeat/at_once.hpp"
 #include "report/check.hpp"
+#include "runner/at_once.hpp"
 #include "scenario/scenario.hpp"
 #include "verdict/verdict.hpp"
 
@@ -26,7 +26,7 @@ struct CheckOptions {
   std::string against;  ///< the command of an older program; for a model, the path of another hearsay
   bool update = false;
   std::optional<std::uint32_t> repeat;
-  std::uint32_t jobs = repeat::processors();
+  std::uint32_t jobs = runner::processors();
   bool dry_run = false;
   bool quiet = false;
   Outputs outputs;

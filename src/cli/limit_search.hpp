@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "cli/variants.hpp"
-#include "repeat/at_once.hpp"
 #include "report/limit.hpp"
+#include "runner/at_once.hpp"
 
 namespace hearsay::cli {
 
 struct SearchOptions {
   std::string until = "commit_rate >= 99%";  ///< a condition on a rate
-  std::uint32_t jobs = repeat::processors();
+  std::uint32_t jobs = runner::processors();
   bool quiet = false;
   bool next_fanout = true;  ///< whether to search again with a greater fanout
   bool few_runs = false;    ///< runs are expensive: use at most kRunsOfASearch, for a less exact answer

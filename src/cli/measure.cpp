@@ -16,7 +16,7 @@
 namespace hearsay::cli {
 namespace {
 
-std::optional<measure::Outcome> measure_by(const repeat::Run& run, const scenario::Scenario& scenario,
+std::optional<measure::Outcome> measure_by(const runner::Run& run, const scenario::Scenario& scenario,
                                            std::uint32_t runs, std::uint32_t jobs, bool quiet,
                                            const std::string& what) {
   try {
@@ -25,7 +25,7 @@ std::optional<measure::Outcome> measure_by(const repeat::Run& run, const scenari
     return {};
   }
   Progress progress(!quiet, std::nullopt, runs, what);
-  repeat::Runs all = repeat::run_all(scenario, runs, jobs, run, progress);
+  runner::Runs all = runner::run_all(scenario, runs, jobs, run, progress);
   if (all.thrown) std::rethrow_exception(all.thrown);
   if (interrupted() || !all.outcome || all.outcome->interrupted) return {};
   return std::move(all.outcome);
@@ -33,7 +33,7 @@ std::optional<measure::Outcome> measure_by(const repeat::Run& run, const scenari
 
 }  // namespace
 
-repeat::Run noting_facts(repeat::Run run, const scenario::Scenario& scenario, std::uint32_t asked) {
+runner::Run noting_facts(runner::Run run, const scenario::Scenario& scenario, std::uint32_t asked) {
   return [run = std::move(run), first = scenario.seed, asked](const scenario::Scenario& one,
                                                               run::Observer& observer) {
     measure::Outcome outcome = run(one, observer);
@@ -45,17 +45,17 @@ repeat::Run noting_facts(repeat::Run run, const scenario::Scenario& scenario, st
 
 std::optional<measure::Outcome> measure(const scenario::Scenario& scenario, std::uint32_t runs,
                                         std::uint32_t jobs, bool quiet, const std::string& what) {
-  const repeat::Run run = noting_facts(world_named(scenario.world).run, scenario, runs);
+  const runner::Run run = noting_facts(world_named(scenario.world).run, scenario, runs);
   return measure_by(run, scenario, runs, jobs, quiet, what);
 }
 
 std::optional<Pair> measure_both(const scenario::Scenario& older, const scenario::Scenario& newer,
                                  std::uint32_t runs, std::uint32_t jobs, bool quiet,
                                  const std::string& what) {
-  const repeat::Run run = noting_facts(world_named(newer.world).run, newer, runs);
+  const runner::Run run = noting_facts(world_named(newer.world).run, newer, runs);
   std::mutex mutex;
   std::map<std::uint64_t, measure::Outcome> before;  // by seed
-  const repeat::Run run_both = [&](const scenario::Scenario& one, run::Observer& observer) {
+  const runner::Run run_both = [&](const scenario::Scenario& one, run::Observer& observer) {
     scenario::Scenario same_seed = older;
     same_seed.seed = one.seed;
     measure::Outcome outcome = run(same_seed, observer);

@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {
 
 /// Wraps `run` to note the facts of each run for the expectations. The user asked for the first `asked` runs
 /// of `scenario`; the others were added.
-repeat::Run noting_facts(repeat::Run run, const scenario::Scenario& scenario, std::uint32_t asked);
+runner::Run noting_facts(runner::Run run, const scenario::Scenario& scenario, std::uint32_t asked);
 
 /// Runs a scenario `runs` times, each with its own seed, and merges the runs. Up to `jobs` go in parallel if
 /// that does not change the results. Throws what a run threw. Returns nothing if interrupted. Unless `quiet`,

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/time.hpp"
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 
 namespace hearsay::cli {
 
@@ -48,7 +48,7 @@ class ProgressLine {
 };
 
 /// Watches the runs of a scenario for the command line: a progress line, ^C and a time limit.
-class Progress final : public repeat::Watch {
+class Progress final : public runner::Watch {
  public:
   /// `limit`: how long all runs together may take. `runs`: how many there are. `what`: what the runs try, if
   /// that is not clear.

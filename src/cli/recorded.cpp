@@ -30,7 +30,7 @@ std::vector<page::Remedy> remedies_for(const scenario::Scenario& scenario, const
 
 }  // namespace
 
-repeat::Run recording(repeat::Run run, std::uint64_t seed, Recorded& recorded) {
+runner::Run recording(runner::Run run, std::uint64_t seed, Recorded& recorded) {
   return
       [run = std::move(run), seed, &recorded](const scenario::Scenario& scenario, run::Observer& observer) {
         if (scenario.seed != seed) return run(scenario, observer);

@@ -8,8 +8,8 @@
 
 #include "measure/outcome.hpp"
 #include "page/recorder.hpp"
-#include "repeat/repeat.hpp"
 #include "report/report.hpp"
+#include "runner/repeat.hpp"
 
 namespace hearsay::cli {
 
@@ -24,7 +24,7 @@ struct Recorded {
 };
 
 /// Wraps `run` to record the run of this seed in `recorded`, which must outlive the runs.
-repeat::Run recording(repeat::Run run, std::uint64_t seed, Recorded& recorded);
+runner::Run recording(runner::Run run, std::uint64_t seed, Recorded& recorded);
 
 /// Runs a scenario in the live world, and serves a page that shows it meanwhile. Prints the address of the
 /// page.

@@ -19,7 +19,7 @@
 #include "cli/progress.hpp"
 #include "cli/worlds.hpp"
 #include "protocol/protocols.hpp"
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -168,7 +168,7 @@ std::vector<Remedy> try_each(const std::vector<Changed>& changed, const Outcome&
   const bool at_once = before.programs && jobs_for(changed.front().scenario, 2) > 1;
   std::vector<Remedy> tried(changed.size());
   std::mutex mutex;
-  repeat::for_each_at_once(changed.size(), at_once ? 1 : changed.size() + 1, [&](std::size_t i) {
+  runner::for_each_at_once(changed.size(), at_once ? 1 : changed.size() + 1, [&](std::size_t i) {
     std::unique_lock lock(mutex);
     line.say("trying " + changed[i].with, static_cast<double>(i) / static_cast<double>(changed.size()));
     lock.unlock();

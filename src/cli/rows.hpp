@@ -15,8 +15,8 @@
 #include "cli/old_options.hpp"
 #include "cli/output.hpp"
 #include "cli/variants.hpp"
-#include "repeat/at_once.hpp"
 #include "report/comparison.hpp"
+#include "runner/at_once.hpp"
 
 namespace hearsay::cli {
 
@@ -25,7 +25,7 @@ struct GridMeasuring {
   Overrides overrides;
   GridOptions grid;
   std::optional<std::uint32_t> repeat;
-  std::uint32_t jobs = repeat::processors();
+  std::uint32_t jobs = runner::processors();
   bool dry_run = false;
   bool quiet = false;
   OldOptions old;

@@ -16,8 +16,8 @@
 #include "cli/load.hpp"
 #include "cli/progress.hpp"
 #include "cli/worlds.hpp"
-#include "repeat/at_once.hpp"
 #include "report/table.hpp"
+#include "runner/at_once.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -126,7 +126,7 @@ class Shrinking {
       for (std::size_t i = begin; i < std::min(begin + jobs_, smaller.size()); ++i)
         scenarios.push_back(scenario_of(smaller[i]));
       std::vector<std::optional<measure::Finding>> flaws(scenarios.size());
-      repeat::for_each_at_once(scenarios.size(), 1, [&](std::size_t i) {
+      runner::for_each_at_once(scenarios.size(), 1, [&](std::size_t i) {
         TimeLimit limit(end_);
         if (scenarios[i]) try {
             const Outcome outcome = world_named(scenarios[i]->world).run(*scenarios[i], limit);
@@ -160,7 +160,7 @@ class Shrinking {
 
   std::optional<measure::Finding> run_it(Chronicle& chronicle) {
     const Scenario scenario = load_text(scenario::to_toml(tree_), file_, {});
-    jobs_ = jobs_for(scenario, repeat::processors(), {.with_events = true});
+    jobs_ = jobs_for(scenario, runner::processors(), {.with_events = true});
     size_ = size_of(scenario);
     ++runs_;
     return flaw_of(world_named(scenario.world).run(scenario, chronicle));

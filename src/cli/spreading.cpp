@@ -40,7 +40,7 @@ class SpreadObserver final : public run::Observer {
 
 }  // namespace
 
-repeat::Run noting_spread(repeat::Run run, std::uint64_t seed, Spreading& spreading) {
+runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spreading) {
   return [run = std::move(run), seed, &spreading](const scenario::Scenario& scenario, run::Observer& watch) {
     if (scenario.seed != seed) return run(scenario, watch);
     SpreadObserver observer(watch, scenario.cluster.nodes, spreading);

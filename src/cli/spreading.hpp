@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "measure/outcome.hpp"
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 
 namespace hearsay::cli {
 
@@ -20,7 +20,7 @@ using Eighths = std::array<Tick, 8>;
 using Spreading = std::map<Version, Eighths>;
 
 /// Wraps `run` to note in `spreading` how versions spread under this seed. `spreading` must outlive the runs.
-repeat::Run noting_spread(repeat::Run run, std::uint64_t seed, Spreading& spreading);
+runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spreading);
 
 /// For the version of median latency: how long it took until one eighth, two eighths, … of the nodes held it.
 /// Empty if no version committed, or if fewer than half of the nodes held it.

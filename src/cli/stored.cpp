@@ -13,7 +13,7 @@
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/exit_code.hpp"
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 
 namespace hearsay::cli {
 
@@ -69,7 +69,7 @@ std::vector<report::Row> rows_of_stored(store::Store& store, std::span<const std
                                         const std::vector<Variant>& rows) {
   constexpr std::size_t kAtATime = 16;
   std::vector<report::Row> loaded(finished.size());
-  repeat::for_each_at_once((finished.size() + kAtATime - 1) / kAtATime, 1, [&](std::size_t part) {
+  runner::for_each_at_once((finished.size() + kAtATime - 1) / kAtATime, 1, [&](std::size_t part) {
     const std::size_t first = part * kAtATime;
     const auto some = finished.subspan(first, std::min(kAtATime, finished.size() - first));
     std::vector<store::Measured> measured = store.load(some);

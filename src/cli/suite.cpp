@@ -20,9 +20,9 @@
 #include "cli/spreading.hpp"
 #include "cli/tracing.hpp"
 #include "cli/worlds.hpp"
-#include "repeat/repeat.hpp"
 #include "report/report.hpp"
 #include "report/test_suite.hpp"
+#include "runner/repeat.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -97,7 +97,7 @@ class Suite {
     const std::uint32_t jobs = jobs_in_force(scenario, options_);
     std::optional<Progress> progress(std::in_place, !options_.quiet, options_.timeout,
                                      options_.repeat.value_or(1));
-    repeat::Runs merged = measure_all(scenario, jobs, *progress);
+    runner::Runs merged = measure_all(scenario, jobs, *progress);
     progress.reset();
     if (merged.outcome) {
       all_.results.push_back(
@@ -113,10 +113,10 @@ class Suite {
   }
 
   /// The runs of one scenario, merged.
-  repeat::Runs measure_all(const scenario::Scenario& scenario, std::uint32_t jobs, repeat::Watch& watch) {
+  runner::Runs measure_all(const scenario::Scenario& scenario, std::uint32_t jobs, runner::Watch& watch) {
     const World& world = world_named(scenario.world);
     const std::uint32_t asked = options_.repeat.value_or(1);
-    repeat::Run run = noting_facts(options_.page ? run_on_a_page : world.run, scenario, asked);
+    runner::Run run = noting_facts(options_.page ? run_on_a_page : world.run, scenario, asked);
     spreading_.clear();
     if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
     if (options_.wants_page()) run = recording(run, scenario.seed, recorded_);
@@ -130,15 +130,15 @@ class Suite {
     const bool is_cheap = world.deterministic && trace == nullptr && !options_.check_determinism;
     const bool adds =
         !options_.repeat && (is_cheap || options_.until_sure) && verdict::count_rates(scenario) > 0;
-    if (!adds) return repeat::run_all(scenario, asked, jobs, run, watch);
+    if (!adds) return runner::run_all(scenario, asked, jobs, run, watch);
     const std::uint64_t most = kMostMessagesOfAll / scenarios_.size();
-    const repeat::Enough enough = [&](const measure::Outcome& merged) {
+    const runner::Enough enough = [&](const measure::Outcome& merged) {
       return (!options_.until_sure && merged.messages.sent >= most) ||
              verdict::rates_decided(scenario, merged, rates_);
     };
     const std::uint32_t runs =
         options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
-    return repeat::run_all(scenario, runs, jobs, run, watch, enough);
+    return runner::run_all(scenario, runs, jobs, run, watch, enough);
   }
 
   void conclude(report::Result& result) {

@@ -9,7 +9,7 @@
 #include "cli/arguments.hpp"
 #include "cli/old_options.hpp"
 #include "cli/output.hpp"
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {
@@ -21,7 +21,7 @@ struct RunOptions {
   std::optional<std::uint32_t> repeat;  ///< nothing: in `sim`, runs are added until each rate is sure
   bool until_sure = false;              ///< --repeat auto: runs are added in real time too, and with a trace
   OldOptions old;
-  std::uint32_t jobs = repeat::processors();
+  std::uint32_t jobs = runner::processors();
   bool check_determinism = false;
   bool dry_run = false;
   bool fail_fast = false;

@@ -20,7 +20,7 @@ class Tracing final : public Listening {
   report::TraceWriter& writer_;
 };
 
-measure::Outcome run_tracing(const repeat::Run& run, const scenario::Scenario& scenario,
+measure::Outcome run_tracing(const runner::Run& run, const scenario::Scenario& scenario,
                              run::Observer& observer, report::TraceWriter& writer) {
   Tracing tracing(observer, writer);
   try {
@@ -33,7 +33,7 @@ measure::Outcome run_tracing(const repeat::Run& run, const scenario::Scenario& s
 
 }  // namespace
 
-repeat::Run traced(repeat::Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
+runner::Run traced(runner::Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
   return [run = std::move(run), trace = std::move(trace), first_seed](const scenario::Scenario& scenario,
                                                                       run::Observer& observer) {
     std::optional<std::uint32_t> number;

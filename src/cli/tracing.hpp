@@ -8,7 +8,7 @@
 #include <string>
 
 #include "measure/event.hpp"
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 
 namespace hearsay::cli {
 
@@ -21,6 +21,6 @@ struct TraceFile {
 /// Wraps `run` to append its events to `trace`. Runs must not go in parallel. `first_seed` is the seed of run
 /// 0, if there are several runs. If a run throws, the events before that are written too. If the trace cannot
 /// be written, the run ends early and throws CannotRun.
-repeat::Run traced(repeat::Run run, TraceFile trace, std::optional<std::uint64_t> first_seed);
+runner::Run traced(runner::Run run, TraceFile trace, std::optional<std::uint64_t> first_seed);
 
 }  // namespace hearsay::cli

@@ -8,7 +8,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/load.hpp"
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -27,7 +27,7 @@ std::vector<std::string> with_row(std::vector<std::string> settings, const Setti
 std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>& rows) {
   constexpr std::size_t kWorthAThread = 32;
   std::vector<Variant> variants(rows.size());
-  repeat::for_each_at_once(rows.size(), kWorthAThread, [&](std::size_t i) {
+  runner::for_each_at_once(rows.size(), kWorthAThread, [&](std::size_t i) {
     variants[i] = {rows[i], read(rows[i])};
   });
   return variants;

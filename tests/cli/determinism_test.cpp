@@ -78,7 +78,7 @@ class Planned {
 
   explicit Planned(std::vector<One> runs) : runs_(std::move(runs)) {}
 
-  repeat::Run run() {
+  runner::Run run() {
     return [this](const scenario::Scenario& scenario, run::Observer& observer) {
       const One& one = runs_.at(done_++);
       one.tell(*observer.events());

@@ -129,7 +129,7 @@ const Arrows& designed_arrows() {
       {"host", {"base"}},
       {"workload", {"base", "scenario", "measure"}},
       {"programs", {"host", "workload", "faults", "run"}},
-      {"repeat", {"run"}},
+      {"runner", {"run"}},
       {"theory", {"base", "scenario"}},
       {"verdict", {"base", "scenario", "measure"}},
       {"baseline", {"base", "scenario", "measure", "verdict"}},
@@ -137,7 +137,7 @@ const Arrows& designed_arrows() {
       {"report", {"base", "scenario", "measure", "verdict"}},
       {"page", {"base", "scenario", "measure", "faults", "run", "report"}},
       {"cli",
-       {"sim", "live", "programs", "repeat", "theory", "verdict", "baseline", "store", "report", "page"}},
+       {"sim", "live", "programs", "runner", "theory", "verdict", "baseline", "store", "report", "page"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},
   };

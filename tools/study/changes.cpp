@@ -9,7 +9,7 @@
 #include "cli/load.hpp"
 #include "cli/measure.hpp"
 #include "cli/print.hpp"
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/change.hpp"
 
@@ -126,7 +126,7 @@ bool errs_no_more(std::uint32_t checks) {
   constexpr double kError = 100 * verdict::kFalseAlarm;
   scenario::Scenario scenario = cli::load_text(kSmall, "small.toml", {});
   std::vector<char> alarms(checks);
-  repeat::for_each_at_once(checks, 1, [&](std::size_t check) {
+  runner::for_each_at_once(checks, 1, [&](std::size_t check) {
     scenario::Scenario before = scenario;
     scenario::Scenario now = scenario;
     before.seed = 1 + 2 * check * kRuns;
@@ -144,12 +144,12 @@ bool errs_no_more(std::uint32_t checks) {
 
 bool finds_what_is_worse(std::uint32_t runs) {
   const scenario::Scenario before = cli::load_text(kCluster, "cluster.toml", {});
-  const measure::Outcome then = outcome_of(before, runs, repeat::processors());
+  const measure::Outcome then = outcome_of(before, runs, runner::processors());
   bool right = true;
   for (const auto& [setting, is_worse] : kPlanted) {
     const scenario::Scenario now = cli::load_text(kCluster, "cluster.toml", {setting});
     const std::vector<std::string> found =
-        worse(before, then, now, outcome_of(now, runs, repeat::processors()), verdict::kFalseAlarm);
+        worse(before, then, now, outcome_of(now, runs, runner::processors()), verdict::kFalseAlarm);
     const bool wrong = found.empty() == is_worse;
     right &= !wrong;
     cli::print(fmt::format("{:5} {:40} {}\n",

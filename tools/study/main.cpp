@@ -7,7 +7,7 @@
 
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 #include "tools/study/agreement.hpp"
 #include "tools/study/changes.hpp"
 #include "tools/study/protocols.hpp"

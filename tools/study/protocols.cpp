@@ -8,9 +8,9 @@
 #include "cli/load.hpp"
 #include "cli/print.hpp"
 #include "protocol/protocols.hpp"
-#include "repeat/at_once.hpp"
-#include "repeat/repeat.hpp"
 #include "report/table.hpp"
+#include "runner/at_once.hpp"
+#include "runner/repeat.hpp"
 #include "sim/simulation.hpp"
 
 namespace hearsay::study {
@@ -27,8 +27,8 @@ measure::Outcome outcome_of(std::string_view protocol, NodeId nodes, int loss) {
                                  nodes, protocol, loss),
                      "cluster.toml", {});
   const auto runs = std::clamp<std::uint32_t>(200'000 / nodes, 20, 200);
-  repeat::Watch watch;
-  return *repeat::run_all(scenario, runs, repeat::processors(), sim::run, watch).outcome;
+  runner::Watch watch;
+  return *runner::run_all(scenario, runs, runner::processors(), sim::run, watch).outcome;
 }
 
 std::string seconds(const std::optional<Duration>& latency) {

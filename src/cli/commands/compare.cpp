@@ -18,8 +18,8 @@
 #include "cli/rows.hpp"
 #include "cli/variants.hpp"
 #include "cli/worlds.hpp"
-#include "repeat/repeat.hpp"
 #include "report/comparison.hpp"
+#include "runner/repeat.hpp"
 #include "theory/commit_chance.hpp"
 #include "verdict/verdict.hpp"
 

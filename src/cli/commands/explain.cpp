@@ -24,8 +24,8 @@
 #include "cli/smallest.hpp"
 #include "cli/variants.hpp"
 #include "cli/worlds.hpp"
-#include "repeat/at_once.hpp"
 #include "report/table.hpp"
+#include "runner/at_once.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -225,7 +225,7 @@ Looked look_in_simulation(Scenario scenario) {
 Looked look_in_programs(Scenario scenario) {
   constexpr std::uint32_t kSeeds = 20;
   ++scenario.seed;
-  const auto outcome = measure(scenario, kSeeds, repeat::processors(), true);
+  const auto outcome = measure(scenario, kSeeds, runner::processors(), true);
   if (!outcome) return {};
   const auto lost = std::ranges::find(outcome->versions, measure::End::lost, &measure::VersionRecord::end);
   if (lost == outcome->versions.end()) return {kSeeds};

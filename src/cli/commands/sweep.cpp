@@ -28,7 +28,7 @@
 #include "cli/stored.hpp"
 #include "cli/variants.hpp"
 #include "cli/worlds.hpp"
-#include "repeat/rows.hpp"
+#include "runner/rows.hpp"
 #include "scenario/reader.hpp"
 #include "store/checksum.hpp"
 #include "store/store.hpp"
@@ -113,7 +113,7 @@ store::Plan plan_of(const SweepOptions& options, const std::string& program,
 }
 
 /// Shows how far a sweep has come, and ends it after ^C.
-class Watch final : public repeat::RowWatch {
+class Watch final : public runner::RowWatch {
  public:
   Watch(bool show, std::size_t rows, std::size_t missing, std::uint32_t repeat)
       : line_(show), rows_(rows), there_(rows - missing), runs_(static_cast<double>(missing) * repeat) {
@@ -163,7 +163,7 @@ class Sweep {
     }
     const std::uint32_t runs = store_.plan().repeat;
     Watch watch(!options_.quiet, rows_.size(), missing_.size(), runs);
-    const std::exception_ptr thrown = repeat::run_rows(
+    const std::exception_ptr thrown = runner::run_rows(
         scenarios, runs, jobs,
         [](const scenario::Scenario& scenario, run::Observer& observer) {
           measure::Outcome outcome = world_named(scenario.world).run(scenario, observer);

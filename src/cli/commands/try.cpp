@@ -29,8 +29,8 @@
 #include "cli/smallest.hpp"
 #include "host/guard.hpp"
 #include "programs/programs.hpp"
-#include "repeat/at_once.hpp"
 #include "report/table.hpp"
+#include "runner/at_once.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -105,7 +105,7 @@ class ProgramTrial {
     if (first_) return true;
     if (const std::string warning = waste(*calm); !warning.empty()) tell("!", "", warning);
     patience_ = patience_for(*calm);
-    const std::size_t at_once = has_time_ ? repeat::processors() : 1;
+    const std::size_t at_once = has_time_ ? runner::processors() : 1;
     for (std::size_t next = 1; next < rungs.size();) {
       std::vector<scenario::Scenario> scenarios;
       while (next < rungs.size() && scenarios.size() < at_once)
@@ -191,7 +191,7 @@ class ProgramTrial {
     ProgressLine line(true);
     line.say(fmt::format("{} runs done, now with other seeds, {} left", runs_, in_words(left)));
     std::vector<std::optional<measure::Outcome>> outcomes(scenarios.size());
-    repeat::for_each_at_once(scenarios.size(), 1, [&](std::size_t i) {
+    runner::for_each_at_once(scenarios.size(), 1, [&](std::size_t i) {
       if (is_over()) return;
       try {
         outcomes[i] = measure(scenarios[i], 1, 1, true);
@@ -211,7 +211,7 @@ class ProgramTrial {
     line.say("trying " + names +
              (runs_ == 0 ? "" : "; this list takes " + stopwatch_.time_for(left, runs_) + " more"));
     std::vector<std::optional<measure::Outcome>> outcomes(scenarios.size());
-    repeat::for_each_at_once(scenarios.size(), 1,
+    runner::for_each_at_once(scenarios.size(), 1,
                              [&](std::size_t i) { outcomes[i] = measure(scenarios[i], 1, 1, true); });
     return outcomes;
   }

@@ -11,7 +11,7 @@
 #include "run/observer.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 
 /// Runs a scenario once, from start to end.
 using Run = std::function<measure::Outcome(const scenario::Scenario& scenario, run::Observer& observer)>;
@@ -49,4 +49,4 @@ using Enough = std::function<bool(const measure::Outcome& merged)>;
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
              Watch& watch, const Enough& enough = {});
 
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

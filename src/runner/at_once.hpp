@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <functional>
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 
 /// How many threads this machine can run at the same time, at least 1.
 std::uint32_t processors();
@@ -18,4 +18,4 @@ void on_threads(std::uint64_t threads, const std::function<void()>& work);
 void for_each_at_once(std::size_t count, std::size_t worth_a_thread,
                       const std::function<void(std::size_t)>& each);
 
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

@@ -11,7 +11,7 @@
 #include "measure/outcome.hpp"
 #include "run/observer.hpp"
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 
 /// How far runs may get ahead of the first run that has not ended, for each thread. The outcomes of runs that
 /// are ahead wait in memory.
@@ -56,4 +56,4 @@ class Share final : public run::Observer {
   std::function<bool()> interrupted_;
 };
 
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

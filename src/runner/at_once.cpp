@@ -1,4 +1,4 @@
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 namespace {
 
 /// The exception of the call with the lowest number.
@@ -62,4 +62,4 @@ void for_each_at_once(std::size_t count, std::size_t worth_a_thread,
   thrown.rethrow();
 }
 
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

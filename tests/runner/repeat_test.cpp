@@ -1,6 +1,6 @@
 // Many runs on several threads must give the same result as one run after the other.
 
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -16,7 +16,7 @@
 
 #include "tests/support/wait_until.hpp"
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 namespace {
 
 using ::testing::ElementsAre;
@@ -54,7 +54,7 @@ class Told final : public Watch {
   std::vector<std::uint32_t> dones;
 };
 
-measure::Outcome runs(std::uint32_t repeat, std::uint32_t jobs, const repeat::Run& run) {
+measure::Outcome runs(std::uint32_t repeat, std::uint32_t jobs, const runner::Run& run) {
   Told watch;
   Runs all = run_all(some_scenario(), repeat, jobs, run, watch);
   if (all.thrown) std::rethrow_exception(all.thrown);
@@ -95,7 +95,7 @@ TEST_P(RunsTest, AreMergedInTheOrderOfTheirSeeds) {
 }
 
 TEST_P(RunsTest, EndWhenTheyAreEnoughHoweverManyAtOnce) {
-  const repeat::Run run = [](const scenario::Scenario& scenario, run::Observer&) {
+  const runner::Run run = [](const scenario::Scenario& scenario, run::Observer&) {
     return outcome_of(scenario.seed);
   };
   std::vector<std::uint32_t> looks;
@@ -115,7 +115,7 @@ TEST_P(RunsTest, EndWhenTheyAreEnoughHoweverManyAtOnce) {
 }
 
 TEST_P(RunsTest, ThatAreNeverEnoughAreAll) {
-  const repeat::Run run = [](const scenario::Scenario& scenario, run::Observer&) {
+  const runner::Run run = [](const scenario::Scenario& scenario, run::Observer&) {
     return outcome_of(scenario.seed);
   };
   Told watch;
@@ -308,4 +308,4 @@ TEST(RunsOneAfterTheOther, StayOnTheThreadOfTheCallerAndReportToTheWatch) {
 }
 
 }  // namespace
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

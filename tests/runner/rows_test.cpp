@@ -1,6 +1,6 @@
 // Many rows at once. Their results do not depend on the number of parallel runs. Also: what ends them early.
 
-#include "repeat/rows.hpp"
+#include "runner/rows.hpp"
 
 #include <gtest/gtest.h>
 
@@ -12,10 +12,10 @@
 #include <thread>
 #include <vector>
 
-#include "repeat/at_once.hpp"
+#include "runner/at_once.hpp"
 #include "tests/support/wait_until.hpp"
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 namespace {
 
 class NeverEnds final : public RowWatch {
@@ -42,7 +42,7 @@ measure::Outcome seeded(const scenario::Scenario& scenario, run::Observer&) {
 /// Rows with seeds 0, 100, 200, …
 class RowRunsAtOnce : public ::testing::Test {
  protected:
-  std::exception_ptr run(std::uint32_t repeat, std::uint32_t jobs, const repeat::Run& run = seeded) {
+  std::exception_ptr run(std::uint32_t repeat, std::uint32_t jobs, const runner::Run& run = seeded) {
     std::vector<const scenario::Scenario*> rows;
     for (std::size_t i = 0; i < scenarios_.size(); ++i) {
       scenarios_[i].seed = 100 * i;
@@ -78,7 +78,7 @@ TEST_F(RowRunsAtOnce, MergeInTheOrderOfSeeds) {
 }
 
 TEST_F(RowRunsAtOnce, EndWithWhatARunThrows) {
-  const repeat::Run throwing = [](const scenario::Scenario& scenario, run::Observer& observer) {
+  const runner::Run throwing = [](const scenario::Scenario& scenario, run::Observer& observer) {
     if (scenario.seed == 201) throw std::runtime_error("201");
     return seeded(scenario, observer);
   };
@@ -89,7 +89,7 @@ TEST_F(RowRunsAtOnce, EndWithWhatARunThrows) {
 
 // A row with an interrupted run is dropped, however many of its runs are done.
 TEST_F(RowRunsAtOnce, ForgetRowsThatAreInterrupted) {
-  const repeat::Run ending = [](const scenario::Scenario& scenario, run::Observer& observer) {
+  const runner::Run ending = [](const scenario::Scenario& scenario, run::Observer& observer) {
     measure::Outcome outcome = seeded(scenario, observer);
     outcome.interrupted = scenario.seed == 302;
     return outcome;
@@ -105,7 +105,7 @@ TEST_F(RowRunsAtOnce, DoNotGoFarAheadOfTheSlowest) {
   constexpr std::uint32_t kMostAhead = 4 * kJobs;
   std::atomic<std::uint32_t> begun = 0;
   std::atomic<std::uint32_t> others = 0;
-  const repeat::Run run_with_a_slow_one = [&](const scenario::Scenario& scenario, run::Observer& observer) {
+  const runner::Run run_with_a_slow_one = [&](const scenario::Scenario& scenario, run::Observer& observer) {
     ++(scenario.seed < 100 ? begun : others);
     if (scenario.seed == 0) {
       EXPECT_TRUE(testing::wait_until([&] { return others == 600 && begun >= kMostAhead; }));
@@ -156,4 +156,4 @@ TEST(AtOnce, HasAThreadForWhatIsWorthOne) {
 }
 
 }  // namespace
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

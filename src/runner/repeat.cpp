@@ -1,4 +1,4 @@
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -8,10 +8,10 @@
 #include <optional>
 #include <utility>
 
-#include "repeat/at_once.hpp"
-#include "repeat/runs_at_once.hpp"
+#include "runner/at_once.hpp"
+#include "runner/runs_at_once.hpp"
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 namespace {
 
 /// How one run ended: with an outcome, or by an exception.
@@ -130,4 +130,4 @@ Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint
   return Runner(scenario, repeat, jobs, run, watch, enough).all();
 }
 
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

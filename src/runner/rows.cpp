@@ -1,4 +1,4 @@
-#include "repeat/rows.hpp"
+#include "runner/rows.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -8,10 +8,10 @@
 #include <optional>
 #include <utility>
 
-#include "repeat/at_once.hpp"
-#include "repeat/runs_at_once.hpp"
+#include "runner/at_once.hpp"
+#include "runner/runs_at_once.hpp"
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 namespace {
 
 /// One run of one row.
@@ -144,4 +144,4 @@ std::exception_ptr run_rows(const std::vector<const scenario::Scenario*>& rows, 
   return RowRunner(rows, repeat, jobs, run, keep, watch).all();
 }
 
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner

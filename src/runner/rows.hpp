@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "measure/outcome.hpp"
-#include "repeat/repeat.hpp"
+#include "runner/repeat.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::repeat {
+namespace hearsay::runner {
 
 /// Watches over the runs of many rows.
 class RowWatch {
@@ -42,4 +42,4 @@ using Keep = std::function<void(std::size_t row, measure::Outcome outcome)>;
 std::exception_ptr run_rows(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat,
                             std::uint32_t jobs, const Run& run, const Keep& keep, RowWatch& watch);
 
-}  // namespace hearsay::repeat
+}  // namespace hearsay::runner
