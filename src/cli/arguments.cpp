@@ -83,7 +83,7 @@ void add_jobs(CLI::App& command, std::uint32_t& value) {
 
 void Overrides::add_to(CLI::App& command) {
   std::vector<std::string> names;
-  for (const World& each : worlds()) names.emplace_back(each.name);
+  for (const runner::WorldKind& each : runner::worlds()) names.emplace_back(each.name);
   command
       .add_option("--world", world,
                   simulated_ ? "live: in real time, on real sockets; default: sim, whatever the scenario says"

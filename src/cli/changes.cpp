@@ -11,7 +11,7 @@
 #include "faults/kinds.hpp"
 #include "scenario/keys.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 using verdict::Change;
@@ -110,4 +110,4 @@ bool set_retry_as_at_first(scenario::Scenario& scenario) {
   return true;
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

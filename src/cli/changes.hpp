@@ -10,7 +10,7 @@
 #include "scenario/scenario.hpp"
 #include "verdict/change.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 
 /// Keys of a scenario and their values, as scenario::keys_of gives them.
 using Keys = std::map<std::string, std::string>;
@@ -33,4 +33,4 @@ std::vector<verdict::Change> changes_since(const verdict::Figures& before, const
 /// Returns false, and does nothing, if the scenario sets that key itself or has no initiator.
 bool set_retry_as_at_first(scenario::Scenario& scenario);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

@@ -10,7 +10,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 using measure::Event;
@@ -98,4 +98,4 @@ std::string Chronicle::fate_of(const Event& sent, const scenario::Scenario& scen
   return sent.copy > 0 ? "a copy arrives" : "it arrives";
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

@@ -3,18 +3,16 @@
 #include <string>
 #include <vector>
 
-#include "cli/interrupt.hpp"
 #include "measure/event.hpp"
 #include "run/observer.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 
 /// Records the events of a small run, and tells them in sentences.
 class Chronicle final : public run::Observer, private measure::EventSink {
  public:
   measure::EventSink* events() override { return this; }
-  bool interrupted() override { return cli::interrupted(); }
 
   /// One line for each event. If there are many events, only those of `version` count, unless it is 0.
   std::vector<std::string> story(const scenario::Scenario& scenario, Version version) const;
@@ -29,4 +27,4 @@ class Chronicle final : public run::Observer, private measure::EventSink {
   std::vector<measure::Event> events_;
 };
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <unistd.h>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -20,6 +21,7 @@
 #include "cli/unknown_word.hpp"
 #include "faults/kinds.hpp"
 #include "protocol/protocols.hpp"
+#include "cli/memory_limit.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -92,6 +94,14 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   std::_Exit(kCannotRun);
 }
 
+[[noreturn]] void end_at_memory_limit(const std::string& why) {
+  if (isatty(STDERR_FILENO) == 1) tell_progress("");
+  complain("cannot run here: " + why + "\n");
+  std::_Exit(kCannotRun);
+}
+
+void warn_of_memory(const std::string& why) { complain("warning: " + why + "\n"); }
+
 /// If an exception leaves the nested initializers of these tables, the code of g++ 12 frees memory twice.
 void make_tables() {
   std::set_new_handler(end_without_memory);
@@ -120,6 +130,7 @@ int run_command_line(int argc, char** argv, const char* version, const char* com
   keep_memory();
   std::set_terminate(end_at_once);
   make_tables();
+  runner::set_memory_alarm({.end = end_at_memory_limit, .warn = warn_of_memory});
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
   if (argc > 0) set_program_name(argv[0]);

@@ -12,13 +12,14 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
-#include "cli/listening.hpp"
-#include "cli/output.hpp"
 #include "measure/event_digest.hpp"
 #include "report/trace.hpp"
+#include "cli/listening.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 namespace {
+
+using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
 /// Reads a file line by line.
 class Lines {
@@ -67,7 +68,7 @@ File trace_of(const scenario::Scenario& scenario, const std::function<void(measu
 std::string shown(const std::string& line) { return line.empty() ? "(the trace has ended)" : line; }
 
 /// Runs the scenario twice more, and says how the two traces differ.
-std::string explanation(const runner::Run& run, const scenario::Scenario& scenario, run::Observer& observer) {
+std::string explanation(const Run& run, const scenario::Scenario& scenario, run::Observer& observer) {
   bool interrupted = false;
   const auto once = [&](measure::EventSink& sink) {
     Listening listening(observer, sink);
@@ -82,8 +83,7 @@ std::string explanation(const runner::Run& run, const scenario::Scenario& scenar
 }
 
 /// The outcome of a run, with the digest of its events.
-measure::Outcome digested(const runner::Run& run, const scenario::Scenario& scenario,
-                          run::Observer& observer) {
+measure::Outcome digested(const Run& run, const scenario::Scenario& scenario, run::Observer& observer) {
   measure::EventDigest digest;
   Listening listening(observer, digest);
   measure::Outcome outcome = run(scenario, listening);
@@ -101,7 +101,7 @@ std::optional<Difference> first_difference(const scenario::Scenario& scenario,
   return compare(one.get(), other.get());
 }
 
-runner::Run checked(runner::Run run, runner::Run again) {
+Run checked(Run run, Run again) {
   return [run = std::move(run), again = std::move(again)](const scenario::Scenario& scenario,
                                                           run::Observer& observer) {
     measure::Outcome outcome = digested(run, scenario, observer);
@@ -115,4 +115,4 @@ runner::Run checked(runner::Run run, runner::Run again) {
   };
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

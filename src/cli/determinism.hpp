@@ -10,13 +10,13 @@
 #include "measure/event.hpp"
 #include "runner/repeat.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
 /// Returns a Run that runs each scenario twice: by `run`, then by `again`. Both must be the same
 /// deterministic world. It returns the outcome of `run`, and throws Bug if the digests of the two traces
 /// differ. To explain that, it runs `again` twice more and shows the first event that differs, if any does.
 /// An interrupted run is not checked.
-runner::Run checked(runner::Run run, runner::Run again);
+Run checked(Run run, Run again);
 
 /// The first place at which two traces differ.
 struct Difference {
@@ -31,4 +31,4 @@ std::optional<Difference> first_difference(const scenario::Scenario& scenario,
                                            const std::function<void(measure::EventSink&)>& first,
                                            const std::function<void(measure::EventSink&)>& second);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -52,7 +52,7 @@ Failure failure() {
     throw;
   } catch (const InputError& error) {
     return {kBadUsage, on_a_terminal(error.what())};
-  } catch (const Interrupted&) {
+  } catch (const runner::Interrupted&) {
     return {kInterrupted, "interrupted before the run began"};
   } catch (const CannotRun& error) {
     return cannot_run(error.what());

@@ -23,7 +23,7 @@
 #include "cli/progress.hpp"
 #include "sim/simulation.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 namespace {
 
 constexpr double kNoRoom = std::numeric_limits<double>::infinity();
@@ -221,7 +221,7 @@ std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t mo
     refuse(fmt::format("the results of {} runs of {} versions", how.runs, scenario.publish.versions), results,
            "--repeat or publish.versions");
   if (most_messages(scenario) * kPerMessage * most <= for_all) return most;
-  ProgressLine line(!how.quiet);
+  ProgressLine line(*how.listener);
   line.say("measuring how much memory this needs");
   const double need = bytes_needed(scenario, how.with_events, for_all / most, limit);
   if (need > limit)
@@ -230,4 +230,4 @@ std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t mo
   return need * most <= for_all ? most : std::max(1U, static_cast<std::uint32_t>(for_all / need));
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -5,14 +5,15 @@
 
 #include <cstdint>
 
+#include "cli/progress.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
 struct Fit {
-  std::uint32_t runs = 1;    ///< how many runs there are; Hearsay keeps the results of all
-  bool with_events = false;  ///< an observer will ask for events, which needs more memory
-  bool quiet = true;         ///< false: a terminal shows a line while Hearsay measures
+  std::uint32_t runs = 1;          ///< how many runs there are; Hearsay keeps the results of all
+  bool with_events = false;        ///< an observer will ask for events, which needs more memory
+  Listener* listener = &nobody();  ///< hears that Hearsay measures
 };
 
 /// Returns how many simulations of `scenario` fit in memory at the same time: 1 to `most`. Throws CannotRun
@@ -20,4 +21,4 @@ struct Fit {
 /// Also calls `end_when_memory_runs_out`, since an estimate can be too low.
 std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how = {});
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

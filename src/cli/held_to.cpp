@@ -3,20 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "cli/print.hpp"
-#include "cli/worlds.hpp"
 #include "report/result_tables.hpp"
+#include "runner/runs_at_once.hpp"
 #include "verdict/change.hpp"
 #include "verdict/comparable.hpp"
 #include "verdict/doubt.hpp"
+#include "verdict/verdict.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 using baseline::Baseline;
@@ -30,7 +31,7 @@ bool says_the_same(const std::string& a, const std::string& b) {
   return a == b || (share && share == parse_share(b));
 }
 
-void tell_changes(const Block& before, const std::string& program, Work& work) {
+void tell_changes(const Block& before, const std::string& program, Comparison& work) {
   if (before.program != program)
     work.told.push_back(fmt::format("{} {}, this is {}",
                                     work.against ? "the other program is" : "the baseline was measured by",
@@ -52,8 +53,8 @@ void tell_changes(const Block& before, const std::string& program, Work& work) {
 
 /// Why it is not sure yet that nothing got worse. Empty if it is sure. Fewer runs than `least` cannot show
 /// any change.
-std::string not_sure_yet(const Work& work, const std::vector<verdict::Change>& changes, std::uint64_t least,
-                         const measure::Outcome& outcome) {
+std::string not_sure_yet(const Comparison& work, const std::vector<verdict::Change>& changes,
+                         std::uint64_t least, const measure::Outcome& outcome) {
   std::vector<std::string> names;
   std::uint64_t runs = least;
   for (const verdict::Change& change : changes) {
@@ -76,7 +77,7 @@ std::string not_sure_yet(const Work& work, const std::vector<verdict::Change>& c
 }
 
 /// The expectations that held before the change and fail now.
-std::vector<std::string> no_longer_held(const Work& work, const verdict::Judgement& judgement) {
+std::vector<std::string> no_longer_held(const Comparison& work, const verdict::Judgement& judgement) {
   std::vector<std::string> all;
   for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
     const verdict::Judged& judged = judgement.expectations[i];
@@ -87,25 +88,24 @@ std::vector<std::string> no_longer_held(const Work& work, const verdict::Judgeme
   return all;
 }
 
-}  // namespace
-
-std::string command_of(const CheckOptions& options) {
-  std::string command = program_name() + " check";
-  for (const std::string& path : options.paths) command += " " + shell_file(path);
-  if (!options.baseline.empty()) command += " --baseline " + shell_file(options.baseline);
-  if (!options.against.empty()) command += " --against " + shell_word(options.against);
-  command += options.overrides.options();
-  return command + (options.repeat ? fmt::format(" --repeat {}", *options.repeat) : "");
-}
-
 std::string commit_rule(const Scenario& scenario) {
   return scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive";
 }
 
-void hold_to(Block before, const CheckOptions& options, Work& work) {
+/// The expectations that fail, whether they held before or not.
+std::vector<std::string> failing(const verdict::Judgement& judgement) {
+  std::vector<std::string> all;
+  for (const verdict::Judged& judged : judgement.expectations)
+    if (judged.verdict == Verdict::fail)
+      all.push_back(judged.that + " does not hold in every run: " + judged.why);
+  return all;
+}
+
+/// Gives a scenario the results that it is compared with.
+void attach(Block before, const CheckTerms& terms, Comparison& work) {
   const bool is_first = before.method == measure::Method::first;
   if (is_first && work.keys.contains("publish.retry")) before.keys["publish.retry"] = "false";
-  tell_changes(before, options.program, work);
+  tell_changes(before, terms.program, work);
   if (is_first && set_retry_as_at_first(work.scenario)) {
     work.set.emplace_back("publish.retry=false");
     work.told.emplace_back(
@@ -123,61 +123,98 @@ void hold_to(Block before, const CheckOptions& options, Work& work) {
   work.before = std::move(before);
 }
 
-void hold_to(const Baseline& baseline, const CheckOptions& options, std::vector<Work>& all) {
-  std::vector<Problem> problems;
-  for (Work& work : all) {
-    const Scenario& scenario = work.scenario;
-    const auto refuse = [&](std::string why) { problems.push_back({{scenario.file}, std::move(why)}); };
-    const auto found = baseline.find(scenario.name);
-    if (found == baseline.end()) {
-      refuse(fmt::format("{} has no scenario called {}; --update adds it", options.baseline,
-                         quote(scenario.name)));
-      continue;
-    }
-    hold_to(found->second, options, work);
-    const verdict::Figures& before = work.before->figures;
-    const auto same = [&](std::string_view what, const auto& then, const auto& now) {
-      if (then != now)
-        refuse(fmt::format(
-            "{} is {} and was {} in {}: these cannot be compared; measure a new baseline with --update", what,
-            now, then, options.baseline));
-    };
-    same("world", work.before->world, scenario.world);
-    same("cluster.nodes", before.nodes, scenario.cluster.nodes);
-    same("cluster.commit", work.before->commit, commit_rule(scenario));
-    same("publish.versions", before.versions, scenario.publish.versions);
+/// The time in which a user's program ran: "virtual" or "real". Empty without a program.
+std::string time_of(const measure::Outcome& outcome) {
+  if (!outcome.programs) return "";
+  return outcome.lag ? "real" : "virtual";
+}
+
+/// Throws CannotRun if the two times differ. Computation takes no virtual time, so latencies would differ,
+/// too.
+void need_same_time(const std::string& before, const std::string& now) {
+  if (before.empty() || now.empty() || before == now) return;
+  throw CannotRun(fmt::format(
+      "these runs in {} time cannot be compared with the earlier ones in {} time; measure both with --set "
+      "nodes.time=real{}",
+      now, before, now == "real" ? ", or allow virtual time (in Docker: --cap-add SYS_PTRACE)" : ""));
+}
+
+baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome, const CheckTerms& terms) {
+  return {.program = terms.program,
+          .world = work.scenario.world,
+          .commit = commit_rule(work.scenario),
+          .keys = work.keys,
+          .figures = verdict::figures_of(work.scenario, outcome),
+          .time = time_of(outcome)};
+}
+
+/// Why an outcome must not become a baseline.
+std::vector<std::string> unsound(const Scenario& scenario, const measure::Outcome& outcome) {
+  const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+  std::vector<std::string> why = judgement.reasons;
+  why.insert(why.end(), judgement.bugs.begin(), judgement.bugs.end());
+  if (const std::string outsiders = verdict::interference(outcome); !outsiders.empty())
+    why.push_back(outsiders);
+  const auto learned = [](const measure::VersionRecord& version) { return version.learnings > 0; };
+  if (std::ranges::none_of(outcome.versions, learned)) why.emplace_back("no node learned anything");
+  return why;
+}
+
+/// Runs two programs in turns, seed by seed, so that changes in the machine's load affect both. Returns the
+/// merged outcomes, the older one first, or nothing if interrupted.
+std::optional<std::array<measure::Outcome, 2>> run_in_turns(runner::Runner& runner, const Comparison& older,
+                                                            const Comparison& newer,
+                                                            runner::Listener& listener) {
+  std::vector<Scenario> scenarios;
+  for (std::uint32_t run = 0; run < newer.runs; ++run)
+    for (const Comparison* side : {&older, &newer}) scenarios.emplace_back(side->scenario).seed += run;
+  std::array<std::optional<measure::Outcome>, 2> merged;
+  const auto take = [&](std::size_t i, runner::Runs run) {
+    if (run.thrown && !runner.interrupted()) std::rethrow_exception(run.thrown);
+    if (run.outcome) runner::merge_next(merged.at(i % 2), *std::move(run.outcome));
+    return true;
+  };
+  runner::Progress progress(listener, std::nullopt, 2 * newer.runs, newer.scenario.name);
+  runner.run_each(scenarios, take, progress);
+  auto& [before, now] = merged;
+  if (runner.interrupted() || !before || !now) return {};
+  return std::array{*std::move(before), *std::move(now)};
+}
+
+/// Measures the scenario, and the older side too if that is no baseline. Returns nothing if interrupted.
+std::optional<measure::Outcome> measure_sides(runner::Runner& runner, Comparison& work,
+                                              const CheckTerms& terms, runner::Listener& listener) {
+  if (work.measure_older) {
+    std::optional<Block> before = work.measure_older();
+    if (!before) return {};
+    attach(*std::move(before), terms, work);
   }
-  if (!problems.empty()) throw InputError(std::move(problems));
+  std::optional<measure::Outcome> now;
+  if (work.older_command.empty()) {
+    now = runner::run_merged(runner, work.scenario, work.runs, listener, work.scenario.name);
+  } else {
+    Comparison older = work;
+    older.scenario.programs.command = work.older_command;
+    older.keys["nodes.command"] = terms.against;
+    auto both = run_in_turns(runner, older, work, listener);
+    if (!both) return {};
+    work.before = block_of(older, both->front(), terms);
+    now = std::move(both->back());
+  }
+  if (now) need_same_time(work.before->time, time_of(*now));
+  return now;
 }
 
-std::vector<std::string> failing(const verdict::Judgement& judgement) {
-  std::vector<std::string> all;
-  for (const verdict::Judged& judged : judgement.expectations)
-    if (judged.verdict == Verdict::fail)
-      all.push_back(judged.that + " does not hold in every run: " + judged.why);
-  return all;
-}
-
-Checking::Checking(const CheckOptions& options, const std::vector<Work>& all) : options_(options) {
-  for (const Work& work : all)
-    if (work.before) changes_ += verdict::count_changes(work.before->figures);
-}
-
-report::Check Checking::check(const Work& work, measure::Outcome outcome) const {
-  Overrides alone = options_.overrides;
-  alone.world = work.scenario.programs.command.empty() ? std::optional(work.scenario.world) : std::nullopt;
-  alone.seed.reset();
-  alone.set.insert(alone.set.end(), work.set.begin(), work.set.end());
-  report::Check check{.result = {work.scenario, std::move(outcome), {}, command_of(options_)},
-                      .against = work.against ? options_.against : options_.baseline,
-                      .told = work.told,
-                      .show = program_name() + " run " + shell_file(work.scenario.file) +
-                              alone.options(true) + " --repeat 1"};
+/// `error`: the probability of a false alarm that each figure may have.
+report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
+                           double error) {
+  report::Check check{.result = {work.scenario, std::move(outcome), {}, ""},
+                      .against = work.against ? terms.against : terms.baseline,
+                      .told = work.told};
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
   for (const std::string& line : failing(check.result.judgement)) check.told.push_back(line);
   const verdict::Figures& before = work.before->figures;
-  const double error = verdict::kFalseAlarm / static_cast<double>(changes_);
   const measure::Outcome& now = check.result.outcome;
   if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {
     check.reasons.push_back(outsiders + ", so these runs are not judged; keep other clients away");
@@ -194,10 +231,73 @@ report::Check Checking::check(const Work& work, measure::Outcome outcome) const 
   if (!unsure.empty()) check.reasons.push_back(unsure);
   check.verdict = check.reasons.empty() ? Verdict::pass : Verdict::inconclusive;
   constexpr std::uint32_t kFew = 200;
-  if (check.verdict == Verdict::pass && work.runs < kFew && world_named(work.scenario.world).deterministic)
+  if (check.verdict == Verdict::pass && work.runs < kFew && work.scenario.world == "sim")
     check.told.push_back(report::plural(work.runs, "run") +
                          " can only find large changes; leave out --repeat, here and with --update");
   return check;
 }
 
-}  // namespace hearsay::cli
+}  // namespace
+
+void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vector<Comparison>& all) {
+  std::vector<Problem> problems;
+  for (Comparison& work : all) {
+    const Scenario& scenario = work.scenario;
+    const auto refuse = [&](std::string why) { problems.push_back({{scenario.file}, std::move(why)}); };
+    const auto found = baseline.find(scenario.name);
+    if (found == baseline.end()) {
+      refuse(fmt::format("{} has no scenario called {}; --update adds it", terms.baseline,
+                         quote(scenario.name)));
+      continue;
+    }
+    attach(found->second, terms, work);
+    const verdict::Figures& before = work.before->figures;
+    const auto same = [&](std::string_view what, const auto& then, const auto& now) {
+      if (then != now)
+        refuse(fmt::format(
+            "{} is {} and was {} in {}: these cannot be compared; measure a new baseline with --update", what,
+            now, then, terms.baseline));
+    };
+    same("world", work.before->world, scenario.world);
+    same("cluster.nodes", before.nodes, scenario.cluster.nodes);
+    same("cluster.commit", work.before->commit, commit_rule(scenario));
+    same("publish.versions", before.versions, scenario.publish.versions);
+  }
+  if (!problems.empty()) throw InputError(std::move(problems));
+}
+
+std::vector<Checked> check(runner::Runner& runner, std::vector<Comparison>& all, const CheckTerms& terms,
+                           runner::Listener& listener) {
+  std::vector<Checked> checked(all.size());
+  std::vector<std::optional<measure::Outcome>> outcomes(all.size());
+  for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
+    try {
+      outcomes[i] = measure_sides(runner, all[i], terms, listener);
+    } catch (...) {
+      checked[i].thrown = std::current_exception();
+    }
+  }
+  std::size_t changes = 0;
+  for (const Comparison& work : all)
+    if (work.before) changes += verdict::count_changes(work.before->figures);
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (std::optional<measure::Outcome>& outcome = outcomes[i])
+      checked[i].check = judged_check(all[i], *std::move(outcome), terms,
+                                      verdict::kFalseAlarm / static_cast<double>(changes));
+  return checked;
+}
+
+std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Comparison& work,
+                                            const CheckTerms& terms, runner::Listener& listener) {
+  if (runner.interrupted()) return {};
+  const auto outcome = runner::run_merged(runner, work.scenario, work.runs, listener, work.scenario.name);
+  if (!outcome) return {};
+  NewBaseline measured = {block_of(work, *outcome, terms), unsound(work.scenario, *outcome),
+                          failing(verdict::judge(work.scenario, *outcome))};
+  if (measured.block.figures.pace.empty())
+    measured.notes.emplace_back(
+        "at least half of the versions are lost, so hearsay check will not compare the latency");
+  return measured;
+}
+
+}  // namespace hearsay::questions

@@ -1,78 +1,70 @@
 #pragma once
 
-// How `hearsay check` compares scenarios with a baseline.
+// Whether scenarios got worse: since a baseline was measured, or against an older program.
 
 #include <cstdint>
+#include <exception>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "baseline/baseline.hpp"
-#include "cli/arguments.hpp"
 #include "cli/changes.hpp"
-#include "cli/old_options.hpp"
-#include "cli/output.hpp"
 #include "report/check.hpp"
-#include "runner/at_once.hpp"
+#include "cli/measure.hpp"
 #include "scenario/scenario.hpp"
-#include "verdict/verdict.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 
-struct CheckOptions {
-  std::vector<std::string> paths;
-  Overrides overrides;
-  std::string baseline;
-  std::string against;  ///< the command of an older program; for a model, the path of another hearsay
-  bool update = false;
-  std::optional<std::uint32_t> repeat;
-  std::uint32_t jobs = runner::processors();
-  bool dry_run = false;
-  bool quiet = false;
-  Outputs outputs;
-  OldOptions old;
-  std::string program;  ///< the version of this program
+/// What the two sides of a check are called.
+struct CheckTerms {
+  std::string baseline = {};  ///< its file
+  std::string against = {};   ///< the command of an older program; for a model, the path of another hearsay
+  std::string program = {};   ///< the version of this program
 };
 
-/// The command that repeats the check.
-std::string command_of(const CheckOptions& options);
-
-/// "all" or "alive".
-std::string commit_rule(const scenario::Scenario& scenario);
-
 /// One scenario to measure, and what it is compared with.
-struct Work {
+struct Comparison {
   scenario::Scenario scenario;
   Keys keys;
   std::uint32_t runs;
-  bool against = false;                        ///< it is compared with --against, not with --baseline
   std::optional<baseline::Block> before = {};  ///< only what can be compared; nothing: there is none yet
   std::vector<std::string> told = {};
   std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
+
+  bool against = false;            ///< it is compared with an older program, not with a baseline
+  std::string older_command = {};  ///< with `against`, for a user's program: the older one, for the shell
+  /// With `against`, for a model: lets the other hearsay measure it. Returns nothing if interrupted.
+  std::function<std::optional<baseline::Block>()> measure_older = {};
 };
 
 /// Gives each scenario its baseline. Throws InputError if the two cannot be compared. Notes all other
-/// differences in `told`.
-void hold_to(const baseline::Baseline& baseline, const CheckOptions& options, std::vector<Work>& all);
+/// differences in `told`. If an earlier release measured the baseline, leaves out what had another meaning,
+/// and gives the scenario the defaults of that release.
+void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms,
+                     std::vector<Comparison>& all);
 
-/// Gives one scenario the results that it is compared with. If an earlier release measured them, leaves out
-/// what had another meaning, and gives the scenario the defaults of that release.
-void hold_to(baseline::Block before, const CheckOptions& options, Work& work);
-
-/// The expectations that fail, whether they held before or not.
-std::vector<std::string> failing(const verdict::Judgement& judgement);
-
-/// Judges what got worse. The probability of a false alarm is for all scenarios together.
-class Checking {
- public:
-  /// `options` must outlive this object. Each scenario of `all` that was measured must have its baseline.
-  Checking(const CheckOptions& options, const std::vector<Work>& all);
-
-  report::Check check(const Work& work, measure::Outcome outcome) const;
-
- private:
-  const CheckOptions& options_;
-  std::size_t changes_ = 0;
+/// What came of one comparison. If it has neither member, it was interrupted.
+struct Checked {
+  std::optional<report::Check> check = {};  ///< without the commands that repeat and show it
+  std::exception_ptr thrown = {};
 };
 
-}  // namespace hearsay::cli
+/// Measures each scenario, and judges what got worse. Returns one result for each. The probability of a false
+/// alarm is for all scenarios together.
+std::vector<Checked> check(runner::Runner& runner, std::vector<Comparison>& all, const CheckTerms& terms,
+                           runner::Listener& listener = runner::nobody());
+
+struct NewBaseline {
+  baseline::Block block;
+  std::vector<std::string> unsound;  ///< why it must not be stored
+  std::vector<std::string> notes;
+};
+
+/// Measures a scenario for a baseline. Returns nothing if interrupted. Throws what a run threw.
+std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Comparison& work,
+                                            const CheckTerms& terms,
+                                            runner::Listener& listener = runner::nobody());
+
+}  // namespace hearsay::questions

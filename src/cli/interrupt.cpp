@@ -5,16 +5,14 @@
 #include <atomic>
 #include <csignal>
 
-#include "cli/exit_code.hpp"
-
-namespace hearsay::cli {
+namespace hearsay::runner {
 namespace {
 
 std::atomic<bool> was_interrupted = false;
 static_assert(std::atomic<bool>::is_always_lock_free, "else a signal handler must not touch it");
 
 void on_interrupt(int) {
-  if (was_interrupted.exchange(true)) _exit(kInterrupted);
+  if (was_interrupted.exchange(true)) _exit(128 + SIGINT);
 }
 
 }  // namespace
@@ -27,4 +25,4 @@ void catch_interrupts() {
 
 bool interrupted() { return was_interrupted; }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -2,9 +2,10 @@
 
 #include <exception>
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
-/// From now on the first ^C or SIGTERM only makes `interrupted` true; a second one ends the program at once.
+/// From now on the first ^C or SIGTERM only makes `interrupted` true. A second one ends the program at once,
+/// with exit code 130.
 void catch_interrupts();
 
 /// Whether ^C or SIGTERM has come. Safe to call from any thread.
@@ -13,4 +14,4 @@ bool interrupted();
 /// Thrown if the user interrupts before a run has begun.
 class Interrupted : public std::exception {};
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/units.hpp"
-#include "cli/load.hpp"
+#include "cli/load_text.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {
@@ -143,9 +143,10 @@ std::vector<Meaning> meanings_of(std::string_view table, std::string_view key) {
     return {{"", std::string(found->meaning), fallback_text(found->fallback)}};
   std::vector<Meaning> meanings;
   if (table == "gossip")
-    for (const Declaration& protocol : known().protocols) add_meaning(protocol, key, meanings);
+    for (const Declaration& protocol : runner::known().protocols) add_meaning(protocol, key, meanings);
   if (table == "fault")
-    for (const scenario::FaultKind& kind : known().faults) add_meaning(kind.declaration, key, meanings);
+    for (const scenario::FaultKind& kind : runner::known().faults)
+      add_meaning(kind.declaration, key, meanings);
   return meanings;
 }
 

@@ -8,7 +8,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/load.hpp"
+#include "cli/load_text.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::cli {
@@ -37,7 +37,7 @@ std::string text_with(const Place& place, const std::string& line) {
 std::string allowed_for(const Place& place, const std::string& line) {
   const std::string key = quote(line.substr(0, line.find(' ')));
   try {
-    static_cast<void>(scenario::read_text(text_with(place, line), "", known()));
+    static_cast<void>(scenario::read_text(text_with(place, line), "", runner::known()));
   } catch (const InputError& error) {
     for (const Problem& problem : error.problems())
       if (problem.what.find(key) != std::string::npos && !problem.what.starts_with("missing"))
@@ -78,9 +78,9 @@ std::vector<Place> places() {
                             {"run"},
                             {"nodes", false, {"command = \"true\""}}};
   all.push_back({"gossip"});
-  for (const Declaration& protocol : known().protocols)
+  for (const Declaration& protocol : runner::known().protocols)
     all.push_back({"gossip", false, {fmt::format("protocol = \"{}\"", protocol.name)}});
-  for (const scenario::FaultKind& kind : known().faults)
+  for (const scenario::FaultKind& kind : runner::known().faults)
     all.push_back({"fault", true, {"name = \"it\"", fmt::format("kind = \"{}\"", kind.declaration.name)}});
   all.push_back({"expect", true, {"that = \"lost == 0\""}});
   return all;

@@ -6,7 +6,7 @@
 #include "cli/mixture.hpp"
 #include "scenario/written.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 constexpr const char* kTried = R"(# {}
@@ -96,4 +96,4 @@ std::string scenario_of(const Rung& rung, const std::string& command, const std:
                      has_network ? rung.toml : fmt::format("{}\n{}", kFast, rung.toml));
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

@@ -9,7 +9,7 @@
 
 #include "base/time.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 
 inline constexpr Duration kPatience = 10 * kSecond;
 inline constexpr std::string_view kMixed = "mixed faults";  ///< its faults depend on the seed
@@ -28,4 +28,4 @@ std::vector<Rung> ladder(bool crash, std::uint64_t seed);
 std::string scenario_of(const Rung& rung, const std::string& command, const std::string& workload,
                         std::uint64_t seed, Duration patience = kPatience);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

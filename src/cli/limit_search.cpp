@@ -14,15 +14,15 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "cli/measure.hpp"
-#include "cli/progress.hpp"
 #include "cli/remedies.hpp"
 #include "report/comparison_cells.hpp"
+#include "cli/progress.hpp"
+#include "cli/measure.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/stretches.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 using verdict::Verdict;
@@ -82,7 +82,7 @@ struct Tried {
   }
 
   /// The likelier verdict, even if it is not sure.
-  Verdict leaning() const {
+  Verdict likelier_verdict() const {
     const verdict::CommitRate& rate = demand.rate;
     const bool is_high =
         static_cast<double>(rate.committed()) >= demand.goal.bound * static_cast<double>(rate.versions());
@@ -90,23 +90,31 @@ struct Tried {
   }
 };
 
-class Search {
+class LimitSearch {
  public:
   /// `near`: how many of kStrides strides may remain between the row that holds and the one that fails.
-  Search(const std::vector<Variant>& variants, const SearchOptions& options, std::size_t near)
-      : options_(options),
+  LimitSearch(runner::Runner& runner, runner::Listener& listener, const std::vector<Variant>& variants,
+              const SearchOptions& options, std::size_t near)
+      : runner_(runner),
+        listener_(listener),
+        options_(options),
         variants_(variants),
         condition_(condition_of(options.until, variants.front().scenario)),
         last_(variants.size() - 1),
         strides_(std::min(kStrides, last_)),
         near_(std::max<std::size_t>(1, near * strides_ / kStrides)) {}
 
+  /// A new search with the same options.
+  LimitSearch of_other_rows(const std::vector<Variant>& variants, std::size_t near) const {
+    return {runner_, listener_, variants, options_, near};
+  }
+
   /// Returns false if it was interrupted. `rows` has what was tried in any case.
   bool run() {
     try {
       look_around();
       do {
-        leans() ? make_steady() : make_sure();
+        goes_by_likelihood() ? make_steady() : make_sure();
       } while (!spent() && close_in());
       return true;
     } catch (const Interruption&) {
@@ -132,7 +140,7 @@ class Search {
   }
 
   /// Whether versions share messages, but count as independent.
-  bool ignores_coupling() const { return are_coupled_ && leans(); }
+  bool ignores_coupling() const { return are_coupled_ && goes_by_likelihood(); }
 
   /// Messages a version.
   double messages_at(std::size_t row) {
@@ -183,7 +191,7 @@ class Search {
     const auto gap = this->gap();
     const bool is_wide = gap && stride_of(gap->second) - stride_of(gap->first) > near_;
     if (is_wide && measure_around_turn(gap->first, gap->second)) return true;
-    if (leans()) return make_ends_sure();
+    if (goes_by_likelihood()) return make_ends_sure();
     return confirm_ends() || (gap && look_for_a_jump(gap->first, gap->second));
   }
 
@@ -199,7 +207,8 @@ class Search {
     bool any = false;
     for (const std::size_t end : {begin, begin + near_}) {
       const std::size_t row = row_at(end);
-      if (end <= from || end >= to || (leans() && tried_.contains(row) && is_left_open(row))) continue;
+      if (end <= from || end >= to || (goes_by_likelihood() && tried_.contains(row) && is_left_open(row)))
+        continue;
       any |= measure(row);
     }
     return any;
@@ -262,14 +271,15 @@ class Search {
   }
 
   /// Whether rows far from the breaking point need no certain verdict: it would take too many runs.
-  bool leans() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
+  bool goes_by_likelihood() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
 
   /// Versions that share messages are not independent. It would take hundreds of runs to show that 99 % of
   /// them commit. So here they count as independent all the same.
   Verdict sure_verdict(std::size_t row) const {
     const Tried& tried = tried_.at(row);
     const Verdict verdict = tried.verdict();
-    if (verdict != Verdict::inconclusive || !leans() || !tried.demand.goal.at_least) return verdict;
+    if (verdict != Verdict::inconclusive || !goes_by_likelihood() || !tried.demand.goal.at_least)
+      return verdict;
     const verdict::CommitRate& rate = tried.demand.at_worst;
     const double chance =
         verdict::binomial_at_least(rate.committed(), rate.versions(), tried.demand.goal.bound);
@@ -287,12 +297,12 @@ class Search {
     return !is_sure(row) && tried_.at(row).runs >= (options_.few_runs ? 2 : 8) * first_runs(row);
   }
 
-  /// The verdict that the search works with. Where it leans, that is the likelier verdict, until many runs
-  /// have left it open.
+  /// The verdict that the search works with. Where it goes by likelihood, that is the likelier verdict, until
+  /// many runs have left it open.
   Verdict verdict_at(std::size_t row) const {
     constexpr double kSeemingly = 0.25;
-    if (leans() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).leaning();
-    const bool may_seem = !leans() && (spent() || is_full(row)) && !is_sure(row);
+    if (goes_by_likelihood() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).likelier_verdict();
+    const bool may_seem = !goes_by_likelihood() && (spent() || is_full(row)) && !is_sure(row);
     return may_seem ? tried_.at(row).verdict(kSeemingly) : sure_verdict(row);
   }
 
@@ -353,9 +363,8 @@ class Search {
     scenario::Scenario scenario = variants_[row].scenario;
     scenario.seed += row * kSeeds + (before == tried_.end() ? 0 : before->second.runs);
     const Setting& setting = variants_[row].settings.front();
-    const auto outcome =
-        cli::measure(scenario, static_cast<std::uint32_t>(runs), options_.jobs, options_.quiet,
-                     report::named(setting.key, setting.value) + time_left());
+    const auto outcome = runner::run_merged(runner_, scenario, static_cast<std::uint32_t>(runs), listener_,
+                                            report::named(setting.key, setting.value) + time_left());
     if (!outcome) throw Interruption();
     are_coupled_ |= outcome->unit == measure::Unit::run;
     share_fate_ |= std::ranges::any_of(outcome->faults, &measure::Evidence::shared);
@@ -371,6 +380,8 @@ class Search {
     if (options_.few_runs) work_ += runs * (kMostWork / kRunsOfASearch);
   }
 
+  runner::Runner& runner_;
+  runner::Listener& listener_;
   const SearchOptions& options_;
   const std::vector<Variant>& variants_;
   verdict::Condition condition_;
@@ -378,7 +389,7 @@ class Search {
   std::size_t strides_;
   std::size_t near_;
   std::map<std::size_t, Tried> tried_;
-  Stopwatch stopwatch_;
+  runner::Stopwatch stopwatch_;
   std::uint64_t work_ = 0;
   bool are_coupled_ = false;  // versions share messages
   bool share_fate_ = false;   // a fault draws something for a whole run, so only runs are independent
@@ -399,11 +410,10 @@ std::vector<Variant> with_next_fanout(const std::string& key, const std::vector<
 
 /// Searches again with the next fanout. Compares the cost at the last row where the condition holds with
 /// the present fanout.
-std::optional<report::NextFanout> next_fanout(Search& search, const std::vector<Variant>& more,
-                                              const SearchOptions& options) {
+std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::vector<Variant>& more) {
   const auto row = search.holds_at();
   if (!row || more.empty()) return {};
-  Search next(more, options, 2 * kNear);
+  LimitSearch next = search.of_other_rows(more, 2 * kNear);
   if (!next.run()) return {};
   try {
     return report::NextFanout{more.front().scenario.gossip.get<std::uint64_t>("fanout"), next.rows(),
@@ -412,10 +422,6 @@ std::optional<report::NextFanout> next_fanout(Search& search, const std::vector<
     return {};  // the search itself has its answer
   }
 }
-
-}  // namespace
-
-namespace {
 
 /// `"wifi"`, or `"wifi", which itself drops 20%`.
 std::string shown(const scenario::Fault& fault) {
@@ -427,8 +433,8 @@ std::string shown(const scenario::Fault& fault) {
 
 }  // namespace
 
-report::Limit search_limit(const std::string& key, const std::vector<Variant>& rows,
-                           const SearchOptions& options) {
+report::Limit search_limit(runner::Runner& runner, const std::string& key, const std::vector<Variant>& rows,
+                           const SearchOptions& options, runner::Listener& listener) {
   const scenario::Scenario& scenario = rows.front().scenario;
   report::Limit limit = {.scenario = scenario.name,
                          .file = scenario.file,
@@ -439,12 +445,12 @@ report::Limit search_limit(const std::string& key, const std::vector<Variant>& r
                          .until = options.until};
   for (const scenario::Fault& fault : scenario.faults)
     if (!key.starts_with("fault." + fault.name + ".")) limit.beside.push_back(shown(fault));
-  Search search(rows, options, kNear);
+  LimitSearch search(runner, listener, rows, options, kNear);
   limit.interrupted = !search.run();
   limit.rows = search.rows();
   limit.coupled = search.ignores_coupling();
   if (options.next_fanout && !limit.interrupted)
-    limit.next = next_fanout(search, with_next_fanout(key, rows), options);
+    limit.next = next_fanout(search, with_next_fanout(key, rows));
   return limit;
 }
 
@@ -452,4 +458,4 @@ void validate_search(const std::vector<Variant>& rows, const SearchOptions& opti
   condition_of(options.until, rows.front().scenario);
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

@@ -7,18 +7,16 @@
 #include <string>
 #include <vector>
 
-#include "cli/variants.hpp"
+#include "cli/variant.hpp"
 #include "report/limit.hpp"
-#include "runner/at_once.hpp"
+#include "cli/measure.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 
 struct SearchOptions {
   std::string until = "commit_rate >= 99%";  ///< a condition on a rate
-  std::uint32_t jobs = runner::processors();
-  bool quiet = false;
-  bool next_fanout = true;  ///< whether to search again with a greater fanout
-  bool few_runs = false;    ///< runs are expensive: use at most kRunsOfASearch, for a less exact answer
+  bool next_fanout = true;                   ///< whether to search again with a greater fanout
+  bool few_runs = false;  ///< runs are expensive: use at most kRunsOfASearch, for a less exact answer
   std::uint32_t max_runs = std::numeric_limits<std::uint32_t>::max();  ///< of each row
 };
 
@@ -27,10 +25,10 @@ inline constexpr std::uint32_t kRunsOfASearch = 200;
 
 /// Finds the row among `rows` where the condition ceases to hold. Each row has one setting, a value of
 /// `key`. If a run throws, the search ends with that exception.
-report::Limit search_limit(const std::string& key, const std::vector<Variant>& rows,
-                           const SearchOptions& options);
+report::Limit search_limit(runner::Runner& runner, const std::string& key, const std::vector<Variant>& rows,
+                           const SearchOptions& options, runner::Listener& listener = runner::nobody());
 
 /// Throws InputError if the condition is invalid or not on a rate.
 void validate_search(const std::vector<Variant>& rows, const SearchOptions& options);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

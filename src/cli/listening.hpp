@@ -8,7 +8,7 @@
 #include "measure/event.hpp"
 #include "run/observer.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
 /// An observer that passes the events of a run to a sink, and everything to another observer.
 class Listening : public run::Observer, private measure::EventSink {
@@ -44,4 +44,4 @@ class Listening : public run::Observer, private measure::EventSink {
   measure::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
 };
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

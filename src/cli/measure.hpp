@@ -1,37 +1,78 @@
 #pragma once
 
-// Runs scenarios. All commands use these functions.
+// A runner turns jobs into outcomes. Every run that Hearsay judges starts here.
 
+#include <cstddef>
 #include <cstdint>
+#include <exception>
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "measure/event.hpp"
+#include "measure/outcome.hpp"
+#include "cli/progress.hpp"
 #include "runner/repeat.hpp"
+#include "runner/rows.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
+
+/// The runs of one scenario: with its seed, seed + 1, ….
+struct Job {
+  scenario::Scenario scenario;
+  std::uint32_t runs = 1;
+  Enough enough = {};           ///< if given, runs are added until they are enough
+  std::uint32_t most_runs = 0;  ///< with `enough`: the greatest number of runs
+  bool with_events = false;     ///< an observer will ask for events, which needs more memory
+
+  /// Adds something to each run, such as a trace. It gets the function that runs the scenario in its world.
+  std::function<Run(const Run& world)> wrap = {};
+};
+
+/// Receives what came of a scenario. Returns whether the scenarios after it are still needed.
+using Take = std::function<bool(std::size_t index, Runs run)>;
+
+/// Each outcome has its facts (verdict::facts_of). No result depends on how many runs go on at once.
+class Runner {
+ public:
+  virtual ~Runner() = default;
+
+  /// Runs a job, and merges its runs as `run_all` does. If the job cannot start, the result has the
+  /// exception.
+  virtual Runs run(const Job& job, Watch& watch) = 0;
+
+  /// Runs each scenario once, several at the same time. Calls `take` in the order of the scenarios; these
+  /// calls never overlap. A run that throws does not stop the others. After an interruption, no further run
+  /// starts, and `take` still gets those that have started.
+  virtual void run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) = 0;
+
+  /// Runs each row `runs` times, as `run_rows` does. Throws what the first failed row threw.
+  virtual void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
+                        const Keep& keep, RowWatch& watch) = 0;
+
+  /// Whether the user wants everything to end. The runner then ends its runs, whatever their watch says.
+  virtual bool interrupted() = 0;
+};
+
+/// The outcome of a whole run. Null if the run was interrupted, or threw CannotRun. Throws all other
+/// exceptions of the run.
+const measure::Outcome* outcome_unless_refused(const Runs& run);
 
 /// Wraps `run` to note the facts of each run for the expectations. The user asked for the first `asked` runs
 /// of `scenario`; the others were added.
-runner::Run noting_facts(runner::Run run, const scenario::Scenario& scenario, std::uint32_t asked);
+Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t asked);
 
-/// Runs a scenario `runs` times, each with its own seed, and merges the runs. Up to `jobs` go in parallel if
-/// that does not change the results. Throws what a run threw. Returns nothing if interrupted. Unless `quiet`,
-/// shows a progress line that names `what`.
-std::optional<measure::Outcome> measure(const scenario::Scenario& scenario, std::uint32_t runs,
-                                        std::uint32_t jobs, bool quiet, const std::string& what = "");
+/// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if
+/// interrupted. The progress line names `what`.
+std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
+                                           std::uint32_t runs, Listener& listener = nobody(),
+                                           const std::string& what = "");
 
-struct Pair {
-  measure::Outcome older;
-  measure::Outcome newer;
-};
-/// The same for two programs. They take turns, seed by seed, so that changes in the machine's load affect
-/// both.
-std::optional<Pair> measure_both(const scenario::Scenario& older, const scenario::Scenario& newer,
-                                 std::uint32_t runs, std::uint32_t jobs, bool quiet,
-                                 const std::string& what = "");
+/// Runs a scenario once, and tells `events` all that happens, unless it is null. Throws what the run threw.
+/// After an interruption, the outcome is marked so, and may be empty.
+measure::Outcome run_once(Runner& runner, const scenario::Scenario& scenario,
+                          measure::EventSink* events = nullptr);
 
-/// A notice of how long the scenarios in real time will take. Empty if there is none.
-std::string real_time_notice(const std::vector<const scenario::Scenario*>& scenarios, std::uint32_t runs);
-
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

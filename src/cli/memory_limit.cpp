@@ -18,10 +18,7 @@
 #include <system_error>
 #include <thread>
 
-#include "cli/exit_code.hpp"
-#include "cli/print.hpp"
-
-namespace hearsay::cli {
+namespace hearsay::runner {
 namespace {
 
 constexpr double kNoLimit = std::numeric_limits<double>::infinity();
@@ -65,15 +62,15 @@ double free_for_us() {
   return 0.95 * std::min(container, memory_in_use(getpid()) + machine);
 }
 
-[[noreturn]] void watch_memory() {
+std::optional<MemoryAlarm> memory_alarm;
+
+void watch_memory() {
   while (memory_in_use(getpid()) < memory_available())
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  if (isatty(STDERR_FILENO) == 1) tell_progress("");
-  complain(
-      fmt::format("cannot run here: the runs need more than the {} of memory that Hearsay may use; lower "
-                  "cluster.nodes, publish.versions or --jobs\n",
+  memory_alarm->end(
+      fmt::format("the runs need more than the {} of memory that Hearsay may use; lower cluster.nodes, "
+                  "publish.versions or --jobs",
                   format_bytes(memory_available())));
-  std::_Exit(kCannotRun);
 }
 
 }  // namespace
@@ -98,16 +95,19 @@ std::string format_bytes(double bytes) {
   return fmt::format("{:.{}f} GiB", gibibytes, gibibytes < 100 ? 1 : 0);
 }
 
+void set_memory_alarm(MemoryAlarm alarm) { memory_alarm = alarm; }
+
 void end_when_memory_runs_out() {
+  if (!memory_alarm) return;
   static std::once_flag started;
   std::call_once(started, [] {
     free_for_us();  // the first call allocates, which the thread must not do
     try {
       std::thread(watch_memory).detach();
     } catch (const std::system_error&) {
-      complain("warning: the system allows no more threads, so Hearsay cannot watch its memory\n");
+      memory_alarm->warn("the system allows no more threads, so Hearsay cannot watch its memory");
     }
   });
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
 inline constexpr double kMebibyte = 1 << 20;
 
@@ -21,9 +21,17 @@ double memory_in_use(pid_t process);
 /// "740 MiB", "23.5 GiB" or "450 GiB".
 std::string format_bytes(double bytes);
 
-/// From now on, Hearsay ends with an error when it has used up the available memory. Else the kernel would
-/// kill it without a message. A thread watches this, because one step of a simulation can allocate any
-/// amount.
+/// How the program tells its user about memory.
+struct MemoryAlarm {
+  void (*end)(const std::string& why);  ///< must end the program
+  void (*warn)(const std::string& why);
+};
+
+/// Call this before there are threads. Without an alarm, nobody watches the memory.
+void set_memory_alarm(MemoryAlarm alarm);
+
+/// From now on, the alarm ends Hearsay when it has used up the available memory. Else the kernel would kill
+/// it without a message. A thread watches this, because one step of a simulation can allocate any amount.
 void end_when_memory_runs_out();
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

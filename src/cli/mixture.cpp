@@ -8,7 +8,7 @@
 
 #include "base/random.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 /// Draws the parameters of one fault. Each draw has a name, so that adding a draw does not change the others.
@@ -108,4 +108,4 @@ std::string mixture(std::uint64_t seed, bool crash) {
   return toml;
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

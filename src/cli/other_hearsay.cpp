@@ -19,8 +19,9 @@
 
 #include "base/errors.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/interrupt.hpp"
 #include "cli/variants.hpp"
+#include "host/guard.hpp"
+#include "cli/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -47,7 +48,7 @@ class OtherHearsay {
     int status = 0;
     pid_t ended = 0;
     while ((ended = waitpid(child, &status, WNOHANG)) == 0) {
-      if (interrupted()) kill(child, SIGKILL);  // its results are of no use any more
+      if (runner::interrupted()) kill(child, SIGKILL);  // its results are of no use any more
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }
     return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
@@ -94,6 +95,7 @@ class OtherHearsay {
 }  // namespace
 
 void need_hearsay(const std::string& path) {
+  host::be_guarded();  // so the other hearsay ends even if this one is killed
   const OtherHearsay other;
   if (other.run({path, "--version"}) != kPass || !other.said().starts_with("hearsay "))
     throw InputError(fmt::format(
@@ -119,7 +121,7 @@ std::optional<baseline::Block> measure_with(const std::string& path, const scena
   for (const std::string& setting : overrides.set) add("--set", setting);
   if (overrides.loss) add("--set", fmt::format("{}={}", kLossKey, *overrides.loss));
   const int exit_code = other.run(std::move(words));
-  if (interrupted()) return {};
+  if (runner::interrupted()) return {};
   if (exit_code == kBadUsage)
     throw InputError(fmt::format("{} refuses this scenario:\n{}", path, other.said()));
   if (exit_code != kPass)

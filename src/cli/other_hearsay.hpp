@@ -12,7 +12,7 @@
 
 namespace hearsay::cli {
 
-/// Throws InputError unless `path` is a program that calls itself hearsay.
+/// Throws InputError unless `path` is a program that calls itself hearsay. Call it before there are threads.
 void need_hearsay(const std::string& path);
 
 /// Lets the program at `path` measure the file of `scenario`, with the same seeds and `overrides`. Returns

@@ -19,10 +19,10 @@
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/interrupt.hpp"
 #include "cli/precious.hpp"
 #include "cli/print.hpp"
 #include "report/table.hpp"
+#include "cli/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -42,7 +42,7 @@ File open_to_write(const std::string& name) {
   constexpr auto kLookAgain = std::chrono::milliseconds(20);
   constexpr int kHow = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NONBLOCK;
   int descriptor = -1;
-  while ((descriptor = ::open(name.c_str(), kHow, 0666)) < 0 && errno == ENXIO && !interrupted())
+  while ((descriptor = ::open(name.c_str(), kHow, 0666)) < 0 && errno == ENXIO && !runner::interrupted())
     std::this_thread::sleep_for(kLookAgain);
   if (descriptor < 0) return {nullptr, &std::fclose};
   fcntl(descriptor, F_SETFL, 0);

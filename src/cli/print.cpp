@@ -90,6 +90,14 @@ void tell_progress(std::string_view line) {
   tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
 }
 
+runner::Listener& progress_line(bool quiet) {
+  class Terminal final : public runner::Listener {
+    void progress(const std::string& line) override { tell_progress(line); }
+  };
+  static Terminal terminal;
+  return quiet || isatty(STDERR_FILENO) != 1 ? runner::nobody() : terminal;
+}
+
 std::size_t columns_of(int descriptor) {
   winsize terminal{};
   if (ioctl(descriptor, TIOCGWINSZ, &terminal) == 0 && terminal.ws_col > 0) return terminal.ws_col;

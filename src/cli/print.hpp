@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "cli/progress.hpp"
+
 namespace hearsay::cli {
 
 /// Text that is printed exactly as it is: results in a format, and Hearsay's own commands to GitHub.
@@ -36,6 +38,9 @@ void complain(std::string_view problems);
 
 /// Replaces the progress line on stderr, cut to the width of the terminal. An empty `line` erases it.
 void tell_progress(std::string_view line);
+
+/// A listener that shows progress in one line, if stderr is a terminal and unless `quiet`.
+runner::Listener& progress_line(bool quiet = false);
 
 /// How many columns a terminal has. Elsewhere, as many as $COLUMNS says, or 80.
 std::size_t columns_of(int descriptor);

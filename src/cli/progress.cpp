@@ -1,14 +1,10 @@
 #include "cli/progress.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <cmath>
 
-#include "cli/interrupt.hpp"
-#include "cli/print.hpp"
-
-namespace hearsay::cli {
+namespace hearsay::runner {
 namespace {
 
 double seconds(Tick at) { return static_cast<double>(at) / kSecond; }
@@ -22,23 +18,32 @@ std::string in_words(double seconds) {
   return fmt::format("{} h {} min", whole / 3600, whole % 3600 / 60);
 }
 
-ProgressLine::ProgressLine(bool show) : show_(show && isatty(STDERR_FILENO) == 1) {}
+Listener& nobody() {
+  static Listener listener;
+  return listener;
+}
 
 ProgressLine::~ProgressLine() {
-  if (shown_) tell_progress("");
+  if (shown_) listener_.progress("");
 }
 
 // Limits the rate of updates, since short runs end too fast for a terminal.
 void ProgressLine::say(const std::string& text, double done) {
   constexpr auto kShowEvery = std::chrono::milliseconds(50);
-  if (!show_ || (shown_ && Clock::now() < *shown_ + kShowEvery)) return;
+  if (shown_ && Clock::now() < *shown_ + kShowEvery) return;
   shown_ = Clock::now();
-  tell_progress(text + (done > 0 ? fmt::format(", {} left", stopwatch_.time_for(1 - done, done)) : ""));
+  listener_.progress(text + (done > 0 ? fmt::format(", {} left", stopwatch_.time_for(1 - done, done)) : ""));
 }
 
-Progress::Progress(bool show, std::optional<Duration> limit, std::uint32_t runs, const std::string& what)
-    : line_(show), what_(what.empty() ? "" : what + ": "), runs_(runs) {
+TimeLimit::TimeLimit(std::optional<Duration> limit) {
   if (limit) until_ = std::chrono::steady_clock::now() + std::chrono::microseconds(*limit);
+}
+
+bool TimeLimit::interrupted() { return until_ && std::chrono::steady_clock::now() >= *until_; }
+
+Progress::Progress(Listener& listener, std::optional<Duration> limit, std::uint32_t runs,
+                   const std::string& what)
+    : TimeLimit(limit), line_(listener), what_(what.empty() ? "" : what + ": "), runs_(runs) {
   if (runs > 1) done(0);
 }
 
@@ -54,8 +59,4 @@ void Progress::done(std::uint32_t runs) {
     line_.say(fmt::format("{}{} of {} runs done", what_, runs, runs_), static_cast<double>(runs) / runs_);
 }
 
-bool Progress::interrupted() {
-  return cli::interrupted() || (until_ && std::chrono::steady_clock::now() >= *until_);
-}
-
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -8,7 +8,7 @@
 #include "base/time.hpp"
 #include "runner/repeat.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
 /// "1 min 2 s": the two largest units that are not zero.
 std::string in_words(double seconds);
@@ -26,43 +26,65 @@ class Stopwatch {
   std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
 };
 
-/// A line on a terminal that shows the progress of a command. The destructor erases it.
+/// Hears how far the work has come. Calls never overlap.
+class Listener {
+ public:
+  virtual ~Listener() = default;
+
+  /// `line` replaces the line before it. An empty one says that this step of the work has ended.
+  virtual void progress(const std::string& /*line*/) {}
+};
+
+/// A listener that ignores everything.
+Listener& nobody();
+
+/// The progress of one step of the work. The destructor tells the listener that the step has ended.
 class ProgressLine {
  public:
-  /// `show`: whether to show the line if stderr is a terminal.
-  explicit ProgressLine(bool show);
+  explicit ProgressLine(Listener& listener) : listener_(listener) {}
   ~ProgressLine();
   ProgressLine(const ProgressLine&) = delete;
   ProgressLine& operator=(const ProgressLine&) = delete;
 
-  /// Shows `text`, unless the line changed a moment ago. `done` is the share of the work that is done since
+  /// Tells `text`, unless the line changed a moment ago. `done` is the share of the work that is done since
   /// construction. If it is not 0, the line also says how long the rest will take.
   void say(const std::string& text, double done = 0);
 
  private:
   using Clock = std::chrono::steady_clock;
 
-  bool show_;
+  Listener& listener_;
   Stopwatch stopwatch_;
   std::optional<Clock::time_point> shown_ = {};  // when the line last changed
 };
 
-/// Watches the runs of a scenario for the command line: a progress line, ^C and a time limit.
-class Progress final : public runner::Watch {
+/// Ends runs when some time has passed since its construction.
+class TimeLimit : public Watch {
+ public:
+  /// `limit`: nothing means no limit.
+  explicit TimeLimit(std::optional<Duration> limit);
+
+  bool interrupted() override;
+
+ private:
+  std::optional<std::chrono::steady_clock::time_point> until_;
+};
+
+/// Watches the runs of a scenario: tells their progress, and ends them at a time limit.
+class Progress final : public TimeLimit {
  public:
   /// `limit`: how long all runs together may take. `runs`: how many there are. `what`: what the runs try, if
   /// that is not clear.
-  Progress(bool show, std::optional<Duration> limit, std::uint32_t runs, const std::string& what = "");
+  Progress(Listener& listener, std::optional<Duration> limit, std::uint32_t runs,
+           const std::string& what = "");
 
   void progress(const run::Progress& progress) override;
-  bool interrupted() override;
   void done(std::uint32_t runs) override;
 
  private:
   ProgressLine line_;
   std::string what_;
   std::uint32_t runs_;
-  std::optional<std::chrono::steady_clock::time_point> until_;
 };
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

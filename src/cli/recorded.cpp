@@ -4,13 +4,14 @@
 
 #include <utility>
 
-#include "cli/load.hpp"
 #include "cli/print.hpp"
-#include "cli/remedies.hpp"
 #include "control/guard.hpp"
 #include "live/cluster.hpp"
 #include "page/file.hpp"
 #include "page/recording.hpp"
+#include "cli/remedies.hpp"
+#include "cli/load_text.hpp"
+#include "cli/local.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -19,13 +20,14 @@ namespace {
 /// loses the same versions. For programs there are none in real time, since those runs do not repeat exactly.
 std::vector<page::Remedy> remedies_for(const scenario::Scenario& scenario, const measure::Outcome& run) {
   constexpr std::uint64_t kMostToRepeat = 5'000'000;  // since the run is repeated for each remedy
-  if (lost_in(run).empty() || run.interrupted || run.messages.sent > kMostToRepeat) return {};
+  if (questions::lost_in(run).empty() || run.interrupted || run.messages.sent > kMostToRepeat) return {};
   const bool is_program = !scenario.programs.command.empty();
   if (is_program && run.lag) return {};
-  if (is_program || run.world == "sim") return remedies(scenario, run);
-  const measure::Outcome simulated = run_again(scenario);
-  if (lost_in(simulated) != lost_in(run)) return {};
-  return remedies(scenario, simulated);
+  runner::LocalRunner local;
+  if (is_program || run.world == "sim") return questions::remedies(local, scenario, run);
+  const measure::Outcome simulated = questions::run_again(local, scenario);
+  if (questions::lost_in(simulated) != questions::lost_in(run)) return {};
+  return questions::remedies(local, scenario, simulated);
 }
 
 }  // namespace
@@ -45,7 +47,7 @@ measure::Outcome run_on_a_page(const scenario::Scenario& scenario, run::Observer
   page::Recorder recorder(observer, scenario.cluster.nodes);
   live::Cluster cluster(scenario, recorder);
   const std::uint16_t port = cluster.open_to_control(
-      {.token = control::make_token(), .known = known(), .recorder = &recorder, .watch_only = true});
+      {.token = control::make_token(), .known = runner::known(), .recorder = &recorder, .watch_only = true});
   tell(fmt::format("Watch it on http://127.0.0.1:{}/\n", port));
   return cluster.run();
 }

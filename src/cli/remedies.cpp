@@ -5,34 +5,25 @@
 #include <algorithm>
 #include <cmath>
 #include <iterator>
-#include <mutex>
 #include <string_view>
 #include <tuple>
 #include <utility>
 
-#include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "cli/fit.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/load.hpp"
-#include "cli/progress.hpp"
-#include "cli/worlds.hpp"
 #include "protocol/protocols.hpp"
-#include "runner/at_once.hpp"
+#include "cli/load_text.hpp"
+#include "cli/progress.hpp"
 #include "scenario/written.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 using measure::Outcome;
 using measure::VersionRecord;
 using page::Remedy;
+using runner::Runner;
 using scenario::Scenario;
-
-class Interruptible final : public run::Observer {
-  bool interrupted() override { return cli::interrupted(); }
-};
 
 constexpr int kManyRounds = 10;  // a deadline of fewer rounds may be too short
 
@@ -104,7 +95,8 @@ void surer_protocol(const Scenario& scenario, std::vector<Changed>& all) {
   scenario::Table written = *scenario.written;
   if (scenario::Member* gossip = written.find("gossip"))
     std::get<scenario::Table>(gossip->node.value).erase("first");  // only `push` has it
-  Scenario changed = load_text(scenario::to_toml(written), scenario.file, {"gossip.protocol=push-pull"});
+  Scenario changed =
+      runner::load_text(scenario::to_toml(written), scenario.file, {"gossip.protocol=push-pull"});
   changed.seed = scenario.seed;
   changed.expectations.clear();
   all.push_back({std::string(kPushPull), std::move(changed)});
@@ -147,49 +139,60 @@ Remedy remedy_of(const Changed& changed, const Outcome& before, const Outcome& a
   std::ranges::set_difference(still, lost, std::back_inserter(remedy.loses));
   remedy.messages = static_cast<double>(after.messages.sent) /
                     static_cast<double>(std::max<std::uint64_t>(before.messages.sent, 1));
-  remedy.usual = usual_rate(changed.scenario);
   return remedy;
 }
 
-/// Whether there is enough memory to try a change. False also if the user interrupts.
-bool fits(const Scenario& scenario) {
-  try {
-    return !scenario.programs.command.empty() || runs_that_fit(scenario, 1) == 1;
-  } catch (const CannotRun&) {
-    return false;
-  } catch (const Interrupted&) {
-    return false;
-  }
+/// The scenario as `run_again` runs it.
+Scenario repeatable(Scenario scenario) {
+  if (scenario.programs.command.empty()) scenario.world = "sim";
+  return scenario;
 }
 
-/// Runs each changed scenario that fits in memory. Programs run in parallel.
-std::vector<Remedy> try_each(const std::vector<Changed>& changed, const Outcome& before, ProgressLine& line) {
-  if (changed.empty()) return {};
-  const bool at_once = before.programs && jobs_for(changed.front().scenario, 2) > 1;
-  std::vector<Remedy> tried(changed.size());
-  std::mutex mutex;
-  runner::for_each_at_once(changed.size(), at_once ? 1 : changed.size() + 1, [&](std::size_t i) {
-    std::unique_lock lock(mutex);
+/// Nothing if the scenario does not fit in memory, or if the user interrupts.
+std::optional<Outcome> run_if_possible(Runner& runner, const Scenario& scenario) {
+  runner::Watch watch;
+  runner::Runs run = runner.run({repeatable(scenario)}, watch);
+  return runner::outcome_unless_refused(run) == nullptr ? std::nullopt : std::move(run.outcome);
+}
+
+/// Runs each changed scenario that fits in memory.
+std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed, const Outcome& before,
+                             runner::ProgressLine& line) {
+  std::vector<Scenario> scenarios;
+  scenarios.reserve(changed.size());
+  for (const Changed& each : changed) scenarios.push_back(repeatable(each.scenario));
+  const auto tell_progress = [&](std::size_t i) {
+    if (i >= changed.size()) return;
     line.say("trying " + changed[i].with, static_cast<double>(i) / static_cast<double>(changed.size()));
-    lock.unlock();
-    if (!fits(changed[i].scenario)) return;
-    const Outcome after = run_again(changed[i].scenario);
+  };
+  std::vector<std::pair<const Changed*, Remedy>> found;
+  const auto take = [&](std::size_t i, const runner::Runs& run) {
+    tell_progress(i + 1);
+    const Outcome* const after = runner::outcome_unless_refused(run);
     // If more nodes crash, fewer must get each version. That is no remedy.
-    const bool crashes_more =
-        after.programs && after.programs->crashes.size() > before.programs->crashes.size();
-    if (!after.interrupted && !crashes_more) tried[i] = remedy_of(changed[i], before, after);
-  });
+    if (after == nullptr ||
+        (after->programs && after->programs->crashes.size() > before.programs->crashes.size()))
+      return true;
+    Remedy remedy = remedy_of(changed[i], before, *after);
+    if (!changed[i].only_if_it_saves || !remedy.saves.empty())
+      found.emplace_back(&changed[i], std::move(remedy));
+    return true;
+  };
+  tell_progress(0);
+  runner::Watch watch;
+  runner.run_each(scenarios, take, watch);
   std::vector<Remedy> all;
-  for (std::size_t i = 0; i < changed.size(); ++i)
-    if (!tried[i].with.empty() && (!changed[i].only_if_it_saves || !tried[i].saves.empty()))
-      all.push_back(std::move(tried[i]));
+  for (auto& [change, remedy] : found) {
+    remedy.usual = usual_rate(runner, change->scenario);
+    all.push_back(std::move(remedy));
+  }
   return all;
 }
 
 /// Several faults may each lose the same version. Then the removal of one fault does not save it. Finds
 /// faults whose joint removal saves such versions, and of which none can stay. `alone`: what each removal
 /// saves.
-std::vector<Changed> without_several_faults(const Scenario& scenario, const Outcome& before,
+std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scenario, const Outcome& before,
                                             const std::vector<Remedy>& alone) {
   std::vector<Version> unsaved = lost_in(before);
   for (const Remedy& remedy : alone)
@@ -197,9 +200,9 @@ std::vector<Changed> without_several_faults(const Scenario& scenario, const Outc
                   [&](Version version) { return std::ranges::binary_search(remedy.saves, version); });
   if (scenario.faults.size() < 2 || unsaved.empty()) return {};
   const auto saved_without = [&](const std::vector<std::string_view>& names) -> std::ptrdiff_t {
-    const Scenario changed = without(names, scenario).scenario;
-    if (cli::interrupted() || !fits(changed)) return 0;
-    const std::vector<Version> still = lost_in(run_again(changed));
+    const std::optional<Outcome> after = run_if_possible(runner, without(names, scenario).scenario);
+    if (!after) return 0;
+    const std::vector<Version> still = lost_in(*after);
     return std::ranges::count_if(
         unsaved, [&](Version version) { return !std::ranges::binary_search(still, version); });
   };
@@ -218,20 +221,22 @@ std::vector<Changed> without_several_faults(const Scenario& scenario, const Outc
 
 /// Finds the least value of the parameter with which no version is lost. Nothing if one more is enough, or if
 /// even some more are not.
-std::optional<Remedy> enough_of(const char* parameter, const Scenario& scenario, const Outcome& before) {
+std::optional<Remedy> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
+                                const Outcome& before) {
   constexpr int kMostSteps = 8;
   constexpr std::uint64_t kMostMessages = 10'000'000;
   if (!scenario.programs.command.empty() || before.messages.sent > kMostMessages) return {};
   std::optional<Scenario> more = scenario;
   for (int step = 1; step <= kMostSteps; ++step) {
     more = with_one_more(parameter, *more);
-    if (!more || !fits(*more)) return {};
-    const Outcome after = run_again(*more);
-    if (after.interrupted) return {};
-    if (!lost_in(after).empty()) continue;
+    const std::optional<Outcome> after = more ? run_if_possible(runner, *more) : std::nullopt;
+    if (!after) return {};
+    if (!lost_in(*after).empty()) continue;
     if (step == 1) return {};
     const std::string with = fmt::format("{} {}", parameter, more->gossip.get<std::uint64_t>(parameter));
-    return remedy_of({with, *more}, before, after);
+    Remedy remedy = remedy_of({with, *more}, before, *after);
+    remedy.usual = usual_rate(runner, *more);
+    return remedy;
   }
   return {};
 }
@@ -261,21 +266,20 @@ std::vector<Version> lost_in(const Outcome& outcome) {
   return lost;
 }
 
-Outcome run_again(const Scenario& scenario) {
-  Interruptible observer;
-  return world_named(scenario.programs.command.empty() ? "sim" : scenario.world).run(scenario, observer);
+Outcome run_again(Runner& runner, const Scenario& scenario, measure::EventSink* events) {
+  return runner::run_once(runner, repeatable(scenario), events);
 }
 
-std::optional<double> usual_rate(Scenario scenario) {
+std::optional<double> usual_rate(Runner& runner, Scenario scenario) {
   constexpr int kMostSeeds = 100;
   constexpr std::uint64_t kMostMessages = 1'000'000;
   if (!scenario.programs.command.empty()) return {};
   std::uint64_t committed = 0;
   std::uint64_t published = 0;
   std::uint64_t messages = 0;
-  for (int run = 0; run < kMostSeeds && messages < kMostMessages; ++run) {
+  for (int run = 0; run < kMostSeeds && messages < kMostMessages && !runner.interrupted(); ++run) {
     ++scenario.seed;
-    const Outcome outcome = run_again(scenario);
+    const Outcome outcome = run_again(runner, scenario);
     messages += outcome.messages.sent;
     published += outcome.versions.size();
     committed += outcome.versions.size() - lost_in(outcome).size();
@@ -283,20 +287,21 @@ std::optional<double> usual_rate(Scenario scenario) {
   return static_cast<double>(committed) / static_cast<double>(std::max<std::uint64_t>(published, 1));
 }
 
-std::vector<Remedy> remedies(const Scenario& scenario, const Outcome& before, bool quiet) {
+std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Outcome& before,
+                             runner::Listener& listener) {
   Scenario bare = scenario;
   bare.expectations.clear();  // one may name a fault that is left out
-  ProgressLine line(!quiet);
-  std::vector<Remedy> all = try_each(without_each_fault(bare), before, line);
+  runner::ProgressLine line(listener);
+  std::vector<Remedy> all = try_each(runner, without_each_fault(bare), before, line);
   line.say("trying without several faults");
-  std::vector<Changed> changed = without_several_faults(bare, before, all);
+  std::vector<Changed> changed = without_several_faults(runner, bare, before, all);
   std::ranges::move(other_changes(bare, before), std::back_inserter(changed));
-  if (cli::interrupted()) return {};
-  std::ranges::move(try_each(changed, before, line), std::back_inserter(all));
-  if (cli::interrupted()) return {};
+  if (runner.interrupted()) return {};
+  std::ranges::move(try_each(runner, changed, before, line), std::back_inserter(all));
+  if (runner.interrupted()) return {};
   for (const char* parameter : {"fanout", "rounds"}) {
     line.say(fmt::format("raising {} until nothing is lost", parameter));
-    if (const auto enough = enough_of(parameter, bare, before)) all.push_back(*enough);
+    if (const auto enough = enough_of(runner, parameter, bare, before)) all.push_back(*enough);
   }
   std::ranges::stable_sort(all, {}, [](const Remedy& remedy) {
     const auto gain =
@@ -307,4 +312,4 @@ std::vector<Remedy> remedies(const Scenario& scenario, const Outcome& before, bo
   return all;
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

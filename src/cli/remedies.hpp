@@ -10,9 +10,10 @@
 
 #include "measure/outcome.hpp"
 #include "page/recording.hpp"
+#include "cli/measure.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 
 /// The scenario with a protocol parameter, "fanout" or "rounds", increased by one. Nothing if the protocol
 /// has no such parameter, or the cluster is too small.
@@ -25,15 +26,17 @@ std::vector<Version> lost_in(const measure::Outcome& outcome);
 
 /// Runs the scenario once: programs in their own world, all others in the simulation. An interruption ends
 /// the run early.
-measure::Outcome run_again(const scenario::Scenario& scenario);
+measure::Outcome run_again(runner::Runner& runner, const scenario::Scenario& scenario,
+                           measure::EventSink* events = nullptr);
 
 /// Returns the remedies that save most versions first, and of equal ones the cheapest first. `before` is the
-/// outcome of `run_again` without a change. Shows a progress line unless `quiet`.
-std::vector<page::Remedy> remedies(const scenario::Scenario& scenario, const measure::Outcome& before,
-                                   bool quiet = true);
+/// outcome of `run_again` without a change.
+std::vector<page::Remedy> remedies(runner::Runner& runner, const scenario::Scenario& scenario,
+                                   const measure::Outcome& before,
+                                   runner::Listener& listener = runner::nobody());
 
 /// The share of versions that commit under other seeds. Nothing for a user's program, as that would take too
 /// long.
-std::optional<double> usual_rate(scenario::Scenario scenario);
+std::optional<double> usual_rate(runner::Runner& runner, scenario::Scenario scenario);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <chrono>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -12,15 +11,12 @@
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "cli/chronicle.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/load.hpp"
-#include "cli/progress.hpp"
-#include "cli/worlds.hpp"
 #include "report/table.hpp"
-#include "runner/at_once.hpp"
+#include "cli/load_text.hpp"
+#include "cli/progress.hpp"
 #include "scenario/written.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 using measure::Outcome;
@@ -36,21 +32,16 @@ std::string sentence_of(std::string text) {
   return text + '.';
 }
 
-/// Interrupts a run at `end`. Even a small run may take minutes if its nodes never stop sending.
-class TimeLimit final : public run::Observer {
- public:
-  explicit TimeLimit(std::chrono::steady_clock::time_point end) : end_(end) {}
-  bool interrupted() override { return cli::interrupted() || std::chrono::steady_clock::now() >= end_; }
-
- private:
-  std::chrono::steady_clock::time_point end_;
-};
-
 class Shrinking {
  public:
-  Shrinking(const Scenario& scenario, std::optional<Duration> most)
-      : file_(scenario.file), tree_(*scenario.written) {
-    if (most) end_ = std::chrono::steady_clock::now() + std::chrono::microseconds(*most);
+  Shrinking(runner::Runner& runner, const Scenario& scenario, runner::Listener& listener,
+            std::optional<Duration> most)
+      : runner_(runner),
+        file_(scenario.file),
+        command_(scenario.programs.command),
+        tree_(*scenario.written),
+        progress_(listener),
+        limit_(most) {
     put(tree_, "seed", static_cast<std::int64_t>(scenario.seed));
     tree_.erase("world");
     tree_.erase("expect");  // an expectation may name a fault that is left out
@@ -81,7 +72,14 @@ class Shrinking {
   }
 
  private:
-  bool is_over() const { return TimeLimit(end_).interrupted(); }
+  bool is_over() { return runner_.interrupted() || limit_.interrupted(); }
+
+  /// Throws InputError.
+  Scenario loaded(const Table& tree) const {
+    Scenario scenario = runner::load_text(scenario::to_toml(tree), file_, {});
+    scenario.programs.command = command_;
+    return scenario;
+  }
 
   static std::string size_of(const Scenario& scenario) {
     return fmt::format("{} nodes and {} versions", scenario.cluster.nodes, scenario.publish.versions);
@@ -119,51 +117,51 @@ class Shrinking {
   /// Continues with the first of these smaller scenarios that fails in the same way. Returns its index, or
   /// the number of scenarios if there is none. Runs several in parallel, so some runs may be unnecessary.
   std::size_t take_first(std::vector<Table> smaller) {
-    for (std::size_t begin = 0; begin < smaller.size() && !is_over(); begin += jobs_) {
-      progress_.say(fmt::format("run {}; {} still fail; this step: up to {} more", runs_ + 1, size_,
-                                stopwatch_.time_for(smaller.size() - begin, runs_)));
-      std::vector<std::optional<Scenario>> scenarios;
-      for (std::size_t i = begin; i < std::min(begin + jobs_, smaller.size()); ++i)
-        scenarios.push_back(scenario_of(smaller[i]));
-      std::vector<std::optional<measure::Finding>> flaws(scenarios.size());
-      runner::for_each_at_once(scenarios.size(), 1, [&](std::size_t i) {
-        TimeLimit limit(end_);
-        if (scenarios[i]) try {
-            const Outcome outcome = world_named(scenarios[i]->world).run(*scenarios[i], limit);
-            if (!outcome.interrupted) flaws[i] = flaw_of(outcome);
-          } catch (const CannotRun&) {
-            flaws[i].reset();  // a smaller scenario may need real time
-          }
-      });
-      for (std::size_t i = 0; i < flaws.size(); ++i) {
-        runs_ += scenarios[i] ? 1 : 0;
-        if (!flaws[i] || flaws[i]->flaw.kind != kind_) continue;
-        tree_ = std::move(smaller[begin + i]);
-        version_ = flaws[i]->version;
-        size_ = size_of(*scenarios[i]);
-        return begin + i;
-      }
+    std::vector<Scenario> scenarios;
+    std::vector<std::size_t> indices;  // in `smaller`
+    for (std::size_t i = 0; i < smaller.size() && !is_over(); ++i) {
+      std::optional<Scenario> scenario = scenario_of(smaller[i]);
+      if (!scenario) continue;
+      scenarios.push_back(*std::move(scenario));
+      indices.push_back(i);
     }
-    return smaller.size();
+    const auto tell_progress = [&](std::size_t done) {
+      progress_.say(fmt::format("run {}; {} still fail; this step: up to {} more", runs_ + 1, size_,
+                                stopwatch_.time_for(scenarios.size() - done, runs_)));
+    };
+    std::size_t taken = smaller.size();
+    const auto take = [&](std::size_t i, const runner::Runs& run) {
+      ++runs_;
+      tell_progress(i + 1);
+      const Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
+      const auto flaw = outcome == nullptr ? std::nullopt : flaw_of(*outcome);
+      if (!flaw || flaw->flaw.kind != kind_) return true;
+      taken = indices[i];
+      tree_ = std::move(smaller[taken]);
+      version_ = flaw->version;
+      size_ = size_of(scenarios[i]);
+      return false;
+    };
+    tell_progress(0);
+    runner_.run_each(scenarios, take, limit_);
+    return taken;
   }
 
   /// Nothing if the scenario is not valid, or the same as the present one.
   std::optional<Scenario> scenario_of(const Table& tree) const {
-    const std::string toml = scenario::to_toml(tree);
-    if (toml == scenario::to_toml(tree_)) return {};
+    if (scenario::to_toml(tree) == scenario::to_toml(tree_)) return {};
     try {
-      return load_text(toml, file_, {});
+      return loaded(tree);
     } catch (const InputError&) {
       return {};
     }
   }
 
   std::optional<measure::Finding> run_it(Chronicle& chronicle) {
-    const Scenario scenario = load_text(scenario::to_toml(tree_), file_, {});
-    jobs_ = jobs_for(scenario, runner::processors(), {.with_events = true});
+    const Scenario scenario = loaded(tree_);
     size_ = size_of(scenario);
     ++runs_;
-    return flaw_of(world_named(scenario.world).run(scenario, chronicle));
+    return flaw_of(runner::run_once(runner_, scenario, chronicle.events()));
   }
 
   void leave_out_faults() {
@@ -224,7 +222,7 @@ class Shrinking {
   /// Publishes few versions, the last of them at the time of the lost one, since the failure may depend on
   /// that time. Also tries other seeds, which send the versions to other nodes.
   void publish_less_often() {
-    const Scenario scenario = load_text(scenario::to_toml(tree_), file_, {});
+    const Scenario scenario = loaded(tree_);
     const Duration lost = scenario.publish.interval * version_;
     std::vector<Table> smaller;
     for (const std::int64_t less : {1, 2, 3})
@@ -247,7 +245,7 @@ class Shrinking {
   /// Publishes few versions, and leaves more time for each. Some failures need that: a node must know a
   /// version for some time before a kill shows that it forgets everything.
   void go_slower() {
-    const scenario::Publish publish = load_text(scenario::to_toml(tree_), file_, {}).publish;
+    const scenario::Publish publish = loaded(tree_).publish;
     const Duration end = kSlower * publish.interval * static_cast<Duration>(publish.versions);
     std::vector<Table> smaller;
     for (const std::int64_t less : {1, 2, 3}) {
@@ -265,9 +263,9 @@ class Shrinking {
   std::optional<Smallest> conclude() {
     Chronicle chronicle;
     const auto flaw = run_it(chronicle);
-    if (!flaw || interrupted()) return {};
+    if (!flaw || runner_.interrupted()) return {};
     const std::string toml = scenario::to_toml(tree_);
-    std::vector<std::string> story = chronicle.story(load_text(toml, file_, {}), flaw->version);
+    std::vector<std::string> story = chronicle.story(loaded(tree_), flaw->version);
     std::string end = sentence_of(flaw->text);
     if (!flaw->flaw.should.empty()) end += ' ' + sentence_of(flaw->flaw.should);
     std::istringstream lines(report::wrapped(end, 0, kStoryWidth));
@@ -276,16 +274,17 @@ class Shrinking {
     return Smallest{toml, std::move(story), runs_};
   }
 
+  runner::Runner& runner_;
   std::string file_;
+  std::string command_;  // of the program, as the shell gets it
   Table tree_;
   std::string kind_;     // of the flaw that must remain
   Version version_ = 0;  // the lost version; 0: the failure is another one
   std::uint32_t runs_ = 0;
-  std::uint32_t jobs_ = 1;
   std::string size_;
-  Stopwatch stopwatch_;
-  ProgressLine progress_{true};
-  std::chrono::steady_clock::time_point end_ = std::chrono::steady_clock::time_point::max();
+  runner::Stopwatch stopwatch_;
+  runner::ProgressLine progress_;
+  runner::TimeLimit limit_;  // even a small run may take minutes if its nodes never stop sending
 };
 
 }  // namespace
@@ -303,8 +302,9 @@ std::optional<measure::Finding> flaw_of(const Outcome& outcome) {
   return {};
 }
 
-std::optional<Smallest> smallest(const Scenario& scenario, std::optional<Duration> most) {
-  return Shrinking(scenario, most).run();
+std::optional<Smallest> shrink(runner::Runner& runner, const Scenario& scenario, runner::Listener& listener,
+                               std::optional<Duration> most) {
+  return Shrinking(runner, scenario, listener, most).run();
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

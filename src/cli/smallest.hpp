@@ -9,9 +9,10 @@
 #include <vector>
 
 #include "measure/outcome.hpp"
+#include "cli/measure.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 
 struct Smallest {
   std::string toml;                ///< the scenario
@@ -26,6 +27,8 @@ std::optional<measure::Finding> flaw_of(const measure::Outcome& outcome);
 /// Makes a scenario smaller as long as it fails in the same way: a program makes the same mistake, or a
 /// version is lost. Stops after `most`, even if a smaller one may exist. Returns nothing if the scenario does
 /// not fail, or if interrupted.
-std::optional<Smallest> smallest(const scenario::Scenario& scenario, std::optional<Duration> most = {});
+std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
+                               runner::Listener& listener = runner::nobody(),
+                               std::optional<Duration> most = {});
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::questions

@@ -28,11 +28,11 @@ std::vector<verdict::Change> changes_between(const report::Row& one, const repor
     const report::Row& older = one.method < other.method ? one : other;
     const scenario::Scenario& scenario = older.result.scenario;
     const bool loses = measure::summarize(older.result.outcome).lost > 0;
-    verdict::keep_comparable(
-        before, {older.method, !scenario.programs.command.empty(), kills_nodes(rules_of(scenario)), loses});
+    verdict::keep_comparable(before, {older.method, !scenario.programs.command.empty(),
+                                      questions::kills_nodes(questions::rules_of(scenario)), loses});
   }
-  return changes_since(before, rules_of(one.result.scenario), other.result,
-                       error / static_cast<double>(verdict::count_changes(before)));
+  return questions::changes_since(before, questions::rules_of(one.result.scenario), other.result,
+                                  error / static_cast<double>(verdict::count_changes(before)));
 }
 
 /// The subject of the first change for the better: it would be worse in the other direction. Fewer

@@ -10,19 +10,20 @@
 
 #include "base/units.hpp"
 #include "cli/annotate.hpp"
-#include "cli/determinism.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/measure.hpp"
 #include "cli/print.hpp"
-#include "cli/progress.hpp"
 #include "cli/recorded.hpp"
 #include "cli/spreading.hpp"
-#include "cli/tracing.hpp"
-#include "cli/worlds.hpp"
 #include "report/report.hpp"
 #include "report/test_suite.hpp"
+#include "cli/determinism.hpp"
+#include "cli/interrupt.hpp"
+#include "cli/local.hpp"
+#include "cli/progress.hpp"
 #include "runner/repeat.hpp"
+#include "cli/measure.hpp"
+#include "cli/tracing.hpp"
+#include "cli/worlds.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -50,7 +51,7 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
 /// Whether an expectation on single runs, such as `converged`, passed in the only simulated run.
 bool may_be_luck(const report::Result& result) {
   return result.judgement.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
-         world_named(result.scenario.world).deterministic &&
+         runner::world_named(result.scenario.world).deterministic &&
          verdict::count_rates(result.scenario) < result.scenario.expectations.size();
 }
 
@@ -66,9 +67,9 @@ class Suite {
     bool ended = false;
     for (const scenario::Scenario& scenario : scenarios_) {
       ended ? leave_out(scenario, "") : run_guarded(scenario);
-      ended |= interrupted() || (options_.fail_fast && exit_code_ != kPass);
+      ended |= runner::interrupted() || (options_.fail_fast && exit_code_ != kPass);
     }
-    if (interrupted()) exit_code_ = kInterrupted;
+    if (runner::interrupted()) exit_code_ = kInterrupted;
     if ((all_.several || options_.quiet) && !all_.results.empty())
       options_.outputs.say("\n" + report::summary_table(all_.results, options_.outputs.style()));
     const auto text = [&](std::size_t format) {
@@ -94,10 +95,9 @@ class Suite {
 
   void run_one(const scenario::Scenario& scenario) {
     options_.outputs.say_line(options_in_force(scenario, options_));
-    const std::uint32_t jobs = jobs_in_force(scenario, options_);
-    std::optional<Progress> progress(std::in_place, !options_.quiet, options_.timeout,
-                                     options_.repeat.value_or(1));
-    runner::Runs merged = measure_all(scenario, jobs, *progress);
+    std::optional<runner::Progress> progress(std::in_place, progress_line(options_.quiet), options_.timeout,
+                                             options_.repeat.value_or(1));
+    runner::Runs merged = measure_all(scenario, *progress);
     progress.reset();
     if (merged.outcome) {
       all_.results.push_back(
@@ -112,33 +112,38 @@ class Suite {
     return recorded_.outcome && !all_.results.empty() ? page_of(all_.results.front(), recorded_) : "";
   }
 
-  /// The runs of one scenario, merged.
-  runner::Runs measure_all(const scenario::Scenario& scenario, std::uint32_t jobs, runner::Watch& watch) {
-    const World& world = world_named(scenario.world);
+  /// Adds to each run what the options ask for: a page, a curve, a trace, a second run.
+  runner::Run with_extras(const runner::Run& world, const scenario::Scenario& scenario) {
     const std::uint32_t asked = options_.repeat.value_or(1);
-    runner::Run run = noting_facts(options_.page ? run_on_a_page : world.run, scenario, asked);
-    spreading_.clear();
+    runner::Run run = options_.page ? runner::noting_facts(run_on_a_page, scenario, asked) : world;
     if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
     if (options_.wants_page()) run = recording(run, scenario.seed, recorded_);
-    File trace(nullptr, &std::fclose);
     if (options_.outputs.has_trace()) {
-      trace = options_.outputs.open_trace();
+      trace_ = options_.outputs.open_trace();
       const auto first_seed = asked > 1 || options_.until_sure ? std::optional(scenario.seed) : std::nullopt;
-      run = traced(run, {trace.get(), options_.outputs.trace_name()}, first_seed);
+      run = runner::traced(run, {trace_.get(), options_.outputs.trace_name()}, first_seed);
     }
-    if (options_.check_determinism) run = checked(run, world.run);
-    const bool is_cheap = world.deterministic && trace == nullptr && !options_.check_determinism;
-    const bool adds =
-        !options_.repeat && (is_cheap || options_.until_sure) && verdict::count_rates(scenario) > 0;
-    if (!adds) return runner::run_all(scenario, asked, jobs, run, watch);
-    const std::uint64_t most = kMostMessagesOfAll / scenarios_.size();
-    const runner::Enough enough = [&](const measure::Outcome& merged) {
-      return (!options_.until_sure && merged.messages.sent >= most) ||
-             verdict::rates_decided(scenario, merged, rates_);
-    };
-    const std::uint32_t runs =
-        options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
-    return runner::run_all(scenario, runs, jobs, run, watch, enough);
+    return options_.check_determinism ? runner::checked(run, world) : run;
+  }
+
+  /// The runs of one scenario, merged.
+  runner::Runs measure_all(const scenario::Scenario& scenario, runner::Watch& watch) {
+    runner::Job job = {.scenario = scenario,
+                       .runs = options_.repeat.value_or(1),
+                       .with_events = options_.outputs.has_trace() || options_.check_determinism,
+                       .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
+    const bool is_cheap = runner::world_named(scenario.world).deterministic && !job.with_events;
+    if (!options_.repeat && (is_cheap || options_.until_sure) && verdict::count_rates(scenario) > 0) {
+      job.most_runs = options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
+      job.enough = [&](const measure::Outcome& merged) {
+        return (!options_.until_sure && merged.messages.sent >= kMostMessagesOfAll / scenarios_.size()) ||
+               verdict::rates_decided(scenario, merged, rates_);
+      };
+    }
+    spreading_.clear();
+    runner::Runs merged = runner_.run(job, watch);
+    trace_.reset();
+    return merged;
   }
 
   void conclude(report::Result& result) {
@@ -147,7 +152,7 @@ class Suite {
     if (!options_.quiet) options_.outputs.say(report::to_text(result, options_.outputs.style()));
     if (!options_.quiet && !options_.repeat && may_be_luck(result))
       options_.outputs.say_line("This was one run, and other seeds may fail. To try them, add --repeat 50.");
-    const bool stopped = interrupted() && result.outcome.interrupted;
+    const bool stopped = runner::interrupted() && result.outcome.interrupted;
     end(result.scenario, stopped ? kInterrupted : exit_code_of(result.judgement));
   }
 
@@ -163,7 +168,10 @@ class Suite {
 
   const std::vector<scenario::Scenario>& scenarios_;
   const RunOptions& options_;
-  std::size_t rates_ = 0;  // expectations on rates in all scenarios
+  runner::LocalRunner runner_{options_.outputs.has_trace() ? 1 : options_.jobs,
+                              progress_line(options_.quiet)};
+  File trace_{nullptr, &std::fclose};  // of the current scenario
+  std::size_t rates_ = 0;              // expectations on rates in all scenarios
   report::Results all_;
   std::vector<std::string> to_repeat_;
   Recorded recorded_;
@@ -184,12 +192,11 @@ std::string options_in_force(const scenario::Scenario& scenario, const RunOption
   return line;
 }
 
-std::uint32_t jobs_in_force(const scenario::Scenario& scenario, const RunOptions& options) {
-  const bool has_trace = options.outputs.has_trace();
-  return jobs_for(scenario, has_trace ? 1 : options.jobs,
-                  {.runs = options.repeat.value_or(1),
-                   .with_events = has_trace || options.check_determinism,
-                   .quiet = options.quiet});
+void check_that_it_fits(const scenario::Scenario& scenario, const RunOptions& options) {
+  runner::jobs_for(scenario, 1,
+                   {.runs = options.repeat.value_or(1),
+                    .with_events = options.outputs.has_trace() || options.check_determinism,
+                    .listener = &progress_line(options.quiet)});
 }
 
 int run_suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options) {

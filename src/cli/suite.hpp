@@ -37,8 +37,8 @@ struct RunOptions {
 /// One line that names a scenario, its seed, and every option that affects the result.
 std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options);
 
-/// How many runs of the scenario go in parallel. Throws CannotRun if a simulation does not fit in memory.
-std::uint32_t jobs_in_force(const scenario::Scenario& scenario, const RunOptions& options);
+/// For dry runs: throws CannotRun if a simulation does not fit in memory.
+void check_that_it_fits(const scenario::Scenario& scenario, const RunOptions& options);
 
 /// Runs scenarios one after the other, prints and writes the results, and returns the exit code. If one
 /// throws, the others still run.

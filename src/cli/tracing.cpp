@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "cli/listening.hpp"
 #include "report/trace.hpp"
+#include "cli/listening.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 namespace {
 
 /// Ends a run whose trace cannot be written.
@@ -20,8 +20,8 @@ class Tracing final : public Listening {
   report::TraceWriter& writer_;
 };
 
-measure::Outcome run_tracing(const runner::Run& run, const scenario::Scenario& scenario,
-                             run::Observer& observer, report::TraceWriter& writer) {
+measure::Outcome run_tracing(const Run& run, const scenario::Scenario& scenario, run::Observer& observer,
+                             report::TraceWriter& writer) {
   Tracing tracing(observer, writer);
   try {
     return run(scenario, tracing);
@@ -33,7 +33,7 @@ measure::Outcome run_tracing(const runner::Run& run, const scenario::Scenario& s
 
 }  // namespace
 
-runner::Run traced(runner::Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
+Run traced(Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
   return [run = std::move(run), trace = std::move(trace), first_seed](const scenario::Scenario& scenario,
                                                                       run::Observer& observer) {
     std::optional<std::uint32_t> number;
@@ -45,4 +45,4 @@ runner::Run traced(runner::Run run, TraceFile trace, std::optional<std::uint64_t
   };
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -10,7 +10,7 @@
 #include "measure/event.hpp"
 #include "runner/repeat.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
 /// Where a trace goes.
 struct TraceFile {
@@ -21,6 +21,6 @@ struct TraceFile {
 /// Wraps `run` to append its events to `trace`. Runs must not go in parallel. `first_seed` is the seed of run
 /// 0, if there are several runs. If a run throws, the events before that are written too. If the trace cannot
 /// be written, the run ends early and throws CannotRun.
-runner::Run traced(runner::Run run, TraceFile trace, std::optional<std::uint64_t> first_seed);
+Run traced(Run run, TraceFile trace, std::optional<std::uint64_t> first_seed);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::runner

@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "cli/load.hpp"
 #include "runner/at_once.hpp"
+#include "cli/load_text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -100,7 +101,7 @@ std::vector<Scenario> load(const std::vector<std::string>& paths, const Override
 
 std::vector<Variant> variants_of_text(const std::string& text, const std::string& file,
                                       const std::vector<Settings>& rows) {
-  const ReadRow read = [&](const Settings& row) { return load_text(text, file, with_row({}, row)); };
+  const ReadRow read = [&](const Settings& row) { return runner::load_text(text, file, with_row({}, row)); };
   return read_rows(read, rows);
 }
 

@@ -11,6 +11,7 @@
 
 #include "cli/arguments.hpp"
 #include "cli/vary.hpp"
+#include "cli/variant.hpp"
 #include "report/comparison.hpp"
 #include "scenario/scenario.hpp"
 
@@ -37,10 +38,7 @@ struct GridOptions {
   std::vector<Settings> rows() const;
 };
 
-struct Variant {
-  Settings settings;  ///< the settings that vary
-  scenario::Scenario scenario;
-};
+using questions::Variant;
 
 /// Every scenario of `paths` with every row of settings, file by file, with `overrides` on top. All of them
 /// get the seed of the first, so that they share random numbers, unless the settings vary the seed. Throws

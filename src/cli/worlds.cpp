@@ -1,24 +1,27 @@
 #include "cli/worlds.hpp"
 
+#include <fmt/format.h>
+
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "base/units.hpp"
 #include "live/cluster.hpp"
 #include "programs/programs.hpp"
 #include "sim/simulation.hpp"
 
-namespace hearsay::cli {
-const std::vector<World>& worlds() {
-  static const std::vector<World> table = {
+namespace hearsay::runner {
+const std::vector<WorldKind>& worlds() {
+  static const std::vector<WorldKind> table = {
       {.name = "live", .run = live::run, .deterministic = false},
       {.name = "sim", .run = sim::run, .deterministic = true},
   };
   return table;
 }
 
-const World& world_named(std::string_view name) {
-  static const World of_programs = {.name = "processes", .run = programs::run, .deterministic = false};
+const WorldKind& world_named(std::string_view name) {
+  static const WorldKind of_programs = {.name = "processes", .run = programs::run, .deterministic = false};
   if (name == of_programs.name) return of_programs;
-  for (const World& world : worlds())
+  for (const WorldKind& world : worlds())
     if (world.name == name) return world;
   HEARSAY_CHECK(false, "no such world: " + std::string(name));
 }
@@ -39,4 +42,30 @@ void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs) 
   }
 }
 
-}  // namespace hearsay::cli
+namespace {
+
+bool may_have_virtual_time(const scenario::Scenario& scenario) {
+  return !scenario.programs.command.empty() && scenario.programs.time != "real";
+}
+
+}  // namespace
+
+std::string real_time_notice(const std::vector<const scenario::Scenario*>& scenarios, std::uint32_t runs) {
+  constexpr std::uint64_t kFew = 50;
+  Duration longest = 0;
+  std::uint64_t of_programs = 0;
+  for (const scenario::Scenario* scenario : scenarios) {
+    if (world_named(scenario->world).deterministic) continue;
+    if (may_have_virtual_time(*scenario))
+      of_programs += runs;
+    else
+      longest += scenario::last_deadline(*scenario) * runs;
+  }
+  if (of_programs > kFew)
+    return fmt::format("this runs the program up to {} times, about 100 times a minute\n", of_programs);
+  if (longest == 0) return "";
+  const Duration seconds = (longest + kSecond - 1) / kSecond;
+  return fmt::format("in real time: this takes up to {}\n", format_duration(seconds * kSecond));
+}
+
+}  // namespace hearsay::runner

@@ -3,26 +3,27 @@
 // The worlds in which a scenario can run. Each has one line in the table of worlds.cpp.
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
-#include "cli/fit.hpp"
 #include "measure/outcome.hpp"
 #include "run/observer.hpp"
+#include "cli/fit.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::runner {
 
-struct World {
+struct WorldKind {
   std::string_view name;
   measure::Outcome (*run)(const scenario::Scenario& scenario, run::Observer& observer);
   bool deterministic;  ///< one scenario and seed always give one trace, and its digest
 };
 
-const std::vector<World>& worlds();
+const std::vector<WorldKind>& worlds();
 
 /// The world of this name: one of the table, or "processes", which runs all scenarios with [nodes].
-const World& world_named(std::string_view name);
+const WorldKind& world_named(std::string_view name);
 
 /// Returns how many runs of a scenario may go in parallel: at most `jobs`. They must fit in memory, and must
 /// not change each other's results. For a simulation, this calls `runs_that_fit`, which may throw CannotRun.
@@ -31,4 +32,7 @@ std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, F
 /// For dry runs: throws CannotRun, with the name of the file, if `runs` runs do not fit in memory.
 void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs);
 
-}  // namespace hearsay::cli
+/// A notice of how long the scenarios in real time will take. Empty if there is none.
+std::string real_time_notice(const std::vector<const scenario::Scenario*>& scenarios, std::uint32_t runs);
+
+}  // namespace hearsay::runner

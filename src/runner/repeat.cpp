@@ -22,10 +22,10 @@ struct End {
   bool well() const { return outcome && !outcome->interrupted; }
 };
 
-class Runner {
+class Repeater {
  public:
-  Runner(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
-         Watch& watch, const Enough& enough)
+  Repeater(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
+           Watch& watch, const Enough& enough)
       : scenario_(scenario),
         jobs_(std::min(jobs, repeat)),
         run_(run),
@@ -127,7 +127,7 @@ class Runner {
 
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
              Watch& watch, const Enough& enough) {
-  return Runner(scenario, repeat, jobs, run, watch, enough).all();
+  return Repeater(scenario, repeat, jobs, run, watch, enough).all();
 }
 
 }  // namespace hearsay::runner

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/check.hpp"
-#include "cli/worlds.hpp"
 #include "measure/event_digest.hpp"
+#include "cli/worlds.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {
@@ -34,12 +34,12 @@ Teller learnings(NodeId count, NodeId last) {
 }
 
 TEST(FirstDifference, OfTheSameEventsIsNone) {
-  EXPECT_FALSE(first_difference({}, learnings(0, 0), learnings(0, 0)));
-  EXPECT_FALSE(first_difference({}, learnings(1'000, 7), learnings(1'000, 7)));
+  EXPECT_FALSE(runner::first_difference({}, learnings(0, 0), learnings(0, 0)));
+  EXPECT_FALSE(runner::first_difference({}, learnings(1'000, 7), learnings(1'000, 7)));
 }
 
 TEST(FirstDifference, IsShownWithBothLines) {
-  const auto difference = first_difference({}, learnings(1'000, 7), learnings(1'000, 8));
+  const auto difference = runner::first_difference({}, learnings(1'000, 7), learnings(1'000, 8));
   ASSERT_TRUE(difference);
   EXPECT_EQ(difference->line, 1'000U);
   EXPECT_EQ(difference->first,
@@ -49,11 +49,11 @@ TEST(FirstDifference, IsShownWithBothLines) {
 }
 
 TEST(FirstDifference, MayBeThatOneTraceHasEnded) {
-  const auto longer = first_difference({}, learnings(2, 1), learnings(1, 0));
+  const auto longer = runner::first_difference({}, learnings(2, 1), learnings(1, 0));
   ASSERT_TRUE(longer);
   EXPECT_EQ(longer->line, 2U);
   EXPECT_EQ(longer->second, "");
-  const auto shorter = first_difference({}, learnings(0, 0), learnings(1, 0));
+  const auto shorter = runner::first_difference({}, learnings(0, 0), learnings(1, 0));
   ASSERT_TRUE(shorter);
   EXPECT_EQ(shorter->line, 1U);
   EXPECT_EQ(shorter->first, "");
@@ -65,7 +65,7 @@ TEST(FirstDifference, OrderWithinAnInstantIsNone) {
       for (const NodeId node : {first, second}) sink.happened({.kind = Event::Kind::learn, .to = node});
     };
   };
-  EXPECT_FALSE(first_difference({}, pair(1, 2), pair(2, 1)));
+  EXPECT_FALSE(runner::first_difference({}, pair(1, 2), pair(2, 1)));
 }
 
 /// A fake world. Each run reports the next planned list of events.
@@ -100,7 +100,7 @@ measure::Outcome check(Planned& world) {
   scenario::Scenario scenario;
   scenario.seed = 7;
   run::Observer observer;
-  return checked(world.run(), world.run())(scenario, observer);
+  return runner::checked(world.run(), world.run())(scenario, observer);
 }
 
 const Teller kOne = learnings(3, 8);
@@ -149,7 +149,7 @@ TEST(Checked, WhatIsInterruptedIsNotCompared) {
 TEST(CheckDeterminism, PassesInEveryDeterministicWorldAndIsRefusedInOthers) {
   const Folder folder;
   const std::string file = folder.write("it.toml", quick());
-  for (const World& world : worlds()) {
+  for (const runner::WorldKind& world : runner::worlds()) {
     const Ended ended =
         hearsay({"run", file, "--world", std::string(world.name), "--repeat", "3", "--check-determinism"});
     EXPECT_EQ(ended.exit_code, world.deterministic ? 0 : 64) << world.name << ended.out << ended.err;

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "cli/load.hpp"
+#include "cli/load_text.hpp"
 #include "tests/cli/process.hpp"
 #include "tests/support/bad_faults.hpp"
 
@@ -45,7 +45,7 @@ bool takes_fault(std::string_view kind, const std::string& nodes) {
   for (const auto& [key, value] : testing::needed_lines().at(kind))
     text += fmt::format("{} = {}\n", key, value);
   try {
-    load_text(text, "it.toml", {});
+    runner::load_text(text, "it.toml", {});
     return true;
   } catch (const InputError&) {
     return false;
@@ -54,7 +54,7 @@ bool takes_fault(std::string_view kind, const std::string& nodes) {
 
 TEST(ListedFaults, NameExactlyTheWorldsThatTakeThem) {
   const std::string printed = hearsay({"list", "faults"}, {.environment = {"COLUMNS=1000"}}).out;
-  for (const scenario::FaultKind& kind : known().faults) {
+  for (const scenario::FaultKind& kind : runner::known().faults) {
     const Declaration& fault = kind.declaration;
     std::string worlds = takes_fault(fault.name, "world = 'sim'") ? "sim" : "";
     if (takes_fault(fault.name, "world = 'live'")) worlds += ", live";

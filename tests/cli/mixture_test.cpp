@@ -8,7 +8,7 @@
 #include <string>
 
 #include "cli/ladder.hpp"
-#include "cli/load.hpp"
+#include "cli/load_text.hpp"
 #include "scenario/scenario.hpp"
 #include "tests/support/build.hpp"
 
@@ -16,9 +16,9 @@ namespace hearsay::cli {
 namespace {
 
 scenario::Scenario mixed(bool crash, std::uint64_t seed) {
-  const std::vector<Rung> rungs = ladder(crash, seed);
-  const auto rung = std::ranges::find(rungs, kMixed, &Rung::name);
-  return load_text(scenario_of(*rung, "./my-node", "broadcast", seed), "mixed.toml", {});
+  const std::vector<questions::Rung> rungs = questions::ladder(crash, seed);
+  const auto rung = std::ranges::find(rungs, questions::kMixed, &questions::Rung::name);
+  return runner::load_text(questions::scenario_of(*rung, "./my-node", "broadcast", seed), "mixed.toml", {});
 }
 
 // A fault that never heals would make a correct program fail.

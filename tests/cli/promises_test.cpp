@@ -15,7 +15,7 @@
 
 #include "base/errors.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/load.hpp"
+#include "cli/load_text.hpp"
 #include "scenario/reader.hpp"
 #include "tests/cli/process.hpp"
 
@@ -80,7 +80,7 @@ TEST(Promises, ScenarioKeys) {
   for (const auto& table : tables.items()) {
     const auto problems = [&](const std::string& key) -> std::string {
       try {
-        scenario::read_text(table.key() + "\n" + key + " = 1\n", "it.toml", known());
+        scenario::read_text(table.key() + "\n" + key + " = 1\n", "it.toml", runner::known());
       } catch (const InputError& error) {
         return error.what();
       }

@@ -282,9 +282,9 @@ TEST_F(Sweep, ATerminalSeesHowFarItIs) {
 }
 
 TEST(ProgressLine, SaysHowLongTheRestTakesInTwoUnits) {
-  EXPECT_EQ(in_words(0.2), "1 s");
-  EXPECT_EQ(in_words(61.2), "1 min 2 s");
-  EXPECT_EQ(in_words(7322), "2 h 2 min");
+  EXPECT_EQ(runner::in_words(0.2), "1 s");
+  EXPECT_EQ(runner::in_words(61.2), "1 min 2 s");
+  EXPECT_EQ(runner::in_words(7322), "2 h 2 min");
 }
 
 }  // namespace

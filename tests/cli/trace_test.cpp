@@ -88,7 +88,7 @@ TEST_P(TraceOf, HasRunAfterRun) {
 
 std::vector<std::string> names_of_worlds() {
   std::vector<std::string> names;
-  for (const World& world : worlds()) names.emplace_back(world.name);
+  for (const runner::WorldKind& world : runner::worlds()) names.emplace_back(world.name);
   return names;
 }
 

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/load.hpp"
 #include "live/cluster.hpp"
 #include "measure/outcome.hpp"
+#include "cli/load_text.hpp"
 
 namespace hearsay::bench {
 namespace {
@@ -26,7 +26,7 @@ fault = [{{ name = "constant", kind = "delay", delay = "{}us" }}]
 
 void measure_one(Duration delay) {
   run::Observer nobody;
-  const scenario::Scenario scenario = cli::load_text(fmt::format(kOneMessageAVersion, delay), "delay", {});
+  const scenario::Scenario scenario = runner::load_text(fmt::format(kOneMessageAVersion, delay), "delay", {});
   const measure::Summary summary = measure::summarize(live::run(scenario, nobody));
   std::vector<double> excess;
   for (const double share : {0.5, 0.99, 1.0})

@@ -11,6 +11,7 @@
 #include "live/cluster.hpp"
 #include "report/figures.hpp"
 #include "report/table.hpp"
+#include "cli/load_text.hpp"
 #include "tools/study/pair.hpp"
 
 namespace hearsay::study {
@@ -86,7 +87,8 @@ void print_idle() {
       "cluster.nodes = 1\ngossip.rounds = 0\n"
       "publish = { versions = 200, interval = \"5ms\", deadline = \"1s\" }\n";
   run::Observer nobody;
-  const measure::Summary summary = measure::summarize(live::run(cli::load_text(kIdle, "idle", {}), nobody));
+  const measure::Summary summary =
+      measure::summarize(live::run(runner::load_text(kIdle, "idle", {}), nobody));
   fmt::print("live's own cost of a message, idle: p50 {:.2f} ms, p99 {:.2f} ms\n",
              milliseconds(measure::quantile(summary.latencies, 0.5)),
              milliseconds(measure::quantile(summary.latencies, 0.99)));

@@ -6,10 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "cli/load.hpp"
-#include "cli/measure.hpp"
 #include "cli/print.hpp"
 #include "runner/at_once.hpp"
+#include "cli/load_text.hpp"
+#include "cli/local.hpp"
+#include "cli/measure.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/change.hpp"
 
@@ -107,7 +108,8 @@ constexpr Planted kPlanted[] = {
 };
 
 measure::Outcome outcome_of(const scenario::Scenario& scenario, std::uint32_t runs, std::uint32_t jobs) {
-  return cli::measure(scenario, runs, jobs, true).value();
+  runner::LocalRunner local(jobs);
+  return runner::run_merged(local, scenario, runs).value();
 }
 
 std::vector<std::string> worse(const scenario::Scenario& before, const measure::Outcome& then,
@@ -124,7 +126,7 @@ std::vector<std::string> worse(const scenario::Scenario& before, const measure::
 bool errs_no_more(std::uint32_t checks) {
   constexpr std::uint32_t kRuns = 60;
   constexpr double kError = 100 * verdict::kFalseAlarm;
-  scenario::Scenario scenario = cli::load_text(kSmall, "small.toml", {});
+  scenario::Scenario scenario = runner::load_text(kSmall, "small.toml", {});
   std::vector<char> alarms(checks);
   runner::for_each_at_once(checks, 1, [&](std::size_t check) {
     scenario::Scenario before = scenario;
@@ -143,11 +145,11 @@ bool errs_no_more(std::uint32_t checks) {
 }
 
 bool finds_what_is_worse(std::uint32_t runs) {
-  const scenario::Scenario before = cli::load_text(kCluster, "cluster.toml", {});
+  const scenario::Scenario before = runner::load_text(kCluster, "cluster.toml", {});
   const measure::Outcome then = outcome_of(before, runs, runner::processors());
   bool right = true;
   for (const auto& [setting, is_worse] : kPlanted) {
-    const scenario::Scenario now = cli::load_text(kCluster, "cluster.toml", {setting});
+    const scenario::Scenario now = runner::load_text(kCluster, "cluster.toml", {setting});
     const std::vector<std::string> found =
         worse(before, then, now, outcome_of(now, runs, runner::processors()), verdict::kFalseAlarm);
     const bool wrong = found.empty() == is_worse;

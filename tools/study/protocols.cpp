@@ -5,13 +5,11 @@
 #include <algorithm>
 #include <string>
 
-#include "cli/load.hpp"
 #include "cli/print.hpp"
 #include "protocol/protocols.hpp"
 #include "report/table.hpp"
-#include "runner/at_once.hpp"
-#include "runner/repeat.hpp"
-#include "sim/simulation.hpp"
+#include "cli/load_text.hpp"
+#include "cli/local.hpp"
 
 namespace hearsay::study {
 namespace {
@@ -21,14 +19,14 @@ constexpr int kLosses[] = {0, 10, 30, 50};  // percent
 /// Runs of one version each, merged.
 measure::Outcome outcome_of(std::string_view protocol, NodeId nodes, int loss) {
   const scenario::Scenario scenario =
-      cli::load_text(fmt::format("world = \"sim\"\ncluster.nodes = {}\ngossip.protocol = \"{}\"\n"
-                                 "publish = {{ versions = 1, deadline = \"60s\" }}\n"
-                                 "[[fault]]\nname = \"loss\"\nkind = \"drop\"\nprobability = \"{}%\"\n",
-                                 nodes, protocol, loss),
-                     "cluster.toml", {});
+      runner::load_text(fmt::format("world = \"sim\"\ncluster.nodes = {}\ngossip.protocol = \"{}\"\n"
+                                    "publish = {{ versions = 1, deadline = \"60s\" }}\n"
+                                    "[[fault]]\nname = \"loss\"\nkind = \"drop\"\nprobability = \"{}%\"\n",
+                                    nodes, protocol, loss),
+                        "cluster.toml", {});
   const auto runs = std::clamp<std::uint32_t>(200'000 / nodes, 20, 200);
-  runner::Watch watch;
-  return *runner::run_all(scenario, runs, runner::processors(), sim::run, watch).outcome;
+  runner::LocalRunner local;
+  return runner::run_merged(local, scenario, runs).value();
 }
 
 std::string seconds(const std::optional<Duration>& latency) {

@@ -8,10 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "cli/limit_search.hpp"
-#include "cli/load.hpp"
 #include "cli/print.hpp"
+#include "cli/variants.hpp"
 #include "cli/vary.hpp"
+#include "cli/limit_search.hpp"
+#include "cli/load_text.hpp"
+#include "cli/local.hpp"
 #include "theory/commit_chance.hpp"
 
 namespace hearsay::study {
@@ -32,7 +34,7 @@ const std::string kFiftyNodes =
 
 /// The loss, in percent, up to which 99 % of the versions among 50 nodes commit.
 double exact_breaking_point() {
-  scenario::Scenario scenario = cli::load_text(kFiftyNodes, "cluster.toml", {});
+  scenario::Scenario scenario = runner::load_text(kFiftyNodes, "cluster.toml", {});
   double holds = 0;
   double fails = 0.9;
   while (fails - holds > 1e-9) {
@@ -70,13 +72,15 @@ double processor_seconds() {
 std::vector<std::optional<std::pair<double, double>>> search_along(const Curve& curve,
                                                                    std::uint32_t searches) {
   constexpr std::uint64_t kSeeds = 10'000'000'000;
+  runner::LocalRunner local;
   const cli::Axis axis = cli::parse_axis(curve.vary);
-  std::vector<cli::Variant> rows = cli::variants_of_text(curve.scenario, "cluster.toml", cli::grid({axis}));
+  std::vector<questions::Variant> rows =
+      cli::variants_of_text(curve.scenario, "cluster.toml", cli::grid({axis}));
   std::vector<std::optional<std::pair<double, double>>> all;
   for (std::uint32_t i = 0; i < searches; ++i) {
-    for (cli::Variant& row : rows) row.scenario.seed = 1 + i * kSeeds;
+    for (questions::Variant& row : rows) row.scenario.seed = 1 + i * kSeeds;
     const report::Limit limit =
-        cli::search_limit(axis.key, rows, {.until = curve.until, .quiet = true, .next_fanout = false});
+        questions::search_limit(local, axis.key, rows, {.until = curve.until, .next_fanout = false});
     const auto found = report::breaking(limit.rows);
     all.emplace_back();
     if (found) all.back() = std::minmax({std::stod(found->holds), std::stod(found->fails)});

@@ -12,14 +12,15 @@
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/measure.hpp"
 #include "cli/print.hpp"
 #include "cli/rows.hpp"
 #include "cli/variants.hpp"
-#include "cli/worlds.hpp"
 #include "report/comparison.hpp"
+#include "cli/interrupt.hpp"
+#include "cli/local.hpp"
 #include "runner/repeat.hpp"
+#include "cli/measure.hpp"
+#include "cli/worlds.hpp"
 #include "theory/commit_chance.hpp"
 #include "verdict/verdict.hpp"
 
@@ -50,12 +51,13 @@ std::string command_of(const CompareOptions& options) {
 }
 
 /// How many runs each row gets by default: as many as take some seconds in all. In real time, one.
-std::uint32_t runs_for(const scenario::Scenario& scenario, std::size_t rows, bool quiet) {
+std::uint32_t runs_for(runner::Runner& runner, const scenario::Scenario& scenario, std::size_t rows,
+                       bool quiet) {
   constexpr std::uint64_t kMessages = 20'000'000;
   constexpr std::uint64_t kMostOfARow = 1'000;
-  const World& world = world_named(scenario.world);
+  const runner::WorldKind& world = runner::world_named(scenario.world);
   if (!world.deterministic) return 1;
-  const auto once = measure(scenario, 1, 1, quiet, "a first run");
+  const auto once = runner::run_merged(runner, scenario, 1, progress_line(quiet), "a first run");
   if (!once) return 1;
   const std::uint64_t messages = std::max<std::uint64_t>(once->messages.sent, 1);
   return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(kMessages / (messages * rows), 1, kMostOfARow));
@@ -69,9 +71,10 @@ class Comparing {
   }
 
   int run() {
-    runs_ = options_.repeat ? *options_.repeat
-                            : runs_for(variants_[reference_].scenario, variants_.size(), options_.quiet);
-    if (interrupted()) exit_code_ = kInterrupted;
+    runs_ = options_.repeat
+                ? *options_.repeat
+                : runs_for(runner_, variants_[reference_].scenario, variants_.size(), options_.quiet);
+    if (runner::interrupted()) exit_code_ = kInterrupted;
     for (const Variant& variant : variants_) {
       if (exit_code_ == kPass)
         measure_guarded(variant);
@@ -94,13 +97,13 @@ class Comparing {
       leave_out(variant, thrown.why);
       exit_code_ = thrown.exit_code;
     }
-    if (interrupted()) exit_code_ = kInterrupted;
+    if (runner::interrupted()) exit_code_ = kInterrupted;
   }
 
   void measure(const Variant& variant) {
     const std::string row = fmt::format(
         "row {} of {}", comparison_.rows.size() + comparison_.missing.size() + 1, variants_.size());
-    auto outcome = cli::measure(variant.scenario, runs_, options_.jobs, options_.quiet, row);
+    auto outcome = runner::run_merged(runner_, variant.scenario, runs_, progress_line(options_.quiet), row);
     if (!outcome) return leave_out(variant, "");
     comparison_.rows.push_back(
         row_of(variant, *std::move(outcome), theory::commit_chance(variant.scenario), command_of(options_)));
@@ -111,6 +114,7 @@ class Comparing {
   }
 
   const CompareOptions& options_;
+  runner::LocalRunner runner_{options_.jobs, progress_line(options_.quiet)};
   const std::vector<Variant>& variants_;
   std::size_t reference_;
   std::uint32_t runs_ = 1;  // of each row
@@ -143,14 +147,15 @@ int compare(const CompareOptions& options) {
   check(all, options);
   const std::size_t reference = reference_of(all, options.rows.reference);
   for (const Variant& variant : all) tell_old_keys(variant.scenario);
-  catch_interrupts();
+  runner::catch_interrupts();
   options.rows.outputs.say_line(in_force(all, options));
   std::vector<const scenario::Scenario*> scenarios;
   scenarios.reserve(all.size());
   for (const Variant& variant : all) scenarios.push_back(&variant.scenario);
-  options.rows.outputs.say(real_time_notice(scenarios, options.repeat.value_or(1)));
+  options.rows.outputs.say(runner::real_time_notice(scenarios, options.repeat.value_or(1)));
   if (options.dry_run) {
-    for (const Variant& variant : all) check_that_it_fits(variant.scenario, options.repeat.value_or(1));
+    for (const Variant& variant : all)
+      runner::check_that_it_fits(variant.scenario, options.repeat.value_or(1));
     return kPass;
   }
   return Comparing(options, all, reference).run();

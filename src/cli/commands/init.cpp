@@ -13,11 +13,11 @@
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/ladder.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 #include "programs/programs.hpp"
+#include "cli/ladder.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -100,13 +100,14 @@ struct InitOptions {
 
 /// The scenario in which `hearsay try` tries a program.
 std::string text_for_program(const InitOptions& options) {
-  const std::vector<Rung> rungs = ladder(options.crash || options.rung == "crash", options.seed);
-  const auto rung = std::ranges::find(rungs, options.rung, &Rung::name);
+  const std::vector<questions::Rung> rungs =
+      questions::ladder(options.crash || options.rung == "crash", options.seed);
+  const auto rung = std::ranges::find(rungs, options.rung, &questions::Rung::name);
   const std::string command = checked_command(options.node);
   host::be_guarded();
   const programs::Found found = programs::try_out(command);
   if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
-  return scenario_of(*rung, command, found.workload, options.seed);
+  return questions::scenario_of(*rung, command, found.workload, options.seed);
 }
 
 void init(const InitOptions& options) {
@@ -138,7 +139,7 @@ void add_init(CLI::App& app, int&) {
       command.add_option("--node", options->node, "Write a scenario that runs this program, as `try` does")
           ->type_name("COMMAND");
   std::vector<std::string> rungs;
-  for (const Rung& rung : ladder(true, 1)) rungs.emplace_back(rung.name);
+  for (const questions::Rung& rung : questions::ladder(true, 1)) rungs.emplace_back(rung.name);
   command
       .add_option("--with", options->rung,
                   fmt::format("Which test of `try` to write: {}", fmt::join(rungs, ", ")))

@@ -12,14 +12,16 @@
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/limit_search.hpp"
-#include "cli/measure.hpp"
 #include "cli/old_options.hpp"
 #include "cli/output.hpp"
+#include "cli/print.hpp"
 #include "cli/variants.hpp"
+#include "cli/limit_search.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/limit.hpp"
+#include "cli/interrupt.hpp"
+#include "cli/local.hpp"
+#include "cli/worlds.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -29,7 +31,9 @@ struct LimitOptions {
   Overrides overrides;
   std::string vary;
   std::string loss;
-  SearchOptions search;
+  questions::SearchOptions search;
+  std::uint32_t jobs = runner::processors();
+  bool quiet = false;
   Outputs outputs;
   OldOptions old;
 };
@@ -80,20 +84,22 @@ int search(const LimitOptions& options) {
   const std::vector<Variant> rows = variants({options.path}, options.overrides, grid({axis}));
   if (rows.size() != axis.values.size()) throw InputError(options.path + ": limit takes one scenario");
   options.outputs.check(rows.front().scenario.files);
-  validate_search(rows, options.search);
+  questions::validate_search(rows, options.search);
   tell_old_keys(rows.front().scenario);
-  catch_interrupts();
+  runner::catch_interrupts();
   options.outputs.say_line(fmt::format("{}: seed {}, world {}, {} from {} to {}", options.path,
                                        rows.front().scenario.seed, rows.front().scenario.world,
                                        report::short_key(axis.key), rows.front().settings.front().value,
                                        rows.back().settings.front().value));
-  SearchOptions search = options.search;
+  questions::SearchOptions search = options.search;
   search.max_runs = options.old.max_runs.value_or(search.max_runs);
   search.few_runs = !rows.front().scenario.programs.command.empty();
   constexpr std::uint32_t kAboutRuns = 2'000;  // of the whole search
-  options.outputs.say(
-      real_time_notice({&rows.front().scenario}, search.few_runs ? kRunsOfASearch : kAboutRuns));
-  const report::Limit limit = search_limit(axis.key, rows, search);
+  options.outputs.say(runner::real_time_notice({&rows.front().scenario},
+                                               search.few_runs ? questions::kRunsOfASearch : kAboutRuns));
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
+  const report::Limit limit =
+      questions::search_limit(local, axis.key, rows, search, progress_line(options.quiet));
   options.outputs.say(report::to_text(limit, options.outputs.style()));
   if (!limit.interrupted) suggest_searches(rows.front().scenario, axis.key, options.outputs);
   options.outputs.say(what_would_help(limit, options));
@@ -124,9 +130,9 @@ void add_limit(CLI::App& app, int& exit_code) {
                   "The condition, on a rate or a latency; default: 'commit_rate >= 99%'")
       ->type_name("CONDITION");
   options->overrides.add_simulated_to(command);
-  add_jobs(command, options->search.jobs);
+  add_jobs(command, options->jobs);
   add_old_options(command, options->old);
-  command.add_flag("--quiet", options->search.quiet, "Do not show progress");
+  command.add_flag("--quiet", options->quiet, "Do not show progress");
   for (const report::LimitFormat& format : report::limit_formats())
     options->outputs.add_to(command, format.name, format.summary);
   command.callback([options, &exit_code] {

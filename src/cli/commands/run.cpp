@@ -8,12 +8,12 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/interrupt.hpp"
 #include "cli/recorded.hpp"
 #include "cli/suite.hpp"
 #include "cli/variants.hpp"
-#include "cli/worlds.hpp"
 #include "report/report.hpp"
+#include "cli/interrupt.hpp"
+#include "cli/worlds.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -27,7 +27,7 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
     throw InputError(fmt::format("--html works with one scenario, not with {}", scenarios.size()));
   std::vector<std::string> files;
   for (const scenario::Scenario& scenario : scenarios) {
-    if (options.check_determinism && !world_named(scenario.world).deterministic)
+    if (options.check_determinism && !runner::world_named(scenario.world).deterministic)
       throw InputError(fmt::format(
           "{}: --check-determinism only works in a simulation{}", scenario.file,
           scenario.programs.command.empty() ? "; add --world sim" : ", and programs cannot be simulated"));
@@ -49,11 +49,11 @@ int run(const RunOptions& options) {
   if (options.dry_run || options.old.plan) {
     for (const scenario::Scenario& scenario : scenarios) {
       options.outputs.say_line(options_in_force(scenario, options));
-      jobs_in_force(scenario, options);  // throws if the scenario does not fit in memory
+      check_that_it_fits(scenario, options);
     }
     return kPass;
   }
-  catch_interrupts();
+  runner::catch_interrupts();
   return run_suite(scenarios, options);
 }
 

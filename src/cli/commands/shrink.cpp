@@ -11,11 +11,12 @@
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/interrupt.hpp"
 #include "cli/load.hpp"
 #include "cli/print.hpp"
-#include "cli/smallest.hpp"
 #include "cli/variants.hpp"
+#include "cli/smallest.hpp"
+#include "cli/interrupt.hpp"
+#include "cli/local.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -28,9 +29,10 @@ struct ShrinkOptions {
 int shrink(const ShrinkOptions& options) {
   const std::vector<scenario::Scenario> scenarios = load({options.path}, options.overrides);
   if (scenarios.size() != 1) throw InputError(options.path + ": shrink takes one scenario");
-  catch_interrupts();
-  const std::optional<Smallest> found = smallest(scenarios.front());
-  if (interrupted()) return kInterrupted;
+  runner::catch_interrupts();
+  runner::LocalRunner local;
+  const auto found = questions::shrink(local, scenarios.front(), progress_line());
+  if (runner::interrupted()) return kInterrupted;
   if (!found) {
     const bool has_programs = !scenarios.front().programs.command.empty();
     complain(fmt::format("{}: {} with seed {}; shrink looks for nothing else\n", options.path,

@@ -18,22 +18,22 @@
 
 #include "base/errors.hpp"
 #include "cli/arguments.hpp"
-#include "cli/changes.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/load.hpp"
 #include "cli/print.hpp"
-#include "cli/progress.hpp"
 #include "cli/rows.hpp"
 #include "cli/stored.hpp"
 #include "cli/variants.hpp"
-#include "cli/worlds.hpp"
+#include "cli/changes.hpp"
+#include "cli/interrupt.hpp"
+#include "cli/load_text.hpp"
+#include "cli/local.hpp"
+#include "cli/progress.hpp"
 #include "runner/rows.hpp"
+#include "cli/worlds.hpp"
 #include "scenario/reader.hpp"
 #include "store/checksum.hpp"
 #include "store/store.hpp"
 #include "theory/commit_chance.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -94,13 +94,14 @@ std::string unknown_program(const std::vector<Variant>& rows, const SweepOptions
 
 store::Plan plan_of(const SweepOptions& options, const std::string& program,
                     const std::vector<Variant>& rows) {
-  store::Plan plan{.program = program,
-                   .command = command_of(options),
-                   .file = options.path,
-                   .scenario = checksum_of_programs(rows) +
-                               scenario::text_in_force(options.path, known(), options.overrides.settings()),
-                   .repeat = options.repeat.value_or(1),
-                   .rows = {}};
+  store::Plan plan{
+      .program = program,
+      .command = command_of(options),
+      .file = options.path,
+      .scenario = checksum_of_programs(rows) +
+                  scenario::text_in_force(options.path, runner::known(), options.overrides.settings()),
+      .repeat = options.repeat.value_or(1),
+      .rows = {}};
   std::set<Settings> seen;
   for (const Variant& row : rows) {
     plan.rows.push_back(row.settings);
@@ -112,21 +113,21 @@ store::Plan plan_of(const SweepOptions& options, const std::string& program,
   return plan;
 }
 
-/// Shows how far a sweep has come, and ends it after ^C.
-class Watch final : public runner::RowWatch {
+/// Shows how far a sweep has come.
+class SweepWatch final : public runner::RowWatch {
  public:
-  Watch(bool show, std::size_t rows, std::size_t missing, std::uint32_t repeat)
-      : line_(show), rows_(rows), there_(rows - missing), runs_(static_cast<double>(missing) * repeat) {
+  SweepWatch(runner::Listener& listener, std::size_t rows, std::size_t missing, std::uint32_t repeat)
+      : line_(listener), rows_(rows), there_(rows - missing), runs_(static_cast<double>(missing) * repeat) {
     done(0, 0);
   }
 
  private:
-  bool interrupted() override { return cli::interrupted(); }
+  bool interrupted() override { return false; }
   void done(std::uint64_t runs, std::size_t rows) override {
     line_.say(fmt::format("{} of {} rows done", there_ + rows, rows_), static_cast<double>(runs) / runs_);
   }
 
-  ProgressLine line_;
+  runner::ProgressLine line_;
   std::size_t rows_;
   std::size_t there_;  // finished before it began
   double runs_;        // to do
@@ -156,23 +157,16 @@ class Sweep {
  private:
   void measure() {
     std::vector<const scenario::Scenario*> scenarios;
-    std::uint32_t jobs = options_.jobs;
-    for (const std::size_t row : missing_) {
-      scenarios.push_back(&rows_[row].scenario);
-      jobs = jobs_for(*scenarios.back(), jobs, {.runs = store_.plan().repeat, .quiet = options_.quiet});
-    }
+    scenarios.reserve(missing_.size());
+    for (const std::size_t row : missing_) scenarios.push_back(&rows_[row].scenario);
     const std::uint32_t runs = store_.plan().repeat;
-    Watch watch(!options_.quiet, rows_.size(), missing_.size(), runs);
-    const std::exception_ptr thrown = runner::run_rows(
-        scenarios, runs, jobs,
-        [](const scenario::Scenario& scenario, run::Observer& observer) {
-          measure::Outcome outcome = world_named(scenario.world).run(scenario, observer);
-          outcome.facts = verdict::facts_of(scenario, outcome);
-          return outcome;
-        },
-        [this](std::size_t row, measure::Outcome outcome) { keep(missing_[row], std::move(outcome)); },
-        watch);
-    if (thrown) std::rethrow_exception(thrown);
+    runner::Listener& listener = progress_line(options_.quiet);
+    SweepWatch watch(listener, rows_.size(), missing_.size(), runs);
+    runner::LocalRunner(options_.jobs, listener)
+        .run_grid(
+            scenarios, runs,
+            [this](std::size_t row, measure::Outcome outcome) { keep(missing_[row], std::move(outcome)); },
+            watch);
   }
 
   void keep(std::size_t row, measure::Outcome outcome) {
@@ -210,8 +204,8 @@ bool continues_in_own_world(const SweepOptions& options) {
   Overrides own = options.overrides;
   own.world.reset();
   try {
-    const std::string text = scenario::text_in_force(options.path, known(), own.settings());
-    return text != scenario::text_in_force(options.path, known(), options.overrides.settings()) &&
+    const std::string text = scenario::text_in_force(options.path, runner::known(), own.settings());
+    return text != scenario::text_in_force(options.path, runner::known(), options.overrides.settings()) &&
            text == store::Store(options.store).plan().scenario;
   } catch (const InputError&) {
     return false;  // the sweep reports it
@@ -230,10 +224,10 @@ int sweep(const SweepOptions& options, const std::string& program) {
   const store::Plan plan = plan_of(options, program, rows);
   if (options.dry_run) {
     options.rows.outputs.say_line(sweep_in_force(plan, rows, options));
-    for (const Variant& row : rows) check_that_it_fits(row.scenario, plan.repeat);
+    for (const Variant& row : rows) runner::check_that_it_fits(row.scenario, plan.repeat);
     return kPass;
   }
-  catch_interrupts();
+  runner::catch_interrupts();
   store::Store store(options.store, plan);
   for (Variant& row : rows) row.scenario.file = store.plan().file;
   options.rows.outputs.say_line(sweep_in_force(store.plan(), rows, options));
@@ -242,7 +236,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
                                          rows.size(), unknown_program(rows, options)));
   for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
   if (has_rows_of_the_first_release(store))
-    for (Variant& row : rows) set_retry_as_at_first(row.scenario);
+    for (Variant& row : rows) questions::set_retry_as_at_first(row.scenario);
   const int filled = Sweep(options, rows, store, program).fill();
   return worse(filled, show(store, rows, reference, options.rows));
 }

@@ -17,12 +17,12 @@
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/load.hpp"
 #include "cli/print.hpp"
 #include "control/guard.hpp"
 #include "live/cluster.hpp"
 #include "page/recorder.hpp"
+#include "cli/interrupt.hpp"
+#include "cli/load_text.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -67,7 +67,7 @@ class Printer final : public run::Observer, private measure::EventSink {
     full_ = true;
     print(fmt::format("No more versions: a run can have at most {}\n", kMaxVersions));
   }
-  bool interrupted() override { return cli::interrupted() || lost_output(); }
+  bool interrupted() override { return runner::interrupted() || lost_output(); }
 
  private:
   void happened(const measure::Event& event) override {
@@ -215,7 +215,7 @@ std::vector<Problem> as_typed(std::vector<Problem> problems, const std::vector<F
 
 /// What a scenario may name if it publishes for ever.
 scenario::Known endless() {
-  scenario::Known known = cli::known();
+  scenario::Known known = runner::known();
   known.endless = true;
   return known;
 }
@@ -297,10 +297,10 @@ void up(const UpOptions& options) {
       throw InputError(
           fmt::format("--set {}: up publishes versions until you stop it; leave out this setting", setting));
   const scenario::Scenario scenario = read(options);
-  validate(scenario);
+  runner::validate(scenario);
   if (!scenario.expectations.empty())
     complain(fmt::format("{}: up does not judge the expectations of this scenario\n", scenario.file));
-  catch_interrupts();
+  runner::catch_interrupts();
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario.cluster.nodes);
   live::Cluster cluster(scenario, recorder);

@@ -1,0 +1,137 @@
+#include "cli/explain.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "cli/remedies.hpp"
+#include "cli/smallest.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using measure::Event;
+using scenario::Scenario;
+
+/// Records how one version spreads.
+class Witness final : public measure::EventSink {
+ public:
+  explicit Witness(Version version) : version_(version) {}
+
+  /// The event in which the last node learned it. Nothing if no node did.
+  const std::optional<Event>& last() const { return last_; }
+
+  /// The messages that would have told it to nodes that lack it.
+  std::vector<MissedMessage> missed() const {
+    std::vector<MissedMessage> all = missed_;
+    std::erase_if(all, [this](const MissedMessage& missed) { return holders_.contains(missed.to); });
+    return all;
+  }
+
+ private:
+  bool is_about_it(const Event& event) const {
+    return event.version == version_ || std::ranges::find(event.more, version_) != event.more.end();
+  }
+
+  void happened(const Event& event) override {
+    if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) {
+      const auto holder = holders_.find(event.to);
+      if (holder != holders_.end() && holder->second != event.life) holders_.erase(holder);  // it was wiped
+    }
+    if (!is_about_it(event)) return;
+    if (event.kind == Event::Kind::learn) {
+      holders_[event.to] = event.life;
+      last_ = event;
+    }
+    const bool garbled = event.kind == Event::Kind::send && (event.marks & kGarbled) != 0;
+    const bool taken = event.kind == Event::Kind::send && event.fate != kGoesOn;
+    if (taken || garbled || event.kind == Event::Kind::fail)
+      missed_.push_back({event.at, event.from, event.to, event.fate, garbled});
+  }
+  void reached(Tick) override {}
+
+  Version version_;
+  std::map<NodeId, Life> holders_;
+  std::optional<Event> last_;
+  std::vector<MissedMessage> missed_;
+};
+
+/// What a program did wrong with a version.
+std::string wrong_with(Version version, const measure::Outcome& outcome) {
+  if (outcome.programs)
+    for (const auto* findings : {&outcome.programs->gone, &outcome.programs->missing})
+      for (const measure::Finding& finding : *findings)
+        if (finding.version == version) return finding.text;
+  return "";
+}
+
+std::optional<Followed> follow(runner::Runner& runner, const Scenario& scenario, Version version) {
+  Witness witness(version);
+  const measure::Outcome outcome = run_again(runner, scenario, &witness);
+  if (runner.interrupted()) return {};
+  const auto record = std::ranges::find(outcome.versions, version, &measure::VersionRecord::version);
+  if (record == outcome.versions.end()) return Followed{version};
+  return Followed{version, *record, witness.last(), wrong_with(version, outcome), witness.missed()};
+}
+
+OtherSeeds look_in_simulation(runner::Runner& runner, Scenario scenario) {
+  constexpr std::uint64_t kMostSeeds = 1'000;
+  constexpr std::uint64_t kMostMessages = 20'000'000;
+  OtherSeeds looked;
+  std::uint64_t messages = 0;
+  while (looked.seeds + 1 < kMostSeeds && messages < kMostMessages && !runner.interrupted()) {
+    ++scenario.seed;
+    const measure::Outcome outcome = run_again(runner, scenario);
+    messages += outcome.messages.sent;
+    if (!lost_in(outcome).empty()) return {looked.seeds, scenario.seed};
+    ++looked.seeds;
+  }
+  return looked;
+}
+
+OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
+  constexpr std::uint32_t kSeeds = 20;
+  ++scenario.seed;
+  const auto outcome = runner::run_merged(runner, scenario, kSeeds);
+  if (!outcome) return {};
+  const auto lost = std::ranges::find(outcome->versions, measure::End::lost, &measure::VersionRecord::end);
+  if (lost == outcome->versions.end()) return {kSeeds};
+  return {lost->run, scenario.seed + lost->run};
+}
+
+/// Finds what else there is to say about a run that lost no version.
+void look_further(runner::Runner& runner, const Scenario& scenario, const measure::Outcome& outcome,
+                  Explanation& found) {
+  found.flaw = flaw_of(outcome);
+  if (found.flaw || found.has_real_time) return;
+  for (verdict::Judged& judged : verdict::judge(scenario, outcome).expectations)
+    if (judged.verdict == verdict::Verdict::fail) found.failing.push_back(std::move(judged));
+  if (!found.failing.empty()) return;
+  const OtherSeeds looked =
+      outcome.programs ? look_in_programs(runner, scenario) : look_in_simulation(runner, scenario);
+  if (!runner.interrupted()) found.other_seeds = looked;
+}
+
+}  // namespace
+
+std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scenario,
+                                   std::optional<Version> version, runner::Listener& listener) {
+  const measure::Outcome before = run_again(runner, scenario);
+  Explanation found = {.versions = before.versions.size(),
+                       .lost = lost_in(before),
+                       .has_real_time = before.programs && before.lag};
+  if (scenario.programs.command.empty() && scenario.world != "sim" && !runner.interrupted())
+    if (const auto live = runner::run_merged(runner, scenario, 1, listener)) found.lost_live = lost_in(*live);
+  if (runner.interrupted()) return {};
+  if (found.lost.empty())
+    look_further(runner, scenario, before, found);
+  else if (before.programs && !before.programs->crashes.empty())
+    found.crash = before.programs->crashes.front().text;
+  if (version) found.followed = follow(runner, scenario, *version);
+  if (!found.lost.empty()) found.remedies = remedies(runner, scenario, before, listener);
+  if (!found.remedies.empty()) found.usual = usual_rate(runner, scenario);
+  if (runner.interrupted()) found.remedies.clear();
+  return found;
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,83 @@
+#include "cli/load_text.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <utility>
+
+#include "base/units.hpp"
+#include "faults/heal.hpp"
+#include "faults/kinds.hpp"
+#include "protocol/protocols.hpp"
+#include "cli/worlds.hpp"
+#include "verdict/during.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::runner {
+namespace {
+
+scenario::Known make_known() {
+  scenario::Known known;
+  for (const faults::Kind& kind : faults::kinds()) known.faults.push_back(kind.known);
+  for (const protocol::Kind& kind : protocol::protocols()) known.protocols.push_back(kind.declaration);
+  known.presets = protocol::presets();
+  for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
+  return known;
+}
+
+/// Why a run could never show recovery. Nothing if it can.
+std::optional<std::string> unseen_recovery(const scenario::Scenario& scenario) {
+  const std::optional<faults::Outage> outage = faults::outage(scenario);
+  if (!outage)
+    return "no fault heals: recovery needs a fault that closes (\"for\" or \"until\") or restarts its nodes, "
+           "and does not repeat";
+  const Tick last = scenario::last_deadline(scenario);
+  if (outage->heals <= last) return {};
+  return fmt::format(
+      "the faults heal at {} or later, after the last deadline at {}, so the run cannot show a recovery",
+      format_duration(outage->heals), format_duration(last));
+}
+
+void check(const scenario::Scenario& scenario, const scenario::Expectation& expectation,
+           const std::vector<std::string>& faults, std::vector<Problem>& problems) {
+  const verdict::Condition condition = verdict::parse_condition(expectation.that, expectation.where, faults);
+  if (const auto why = verdict::not_of_a_phase(condition); why && expectation.during_at)
+    problems.push_back({*expectation.during_at, *why});
+  const bool is_of_values =
+      condition.metric == verdict::Metric::converged || condition.metric == verdict::Metric::staleness;
+  if (is_of_values && scenario.publish.entries == 0)
+    problems.push_back(
+        {expectation.where,
+         "no version has a value to serve; set \"entries\" in [publish], such as entries = 1"});
+  if (condition.metric != verdict::Metric::recovery) return;
+  if (const auto why = unseen_recovery(scenario)) problems.push_back({expectation.where, *why});
+}
+
+}  // namespace
+
+const scenario::Known& known() {
+  static const scenario::Known known = make_known();
+  return known;
+}
+
+scenario::Scenario load_text(const std::string& text, const std::string& file,
+                             const std::vector<std::string>& settings) {
+  scenario::Scenario scenario = scenario::read_text(text, file, known(), settings);
+  validate(scenario);
+  return scenario;
+}
+
+void validate(const scenario::Scenario& scenario) {
+  std::vector<Problem> problems = faults::problems(scenario);
+  const std::vector<std::string> names = scenario::names(scenario.faults);
+  for (const scenario::Expectation& expectation : scenario.expectations) {
+    try {
+      check(scenario, expectation, names, problems);
+    } catch (const InputError& error) {
+      problems.insert(problems.end(), error.problems().begin(), error.problems().end());
+    }
+  }
+  if (!problems.empty()) throw InputError(std::move(problems));
+}
+
+}  // namespace hearsay::runner

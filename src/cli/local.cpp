@@ -1,0 +1,158 @@
+#include "cli/local.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <exception>
+#include <mutex>
+#include <utility>
+
+#include "cli/interrupt.hpp"
+#include "runner/runs_at_once.hpp"
+#include "cli/worlds.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::runner {
+namespace {
+
+/// Passes everything on to a watch, and also ends the runs after a signal.
+class SignalWatch final : public Watch {
+ public:
+  explicit SignalWatch(Watch& watch) : watch_(watch) {}
+
+  void ready(const std::vector<std::uint16_t>& ports) override { watch_.ready(ports); }
+  void published(Version version) override { watch_.published(version); }
+  void learned(Version version, Tick at, NodeId holders, bool commits) override {
+    watch_.learned(version, at, holders, commits);
+  }
+  void progress(const run::Progress& progress) override { watch_.progress(progress); }
+  measure::EventSink* events() override { return watch_.events(); }
+  void done(std::uint32_t runs) override { watch_.done(runs); }
+  bool interrupted() override { return runner::interrupted() || watch_.interrupted(); }
+
+ private:
+  Watch& watch_;
+};
+
+class SignalRowWatch final : public RowWatch {
+ public:
+  explicit SignalRowWatch(RowWatch& watch) : watch_(watch) {}
+
+  void done(std::uint64_t runs, std::size_t rows) override { watch_.done(runs, rows); }
+  bool interrupted() override { return runner::interrupted() || watch_.interrupted(); }
+
+ private:
+  RowWatch& watch_;
+};
+
+measure::Outcome run_in_its_world(const scenario::Scenario& scenario, run::Observer& observer) {
+  measure::Outcome outcome = world_named(scenario.world).run(scenario, observer);
+  outcome.facts = verdict::facts_of(scenario, outcome);
+  return outcome;
+}
+
+/// The runs of `run_each`.
+class Batch {
+ public:
+  Batch(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch)
+      : scenarios_(scenarios), take_(take), watch_(watch), refused_(scenarios.size()) {}
+
+  void run(std::uint32_t threads, Listener& listener) {
+    for (std::size_t i = 0; i < scenarios_.size(); ++i) {
+      try {
+        threads = jobs_for(scenarios_[i], threads, {.listener = &listener});
+      } catch (...) {
+        refused_[i] = std::current_exception();
+      }
+    }
+    on_threads(std::min<std::size_t>(threads, scenarios_.size()), [this] { work(); });
+    if (thrown_) std::rethrow_exception(thrown_);
+  }
+
+ private:
+  bool is_over() const { return !is_needed_ || watch_.interrupted(); }
+
+  void work() {
+    try {
+      while (!is_over()) {
+        const std::uint32_t index = next_++;
+        if (index >= scenarios_.size()) return;
+        ended(index, attempt(index));
+      }
+    } catch (...) {
+      const std::lock_guard lock(mutex_);
+      thrown_ = std::current_exception();
+      is_needed_ = false;
+    }
+  }
+
+  Runs attempt(std::uint32_t index) {
+    if (refused_[index]) return {std::nullopt, refused_[index]};
+    Share share([this] { return is_over(); });
+    try {
+      return {run_in_its_world(scenarios_[index], share), nullptr};
+    } catch (...) {
+      return {std::nullopt, std::current_exception()};
+    }
+  }
+
+  void ended(std::uint32_t index, Runs run) {
+    const std::lock_guard lock(mutex_);
+    ended_.add(index, std::move(run));
+    while (is_needed_) {
+      std::optional<Runs> next = ended_.take();
+      if (!next) return;
+      try {
+        is_needed_ = take_(ended_.taken() - 1, *std::move(next));
+      } catch (...) {
+        thrown_ = std::current_exception();
+        is_needed_ = false;
+      }
+      watch_.done(ended_.taken());
+    }
+  }
+
+  const std::vector<scenario::Scenario>& scenarios_;
+  const Take& take_;
+  Watch& watch_;
+  std::vector<std::exception_ptr> refused_;  // why a scenario cannot start
+  std::atomic<std::uint32_t> next_ = 0;
+  std::atomic<bool> is_needed_ = true;
+  std::mutex mutex_;  // of all that follows
+  InOrder<Runs> ended_;
+  std::exception_ptr thrown_;  // by `take_`, or if memory runs out
+};
+
+}  // namespace
+
+Runs LocalRunner::run(const Job& job, Watch& watch) {
+  std::uint32_t threads = 1;
+  try {
+    threads = jobs_for(job.scenario, job.runs > 1 || job.enough ? threads_ : 1,
+                       {.runs = job.runs, .with_events = job.with_events, .listener = &listener_});
+  } catch (...) {
+    return {std::nullopt, std::current_exception()};
+  }
+  const Run world = noting_facts(world_named(job.scenario.world).run, job.scenario, job.runs);
+  SignalWatch with_signals(watch);
+  return run_all(job.scenario, job.enough ? job.most_runs : job.runs, threads,
+                 job.wrap ? job.wrap(world) : world, with_signals, job.enough);
+}
+
+void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) {
+  SignalWatch with_signals(watch);
+  Batch(scenarios, take, with_signals).run(threads_, listener_);
+}
+
+void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
+                           const Keep& keep, RowWatch& watch) {
+  std::uint32_t threads = threads_;
+  for (const scenario::Scenario* row : rows)
+    threads = jobs_for(*row, threads, {.runs = runs, .listener = &listener_});
+  SignalRowWatch with_signals(watch);
+  if (const std::exception_ptr thrown = run_rows(rows, runs, threads, run_in_its_world, keep, with_signals))
+    std::rethrow_exception(thrown);
+}
+
+bool LocalRunner::interrupted() { return runner::interrupted(); }
+
+}  // namespace hearsay::runner

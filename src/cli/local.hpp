@@ -1,0 +1,30 @@
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "runner/at_once.hpp"
+#include "cli/measure.hpp"
+
+namespace hearsay::runner {
+
+/// Runs jobs on the threads of this machine, as many at once as fit in memory. It ends them after ^C or
+/// SIGTERM, if the program has called `catch_interrupts`.
+class LocalRunner final : public Runner {
+ public:
+  /// `threads`: the most runs at once. `listener` hears when the runner measures memory, and must outlive it.
+  explicit LocalRunner(std::uint32_t threads = processors(), Listener& listener = nobody())
+      : threads_(threads), listener_(listener) {}
+
+  Runs run(const Job& job, Watch& watch) override;
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) override;
+  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs, const Keep& keep,
+                RowWatch& watch) override;
+  bool interrupted() override;
+
+ private:
+  std::uint32_t threads_;
+  Listener& listener_;
+};
+
+}  // namespace hearsay::runner
