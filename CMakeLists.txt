@@ -16,7 +16,6 @@ room(run       IN engine FOLDER src/run       USES base scenario measure faults 
 room(control   IN front  FOLDER src/control   USES base scenario measure faults OWNS ${json})
 room(columns   IN engine FOLDER src/columns   USES base scenario measure faults run)
 room(sim       IN engine FOLDER src/sim       USES run columns)
-room(runner    IN engine FOLDER src/runner    USES run OWNS Threads::Threads)
 room(theory    IN engine FOLDER src/theory    USES base scenario)
 room(verdict   IN front  FOLDER src/verdict   USES base scenario measure OWNS Boost::headers)
 room(baseline  IN front  FOLDER src/baseline  USES base scenario measure verdict OWNS ${json})
@@ -27,8 +26,9 @@ room(live      IN worlds FOLDER src/live      USES run control page OWNS PkgConf
 room(host      IN worlds FOLDER src/host      USES base)
 room(workload  IN worlds FOLDER src/workload  USES base scenario measure ${json})
 room(programs  IN worlds FOLDER src/programs  USES host workload faults run)
-room(cli       IN front  FOLDER src/cli       USES sim live programs runner theory verdict baseline store report page
-                                                   CLI11::CLI11)
+room(runner    IN front  FOLDER src/runner    USES sim live programs verdict report OWNS Threads::Threads)
+room(questions IN front  FOLDER src/questions USES runner baseline page)
+room(cli       IN front  FOLDER src/cli       USES questions theory store CLI11::CLI11)
 
 # The page consists of plain JavaScript modules, which are compiled into the program.
 set(page ${PROJECT_BINARY_DIR}/generated/page.cpp)

@@ -7,7 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "cli/worlds.hpp"
+#include "runner/worlds.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -21,7 +21,7 @@
 #include "cli/unknown_word.hpp"
 #include "faults/kinds.hpp"
 #include "protocol/protocols.hpp"
-#include "cli/memory_limit.hpp"
+#include "runner/memory.hpp"
 
 namespace hearsay::cli {
 namespace {

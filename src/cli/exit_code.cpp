@@ -10,7 +10,7 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
-#include "cli/interrupt.hpp"
+#include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/units.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {

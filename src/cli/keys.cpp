@@ -8,7 +8,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::cli {

@@ -1,5 +1,5 @@
 #include "cli/load.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 
 #include <fmt/format.h>
 

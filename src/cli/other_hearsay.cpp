@@ -21,7 +21,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/variants.hpp"
 #include "host/guard.hpp"
-#include "cli/interrupt.hpp"
+#include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {

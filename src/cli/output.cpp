@@ -22,7 +22,7 @@
 #include "cli/precious.hpp"
 #include "cli/print.hpp"
 #include "report/table.hpp"
-#include "cli/interrupt.hpp"
+#include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {

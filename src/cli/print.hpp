@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "cli/progress.hpp"
+#include "runner/progress.hpp"
 
 namespace hearsay::cli {
 

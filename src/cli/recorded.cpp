@@ -9,9 +9,9 @@
 #include "live/cluster.hpp"
 #include "page/file.hpp"
 #include "page/recording.hpp"
-#include "cli/remedies.hpp"
-#include "cli/load_text.hpp"
-#include "cli/local.hpp"
+#include "questions/remedies.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "cli/changes.hpp"
+#include "questions/changes.hpp"
 #include "verdict/comparable.hpp"
 
 namespace hearsay::cli {

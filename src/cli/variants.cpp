@@ -9,7 +9,7 @@
 #include "base/units.hpp"
 #include "cli/load.hpp"
 #include "runner/at_once.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 
 namespace hearsay::cli {
 namespace {

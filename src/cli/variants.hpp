@@ -11,7 +11,7 @@
 
 #include "cli/arguments.hpp"
 #include "cli/vary.hpp"
-#include "cli/variant.hpp"
+#include "questions/variant.hpp"
 #include "report/comparison.hpp"
 #include "scenario/scenario.hpp"
 

@@ -1,6 +1,6 @@
 // The check for determinism, on fake runs that differ where the test wants it.
 
-#include "cli/determinism.hpp"
+#include "runner/determinism.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 
 #include "base/check.hpp"
 #include "measure/event_digest.hpp"
-#include "cli/worlds.hpp"
+#include "runner/worlds.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 #include "tests/cli/process.hpp"
 #include "tests/support/bad_faults.hpp"
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
-#include "cli/ladder.hpp"
-#include "cli/load_text.hpp"
+#include "questions/ladder.hpp"
+#include "runner/load.hpp"
 #include "scenario/scenario.hpp"
 #include "tests/support/build.hpp"
 

@@ -15,7 +15,7 @@
 
 #include "base/errors.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 #include "scenario/reader.hpp"
 #include "tests/cli/process.hpp"
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/progress.hpp"
+#include "runner/progress.hpp"
 #include "store/sqlite.hpp"
 #include "tests/cli/process.hpp"
 #include "tests/support/build.hpp"

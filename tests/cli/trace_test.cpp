@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/worlds.hpp"
+#include "runner/worlds.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

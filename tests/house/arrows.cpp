@@ -68,6 +68,7 @@ class Inspection {
       else
         hold_to_owners(source, include);
     }
+    if (room == "questions") hold_to_silence(source);
   }
 
   std::vector<std::string> found() const { return found_; }
@@ -94,6 +95,18 @@ class Inspection {
       if (include.path.starts_with(library.prefix) && !library.owners.contains(room))
         report(source, include, room + " does not own");
     if (include.path.starts_with("boost/")) hold_to_one_file(source, include);
+  }
+
+  /// A question returns a value. It prints nothing, and only its runner starts runs.
+  void hold_to_silence(const Source& source) {
+    static const std::regex prints(
+        R"(^(cstdio|stdio\.h|iostream|unistd\.h|fmt/(os|ostream|printf|color)\.h)$)");
+    static const std::regex starts(R"(^((sim|live|programs|host)/.*|runner/(local|worlds|interrupt)\.hpp)$)");
+    static const std::regex call(R"(\b(v?print|f?printf|f?puts|perror)\(|std::(cout|cerr|clog)\b)");
+    for (const Include& include : includes_of(source))
+      if (std::regex_match(include.path, prints) || std::regex_match(include.path, starts))
+        report(source, include, "questions may not include");
+    if (std::regex_search(source.text, call)) found_.push_back(source.path + ": questions may not print");
   }
 
   void hold_to_one_file(const Source& source, const Include& include) {
@@ -129,15 +142,15 @@ const Arrows& designed_arrows() {
       {"host", {"base"}},
       {"workload", {"base", "scenario", "measure"}},
       {"programs", {"host", "workload", "faults", "run"}},
-      {"runner", {"run"}},
       {"theory", {"base", "scenario"}},
       {"verdict", {"base", "scenario", "measure"}},
       {"baseline", {"base", "scenario", "measure", "verdict"}},
       {"store", {"base", "measure"}},
       {"report", {"base", "scenario", "measure", "verdict"}},
       {"page", {"base", "scenario", "measure", "faults", "run", "report"}},
-      {"cli",
-       {"sim", "live", "programs", "runner", "theory", "verdict", "baseline", "store", "report", "page"}},
+      {"runner", {"sim", "live", "programs", "verdict", "report"}},
+      {"questions", {"runner", "baseline", "page"}},
+      {"cli", {"questions", "theory", "store"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},
   };

@@ -27,7 +27,8 @@ std::string room_of(const std::string& path);
 
 /// Every include that breaks the arrows, uses a library that another room owns, or brings Boost into a header
 /// or a second file: "src/protocol/push.cpp:3: protocol may not include run/engine.hpp". `sources` must hold
-/// all files that could be included: any other include counts as one of a library.
+/// all files that could be included: any other include counts as one of a library. Also every file of
+/// `questions` that could print, or start a run without its runner.
 std::vector<std::string> violations(const std::vector<Source>& sources);
 
 /// The arrows in the room(...) lines of a CMakeLists.txt.

@@ -105,6 +105,13 @@ TEST(Arrows, NeighboursMayNotMeet) {
   EXPECT_THAT(violations_with({"src/cli/bad.hpp", "#include \"tools/bench/bare.cpp\""}), SizeIs(1));
 }
 
+TEST(Arrows, AQuestionThatPrintsOrStartsRunsIsReported) {
+  for (const char* text : {"#include <cstdio>", "#include <iostream>", "#include \"cli/main.cpp\"",
+                           "void f() { fmt::print(\"x\"); }", "#include \"live/server.hpp\""})
+    EXPECT_THAT(violations_with({"src/questions/bad.cpp", text}), SizeIs(1)) << text;
+  EXPECT_THAT(violations_with({"src/questions/good.cpp", "#include <fmt/format.h>"}), IsEmpty());
+}
+
 TEST(Arrows, AnUnknownRoomIsReported) {
   EXPECT_THAT(violations_with({"src/attic/box.cpp", ""}),
               ElementsAre("src/attic/box.cpp: no room of the design"));

@@ -8,7 +8,7 @@
 
 #include "live/cluster.hpp"
 #include "measure/outcome.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 
 namespace hearsay::bench {
 namespace {

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "live/cluster.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 #include "tools/bench/contestant.hpp"
 #include "tools/bench/exchange.hpp"
 

@@ -11,7 +11,7 @@
 #include "live/cluster.hpp"
 #include "report/figures.hpp"
 #include "report/table.hpp"
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 #include "tools/study/pair.hpp"
 
 namespace hearsay::study {

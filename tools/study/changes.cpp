@@ -8,9 +8,9 @@
 
 #include "cli/print.hpp"
 #include "runner/at_once.hpp"
-#include "cli/load_text.hpp"
-#include "cli/local.hpp"
-#include "cli/measure.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
+#include "runner/runner.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/change.hpp"
 

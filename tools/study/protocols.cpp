@@ -8,8 +8,8 @@
 #include "cli/print.hpp"
 #include "protocol/protocols.hpp"
 #include "report/table.hpp"
-#include "cli/load_text.hpp"
-#include "cli/local.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
 
 namespace hearsay::study {
 namespace {

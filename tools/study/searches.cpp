@@ -11,9 +11,9 @@
 #include "cli/print.hpp"
 #include "cli/variants.hpp"
 #include "cli/vary.hpp"
-#include "cli/limit_search.hpp"
-#include "cli/load_text.hpp"
-#include "cli/local.hpp"
+#include "questions/limit.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
 #include "theory/commit_chance.hpp"
 
 namespace hearsay::study {

@@ -25,11 +25,11 @@
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/variants.hpp"
-#include "cli/held_to.hpp"
+#include "questions/check.hpp"
 #include "report/test_suite.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/local.hpp"
-#include "cli/worlds.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
+#include "runner/worlds.hpp"
 #include "scenario/keys.hpp"
 
 namespace hearsay::cli {

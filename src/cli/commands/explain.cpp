@@ -17,11 +17,11 @@
 #include "cli/output.hpp"
 #include "cli/print.hpp"
 #include "cli/variants.hpp"
-#include "cli/explain.hpp"
-#include "cli/remedies.hpp"
+#include "questions/explain.hpp"
+#include "questions/remedies.hpp"
 #include "report/table.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/local.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {

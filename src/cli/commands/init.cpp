@@ -17,7 +17,7 @@
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 #include "programs/programs.hpp"
-#include "cli/ladder.hpp"
+#include "questions/ladder.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -16,12 +16,12 @@
 #include "cli/output.hpp"
 #include "cli/print.hpp"
 #include "cli/variants.hpp"
-#include "cli/limit_search.hpp"
+#include "questions/limit.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/limit.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/local.hpp"
-#include "cli/worlds.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
+#include "runner/worlds.hpp"
 
 namespace hearsay::cli {
 namespace {

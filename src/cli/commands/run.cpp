@@ -12,8 +12,8 @@
 #include "cli/suite.hpp"
 #include "cli/variants.hpp"
 #include "report/report.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/worlds.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/worlds.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -14,9 +14,9 @@
 #include "cli/load.hpp"
 #include "cli/print.hpp"
 #include "cli/variants.hpp"
-#include "cli/smallest.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/local.hpp"
+#include "questions/shrink.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -18,11 +18,11 @@
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 #include "programs/programs.hpp"
-#include "cli/ladder.hpp"
-#include "cli/try.hpp"
+#include "questions/ladder.hpp"
+#include "questions/try.hpp"
 #include "report/table.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/local.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
 
 namespace hearsay::cli {
 namespace {

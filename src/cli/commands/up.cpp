@@ -21,8 +21,8 @@
 #include "control/guard.hpp"
 #include "live/cluster.hpp"
 #include "page/recorder.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/load_text.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/load.hpp"
 
 namespace hearsay::cli {
 namespace {

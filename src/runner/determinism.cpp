@@ -1,4 +1,4 @@
-#include "cli/determinism.hpp"
+#include "runner/determinism.hpp"
 
 #include <fmt/format.h>
 
@@ -14,7 +14,7 @@
 #include "base/errors.hpp"
 #include "measure/event_digest.hpp"
 #include "report/trace.hpp"
-#include "cli/listening.hpp"
+#include "runner/listening.hpp"
 
 namespace hearsay::runner {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/fit.hpp"
+#include "runner/fit.hpp"
 
 #include <fmt/format.h>
 #include <malloc.h>
@@ -18,9 +18,9 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "cli/interrupt.hpp"
-#include "cli/memory_limit.hpp"
-#include "cli/progress.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/memory.hpp"
+#include "runner/progress.hpp"
 #include "sim/simulation.hpp"
 
 namespace hearsay::runner {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "measure/outcome.hpp"
-#include "cli/measure.hpp"
+#include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {

@@ -1,4 +1,4 @@
-#include "cli/worlds.hpp"
+#include "runner/worlds.hpp"
 
 #include <fmt/format.h>
 

@@ -9,7 +9,7 @@
 
 #include "measure/outcome.hpp"
 #include "run/observer.hpp"
-#include "cli/fit.hpp"
+#include "runner/fit.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::runner {

@@ -1,4 +1,4 @@
-#include "cli/try.hpp"
+#include "questions/try.hpp"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/units.hpp"
-#include "cli/ladder.hpp"
-#include "cli/load_text.hpp"
+#include "questions/ladder.hpp"
+#include "runner/load.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::questions {

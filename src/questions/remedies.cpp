@@ -1,4 +1,4 @@
-#include "cli/remedies.hpp"
+#include "questions/remedies.hpp"
 
 #include <fmt/format.h>
 
@@ -12,8 +12,8 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "protocol/protocols.hpp"
-#include "cli/load_text.hpp"
-#include "cli/progress.hpp"
+#include "runner/load.hpp"
+#include "runner/progress.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::questions {

@@ -1,4 +1,4 @@
-#include "cli/smallest.hpp"
+#include "questions/shrink.hpp"
 
 #include <fmt/format.h>
 
@@ -10,10 +10,10 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "cli/chronicle.hpp"
+#include "questions/chronicle.hpp"
 #include "report/table.hpp"
-#include "cli/load_text.hpp"
-#include "cli/progress.hpp"
+#include "runner/load.hpp"
+#include "runner/progress.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::questions {

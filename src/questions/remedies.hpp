@@ -10,7 +10,7 @@
 
 #include "measure/outcome.hpp"
 #include "page/recording.hpp"
-#include "cli/measure.hpp"
+#include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {

@@ -1,4 +1,4 @@
-#include "cli/memory_limit.hpp"
+#include "runner/memory.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/variant.hpp"
+#include "questions/variant.hpp"
 #include "report/limit.hpp"
-#include "cli/measure.hpp"
+#include "runner/runner.hpp"
 
 namespace hearsay::questions {
 

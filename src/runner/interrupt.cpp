@@ -1,4 +1,4 @@
-#include "cli/interrupt.hpp"
+#include "runner/interrupt.hpp"
 
 #include <unistd.h>
 

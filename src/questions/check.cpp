@@ -1,4 +1,4 @@
-#include "cli/held_to.hpp"
+#include "questions/check.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "cli/chronicle.hpp"
+#include "questions/chronicle.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "cli/progress.hpp"
+#include "runner/progress.hpp"
 
 #include <fmt/format.h>
 

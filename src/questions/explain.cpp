@@ -1,11 +1,11 @@
-#include "cli/explain.hpp"
+#include "questions/explain.hpp"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "cli/remedies.hpp"
-#include "cli/smallest.hpp"
+#include "questions/remedies.hpp"
+#include "questions/shrink.hpp"
 
 namespace hearsay::questions {
 namespace {

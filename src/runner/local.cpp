@@ -1,4 +1,4 @@
-#include "cli/local.hpp"
+#include "runner/local.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -6,9 +6,9 @@
 #include <mutex>
 #include <utility>
 
-#include "cli/interrupt.hpp"
+#include "runner/interrupt.hpp"
 #include "runner/runs_at_once.hpp"
-#include "cli/worlds.hpp"
+#include "runner/worlds.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::runner {

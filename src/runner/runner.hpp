@@ -12,7 +12,7 @@
 
 #include "measure/event.hpp"
 #include "measure/outcome.hpp"
-#include "cli/progress.hpp"
+#include "runner/progress.hpp"
 #include "runner/repeat.hpp"
 #include "runner/rows.hpp"
 #include "scenario/scenario.hpp"

@@ -1,9 +1,9 @@
-#include "cli/tracing.hpp"
+#include "runner/tracing.hpp"
 
 #include <utility>
 
 #include "report/trace.hpp"
-#include "cli/listening.hpp"
+#include "runner/listening.hpp"
 
 namespace hearsay::runner {
 namespace {

@@ -1,9 +1,9 @@
-#include "cli/measure.hpp"
+#include "runner/runner.hpp"
 
 #include <utility>
 
 #include "base/errors.hpp"
-#include "cli/interrupt.hpp"
+#include "runner/interrupt.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::runner {

@@ -2,7 +2,7 @@
 // If it holds on one side and fails on the other, all runs between them give an estimate of the breaking
 // point. The search goes on at two rows around that estimate. Their distance is the width of the answer.
 
-#include "cli/limit_search.hpp"
+#include "questions/limit.hpp"
 
 #include <fmt/format.h>
 
@@ -14,10 +14,10 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "cli/remedies.hpp"
+#include "questions/remedies.hpp"
 #include "report/comparison_cells.hpp"
-#include "cli/progress.hpp"
-#include "cli/measure.hpp"
+#include "runner/progress.hpp"
+#include "runner/runner.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/stretches.hpp"

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "cli/progress.hpp"
+#include "runner/progress.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::runner {

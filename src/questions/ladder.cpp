@@ -1,9 +1,9 @@
-#include "cli/ladder.hpp"
+#include "questions/ladder.hpp"
 
 #include <fmt/format.h>
 
 #include "base/units.hpp"
-#include "cli/mixture.hpp"
+#include "questions/mixture.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::questions {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "baseline/baseline.hpp"
-#include "cli/changes.hpp"
+#include "questions/changes.hpp"
 #include "report/check.hpp"
-#include "cli/measure.hpp"
+#include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "runner/at_once.hpp"
-#include "cli/measure.hpp"
+#include "runner/runner.hpp"
 
 namespace hearsay::runner {
 

@@ -11,7 +11,7 @@
 #include "measure/event.hpp"
 #include "measure/outcome.hpp"
 #include "page/recording.hpp"
-#include "cli/measure.hpp"
+#include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 #include "verdict/verdict.hpp"
 

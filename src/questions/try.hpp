@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/time.hpp"
-#include "cli/smallest.hpp"
-#include "cli/measure.hpp"
+#include "questions/shrink.hpp"
+#include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {

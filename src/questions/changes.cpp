@@ -1,4 +1,4 @@
-#include "cli/changes.hpp"
+#include "questions/changes.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "cli/mixture.hpp"
+#include "questions/mixture.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "cli/load_text.hpp"
+#include "runner/load.hpp"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "protocol/protocols.hpp"
-#include "cli/worlds.hpp"
+#include "runner/worlds.hpp"
 #include "verdict/during.hpp"
 #include "verdict/verdict.hpp"
 
