@@ -76,7 +76,8 @@ std::vector<Place> places() {
                             {"network.group", true, {"nodes = \"*\"", "latency = \"1ms\""}},
                             {"publish"},
                             {"run"},
-                            {"nodes", false, {"command = \"true\""}}};
+                            {"nodes", false, {"command = \"true\""}},
+                            {"clients"}};
   all.push_back({"gossip"});
   for (const Declaration& protocol : runner::known().protocols)
     all.push_back({"gossip", false, {fmt::format("protocol = \"{}\"", protocol.name)}});

@@ -75,12 +75,27 @@ void merge(std::optional<Served>& into, std::optional<Served>&& next, std::uint3
   into->beaten += next->beaten;
 }
 
+void merge(MaelstromFigures& into, const MaelstromFigures& next) {
+  using Figures = MaelstromFigures;
+  for (const auto count : {&Figures::operations, &Figures::answered, &Figures::messages, &Figures::stable,
+                           &Figures::stale, &Figures::lost})
+    into.*count += next.*count;
+  for (const auto time : {&Figures::median, &Figures::p95, &Figures::p99, &Figures::max})
+    into.*time = std::max(into.*time, next.*time);
+}
+
 void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::uint32_t run) {
   if (!into || !next) return;
   into->unanswered += next->unanswered;
   into->busy |= next->busy;
+  into->lacking += next->lacking;
+  into->cut_short |= next->cut_short;
+  into->work += next->work;
+  into->service_messages += next->service_messages;
+  into->precision = std::max(into->precision, next->precision);
+  merge(into->maelstrom, next->maelstrom);
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);
-  for (const auto findings : {&Programs::gone, &Programs::missing, &Programs::crashes})
+  for (const auto findings : {&Programs::gone, &Programs::missing, &Programs::crashes, &Programs::warnings})
     for (Finding& finding : (*next).*findings) {
       finding.run = run;
       ((*into).*findings).push_back(std::move(finding));

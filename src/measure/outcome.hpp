@@ -165,7 +165,23 @@ struct Finding {
   std::uint32_t run = 0;  ///< the index of the run in a merged result
   std::string text = {};  ///< a sentence without a full stop
   Flaw flaw = {};
-  Version version = 0;  ///< the version that a node lacks; 0: none
+  Version version = 0;       ///< the version that a node lacks; 0: none
+  NodeId node = kInitiator;  ///< the node that lacks it, or made the mistake; kInitiator: no single one
+  Tick at = kNever;          ///< the moment that matters; kNever: there is none
+};
+
+/// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
+struct MaelstromFigures {
+  std::uint64_t operations = 0;  ///< the writes and reads of clients, with their last reads
+  std::uint64_t answered = 0;    ///< operations that succeeded
+  std::uint64_t messages = 0;    ///< between nodes, and to and from services
+  std::uint64_t stable = 0;      ///< values that all reads show from some time on; a counter has none
+  std::uint64_t stale = 0;       ///< stable values that a read missed after they were acknowledged
+  std::uint64_t lost = 0;        ///< acknowledged values that a last read missed
+  Duration median = 0;           ///< from a write to the last read that missed its value
+  Duration p95 = 0;
+  Duration p99 = 0;
+  Duration max = 0;
 };
 
 /// What a run showed of the user's own program, if nodes run it.
@@ -177,6 +193,16 @@ struct Programs {
   std::uint64_t unanswered = 0;       ///< versions that no node acknowledged: nobody judges them
   bool busy = false;         ///< nodes were still reading at the end: missing versions may be in flight
   std::string repeats = {};  ///< whether a second run was the same, as a sentence; empty: there was none
+  std::vector<Finding> warnings = {};  ///< at most one of each kind in a run; they change no verdict
+  std::uint64_t lacking =
+      0;                   ///< versions that last reads lack; for counters, by how much their sums are wrong
+  bool cut_short = false;  ///< the budget of work ended a run, so its versions are not judged
+  std::uint64_t work = 0;  ///< steps: a node woke, wrote a line, or wrote 1000 bytes
+  std::uint64_t service_messages = 0;  ///< to and from services; `Outcome::messages` does not count them
+  Duration precision = 0;              ///< the most by which a latency may be too long
+  MaelstromFigures maelstrom = {};
+
+  bool fails() const { return !gone.empty() || !missing.empty() || !crashes.empty(); }
 };
 
 /// The figure of an expectation in one run. Its least and its greatest possible value differ if a late

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -17,7 +18,9 @@ using measure::Event;
 
 constexpr std::size_t kMostSentences = 14;
 
-bool is_counter(const scenario::Scenario& scenario) { return scenario.programs.workload == "g-counter"; }
+bool is_counter(const scenario::Scenario& scenario) {
+  return workload::kind_named(scenario.programs.workload).is_sum();
+}
 
 /// Keeps crashes, restarts, the messages that tell `version`, and their answers.
 std::vector<Event> events_of(Version version, const std::vector<Event>& all) {
@@ -78,7 +81,10 @@ std::string Chronicle::sentence(const Event& event, const scenario::Scenario& sc
     return fmt::format("node {} sends {} to node {}: {}", event.from, what_is_sent(event), event.to,
                        fate_of(event, scenario));
   if (is_counter(scenario))
-    return fmt::format("a client adds {} at node {}", std::exp2(event.version - 1), event.to);
+    return fmt::format(
+        "a client adds {} at node {}",
+        workload::value_of(workload::kind_named(scenario.programs.workload), scenario, event.version),
+        event.to);
   return fmt::format("node {} gets version {} from a client", event.to, event.version);
 }
 

@@ -5,6 +5,7 @@
 #include "base/units.hpp"
 #include "questions/mixture.hpp"
 #include "scenario/written.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -29,9 +30,6 @@ deadline = "{}"
 
 {}
 )";
-
-constexpr int kMostOfOthers = 50;
-constexpr int kMostOfCounter = 30;  // each version is a bit of the sum, which may have 32
 
 constexpr const char* kFast = "[network]\nlatency = \"1ms..5ms\"\n";
 
@@ -91,8 +89,7 @@ std::string scenario_of(const Rung& rung, const std::string& command, const std:
       is_plain ? fmt::format("{0}{1}{0}", kQuotes, command) : scenario::toml_string(command);
   const bool has_network = rung.toml.starts_with("[network]");
   return fmt::format(kTried, rung.about, rung.name, seed, written, workload,
-                     workload == "g-counter" ? kMostOfCounter : kMostOfOthers, rung.interval,
-                     format_duration(patience),
+                     workload::kind_named(workload).usual_versions, rung.interval, format_duration(patience),
                      has_network ? rung.toml : fmt::format("{}\n{}", kFast, rung.toml));
 }
 

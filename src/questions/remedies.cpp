@@ -15,6 +15,7 @@
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "scenario/written.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -84,7 +85,9 @@ void half_of(const char* parameter, const Scenario& scenario, std::vector<Change
 /// Programs have no protocol parameters that we know. But a broadcast program may use the topology that it is
 /// told.
 void more_neighbours(const Scenario& scenario, std::vector<Changed>& all) {
-  if (scenario.programs.workload != "broadcast" || scenario.programs.topology == "total") return;
+  if (!workload::kind_named(scenario.programs.workload).words.topology ||
+      scenario.programs.topology == "total")
+    return;
   all.push_back({"nodes.topology = \"total\"", scenario});
   all.back().scenario.programs.topology = "total";
 }

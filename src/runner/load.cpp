@@ -12,6 +12,7 @@
 #include "runner/worlds.hpp"
 #include "verdict/during.hpp"
 #include "verdict/verdict.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -21,6 +22,7 @@ scenario::Known make_known() {
   for (const faults::Kind& kind : faults::kinds()) known.faults.push_back(kind.known);
   for (const protocol::Kind& kind : protocol::protocols()) known.protocols.push_back(kind.declaration);
   known.presets = protocol::presets();
+  known.workloads = workload::known_workloads();
   for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
   return known;
 }

@@ -12,7 +12,9 @@ namespace hearsay::scenario {
 namespace {
 
 constexpr NodeId kMostProcesses = 200;
-constexpr std::uint64_t kMostInSum = 52;  // numbers are exact up to 2^53 in every language
+constexpr std::int64_t kMostClients = 10'000;
+constexpr std::int64_t kMostReads = 1'000'000;
+constexpr std::int64_t kMostSteps = 1'000'000'000'000;
 
 /// The variables that `fields` set, each as NAME=value.
 void read_environment(Fields& fields, std::vector<std::string>& environment) {
@@ -41,18 +43,21 @@ void refuse_what_is_simulated(Fields& top) {
 
 }  // namespace
 
-Programs read_programs(Fields fields, Fields& top, bool endless) {
+Programs read_programs(Fields fields, Fields& top, const Known& known) {
   Programs programs;
   const Member* nodes = top.find("nodes");
   if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return programs;
-  if (endless) {
+  if (known.endless) {
     top.refuse(*nodes, "does not work with `up`, which cannot run programs");
     return programs;
   }
+  std::vector<std::string_view> workloads;
+  workloads.reserve(known.workloads.size());
+  for (const KnownWorkload& workload : known.workloads) workloads.push_back(workload.name);
   std::string speaks;
   fields.require("command", plain_text("./my-node"), programs.command);
   fields.read("speaks", choice({"maelstrom"}), speaks);
-  fields.read("workload", choice({"broadcast", "g-set", "g-counter"}), programs.workload);
+  fields.read("workload", choice(workloads), programs.workload);
   fields.read("topology", choice({"grid", "line", "tree2", "tree3", "tree4", "total"}), programs.topology);
   fields.read("time", choice({"virtual", "real"}), programs.time);
   fields.read("dir", plain_text("build"), programs.folder);
@@ -65,16 +70,37 @@ Programs read_programs(Fields fields, Fields& top, bool endless) {
   return programs;
 }
 
+Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const Known& known) {
+  Clients clients;
+  const Member* table = top.find("clients");
+  if (table == nullptr) return clients;
+  fields.read("count", whole_number(1, kMostClients, 10), clients.count);
+  fields.read("reads", whole_number(0, kMostReads, 100), clients.reads);
+  fields.read("quiet", duration(0, "10s"), clients.quiet);
+  fields.read("timed", yes_or_no(), clients.timed);
+  fields.read("precision", duration(0, "1ms"), clients.precision);
+  fields.read("deltas", choice({"small", "distinct"}), clients.deltas);
+  fields.read("budget", whole_number(1, kMostSteps, 100'000), clients.budget);
+  fields.finish();
+  if (top.find("nodes") == nullptr) top.refuse(*table, "needs [nodes]: only programs have clients");
+  const auto workload = std::ranges::find(known.workloads, scenario.programs.workload, &KnownWorkload::name);
+  if (clients.deltas.empty() || workload == known.workloads.end()) return clients;
+  if (workload->most_distinct == 0)
+    fields.refuse(*fields.find("deltas"), fmt::format("is for counters, not for \"{}\"", workload->name));
+  else if (clients.deltas == "distinct" && scenario.publish.versions > workload->most_distinct)
+    fields.refuse(
+        *fields.find("deltas"),
+        fmt::format("can be \"distinct\" for at most {} versions, not {}; lower \"versions\" in [publish]",
+                    workload->most_distinct, scenario.publish.versions));
+  return clients;
+}
+
 void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>& problems) {
   const Location& where = top.find("nodes")->node.where;
   if (scenario.cluster.nodes > kMostProcesses)
     problems.push_back(
         {where, fmt::format("[nodes] starts one process for each node: at most {} nodes are possible, not {}",
                             kMostProcesses, scenario.cluster.nodes)});
-  if (scenario.programs.workload == "g-counter" && scenario.publish.versions > kMostInSum)
-    problems.push_back(
-        {where, fmt::format("a g-counter allows at most {} versions, not {}; lower \"versions\" in [publish]",
-                            kMostInSum, scenario.publish.versions)});
   const Member* publish = top.find("publish");
   const Table* table = publish == nullptr ? nullptr : publish->node.as<Table>();
   if (table == nullptr) return;

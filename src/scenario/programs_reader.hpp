@@ -1,16 +1,20 @@
 #pragma once
 
-// From the table [nodes] to the program that every node runs.
+// From the tables [nodes] and [clients] to the program that every node runs, and what its clients do.
 
 #include <vector>
 
 #include "scenario/fields.hpp"
+#include "scenario/reader.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::scenario {
 
 /// Reads [nodes]. `top`: the whole file. Reports keys in it that cannot be used with [nodes].
-Programs read_programs(Fields fields, Fields& top, bool endless);
+Programs read_programs(Fields fields, Fields& top, const Known& known);
+
+/// Reads [clients]. `scenario` has its programs and its versions.
+Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const Known& known);
 
 /// Reports each part of the scenario that does not work with programs.
 void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>& problems);

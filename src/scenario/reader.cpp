@@ -43,7 +43,7 @@ class ScenarioReader {
     top_.read("world", choice(known_.worlds), scenario_.world);
     scenario_.cluster = read_cluster(section("cluster"), members_, problems_);
     scenario_.network = read_network(section("network"), members_, problems_);
-    scenario_.programs = read_programs(section("nodes"), top_, known_.endless);
+    scenario_.programs = read_programs(section("nodes"), top_, known_);
     const Member* nodes = top_.find("nodes");
     const bool has_programs = nodes != nullptr && nodes->node.as<Table>() != nullptr;
     if (has_programs)
@@ -52,6 +52,7 @@ class ScenarioReader {
       scenario_.gossip = read_gossip(section("gossip"), known_, members_);
     read_publish(section("publish"));
     if (has_programs) check_programs(scenario_, top_, problems_);
+    scenario_.clients = read_clients(section("clients"), scenario_, top_, known_);
     read_run(section("run"));
     scenario_.faults = read_faults(top_.tables("fault", "fault"),
                                    FaultContext{known_.faults, members_, course()}, problems_);

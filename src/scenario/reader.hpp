@@ -14,6 +14,12 @@
 
 namespace hearsay::scenario {
 
+/// A workload that programs may solve.
+struct KnownWorkload {
+  std::string_view name;
+  std::uint64_t most_distinct = 0;  ///< how many distinct deltas it has; 0: it has no deltas
+};
+
 /// What a scenario may name.
 struct Known {
   std::vector<FaultKind> faults;
@@ -21,6 +27,7 @@ struct Known {
   std::vector<std::string_view> worlds;
   bool endless = false;  ///< it publishes for ever, whatever `versions` says, and so not all at once
   std::vector<Preset> presets = {};
+  std::vector<KnownWorkload> workloads = {};
 };
 
 /// Reads the file at `path`, merged over the file that it `extends`, and applies `settings` on top

@@ -99,6 +99,17 @@ struct Programs {
   Duration stop_within = 0;              ///< how long it may run on after its input has ended
 };
 
+/// [clients]: what the clients of programs do, besides the writes of [publish].
+struct Clients {
+  std::optional<std::uint32_t> count = {};   ///< nothing: one for each node
+  std::optional<std::uint64_t> reads = {};   ///< among the writes; nothing: one for each write, up to a limit
+  std::optional<Duration> quiet = {};        ///< before the last read; nothing: longer if the program is slow
+  bool timed = true;                         ///< another run, with more reads, measures latency
+  std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
+  std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
+  std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short
+};
+
 /// As Publish::versions: publish without end. A scenario file cannot set this value.
 inline constexpr std::uint64_t kEndless = std::numeric_limits<std::uint64_t>::max();
 
@@ -193,6 +204,7 @@ struct Scenario {
   Network network;
   Gossip gossip;
   Programs programs = {};
+  Clients clients = {};
   Publish publish;
   std::vector<Fault> faults;
   std::vector<Expectation> expectations;

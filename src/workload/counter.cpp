@@ -53,7 +53,7 @@ class Counter final : public Writes {
     Tick fell = kNever;   // when the sum fell below `greatest`
   };
 
-  std::int64_t value_of(Version version) const override { return context().kind.delta(version); }
+  std::int64_t value_of(Version version) const override { return std::int64_t{1} << (version - 1); }
   bool reads_early() const override { return true; }
   bool is_readable(const Json& result) const override { return result.is_number(); }
 

@@ -4,8 +4,14 @@
 #include <string>
 
 #include "base/check.hpp"
+#include "base/random.hpp"
 
 namespace hearsay::workload {
+namespace {
+
+constexpr std::uint64_t kMostDistinct = 52;  // numbers are exact up to 2^53 in every language
+
+}  // namespace
 
 const std::vector<Kind>& kinds() {
 // Declares the function of a workload, and calls it.
@@ -23,6 +29,26 @@ const Kind& kind_named(std::string_view name) {
   const auto found = std::ranges::find(kinds(), name, &Kind::name);
   HEARSAY_CHECK(found != kinds().end(), "no such workload: " + std::string(name));
   return *found;
+}
+
+std::vector<scenario::KnownWorkload> known_workloads() {
+  std::vector<scenario::KnownWorkload> known;
+  for (const Kind& kind : kinds()) known.push_back({kind.name, kind.is_sum() ? kMostDistinct : 0});
+  return known;
+}
+
+bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario) {
+  if (!kind.is_sum() || scenario.publish.versions > kMostDistinct) return false;
+  return scenario.clients.deltas.empty() ? scenario.clients.timed : scenario.clients.deltas == "distinct";
+}
+
+std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version) {
+  if (!kind.deltas) return version - 1;
+  const auto [least, most] = *kind.deltas;
+  if (has_distinct_deltas(kind, scenario))
+    return (std::int64_t{1} << (version - 1)) * (least < 0 && version % 2 == 0 ? -1 : 1);
+  const std::uint32_t drawn = Key(scenario.seed, "deltas").block(static_cast<Slot>(version), 0, 0, 0)[0];
+  return least + drawn % (most - least + 1);
 }
 
 }  // namespace hearsay::workload

@@ -4,10 +4,13 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <vector>
 
 #include "base/ids.hpp"
+#include "scenario/reader.hpp"
+#include "scenario/scenario.hpp"
 
 namespace hearsay::workload {
 
@@ -22,21 +25,34 @@ struct Words {
   bool topology = false;    ///< nodes are told who their neighbours are
 };
 
+/// The range of what clients add to a sum.
+struct Deltas {
+  std::int64_t least;
+  std::int64_t most;
+};
+
 struct Kind {
   std::string_view name;
   Words words;
-  Version most_versions = kMaxVersions;  ///< that a scenario may publish
-  Version usual_versions = 50;           ///< that a scenario of `try` publishes
-
-  /// What a client adds for a version, if nodes hold only a sum. Null: nodes hold the versions themselves.
-  std::int64_t (*delta)(Version version) = nullptr;
-
+  Version usual_versions = 50;        ///< that a scenario of `try` publishes
+  std::optional<Deltas> deltas = {};  ///< nothing: nodes hold the values themselves, not their sum
   std::unique_ptr<Workload> (*make)(const Context& context) = nullptr;
+
+  bool is_sum() const { return deltas.has_value(); }
 };
 
 const std::vector<Kind>& kinds();
 
 /// The kind must exist.
 const Kind& kind_named(std::string_view name);
+
+/// What the reader of scenarios must know of the kinds.
+std::vector<scenario::KnownWorkload> known_workloads();
+
+/// Whether the delta of version n is 2^(n - 1) or its negative. Then a sum shows which versions it counts.
+bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario);
+
+/// What a client writes for a version: a value of a set, or a delta.
+std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version);
 
 }  // namespace hearsay::workload

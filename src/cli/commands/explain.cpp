@@ -23,6 +23,7 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "verdict/verdict.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -79,7 +80,7 @@ void say_followed(const Scenario& scenario, const questions::Followed& followed,
   const auto& [version, record, last, wrong, missed] = followed;
   options.outputs.say("\n");
   if (!record) return options.outputs.say_line(fmt::format("no node acknowledged version {}", version));
-  if (scenario.programs.workload == "g-counter")
+  if (workload::kind_named(scenario.programs.workload).is_sum())
     return options.outputs.say_line("Hearsay sees only the sums of a counter, and cannot follow a version" +
                                     (wrong.empty() ? "" : "; " + wrong));
   std::string text =
