@@ -20,14 +20,12 @@ using testing::letters_of;
 using testing::scenario_file;
 using testing::scenario_names;
 
-scenario::Scenario questions::scenario_of(const std::string& name) {
-  return load({scenario_file(name)}, {}).front();
-}
+scenario::Scenario scenario_of(const std::string& name) { return load({scenario_file(name)}, {}).front(); }
 
 /// The scenarios that are not simulated by default.
 std::vector<std::string> real_scenarios() {
   std::vector<std::string> names = scenario_names();
-  std::erase_if(names, [](const std::string& name) { return questions::scenario_of(name).world == "sim"; });
+  std::erase_if(names, [](const std::string& name) { return scenario_of(name).world == "sim"; });
   return names;
 }
 
@@ -35,7 +33,7 @@ std::vector<std::string> real_scenarios() {
 std::vector<std::string> command_for(const std::string& name) {
   const NodeId most = testing::kSlowBuild ? 10'000 : 1'000'000;
   std::vector<std::string> command = {"run", scenario_file(name), "--json", "-"};
-  if (questions::scenario_of(name).cluster.nodes > most)
+  if (scenario_of(name).cluster.nodes > most)
     command.insert(command.end(), {"--set", fmt::format("cluster.nodes={}", most)});
   return command;
 }
