@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
@@ -18,6 +17,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "host/last_words.hpp"
 #include "host/launch.hpp"
 #include "host/proc.hpp"
 #include "host/supervisor.hpp"
@@ -194,18 +194,9 @@ Duration Node::work() const { return processor_time_of(process_); }
 
 int Node::port() const { return port_of(process_); }
 
-/// Skips indented lines, where runtimes write the stack trace of an error, and the version line of Node.js.
 std::string Node::last_words() const {
-  std::ifstream file(setup_.log);
-  std::string last;
-  for (std::string line; std::getline(file, line);) {
-    const bool is_indented = line.find_first_not_of(" \t\r") != 0;
-    const bool says_something =
-        std::ranges::any_of(line, [](unsigned char letter) { return std::isalpha(letter); });
-    if (says_something && !is_indented && !line.starts_with("Node.js v")) last = line;
-  }
-  constexpr std::size_t kMost = 200;
-  return last.substr(0, kMost);
+  std::ifstream log(setup_.log);
+  return last_words_in(log);
 }
 
 }  // namespace hearsay::host

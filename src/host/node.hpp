@@ -80,7 +80,7 @@ class Node {
   /// A port that the program listens on; 0: none.
   int port() const;
 
-  /// The last line of its log that may say why it ended; empty: there is none.
+  /// The line of its log that may say why it ended; empty: there is none.
   std::string last_words() const;
 
  private:

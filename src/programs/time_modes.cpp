@@ -53,6 +53,11 @@ void TimeModes::needs_real(const scenario::Scenario& scenario, const std::string
   if (real_.insert(scenario.programs.command).second) fmt::print(stderr, "in real time: {}\n", why);
 }
 
+void TimeModes::needs_real(const std::string& command, const std::string& why) {
+  const std::scoped_lock lock(mutex_);
+  if (real_.insert(command).second) fmt::print(stderr, "in real time: {}\n", why);
+}
+
 bool TimeModes::is_first_failure(const scenario::Scenario& scenario) {
   const std::scoped_lock lock(mutex_);
   const auto [lowest, is_first] = failed_.emplace(id_of(scenario), scenario.seed);

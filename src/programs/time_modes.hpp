@@ -28,6 +28,9 @@ class TimeModes {
   /// the scenario demands virtual time, or if other runs of it already had it.
   void needs_real(const scenario::Scenario& scenario, const std::string& why);
 
+  /// No run of the program can have virtual time. Prints why, once.
+  void needs_real(const std::string& command, const std::string& why);
+
   /// Call this when a run failed. Returns true if no run with the same or a lower seed has failed before. So
   /// the failure with the lowest seed always gets true, even if runs go in parallel.
   bool is_first_failure(const scenario::Scenario& scenario);

@@ -1,33 +1,47 @@
 #include "workload/guess.hpp"
 
-#include <string>
+#include <algorithm>
+#include <tuple>
 
 #include "workload/maelstrom.hpp"
 
 namespace hearsay::workload {
-namespace {
 
-bool has_type(const Json& answer, const std::string& type) {
-  return answer.is_object() && answer.value("type", Json()) == type;
+std::vector<Guess> guesses() {
+  std::vector<Guess> all;
+  for (const Kind& kind : kinds()) {
+    const auto asks_the_same = [&kind](const Guess& guess) {
+      return guess.kind->words.write == kind.words.write && guess.kind->words.value == kind.words.value;
+    };
+    if (std::ranges::none_of(all, asks_the_same)) all.push_back({&kind});
+  }
+  return all;
 }
 
-/// "topology_ok" does not prove that it is a broadcast program, so this also tries to write and read.
-bool takes_broadcasts(Candidate& candidate) {
-  if (!has_type(candidate.ask({{"type", "broadcast"}, {"message", 1}}), "broadcast_ok")) return false;
-  const Json read = candidate.ask({{"type", "read"}});
-  return read.is_object() && !read.value("messages", Json()).is_null();
+/// Some programs answer every request with "ok". So only a read proves what a program is.
+Fit fit_of(const Kind& kind, Candidate& candidate) {
+  const Words& words = kind.words;
+  const NodeId nodes = candidate.nodes();
+  const bool is_prepared = words.topology && !candidate.ask(topology("grid", nodes), nodes).is_null();
+  if (candidate.ask({{"type", words.write}, {words.value, 1}}, 1).is_null())
+    return is_prepared ? Fit::prepared : Fit::none;
+  const Json read = candidate.ask({{"type", "read"}}, 1);
+  const auto result = read.find(words.result);
+  if (result == read.end()) return Fit::written;
+  if (result->is_null()) return Fit::read_null;
+  return (kind.is_sum() ? result->is_number() : result->is_array()) ? Fit::read_right : Fit::written;
 }
 
-}  // namespace
-
-std::string_view guess(Candidate& candidate) {
-  const bool has_topology = has_type(candidate.ask(topology("total", 1)), "topology_ok");
-  if (has_topology && takes_broadcasts(candidate)) return "broadcast";
-  if (!candidate.revive()) return "";  // some crash on an unknown request
-  if (has_type(candidate.ask({{"type", "add"}, {"element", 1}, {"delta", 1}}), "add_ok"))
-    if (const Json read = candidate.ask({{"type", "read"}}); read.is_object())
-      return read.value("value", Json()).is_array() ? "g-set" : "g-counter";
-  return has_topology ? "broadcast" : "";  // a broadcast program with a bug
+std::vector<std::string> best_of(const std::vector<Guess>& guesses) {
+  std::vector<std::string> names;
+  for (const Guess& guess : guesses)
+    if (guess.fit == Fit::read_right) names.emplace_back(guess.kind->name);
+  // "add" without a read fits sets and counters alike. Gossip Glomers has only the counter.
+  const Guess& furthest = *std::ranges::max_element(guesses, {}, [](const Guess& guess) {
+    return std::tuple(guess.fit, guess.kind->words.topology, guess.kind->is_sum());
+  });
+  if (names.empty() && furthest.fit != Fit::none) names.emplace_back(furthest.kind->name);
+  return names;
 }
 
 }  // namespace hearsay::workload

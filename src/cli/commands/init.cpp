@@ -16,7 +16,7 @@
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
-#include "programs/programs.hpp"
+#include "programs/probe.hpp"
 #include "questions/ladder.hpp"
 
 namespace hearsay::cli {
@@ -105,9 +105,9 @@ std::string text_for_program(const InitOptions& options) {
   const auto rung = std::ranges::find(rungs, options.rung, &questions::Rung::name);
   const std::string command = checked_command(options.node);
   host::be_guarded();
-  const programs::Found found = programs::try_out(command);
-  if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
-  return questions::scenario_of(*rung, command, found.workload, options.seed);
+  const programs::Found found = programs::probe({command});
+  if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
+  return questions::scenario_of(*rung, command, found.workloads[0], options.seed);
 }
 
 void init(const InitOptions& options) {

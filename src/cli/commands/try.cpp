@@ -17,7 +17,7 @@
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
-#include "programs/programs.hpp"
+#include "programs/probe.hpp"
 #include "questions/ladder.hpp"
 #include "questions/try.hpp"
 #include "report/table.hpp"
@@ -86,11 +86,13 @@ int try_program(const TryOptions& options) {
   const std::string command = command_of(options.command);
   host::be_guarded();
   runner::catch_interrupts();
-  const programs::Found found = programs::try_out(command);
-  if (found.workload.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
-  const std::string heading = fmt::format("{}: a program for Maelstrom's \"{}\"", command, found.workload);
+  const programs::Found found = programs::probe({.command = command, .is_interrupted = runner::interrupted});
+  if (found.interrupted) return kInterrupted;
+  if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
+  const std::string heading =
+      fmt::format("{}: a program for Maelstrom's \"{}\"", command, found.workloads[0]);
   print(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
-  const questions::TryPlan plan = {command, found.workload, options.crash, options.seed,
+  const questions::TryPlan plan = {command, found.workloads[0], options.crash, options.seed,
                                    options.time.value_or(10 * kSecond)};
   runner::LocalRunner local;
   TryPrinter printer;
