@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <string_view>
 #include <system_error>
 
@@ -135,6 +136,23 @@ std::string checked_command(const std::string& command, const std::string& folde
   if (const std::string damage = damage_in(line, script.string()); !damage.empty())
     throw InputError("the program cannot start: " + damage);
   return checked;
+}
+
+/// A word that is no file may be a command itself, as after `sh -c`.
+std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
+  std::vector<fs::path> files;
+  for (std::size_t at = 0; at < command.size();) {
+    const std::vector<ShellWord> words = words_of_command(std::string_view(command).substr(at));
+    for (const ShellWord& word : words) {
+      if (is_file(fs::path(folder) / word.text))
+        files.push_back(fs::path(folder) / word.text);
+      else if (word.text.size() < word.end - word.begin)
+        std::ranges::move(files_in(word.text, folder), std::back_inserter(files));
+    }
+    at = words.empty() ? command.find_first_of(";&|<>()\n", at) : at + words.back().end;
+    if (at != std::string::npos) ++at;
+  }
+  return files;
 }
 
 std::string why_it_may_not_start(const std::string& command) {

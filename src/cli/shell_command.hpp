@@ -2,6 +2,7 @@
 
 // From what users type to name their program, to a command for the shell.
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ std::string shell_command(const std::string& command, const std::string& folder 
 /// The same. Throws InputError if the program is a script that cannot start, such as one with Windows line
 /// ends.
 std::string checked_command(const std::string& command, const std::string& folder = "");
+
+/// The files that `command` names, in its order. `folder` is where it starts.
+std::vector<std::filesystem::path> files_in(const std::string& command, const std::string& folder);
 
 /// A likely cause, as "; …", for the end of the error that a command did not start. Empty if there is none.
 std::string why_it_may_not_start(const std::string& command);

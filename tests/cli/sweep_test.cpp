@@ -99,16 +99,16 @@ TEST_F(Sweep, DoesNotDependOnItsThreads) {
 // The program fails, so the table quotes its expectations. Then the program changes.
 TEST_F(Sweep, OfAProgramEndsWhenTheProgramChanges) {
   const std::string node = folder_.write(
-      "node.py", "import runpy, sys\nsys.argv = ['', 'selfish']\nrunpy.run_path('" HEARSAY_SOURCE_DIR
-                 "/examples/flawed.py', run_name='__main__')\n");
+      "my node.py", "import runpy, sys\nsys.argv = ['', 'selfish']\nrunpy.run_path('" HEARSAY_SOURCE_DIR
+                    "/examples/flawed.py', run_name='__main__')\n");
   const std::string text =
       "cluster.nodes = 2\npublish = { versions = 2, interval = \"20ms\", deadline = \"1s\" }\n"
-      "nodes.command = 'python3 " +
-      node + "'\n";
+      "nodes.command = 'cd / && python3 \"" +
+      node + "\"'\n";
   const Ended ended = Process(command({"--vary", "cluster.nodes=2,3"}, text)).wait();
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("lost"));
-  folder_.write("node.py", "import sys\n");
+  folder_.write("my node.py", "import sys\n");
   const Ended changed = Process(command({"--vary", "cluster.nodes=2,3,4"}, text)).wait();
   EXPECT_EQ(changed.exit_code, 64);
   EXPECT_THAT(changed.err, HasSubstr("checksum of the program"));

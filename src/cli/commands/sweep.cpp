@@ -10,7 +10,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,6 +20,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/print.hpp"
 #include "cli/rows.hpp"
+#include "cli/shell_command.hpp"
 #include "cli/stored.hpp"
 #include "cli/variants.hpp"
 #include "questions/changes.hpp"
@@ -64,13 +64,8 @@ std::string checksum_of_programs(const std::vector<Variant>& rows) {
   std::set<std::string> files;
   for (const Variant& row : rows) {
     const scenario::Programs& program = row.scenario.programs;
-    std::istringstream words(program.command);
     std::filesystem::path found;
-    for (std::string word; words >> word;) {
-      std::erase_if(word, [](char letter) { return letter == '\'' || letter == '"'; });
-      const std::filesystem::path path = std::filesystem::path(program.folder) / word;
-      std::error_code error;
-      if (!std::filesystem::is_regular_file(path, error)) continue;
+    for (const std::filesystem::path& path : files_in(program.command, program.folder)) {
       found = path;
       if (!is_interpreter(path.filename().string())) break;  // others may be logs or data, which change
     }
