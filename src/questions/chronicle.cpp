@@ -3,12 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
+#include <cstdint>
+#include <cstdlib>
+#include <iterator>
+#include <map>
+#include <numeric>
 #include <set>
+#include <sstream>
+#include <tuple>
 #include <utility>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "report/table.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::questions {
@@ -16,92 +23,275 @@ namespace {
 
 using measure::Event;
 
-constexpr std::size_t kMostSentences = 14;
-
-bool is_counter(const scenario::Scenario& scenario) {
-  return workload::kind_named(scenario.programs.workload).is_sum();
+bool is_write(const Event& event) { return event.kind == Event::Kind::learn && event.from == kInitiator; }
+bool is_send(const Event& event) { return event.kind == Event::Kind::send; }
+bool is_window(const Event& event) {
+  return event.kind == Event::Kind::open || event.kind == Event::Kind::close;
 }
 
-/// Keeps crashes, restarts, the messages that tell `version`, and their answers.
-std::vector<Event> events_of(Version version, const std::vector<Event>& all) {
-  std::vector<Event> kept;
-  std::set<std::pair<NodeId, NodeId>> owes_answer;
-  for (const Event& event : all) {
-    const bool is_send = event.kind == Event::Kind::send;
-    const bool tells = event.version == version || std::ranges::count(event.more, version) > 0;
-    const bool answers = is_send && event.version == 0 && owes_answer.erase({event.from, event.to}) > 0;
-    if (is_send && tells && event.fate == kGoesOn) owes_answer.insert({event.to, event.from});
-    if (tells || answers || event.kind == Event::Kind::down || event.kind == Event::Kind::up)
-      kept.push_back(event);
+/// How much an event matters to the story.
+enum class Weight : std::uint8_t { essential, cause, context, none };
+
+/// Events that share a sentence.
+struct Passage {
+  Weight weight;
+  const Event* first;
+  std::string fate;  // of messages
+  Tick last = 0;
+  std::size_t times = 0;
+  std::set<NodeId> senders = {};
+  bool has_one_type = true;
+  bool has_same_versions = true;
+};
+
+class Story {
+ public:
+  Story(const scenario::Scenario& scenario, const std::vector<Event>& events, const measure::Finding& flaw)
+      : scenario_(scenario), events_(events), version_(flaw.version), node_(flaw.node) {
+    if (version_ == 0) end_ = flaw.at;
+    if (scenario.programs.command.empty()) find_who_lacks();
+    for (const Event& event : events) {
+      if (event.kind == Event::Kind::down || event.kind == Event::Kind::up)
+        changes_[event.to].push_back(&event);
+      if (is_write(event) && version_ != 0 && event.version == version_) {
+        written_ = std::min(written_, event.at);
+        writer_ = event.to;
+      }
+      is_told_ |= is_send(event) && event.to == node_ && tells(event);
+    }
+    if (written_ == kNever) written_ = 0;
+    if (node_ == kInitiator) node_ = writer_;
   }
-  return kept;
-}
 
-/// "gossip" with versions 1, 2
-std::string what_is_sent(const Event& event) {
-  if (event.version == 0) return event.type.empty() ? "a message without a version" : quote(event.type);
-  const std::string type = event.type.empty() ? "" : quote(event.type) + " with ";
-  if (event.more.empty()) return fmt::format("{}version {}", type, event.version);
-  return fmt::format("{}versions {}, {}", type, event.version, fmt::join(event.more, ", "));
-}
+  std::vector<std::string> lines() const {
+    std::vector<Passage> all = passages(false);
+    std::size_t essential = 0;
+    for (const Passage& passage : all)
+      essential += passage.weight == Weight::essential ? lines_of(passage).size() : 0;
+    if (essential >= Chronicle::kMostLines) all = passages(true);
+    const std::vector<bool> is_kept = choose(all);
+    std::vector<std::string> lines;
+    std::size_t left_out = 0;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (!is_kept[i]) left_out += all[i].times;
+      if (is_kept[i]) std::ranges::move(lines_of(all[i]), std::back_inserter(lines));
+    }
+    if (left_out > 0) lines.push_back(fmt::format("{:>7}  (other events, not shown: {})", "", left_out));
+    return lines;
+  }
+
+ private:
+  /// The flaw of a model names no node. The story is about the first version that a node never learned.
+  void find_who_lacks() {
+    std::map<Version, std::set<NodeId>> holders;
+    for (const Event& event : events_)
+      if (event.kind == Event::Kind::learn) holders[event.version].insert(event.to);
+    for (const auto& [version, nodes] : holders) {
+      if (nodes.size() == scenario_.cluster.nodes) continue;
+      version_ = version;
+      for (node_ = 0; nodes.contains(node_);) ++node_;
+      return;
+    }
+  }
+
+  bool tells(const Event& event) const {
+    return version_ != 0 && (event.version == version_ || std::ranges::count(event.more, version_) > 0);
+  }
+
+  /// What became of a message that did not simply arrive. Empty if it did.
+  std::string mishap_of(const Event& sent) const {
+    if (sent.fate != kGoesOn) return quote(scenario_.faults.at(sent.fate - 1U).name) + " drops it";
+    if ((sent.marks & kCut) != 0) return "its connection breaks";
+    if ((sent.marks & kGarbled) != 0) return "it is garbled";
+    if ((sent.marks & kHeldBack) != 0) return "a fault holds it back";
+    bool is_down = false;
+    // A node that goes down at the instant of arrival may have crashed on this message.
+    for (const Event* change : changes_of(sent.to))
+      if (change->at < sent.at + sent.duration + (change->kind == Event::Kind::up ? 1 : 0))
+        is_down = change->kind == Event::Kind::down;
+    if (is_down) return "that node is down";
+    return sent.copy > 0 ? "a copy arrives" : "";
+  }
+
+  const std::vector<const Event*>& changes_of(NodeId node) const {
+    static const std::vector<const Event*> none;
+    const auto found = changes_.find(node);
+    return found == changes_.end() ? none : found->second;
+  }
+
+  /// Hearsay does not see versions in all messages. If it saw none on the way to the node, any message to it
+  /// may have had the version.
+  Weight weight_of(const Event& event, bool is_hit) const {
+    if (is_write(event))
+      return tells(event) ? Weight::essential : version_ == 0 ? Weight::cause : Weight::context;
+    if (is_window(event)) return Weight::cause;
+    if (!is_send(event)) return event.to == node_ || event.to == writer_ ? Weight::essential : Weight::cause;
+    if (event.to == node_ && tells(event)) return Weight::essential;
+    const bool is_since = event.at >= written_;
+    if (is_hit && is_since && event.to == node_ && !is_told_) return Weight::essential;
+    const bool is_near = event.to == node_ || event.from == node_;
+    if (is_hit) return tells(event) || is_near ? Weight::cause : Weight::context;
+    return tells(event) || is_near ? Weight::context : Weight::none;
+  }
+
+  /// A passage has the messages of one type and fate between two nodes, until one of the two goes down or
+  /// comes up. If `is_coarse`, all essential messages of one fate share a passage, and so do the restarts of
+  /// a node.
+  std::vector<Passage> passages(bool is_coarse) const {
+    using Likeness =
+        std::tuple<Event::Kind, Weight, NodeId, NodeId, std::string, std::string, bool, std::size_t>;
+    std::map<Likeness, std::size_t> places;
+    std::map<NodeId, std::size_t> changes;
+    std::vector<Passage> all;
+    for (const Event* event : in_order()) {
+      const bool sends = is_send(*event);
+      const std::string fate = sends               ? mishap_of(*event)
+                               : is_window(*event) ? std::to_string(event->fate)
+                                                   : "";
+      const Weight weight = weight_of(*event, !fate.empty());
+      Likeness like = {event->kind, weight, 0, event->to, fate, "", sends && tells(*event), 0};
+      if (!is_coarse || weight != Weight::essential) {
+        std::get<2>(like) = event->from;
+        std::get<5>(like) = event->type;
+        std::get<7>(like) = sends               ? changes[event->from] + changes[event->to]
+                            : is_window(*event) ? 0
+                                                : all.size();
+      }
+      if (event->kind == Event::Kind::down || event->kind == Event::Kind::up) ++changes[event->to];
+      const auto [place, is_new] = places.emplace(std::move(like), all.size());
+      if (is_new) all.push_back({weight, event, fate});
+      Passage& passage = all[place->second];
+      passage.last = event->at;
+      ++passage.times;
+      passage.senders.insert(event->from);
+      passage.has_one_type &= event->type == passage.first->type;
+      passage.has_same_versions &=
+          event->version == passage.first->version && event->more == passage.first->more;
+    }
+    return all;
+  }
+
+  /// The events that a story may tell. A write causes what is sent in its instant. If a node acts and goes
+  /// down in one instant, it acted first.
+  std::vector<const Event*> in_order() const {
+    std::vector<const Event*> order;
+    for (const Event& event : events_)
+      if (event.at <= end_ && (event.kind != Event::Kind::learn || is_write(event))) order.push_back(&event);
+    std::ranges::stable_sort(order, {}, [](const Event* event) {
+      return std::tuple(event->at, event->kind == Event::Kind::down, is_send(*event));
+    });
+    return order;
+  }
+
+  /// Keeps what matters most. Of equal passages, it keeps those nearest to the write, or to the moment of a
+  /// mistake.
+  std::vector<bool> choose(const std::vector<Passage>& all) const {
+    std::vector<std::size_t> order(all.size());
+    std::iota(order.begin(), order.end(), 0);
+    std::ranges::stable_sort(order, {}, [&](std::size_t i) {
+      const Passage& passage = all[i];
+      return std::pair(passage.weight,
+                       end_ == kNever ? std::abs(passage.first->at - written_) : end_ - passage.last);
+    });
+    std::vector<bool> is_kept(all.size());
+    std::size_t lines = 0;
+    for (const std::size_t i : order) {
+      lines += lines_of(all[i]).size();
+      const Weight weight = all[i].weight;
+      const bool is_aside =
+          weight == Weight::none && node_ != kInitiator && all.size() >= Chronicle::kMostLines;
+      if (weight != Weight::essential && (lines >= Chronicle::kMostLines || is_aside)) break;
+      is_kept[i] = true;
+    }
+    return is_kept;
+  }
+
+  static std::string time_of(Tick at) {
+    return format_duration(std::max<Tick>(at, 0) / kMillisecond * kMillisecond);
+  }
+
+  std::vector<std::string> lines_of(const Passage& passage) const {
+    constexpr std::size_t kIndent = 9;
+    std::string text = sentence(passage);
+    if (passage.times > 1) text += fmt::format(", {} times", passage.times);
+    if (time_of(passage.last) != time_of(passage.first->at)) text += " until " + time_of(passage.last);
+    std::istringstream wrapped(fmt::format("{:>7}  {}", time_of(passage.first->at),
+                                           report::wrapped(text, kIndent, Chronicle::kWidth)));
+    std::vector<std::string> lines;
+    for (std::string line; std::getline(wrapped, line);) lines.push_back(line);
+    return lines;
+  }
+
+  std::string sentence(const Passage& passage) const {
+    const Event& event = *passage.first;
+    if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
+    if (event.kind == Event::Kind::up) return fmt::format("node {} is up again", event.to);
+    if (is_window(event))
+      return fmt::format("{} {}", quote(scenario_.faults.at(event.fate - 1U).name),
+                         event.kind == Event::Kind::open ? "begins" : "ends");
+    if (is_send(event))
+      return fmt::format("{} {} to node {}: {}", who_sends(passage.senders), what_is_sent(passage), event.to,
+                         passage.fate.empty() ? "it arrives" : passage.fate);
+    const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
+    if (kind.is_sum())
+      return fmt::format("a client adds {} at node {}", workload::value_of(kind, scenario_, event.version),
+                         event.to);
+    return fmt::format("node {} gets version {} from a client", event.to, event.version);
+  }
+
+  static std::string who_sends(const std::set<NodeId>& senders) {
+    constexpr std::size_t kMostNamed = 5;
+    if (senders.size() == 1) return fmt::format("node {} sends", *senders.begin());
+    if (senders.size() > kMostNamed) return fmt::format("{} nodes send", senders.size());
+    return fmt::format("nodes {} send", fmt::join(senders, ", "));
+  }
+
+  /// "gossip" with versions 1, 2
+  std::string what_is_sent(const Passage& passage) const {
+    constexpr std::size_t kMostNamed = 4;
+    const Event& event = *passage.first;
+    std::string versions;
+    if (passage.has_same_versions && event.version != 0 && event.more.size() < kMostNamed)
+      versions = event.more.empty()
+                     ? fmt::format("version {}", event.version)
+                     : fmt::format("versions {}, {}", event.version, fmt::join(event.more, ", "));
+    else if (tells(event))
+      versions = fmt::format("version {}", version_);
+    if (!passage.has_one_type || event.type.empty()) return versions.empty() ? "a message" : versions;
+    return quote(event.type) + (versions.empty() ? "" : " with " + versions);
+  }
+
+  const scenario::Scenario& scenario_;
+  const std::vector<Event>& events_;
+  Version version_;             // 0: the flaw is about no version
+  NodeId node_;                 // kInitiator: about no node
+  NodeId writer_ = kInitiator;  // got the version from a client
+  Tick written_ = kNever;
+  Tick end_ = kNever;                                    // of the story
+  bool is_told_ = false;                                 // some message to the node had the version
+  std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
+};
 
 }  // namespace
 
 void Chronicle::happened(const Event& event) {
-  constexpr std::size_t kMost = 100'000;
-  const bool is_told = event.kind == Event::Kind::down || event.kind == Event::Kind::up ||
-                       event.kind == (event.from == kInitiator ? Event::Kind::learn : Event::Kind::send);
-  if (is_told && events_.size() < kMost) events_.push_back(event);
+  constexpr std::size_t kMost = 200'000;
+  const bool is_needed = is_send(event)
+                             ? event.from != kInitiator
+                             : is_window(event) || event.kind == Event::Kind::learn ||
+                                   event.kind == Event::Kind::down || event.kind == Event::Kind::up;
+  if (!is_needed) return;
+  is_whole_ = events_.size() < kMost;
+  if (is_whole_) events_.push_back(event);
 }
 
-std::vector<std::string> Chronicle::story(const scenario::Scenario& scenario, Version version) const {
-  // Hearsay cannot see versions in the messages of a counter.
-  const bool tells_all = version == 0 || is_counter(scenario) || events_.size() <= kMostSentences;
-  std::vector<Event> told = tells_all ? events_ : events_of(version, events_);
-  // If a node acts and goes down in one instant, it acted first.
-  std::ranges::stable_sort(
-      told, {}, [](const Event& event) { return std::pair(event.at, event.kind == Event::Kind::down); });
-  const std::size_t left_out = told.size() > kMostSentences ? told.size() - kMostSentences + 1 : 0;
-  std::vector<std::string> lines;
-  for (std::size_t i = 0; i < told.size(); ++i) {
-    if (i == kMostSentences / 2 && left_out > 0) {
-      lines.push_back(fmt::format("{:>7}  {} more like these", "…", left_out));
-      i += left_out;
-    }
-    const Duration at = told[i].at / kMillisecond * kMillisecond;
-    lines.push_back(fmt::format("{:>7}  {}", format_duration(at), sentence(told[i], scenario)));
-  }
+std::vector<std::string> Chronicle::story(const scenario::Scenario& scenario,
+                                          const measure::Finding& flaw) const {
+  std::vector<std::string> lines = Story(scenario, events_, flaw).lines();
+  if (!is_whole_)
+    lines.push_back(fmt::format("{:>7}  (the run is long: this story ends at {})", "",
+                                format_duration(events_.back().at / kMillisecond * kMillisecond)));
   return lines;
-}
-
-std::string Chronicle::sentence(const Event& event, const scenario::Scenario& scenario) const {
-  if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
-  if (event.kind == Event::Kind::up) return fmt::format("node {} is up again", event.to);
-  if (event.kind == Event::Kind::send)
-    return fmt::format("node {} sends {} to node {}: {}", event.from, what_is_sent(event), event.to,
-                       fate_of(event, scenario));
-  if (is_counter(scenario))
-    return fmt::format(
-        "a client adds {} at node {}",
-        workload::value_of(workload::kind_named(scenario.programs.workload), scenario, event.version),
-        event.to);
-  return fmt::format("node {} gets version {} from a client", event.to, event.version);
-}
-
-std::string Chronicle::fate_of(const Event& sent, const scenario::Scenario& scenario) const {
-  if (sent.fate != kGoesOn) return quote(scenario.faults.at(sent.fate - 1U).name) + " drops it";
-  if ((sent.marks & kCut) != 0) return "its connection breaks";
-  if ((sent.marks & kGarbled) != 0) return "it is garbled";
-  if ((sent.marks & kHeldBack) != 0) return "a fault holds it back";
-  // A node that goes down at the instant of arrival may have crashed on this message.
-  const auto before_arrival = [&](Event::Kind kind) {
-    return std::ranges::count_if(events_, [&](const Event& event) {
-      return event.kind == kind && event.to == sent.to &&
-             event.at < sent.at + sent.duration + (kind == Event::Kind::up ? 1 : 0);
-    });
-  };
-  if (before_arrival(Event::Kind::down) > before_arrival(Event::Kind::up)) return "that node is down";
-  return sent.copy > 0 ? "a copy arrives" : "it arrives";
 }
 
 }  // namespace hearsay::questions

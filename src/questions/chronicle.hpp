@@ -1,30 +1,32 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
 #include "measure/event.hpp"
-#include "run/observer.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {
 
-/// Records the events of a small run, and tells them in sentences.
-class Chronicle final : public run::Observer, private measure::EventSink {
+/// Records the events of a small run, and tells the story of its failure.
+class Chronicle final : public measure::EventSink {
  public:
-  measure::EventSink* events() override { return this; }
+  static constexpr std::size_t kWidth = 76;
+  static constexpr std::size_t kMostLines = 16;
 
-  /// One line for each event. If there are many events, only those of `version` count, unless it is 0.
-  std::vector<std::string> story(const scenario::Scenario& scenario, Version version) const;
-
- private:
   void happened(const measure::Event& event) override;
   void reached(Tick) override {}
 
-  std::string sentence(const measure::Event& event, const scenario::Scenario& scenario) const;
-  std::string fate_of(const measure::Event& sent, const scenario::Scenario& scenario) const;
+  /// What happened to the node and the version of `flaw`, in the order of time, in about kMostLines lines of
+  /// at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but never
+  /// a dropped message that would have brought the version to the node.
+  std::vector<std::string> story(const scenario::Scenario& scenario, const measure::Finding& flaw) const;
 
+ private:
   std::vector<measure::Event> events_;
+  bool is_whole_ = true;
 };
 
 }  // namespace hearsay::questions

@@ -65,7 +65,8 @@ std::string wrong_with(Version version, const measure::Outcome& outcome) {
   return "";
 }
 
-std::optional<Followed> follow(runner::Runner& runner, const Scenario& scenario, Version version) {
+std::optional<Followed> follow(runner::Runner& runner, Scenario scenario, Version version) {
+  scenario.programs.logs.clear();
   Witness witness(version);
   const measure::Outcome outcome = run_again(runner, scenario, &witness);
   if (runner.interrupted()) return {};
@@ -91,6 +92,7 @@ OtherSeeds look_in_simulation(runner::Runner& runner, Scenario scenario) {
 
 OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
   constexpr std::uint32_t kSeeds = 20;
+  scenario.programs.logs.clear();  // they belong to the seed that is explained
   ++scenario.seed;
   const auto outcome = runner::run_merged(runner, scenario, kSeeds);
   if (!outcome) return {};

@@ -293,7 +293,8 @@ std::optional<double> usual_rate(Runner& runner, Scenario scenario) {
 std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Outcome& before,
                              runner::Listener& listener) {
   Scenario bare = scenario;
-  bare.expectations.clear();  // one may name a fault that is left out
+  bare.expectations.clear();   // one may name a fault that is left out
+  bare.programs.logs.clear();  // they belong to the run as it is
   runner::ProgressLine line(listener);
   std::vector<Remedy> all = try_each(runner, without_each_fault(bare), before, line);
   line.say("trying without several faults");

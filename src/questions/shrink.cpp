@@ -23,7 +23,6 @@ using measure::Outcome;
 using scenario::Scenario;
 using scenario::Table;
 
-constexpr std::size_t kStoryWidth = 76;
 constexpr Duration kSlower = 3;     // times as much time
 constexpr std::int64_t kSeeds = 4;  // seeds to try if a smaller run needs other random numbers
 
@@ -78,6 +77,7 @@ class Shrinking {
   Scenario loaded(const Table& tree) const {
     Scenario scenario = runner::load_text(scenario::to_toml(tree), file_, {});
     scenario.programs.command = command_;
+    scenario.programs.logs.clear();  // they belong to the run that the user made
     return scenario;
   }
 
@@ -161,7 +161,7 @@ class Shrinking {
     const Scenario scenario = loaded(tree_);
     size_ = size_of(scenario);
     ++runs_;
-    return flaw_of(runner::run_once(runner_, scenario, chronicle.events()));
+    return flaw_of(runner::run_once(runner_, scenario, &chronicle));
   }
 
   void leave_out_faults() {
@@ -265,10 +265,10 @@ class Shrinking {
     const auto flaw = run_it(chronicle);
     if (!flaw || runner_.interrupted()) return {};
     const std::string toml = scenario::to_toml(tree_);
-    std::vector<std::string> story = chronicle.story(loaded(tree_), flaw->version);
+    std::vector<std::string> story = chronicle.story(loaded(tree_), *flaw);
     std::string end = sentence_of(flaw->text);
     if (!flaw->flaw.should.empty()) end += ' ' + sentence_of(flaw->flaw.should);
-    std::istringstream lines(report::wrapped(end, 0, kStoryWidth));
+    std::istringstream lines(report::wrapped(end, 0, Chronicle::kWidth));
     for (std::string line; std::getline(lines, line);) story.push_back(line);
     if (is_over()) story.emplace_back("The time ran out. `hearsay shrink` may find a smaller run.");
     return Smallest{toml, std::move(story), runs_};

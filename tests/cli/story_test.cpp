@@ -1,0 +1,114 @@
+// The story of a failure, and the logs that belong to it.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "questions/chronicle.hpp"
+#include "runner/load.hpp"
+#include "tests/cli/process.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+/// A client writes version 1 at node 0. Then come the messages of a test.
+class StoryOfAFailure : public ::testing::Test {
+ protected:
+  StoryOfAFailure() {
+    chronicle_.happened({.at = 0, .kind = measure::Event::Kind::learn, .version = 1, .from = kInitiator});
+  }
+
+  void send(int second, NodeId from, NodeId to, Version version, bool is_dropped) {
+    chronicle_.happened({.at = second * kSecond,
+                         .version = version,
+                         .from = from,
+                         .to = to,
+                         .fate = is_dropped ? Fate{1} : kGoesOn,
+                         .type = "tell"});
+  }
+
+  /// The story of node 9, which lacks version 1, in one line. It must fit the screen.
+  std::string story() const {
+    const scenario::Scenario scenario = runner::load_text(R"(
+cluster.nodes = 25
+nodes.command = "./node"
+fault = [{ name = "cut", kind = "drop", probability = 0.5 }])",
+                                                          "it", {});
+    const std::vector<std::string> lines = chronicle_.story(scenario, {.version = 1, .node = 9});
+    EXPECT_LE(lines.size(), questions::Chronicle::kMostLines);
+    std::string text;
+    for (const std::string& line : lines) {
+      EXPECT_LE(line.size(), questions::Chronicle::kWidth) << line;
+      text += line.substr(line.find_first_not_of(' ')) + ' ';
+    }
+    return text;
+  }
+
+  questions::Chronicle chronicle_;
+};
+
+TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) {
+  for (int second = 1; second <= 100; ++second) {
+    for (NodeId to = 1; to < 25; ++to)
+      if (to != 9) send(second, 0, to, 1, to % 2 == 0);
+    if (second >= 50 && second < 56) send(second, 3, 9, 1, true);
+  }
+  EXPECT_THAT(story(), HasSubstr("node 0 gets version 1 from a client"));
+  EXPECT_THAT(story(), HasSubstr("50s  node 3 sends \"tell\" with version 1 to node 9: \"cut\" drops it, 6 "
+                                 "times until 55s"));
+}
+
+TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
+  for (NodeId from = 0; from < 25; ++from)
+    if (from != 9) send(1, from, 9, 1, true);
+  EXPECT_THAT(story(),
+              HasSubstr("24 nodes send \"tell\" with version 1 to node 9: \"cut\" drops it, 24 times"));
+}
+
+TEST_F(StoryOfAFailure, DoesNotNeedToSeeVersionsInMessages) {
+  for (NodeId to = 1; to < 25; ++to) send(1, 0, to, 0, to == 9);
+  EXPECT_THAT(story(), HasSubstr("node 0 sends \"tell\" to node 9: \"cut\" drops it"));
+  EXPECT_THAT(story(), Not(HasSubstr("node 8")));
+}
+
+// Nodes log the messages that they get. The fault drops all between nodes; without it, or with fewer nodes,
+// the logs would differ.
+TEST(LogsOfNodes, AreThoseOfTheRunAsItIs) {
+  const Folder folder;
+  folder.write("node.py", R"(
+import json, sys
+have = []
+def say(to, **body): print(json.dumps({"src": got["dest"], "dest": to, "body": body}), flush=True)
+for line in sys.stdin:
+    got = json.loads(line)
+    body = got["body"]
+    kind = body["type"]
+    if kind == "init": peers = [peer for peer in body["node_ids"] if peer != got["dest"]]
+    if "message" in body: have.append(body["message"])
+    if kind != "read": print(kind, body.get("node_ids", ""), file=sys.stderr, flush=True)
+    if kind == "broadcast": [say(peer, type="tell", message=body["message"]) for peer in peers]
+    if kind != "tell": say(got["src"], type=kind + "_ok", in_reply_to=body["msg_id"], messages=have)
+)");
+  folder.write("it.toml", R"(
+cluster.nodes = 3
+publish = { versions = 4, interval = "20ms", deadline = "1s" }
+nodes = { command = "python3 -S node.py", logs = "logs" }
+fault = [{ name = "cut", kind = "drop", probability = 1 }])");
+  const auto log_after = [&](const std::vector<std::string>& words) {
+    Process(words, {.folder = folder.path("")}).wait();
+    return text_of(folder.path("logs/n0.log"));
+  };
+  const std::string log = log_after({"run", "it.toml"});
+  EXPECT_THAT(log, HasSubstr("init ['n0', 'n1', 'n2']"));
+  EXPECT_EQ(log_after({"run", "it.toml", "--html", "it.html"}), log);
+  EXPECT_EQ(log_after({"explain", "it.toml", "--version", "1"}), log);
+  EXPECT_EQ(log_after({"shrink", "it.toml"}), log);
+}
+
+}  // namespace
+}  // namespace hearsay::cli
