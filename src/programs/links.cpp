@@ -11,13 +11,15 @@ namespace hearsay::programs {
 using workload::Message;
 
 Links::Links(const scenario::Scenario& scenario, Processes& processes, run::Network& network,
-             measure::Ledger& ledger, workload::Workload& workload, EventLog& events)
+             measure::Ledger& ledger, workload::Workload& workload, EventLog& events, Give give)
     : scenario_(scenario),
       processes_(processes),
       network_(network),
       ledger_(ledger),
       workload_(workload),
       events_(events),
+      give_(std::move(give)),
+      sent_(std::size_t{processes.count()} * processes.count()),
       inbox_(processes.faults()) {}
 
 void Links::send(Message message, Tick now) {
@@ -31,16 +33,12 @@ void Links::send(Message message, Tick now) {
   messages_.drop(place);
 }
 
-/// Gives a message its identity, which decides whether a fault drops it. The identity does not depend on
-/// time. If the message tells a single version, it depends on that version. So the same messages are dropped
-/// in every run, whatever else the program sends.
+/// Gives a message its identity, which decides whether a fault drops it: its link, and its number on that
+/// link. So two programs that send the same messages lose the same ones, however they encode them.
 void Links::address(Content place, Tick now) {
-  constexpr Slot kNoneOrSeveral = kMaxVersions;
   const Message& message = messages_[place];
-  const Slot about = message.told.size() == 1 ? message.told[0] : kNoneOrSeveral;
-  const std::uint64_t link = std::uint64_t{message.from} << 32 | message.to;
-  const Round round = ++sent_[{link, about}];
-  batch_.start(place, about == kNoneOrSeveral ? 0 : Version{about} + 1, round, 1, message.from, 0, now);
+  const Round round = ++sent_[std::size_t{message.from} * processes_.count() + message.to];
+  batch_.start(place, 0, round, 1, message.from, 0, now);
   batch_.follow(static_cast<std::uint32_t>(hash_of(message.to, 0).low) | 1);
   batch_.weigh(message.line.size());
   batch_.to()[0] = message.to;
@@ -73,6 +71,7 @@ void Links::leave(const Batch& batch, Tick now) {
     messages_.use(batch.what());
     const Marks marks = batch.marks(i);
     if ((marks & kHeldBack) != 0) continue;
+    last_arrival_ = std::max<Tick>(last_arrival_, now + batch.delay()[i]);
     queue_.push({.at = now + batch.delay()[i],
                  .node = batch.to()[i],
                  .what = batch.what(),
@@ -117,7 +116,7 @@ void Links::take_in(const run::Event& event, Tick now, bool is_up) {
     workload_.refused(message);
   } else {
     workload_.delivered(message);
-    processes_.send(message.to, message.line);
+    give_(message.to, message.line);
   }
   messages_.drop(event.what);
 }

@@ -5,7 +5,8 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
+#include <functional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -25,14 +26,20 @@ namespace hearsay::programs {
 
 class Links {
  public:
+  /// Gives a node the line that another one wrote.
+  using Give = std::function<void(NodeId node, const std::string& line)>;
+
   /// All arguments must outlive this object.
   Links(const scenario::Scenario& scenario, Processes& processes, run::Network& network,
-        measure::Ledger& ledger, workload::Workload& workload, EventLog& events);
+        measure::Ledger& ledger, workload::Workload& workload, EventLog& events, Give give);
 
   void send(workload::Message message, Tick now);
 
   /// No message is due before this instant; kNever: none is under way.
   Tick next() const { return std::min({queue_.next(), inbox_.next(), network_.faults().holds().next()}); }
+
+  /// When all messages have arrived that are under way now; kNever: faults still hold some.
+  Tick last_arrival() const { return network_.faults().holds().next() == kNever ? last_arrival_ : kNever; }
 
   /// Gives the nodes all messages that are due. Messages of one instant arrive in the order in which they
   /// left.
@@ -63,7 +70,9 @@ class Links {
   measure::Ledger& ledger_;
   workload::Workload& workload_;
   EventLog& events_;
-  std::map<std::pair<std::uint64_t, Slot>, Round> sent_;  // how many, by link and version (if it tells one)
+  Give give_;
+  std::vector<Round> sent_;  // how many, by link
+  Tick last_arrival_ = 0;
   Kept<workload::Message> messages_;
   run::Queue queue_;
   run::Inbox<run::Event> inbox_;

@@ -1,4 +1,6 @@
-// The phases of a run: nodes start, clients work under faults, and a last read decides.
+// The phases of a run: nodes start, clients work under faults, the faults end, what is in flight arrives, a
+// quiet time passes, and a last read decides. A timed run has no quiet time: it reads on, and ends when all
+// nodes agree.
 
 #include "programs/one_run.hpp"
 
@@ -13,41 +15,52 @@
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "faults/heal.hpp"
+#include "faults/kinds.hpp"
 #include "programs/patience.hpp"
 #include "programs/world.hpp"
 #include "run/finish.hpp"
 #include "workload/flaws.hpp"
+#include "workload/schedule.hpp"
 #include "workload/shown.hpp"
 
 namespace hearsay::programs {
 namespace {
 
-constexpr Duration kToAnswer = 5 * kSecond;  // at the last read
-constexpr Duration kBusy = kSecond;          // a node that needs longer has too many messages to read
+constexpr int kLastReads = 3;        // how often a node gets the last read
+constexpr Duration kBusy = kSecond;  // a node that needs longer to answer has too many messages to read
+
+bool has_no_end(const scenario::Fault& fault) {
+  return faults::kind_of(fault).known.lasting && (fault.window.length == kNever || fault.window.every != 0);
+}
 
 class OneRun {
  public:
-  OneRun(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript)
+  OneRun(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript, Tick open_until)
       : scenario_(scenario),
         observer_(observer),
         is_virtual_(transcript != nullptr),
+        is_timed_(workload::is_timed(workload::kind_named(scenario.programs.workload), scenario)),
         world_(scenario, observer, transcript),
         processes_(world_.processes()) {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario)) heals_ = outage->heals;
+    if (!is_timed_ && std::ranges::any_of(scenario.faults, has_no_end)) heals_ = std::max(heals_, open_until);
   }
 
   measure::Outcome run() {
     try {
       start();
-      if (work_until(scenario::last_deadline(scenario_))) recover();
+      work_until(scenario::last_deadline(scenario_));
+      if (goes_on() && !has_settled()) recover();
     } catch (const host::Abandoned&) {
       interrupted_ = true;
     }
-    return world_.finish(interrupted_, !interrupted_ && !floods_);
+    return world_.finish(interrupted_, goes_on());
   }
 
  private:
   Tick now() const { return world_.now(); }
+
+  bool goes_on() { return !interrupted_ && !floods_ && !world_.found().cut_short; }
 
   /// The nodes for which `is` is true.
   std::vector<NodeId> nodes_that(auto is) const {
@@ -66,7 +79,7 @@ class OneRun {
   /// Lets messages and nodes move until `is_done`, or until the patience is over.
   void flow_until(Patience& patience, auto is_done) {
     const auto work = [this] { return is_virtual_ ? 0 : processes_.work(); };
-    while (!interrupted_ && !floods_ && !is_done() && !patience.is_over(now(), work)) {
+    while (goes_on() && !is_done() && !patience.is_over(now(), work)) {
       world_.flow(patience.next());
       watch();
     }
@@ -77,32 +90,43 @@ class OneRun {
                       now());
     world_.start_all();
     flow_until(patience, [this] { return starting().empty(); });
-    if (const std::vector<NodeId> silent = starting(); !silent.empty() && !interrupted_)
+    if (const std::vector<NodeId> silent = starting();
+        !silent.empty() && !interrupted_ && !world_.found().cut_short)
       throw CannotRun(fmt::format("node {} did not answer \"init\" within {}{}{}", silent[0],
                                   format_duration(scenario_.programs.start_within), world_.stray(silent[0]),
                                   processes_.last_words(silent[0])));
     world_.begin();
   }
 
-  /// Lets faults and clients act until `end`, or until the run is over. Returns whether it must go on.
-  bool work_until(Tick end) {
-    while (!interrupted_ && !floods_ && !has_settled()) {
-      if (now() >= end) return true;
-      world_.step(heals_ > now() ? std::min(heals_, end) : end);
+  void flow_until(Tick end) {
+    while (goes_on() && now() < end) {
+      world_.flow(end);
       watch();
     }
-    return false;
   }
 
-  /// Whether the faults have healed, all nodes have started, and the workload has settled.
-  bool has_settled() {
-    return now() >= heals_ && world_.is_calm_until(scenario::last_deadline(scenario_)) &&
-           world_.workload().has_settled(heals_) && starting().empty();
+  /// Lets faults and clients act until `end`, or until they are done. A timed run goes on until it has
+  /// settled.
+  void work_until(Tick end) {
+    while (goes_on() && now() < end &&
+           !(is_timed_ ? has_settled() : has_healed() && world_.workload().is_done())) {
+      world_.step(heals_ > now() ? std::min(heals_, end) : end);
+      if (world_.workload().is_done()) world_.clients_are_done();
+      watch();
+    }
   }
+
+  /// Whether the faults have healed, and all nodes have started.
+  bool has_healed() const {
+    return now() >= heals_ && world_.is_calm_until(scenario::last_deadline(scenario_)) && starting().empty();
+  }
+  bool has_settled() { return world_.workload().has_settled() && has_healed(); }
 
   /// Call this after each step.
   void watch() {
     watch_for_flood();
+    if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
+      world_.found().cut_short = world_.found().work > *budget;
     interrupted_ = observer_.interrupted();
     const auto real = std::chrono::steady_clock::now();
     if (real < next_progress_) return;
@@ -115,24 +139,43 @@ class OneRun {
   void watch_for_flood() {
     const std::uint64_t nodes = processes_.count();
     const std::uint64_t most = 1'000 * nodes + 20 * nodes * nodes * scenario_.publish.versions;
-    const std::uint64_t on_their_way = world_.ledger().messages().in_flight;
+    const std::uint64_t on_their_way = world_.in_flight();
     constexpr std::uint64_t kMostSlowly = 2'000'000;
     const auto seconds = static_cast<std::uint64_t>(std::max<Tick>(now(), 0) / kSecond);
     if (on_their_way <= std::max(most, std::min(most * (1 + seconds), kMostSlowly))) return;
     floods_ = true;
     note(fmt::format("the nodes flood each other: {} messages are on their way at {}", on_their_way,
                      workload::shown_time(now())),
-         workload::kFlood);
+         workload::kFlood, kInitiator);
   }
 
   /// Removes all faults, and gives the nodes that are up time to repair what they lost. Then asks them for
   /// the last time.
   void recover() {
+    world_.workload().stop();
+    world_.clients_are_done();
     wait_for_restarts();
-    if (interrupted_ || floods_) return;
+    if (!goes_on()) return;
     world_.end_faults();
     heals_ = 0;
-    if (work_until(now() + scenario_.publish.deadline)) ask_last();
+    if (is_timed_)
+      work_until(now() + std::max(scenario_.publish.deadline, scenario_.clients.quiet.value_or(0)));
+    else
+      keep_quiet(scenario_.clients.quiet.value_or(ProgramWorld::kMaelstromWaits));
+    if (!has_settled()) ask_last();
+  }
+
+  void keep_quiet(Duration quiet) {
+    while (goes_on() && world_.last_arrival() == kNever) {
+      world_.flow(now() + kSecond);
+      watch();
+    }
+    flow_until(world_.last_arrival());
+    const Tick end = now() + quiet;
+    flow_until(end - quiet / 2);
+    if (quiet >= ProgramWorld::kMaelstromWaits) world_.watch_retries();
+    flow_until(end);
+    world_.stop_watching_retries(quiet);
   }
 
   /// A node that was killed late may still be starting. One that never gets ready has a bug.
@@ -144,39 +187,43 @@ class OneRun {
     };
     Patience patience(scenario_.programs.start_within, now());
     flow_until(patience, [&] { return late().empty(); });
-    if (interrupted_ || floods_) return;
+    if (!goes_on()) return;
     for (const NodeId node : late())
       note(
           fmt::format("node {} did not answer \"init\" after a restart{}", node, processes_.last_words(node)),
-          workload::kNoRestart);
+          workload::kNoRestart, node);
   }
 
+  /// A node that gives no answer, or an error, is asked again.
   void ask_last() {
-    const auto all_answered = [this] { return awaited().empty(); };
-    Patience patience(kToAnswer, now());
-    flow_until(patience, all_answered);
-    world_.workload().ask_last();
-    world_.forget_who_spoke();
-    const Tick soon = now() + kBusy;
-    while (now() < soon && !all_answered()) world_.flow(soon);
-    world_.found().busy = !all_answered();
-    flow_until(patience, all_answered);
-    if (interrupted_ || floods_) return;
+    const auto all_final = [this] {
+      return nodes_that([this](NodeId node) { return world_.workload().owes_state(node); }).empty();
+    };
+    for (int tries = 0; tries < kLastReads && goes_on() && (tries == 0 || !all_final()); ++tries) {
+      const Tick asked = now();
+      world_.workload().ask_last();
+      world_.forget_who_spoke();
+      Patience patience(workload::kClientWaits, asked);
+      flow_until(patience, all_final);
+      world_.found().busy |= !is_virtual_ && now() - asked > kBusy;
+    }
+    if (!goes_on()) return;
     for (const NodeId node : awaited()) {
       const std::string_view what = world_.spoke(node) ? "still sends messages, but did not answer"
                                                        : "writes nothing any more, and did not answer";
       note(fmt::format("node {} {} the last read{}", node, what, processes_.last_words(node)),
-           workload::kReadUnanswered);
+           workload::kReadUnanswered, node);
     }
   }
 
-  void note(const std::string& text, const measure::Flaw& flaw) {
-    world_.found().crashes.push_back({.text = text, .flaw = flaw});
+  void note(const std::string& text, const measure::Flaw& flaw, NodeId node) {
+    world_.found().crashes.push_back({.text = text, .flaw = flaw, .node = node, .at = now()});
   }
 
   const scenario::Scenario& scenario_;
   run::Observer& observer_;
   bool is_virtual_;
+  bool is_timed_;
   ProgramWorld world_;
   Processes& processes_;
   Tick heals_ = 0;  // when the faults have healed, if they do
@@ -187,9 +234,9 @@ class OneRun {
 
 }  // namespace
 
-measure::Outcome run_once(const scenario::Scenario& scenario, run::Observer& observer,
-                          Transcript* transcript) {
-  return OneRun(scenario, observer, transcript).run();
+measure::Outcome run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
+                          Tick open_until) {
+  return OneRun(scenario, observer, transcript, open_until).run();
 }
 
 }  // namespace hearsay::programs

@@ -120,7 +120,7 @@ void ProbedCluster::hear(NodeId node, const std::string& line) {
   } else if (!workload::Services::is_service(to)) {
     hear_answer(node, body);
   } else if (body.value("type", Json()).is_string()) {
-    carry(node, workload::line_of(to, workload::name_of(node), services_.answer(body)));
+    carry(node, workload::line_of(to, workload::name_of(node), services_.answer(to, node, body)));
   }
 }
 

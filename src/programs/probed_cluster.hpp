@@ -66,7 +66,7 @@ class ProbedCluster final : public workload::Candidate {
   bool is_virtual_;
   Duration patience_;
   Processes processes_;
-  workload::Services services_;
+  workload::Services services_ = {1, processes_.count()};
   std::vector<Node> nodes_;
   std::map<std::string, NodeId, std::less<>> names_;
   std::deque<Underway> underway_;

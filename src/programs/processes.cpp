@@ -31,7 +31,8 @@ Processes::Processes(const scenario::Programs& programs, NodeId count, const std
         .is_abandoned = is_abandoned};
     fs::create_directory(setup.folder, error);
     if (!programs.logs.empty()) fs::remove(setup.log, error);
-    all_.push_back({.program = std::make_unique<host::Node>(setup), .folder = setup.folder});
+    all_.push_back(
+        {.program = std::make_unique<host::Node>(setup), .folder = setup.folder, .log = setup.log});
   }
 }
 
@@ -79,6 +80,7 @@ void Processes::resume(NodeId node) {
 }
 
 void Processes::send(NodeId node, std::string_view line) {
+  all_[node].has_input = true;
   if (!is_down(node)) all_[node].program->standard().give(std::string(line) + '\n');
 }
 
@@ -97,7 +99,8 @@ void Processes::wait(Duration most) {
   if (!is_virtual_) return wait_for_files(std::min(most, 100 * kMillisecond));
   Tick soonest = virtual_now_ + most;
   for (NodeId node = 0; node < count(); ++node) soonest = std::min(soonest, next(node));
-  // Services answer at once. A node that keeps asking them waits for something, so time must advance for it.
+  // Without latency, services answer at once. A node that keeps asking them waits for something, so time must
+  // advance for it.
   constexpr int kMostAtOnce = 200;
   constexpr Duration kToAsk = 50;
   at_once_ = soonest > virtual_now_ ? 0 : at_once_ + 1;
@@ -117,21 +120,24 @@ void Processes::wait_for_files(Duration most) const {
 
 // ---- Nodes work.
 
-void Processes::run(const Heard& heard, const Ended& ended) {
+void Processes::run(const Heard& heard, const Ended& ended, const Worked& worked) {
   for (NodeId node = 0; node < count(); ++node) {
     if (is_virtual_ ? next(node) > virtual_now_ : !all_[node].program->runs()) continue;
     try {
-      run_node(node, heard, ended);
+      run_node(node, heard, ended, worked);
     } catch (const host::NotVirtual& why) {
       throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
     }
   }
 }
 
-void Processes::run_node(NodeId node, const Heard& heard, const Ended& ended) {
+void Processes::run_node(NodeId node, const Heard& heard, const Ended& ended, const Worked& worked) {
   host::Node& program = *all_[node].program;
   const bool hangs = !let_work(node);
-  while (std::optional<std::string> line = program.standard().take_line()) heard(node, *std::move(line));
+  const bool by_itself = is_virtual_ && !std::exchange(all_[node].has_input, false);
+  std::optional<std::string> line = program.standard().take_line();
+  if (worked && (is_virtual_ || line)) worked(node, by_itself);
+  for (; line; line = program.standard().take_line()) heard(node, *std::move(line));
   if (!program.runs()) return;  // `heard` has killed it
   const std::string how = hangs ? std::string(kHangs) : program.ending();
   if (how.empty()) return;

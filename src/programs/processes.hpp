@@ -65,13 +65,19 @@ class Processes {
 
   using Heard = std::function<void(NodeId node, std::string line)>;
   using Ended = std::function<void(NodeId node, const std::string& how)>;
+  /// `by_itself`: in virtual time, the node got no line since it last worked.
+  using Worked = std::function<void(NodeId node, bool by_itself)>;
   /// Lets time pass until a node has something to do, but at most for `most`. In real time it may return
   /// earlier.
   void wait(Duration most);
 
   /// Lets the nodes work that have something to do. Calls `heard` for each line that they write, and `ended`
-  /// for each program that ended. Its node is then down.
-  void run(const Heard& heard, const Ended& ended);
+  /// for each program that ended. Its node is then down. Before both, calls `worked` for each node that has
+  /// worked; in real time that is known only if it wrote something.
+  void run(const Heard& heard, const Ended& ended, const Worked& worked = {});
+
+  /// The file of the node's standard error.
+  const std::string& log(NodeId node) const { return all_[node].log; }
 
   /// The last line of the node's log, as the end of a sentence: "; its log ends: …". `whose` replaces "its".
   /// Empty if there is no such line.
@@ -85,13 +91,15 @@ class Processes {
   struct Node {
     std::unique_ptr<host::Node> program;
     std::string folder;
+    std::string log;
+    bool has_input = false;  // since it last worked
     State state = State::down;
     Tick starts = kNever;  // in virtual time, until it has started
   };
 
   Tick next(NodeId node) const;
   bool let_work(NodeId node);
-  void run_node(NodeId node, const Heard& heard, const Ended& ended);
+  void run_node(NodeId node, const Heard& heard, const Ended& ended, const Worked& worked);
   void wait_for_files(Duration most) const;
 
   scenario::Programs programs_;

@@ -1,5 +1,4 @@
-// Chooses the time of a run: virtual if possible, else real. The first run that fails in virtual time is
-// repeated.
+// Chooses the time of a run: virtual if possible, else real.
 
 #include <csignal>
 #include <mutex>
@@ -7,37 +6,11 @@
 
 #include "host/errors.hpp"
 #include "host/guard.hpp"
-#include "programs/one_run.hpp"
+#include "programs/one_seed.hpp"
 #include "programs/programs.hpp"
 #include "programs/time_modes.hpp"
 
 namespace hearsay::programs {
-namespace {
-
-/// The observer of a repeated run: it reports nothing, but can interrupt the run.
-class Quiet final : public run::Observer {
- public:
-  explicit Quiet(run::Observer& observer) : observer_(observer) {}
-  bool interrupted() override { return observer_.interrupted(); }
-
- private:
-  run::Observer& observer_;
-};
-
-measure::Outcome run_in_virtual_time(const scenario::Scenario& scenario, run::Observer& observer) {
-  Transcript first;
-  measure::Outcome outcome = run_once(scenario, observer, &first);
-  const measure::Programs& found = *outcome.programs;
-  const bool fails = !found.crashes.empty() || !found.gone.empty() || !found.missing.empty();
-  if (!fails || outcome.interrupted || !time_modes().is_first_failure(scenario)) return outcome;
-  Quiet quiet(observer);
-  Transcript second;
-  const bool ended = !run_once(scenario, quiet, &second).interrupted;
-  if (ended) outcome.programs->repeats = how_it_repeats(first, second);
-  return outcome;
-}
-
-}  // namespace
 
 /// Runs in virtual time go in parallel, since each depends only on its seed. A run in real time has the
 /// machine for itself. So has the first run of a program, which shows whether virtual time is possible.
@@ -51,7 +24,7 @@ measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer
     alone.lock();
   std::signal(SIGPIPE, SIG_IGN);
   if (time_modes().may_be_virtual(scenario)) try {
-      measure::Outcome outcome = run_in_virtual_time(scenario, observer);
+      measure::Outcome outcome = run_seed(scenario, observer, true);
       time_modes().had_virtual(scenario);
       return outcome;
     } catch (const host::NotVirtual& why) {
@@ -62,7 +35,7 @@ measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer
     alone.lock();
   }
   const host::NothingLeft nothing_left;
-  return run_once(scenario, observer, nullptr);
+  return run_seed(scenario, observer, false);
 }
 
 }  // namespace hearsay::programs

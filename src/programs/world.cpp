@@ -29,13 +29,22 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
                  transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs")),
                  [&observer] { return observer.interrupted(); }),
       busy_kills_(scenario.seed, processes_),
+      services_(scenario.seed, scenario.cluster.nodes),
       workload_([&] {
         const workload::Kind& kind = workload::kind_named(scenario.programs.workload);
         return kind.make({kind, scenario, *this, services_, transcript != nullptr});
       }()),
       clients_(workload::kind_named(scenario.programs.workload).words, scenario,
-               [this](NodeId node, const std::string& line) { processes_.send(node, line); }),
-      links_(scenario, processes_, network_, ledger_, *workload_, events_),
+               [this](const std::string& client, NodeId node, const workload::Json& body) {
+                 give(client, node, body);
+               }),
+      links_(scenario, processes_, network_, ledger_, *workload_, events_,
+             [this](NodeId node, const std::string& line) {
+               processes_.send(node, workload::with_id(line, next_id_++));
+               workload_->stirred(node);
+             }),
+      service_links_(scenario, services_),
+      log_marks_(processes_),
       mistakes_(scenario.cluster.nodes),
       spoke_(scenario.cluster.nodes) {}
 
@@ -77,14 +86,36 @@ void ProgramWorld::flow(Tick until) {
 
 void ProgramWorld::wait(Tick until) {
   if (const std::optional<Duration> left = busy_kills_.next()) until = std::min(until, now() + *left);
+  if (service_links_.next() != kNever) until = std::min(until, service_links_.next() - began_);
   processes_.wait(std::max<Duration>(std::min(until, links_.next()) - now(), 0));
 }
 
 void ProgramWorld::let_nodes_work() {
   if (has_begun_) links_.deliver(now());
+  service_links_.deliver(processes_.now(),
+                         [this](const std::string& service, NodeId node, const workload::Json& body) {
+                           give(service, node, body);
+                           if (has_begun_) workload_->stirred(node);
+                         });
   processes_.run([this](NodeId node, std::string line) { hear(node, std::move(line)); },
-                 [this](NodeId node, const std::string& how) { crashed(node, how); });
+                 [this](NodeId node, const std::string& how) { crashed(node, how); },
+                 [this](NodeId node, bool by_itself) { worked(node, by_itself); });
   while (const std::optional<NodeId> node = busy_kills_.due()) kill(*node, false);
+}
+
+void ProgramWorld::give(const std::string& from, NodeId node, const workload::Json& body) {
+  processes_.send(node, workload::line_of(from, workload::name_of(node), body, next_id_++));
+}
+
+void ProgramWorld::worked(NodeId node, bool by_itself) {
+  ++found_.work;
+  log_marks_.mark(node, has_begun_ ? now() : -1);
+  if (by_itself && has_begun_) workload_->stirred(node);
+}
+
+void ProgramWorld::stop_watching_retries(Duration quiet) {
+  if (retries_) endless_retries_ = retries_->warning(quiet);
+  retries_.reset();
 }
 
 void ProgramWorld::end_faults() {
@@ -99,24 +130,27 @@ void ProgramWorld::end_faults() {
 void ProgramWorld::hear(NodeId node, std::string line) {
   using To = workload::Envelope::To;
   if (transcript_ != nullptr) transcript_->push_back({now(), node, line});
+  constexpr std::size_t kBytesOfStep = 1'000;
+  found_.work += 1 + line.size() / kBytesOfStep;
   spoke_[node] = true;
   workload::Envelope envelope = workload::open_envelope(line, node, processes_.count());
   if (envelope.mistake) blame(node, envelope.mistake->text, envelope.mistake->flaw);
-  if (envelope.to == To::client) return hear_answer(node, std::move(envelope.body));
+  if (envelope.to == To::nobody) return;
+  if (envelope.to == To::client) return hear_answer(node, envelope.name, std::move(envelope.body));
+  if (now() <= counts_until_) counted_ += envelope.to == To::service ? 2U : 1U;  // a service always answers
   if (envelope.to == To::service)
-    processes_.send(
-        node, workload::line_of(envelope.name, workload::name_of(node), services_.answer(envelope.body)));
-  if (envelope.to != To::node) return;
-  workload::Message message = {node, envelope.node, std::move(line), workload_->sent(node, envelope.body),
-                               std::move(envelope.type)};
+    return service_links_.send(node, std::move(envelope.name), std::move(envelope.body), processes_.now());
+  workload::Message message = {node, envelope.node, std::move(line), {}, std::move(envelope.type)};
+  if (has_begun_) message.told = workload_->sent(node, envelope.body);
+  if (retries_ && is_up(message.to)) retries_->note(node, message.to, std::move(envelope.body));
   if (!has_begun_) return early_.push_back(std::move(message));  // its receiver may need longer to start
   links_.send(std::move(message), now());
 }
 
-void ProgramWorld::hear_answer(NodeId node, workload::Json body) {
+void ProgramWorld::hear_answer(NodeId node, const std::string& client, workload::Json body) {
   using Heard = workload::Clients::Heard;
   const std::string quoted = is_up(node) ? "" : workload::shown(body.dump());
-  const Heard heard = clients_.hear(node, std::move(body), *workload_);
+  const Heard heard = clients_.hear(node, client, std::move(body), *workload_);
   if (heard == Heard::refused) {
     if (!has_begun_) throw CannotRun(fmt::format("node {} refused \"init\": {}", node, quoted));
     blame(node, "refused \"init\": " + quoted, workload::kInitRefused);
@@ -137,21 +171,26 @@ void ProgramWorld::crashed(NodeId node, const std::string& how) {
   found_.crashes.push_back(
       {.text = fmt::format("node {} {} at {}{}{}", node, how, workload::shown_time(now()),
                            workload_->before_crash(node), log),
-       .flaw = how == Processes::kHangs ? workload::kHang : workload::kCrash});
-  if (is_up(node)) note_down(node);
+       .flaw = how == Processes::kHangs ? workload::kHang : workload::kCrash,
+       .node = node,
+       .at = now()});
+  note_down(node);
   workload_->went_down(node, Workload::Down::crashed);
 }
 
 void ProgramWorld::note_down(NodeId node) {
-  links_.lose(node, now());
+  service_links_.forget(node);
   clients_.forget(node);
+  if (!is_up(node)) return;  // it was still starting
+  links_.lose(node, now());
   ledger_.down(node);
   events_.add({.at = now(), .kind = measure::Event::Kind::down, .to = node});
 }
 
 // ---- What the workload does.
 
-void ProgramWorld::publish(Version version, Tick due) {
+void ProgramWorld::publish(Version version) {
+  const Tick due = now();
   ledger_.open(version, due);
   network_.faults().unsettled();
   observer_.published(version);
@@ -163,11 +202,16 @@ void ProgramWorld::blame(NodeId node, const std::string& what, const measure::Fl
   constexpr std::uint32_t kMost = 10'000;
   if (++mistakes_[node] == kMost && is_up(node)) kill(node, false);
   if (mistakes_[node] == 1)
-    found_.crashes.push_back({.text = fmt::format("node {} {}", node, what), .flaw = flaw});
+    found_.crashes.push_back({.text = fmt::format("node {} {}", node, what),
+                              .flaw = flaw,
+                              .node = node,
+                              .at = has_begun_ ? now() : 0});
 }
 
-std::string ProgramWorld::log_end(NodeId node) const {
-  return processes_.last_words(node, fmt::format("node {}'s", node));
+std::string ProgramWorld::logged(NodeId node, Tick from, Tick to) const {
+  const Duration late = transcript_ == nullptr ? 20 * kMillisecond : 0;  // real work takes time
+  const std::string line = log_marks_.line(node, from, to + late);
+  return line.empty() ? "" : fmt::format("; node {} logged then: {}", node, workload::shown(line));
 }
 
 // ---- What faults do.
@@ -175,7 +219,7 @@ std::string ProgramWorld::log_end(NodeId node) const {
 bool ProgramWorld::kill(NodeId node, bool wipe) {
   wipe |= busy_kills_.take(node).value_or(false);
   if (processes_.is_down(node)) return false;
-  if (is_up(node)) note_down(node);
+  note_down(node);
   processes_.kill(node, wipe);
   workload_->went_down(node, wipe ? Workload::Down::wiped : Workload::Down::killed);
   return true;
@@ -218,17 +262,20 @@ measure::Outcome ProgramWorld::finish(bool interrupted, bool judge) {
   const Tick end = now();
   const workload::Spread spread = workload_->spread();
   if (judge) workload_->conclude(found_);
-  if (!interrupted) processes_.finish(scenario_.programs.stop_within);
-  const Tick heal = run::heal_of(scenario_);
-  const Duration interval = std::max<Duration>(scenario_.publish.interval, 1);
-  const auto before_heal = static_cast<std::uint64_t>(heal == kNever ? 0 : heal / interval);
-  tell_learnings(spread.learnings,
-                 {heal, now(), static_cast<Slot>(std::min<std::uint64_t>(ledger_.opened(), before_heal))},
-                 ledger_, observer_, events_);
+  if (const std::optional<measure::Finding>& malformed = clients_.malformed())
+    found_.warnings.push_back(*malformed);
+  if (endless_retries_ && !found_.fails()) found_.warnings.push_back(*endless_retries_);
+  found_.service_messages = service_links_.sent();
+  found_.maelstrom = workload_->figures();
+  found_.maelstrom.messages = counted_;
+  if (!interrupted && !found_.cut_short) processes_.finish(scenario_.programs.stop_within);
+  tell_learnings(spread, run::heal_of(scenario_), end, ledger_, observer_, events_);
   measure::Outcome outcome = run::finish(scenario_, network_, ledger_, end, interrupted);
   std::erase_if(outcome.versions, [&](const measure::VersionRecord& version) {
-    return !spread.acknowledged[static_cast<Slot>(version.version - 1)];
+    return found_.cut_short || !spread.acknowledged[static_cast<Slot>(version.version - 1)];
   });
+  found_.precision = add_doubt(spread, scenario_.publish.deadline, outcome.versions);
+  if (outcome.recovery) outcome.recovery->late = found_.precision;
   outcome.world = transcript_ == nullptr ? "processes" : "processes in virtual time";
   if (transcript_ == nullptr) outcome.lag = links_.lag();
   if (spread.share_fate) outcome.unit = measure::Unit::run;

@@ -3,8 +3,10 @@
 // The world of one run of programs. It joins the processes, the workload, the faults and the ledger, and
 // moves them through time. one_run.cpp decides how long.
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,12 +15,15 @@
 #include "programs/busy_kills.hpp"
 #include "programs/event_log.hpp"
 #include "programs/links.hpp"
+#include "programs/log_marks.hpp"
 #include "programs/processes.hpp"
+#include "programs/service_links.hpp"
 #include "programs/transcript.hpp"
 #include "run/network.hpp"
 #include "run/observer.hpp"
 #include "scenario/scenario.hpp"
 #include "workload/clients.hpp"
+#include "workload/retries.hpp"
 #include "workload/workload.hpp"
 
 namespace hearsay::programs {
@@ -48,6 +53,18 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   /// Whether no fault will act on a node any more, until `end`.
   bool is_calm_until(Tick end) const { return network_.faults().next_action() > end && !busy_kills_.next(); }
 
+  /// When all messages have arrived that are under way between nodes now; kNever: faults still hold some.
+  Tick last_arrival() const { return links_.last_arrival(); }
+  std::uint64_t in_flight() const { return ledger_.messages().in_flight + service_links_.in_flight(); }
+
+  /// Clients are done. Maelstrom counts messages for so long after that.
+  static constexpr Duration kMaelstromWaits = 10 * kSecond;
+  void clients_are_done() { counts_until_ = std::min(counts_until_, now() + kMaelstromWaits); }
+
+  /// Looks for retries that never end, from `watch_retries` to `stop_watching_retries`.
+  void watch_retries() { retries_.emplace(); }
+  void stop_watching_retries(Duration quiet);
+
   /// Whether a node wrote something since `forget_who_spoke`.
   bool spoke(NodeId node) const { return spoke_[node]; }
   void forget_who_spoke() { spoke_.assign(spoke_.size(), false); }
@@ -68,16 +85,18 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   void wait(Tick until);
   void let_nodes_work();
   void hear(NodeId node, std::string line);
-  void hear_answer(NodeId node, workload::Json body);
+  void hear_answer(NodeId node, const std::string& client, workload::Json body);
+  void worked(NodeId node, bool by_itself);
+  void give(const std::string& from, NodeId node, const workload::Json& body);
   void crashed(NodeId node, const std::string& how);
   void note_down(NodeId node);
 
   // What the workload may do.
   bool is_up(NodeId node) const override { return processes_.is_up(node); }
   void ask(const workload::Request& request) override { clients_.ask(request); }
-  void publish(Version version, Tick due) override;
+  void publish(Version version) override;
   void blame(NodeId node, const std::string& what, const measure::Flaw& flaw) override;
-  std::string log_end(NodeId node) const override;
+  std::string logged(NodeId node, Tick from, Tick to) const override;
 
   // What faults may do.
   bool kill(NodeId node, bool wipe) override;
@@ -102,6 +121,13 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   std::unique_ptr<workload::Workload> workload_;
   workload::Clients clients_;
   Links links_;
+  ServiceLinks service_links_;  // on the clock of the processes: nodes may ask before time 0
+  LogMarks log_marks_;
+  std::optional<workload::Retries> retries_;
+  std::optional<measure::Finding> endless_retries_;
+  std::uint64_t next_id_ = 0;  // of a message that a node gets
+  Tick counts_until_ = kNever;
+  std::uint64_t counted_ = 0;  // messages, for Maelstrom's figures
   Tick began_ = 0;
   bool has_begun_ = false;
   std::vector<workload::Message> early_;  // that nodes sent before time 0

@@ -144,12 +144,32 @@ Json findings(const std::vector<measure::Finding>& all) {
   return texts;
 }
 
+Json maelstrom_object(const measure::MaelstromFigures& figures) {
+  const Json latencies = {{"p50", milliseconds(figures.median)},
+                          {"p95", milliseconds(figures.p95)},
+                          {"p99", milliseconds(figures.p99)},
+                          {"max", milliseconds(figures.max)}};
+  return {{"operations", figures.operations},
+          {"answered", figures.answered},
+          {"messages", figures.messages},
+          {"stable", figures.stable},
+          {"stale", figures.stale},
+          {"lost", figures.lost},
+          {"stable_latency_ms", figures.stable == 0 ? Json() : latencies}};
+}
+
 Json programs_object(const std::optional<measure::Programs>& programs) {
   if (!programs) return nullptr;
   return {{"gone", findings(programs->gone)},
           {"missing", findings(programs->missing)},
           {"crashes", findings(programs->crashes)},
-          {"unanswered", programs->unanswered}};
+          {"unanswered", programs->unanswered},
+          {"warnings", findings(programs->warnings)},
+          {"cut_short", programs->cut_short},
+          {"work", programs->work},
+          {"service_messages", programs->service_messages},
+          {"precision_ms", milliseconds(programs->precision)},
+          {"maelstrom", maelstrom_object(programs->maelstrom)}};
 }
 
 Json taken(const Outcome& outcome, const measure::VersionRecord& version) {

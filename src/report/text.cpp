@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "base/check.hpp"
 #include "base/text.hpp"
@@ -105,15 +106,18 @@ std::string balance(const measure::Messages& messages) {
                      messages.delivered, messages.dropped, messages.failed, messages.in_flight);
 }
 
-std::string further_messages(const measure::Messages& messages, const Summary& summary) {
-  std::string text =
-      fmt::format("{:.6g} a version, redundancy {:.4g}", summary.per_version, summary.redundancy);
+std::string further_messages(const Outcome& outcome, const Summary& summary) {
+  const measure::Messages& messages = outcome.messages;
+  std::string text = fmt::format("{:.6g} a version", summary.per_version);
+  // Nobody knows for sure which versions the message of a program tells.
+  if (!outcome.programs) text += fmt::format(", redundancy {:.4g}", summary.redundancy);
   const auto add = [&](std::uint64_t count, std::string_view what) {
     if (count > 0) text += fmt::format(", {} {}", count, what);
   };
   add(messages.duplicated, "duplicated");
   add(messages.delayed, "delayed");
   add(messages.rejected, "rejected");
+  if (outcome.programs) add(outcome.programs->service_messages, "more to and from services");
   add(messages.foreign, "foreign requests");
   return text;
 }
@@ -135,18 +139,24 @@ std::string staleness(const measure::Served& served) {
   return text;
 }
 
-/// Our figures under the names that Maelstrom gives them. Maelstrom's clients also read, and have no
-/// deadline.
-std::string as_maelstrom(const Outcome& outcome, const Summary& summary) {
+std::string as_maelstrom(const measure::Programs& programs, std::uint32_t runs) {
+  const measure::MaelstromFigures& figures = programs.maelstrom;
   std::string text =
-      fmt::format("msgs-per-op {:.4g} if half of the operations are reads; lost-count {}",
-                  summary.per_version / 2, summary.lost - std::ranges::count_if(outcome.versions, is_late));
-  const auto median = measure::latency(summary, 0.5);
-  const auto most = measure::latency(summary, 1);
-  if (median) text += fmt::format("; stable-latencies: median {} ms", *median / kMillisecond);
-  if (most) text += fmt::format(", maximum {} ms", *most / kMillisecond);
-  if (most && outcome.unit == measure::Unit::run) text += ", or more if nodes start at different times";
+      fmt::format("msgs-per-op {:.4g} in {}",
+                  static_cast<double>(figures.messages) / static_cast<double>(figures.operations),
+                  plural(figures.operations, "operation"));
+  if (figures.stable + figures.lost > 0) text += fmt::format("; lost-count {}", figures.lost);
+  if (figures.stable > 0)
+    text +=
+        fmt::format("; stable-latencies{}: median {} ms, maximum {} ms", runs > 1 ? " of the worst run" : "",
+                    figures.median / kMillisecond, figures.max / kMillisecond);
   return text;
+}
+
+std::string precision(const Outcome& outcome) {
+  if (!outcome.programs || outcome.programs->precision == 0) return "";
+  return fmt::format("; as reads show it, which may be up to {} too late",
+                     format_duration(outcome.programs->precision));
 }
 
 std::string figures(const Result& result, const TextStyle& style) {
@@ -155,13 +165,14 @@ std::string figures(const Result& result, const TextStyle& style) {
   Table table({{"", Align::left}, {"", Align::left}});
   table.add({"versions", versions(outcome, summary)});
   table.add({"commit rate", commit_rate(outcome)});
-  table.add({"latency", latencies(summary)});
+  table.add({"latency", latencies(summary) + precision(outcome)});
   if (!result.spread.empty()) table.add({"spread", curve(result.spread)});
   table.add({"coverage", coverage(summary)});
   table.add({"messages", balance(outcome.messages)});
-  table.add({"", further_messages(outcome.messages, summary)});
+  table.add({"", further_messages(outcome, summary)});
   if (outcome.served) table.add({"staleness", staleness(*outcome.served)});
-  if (outcome.programs) table.add({"Maelstrom", as_maelstrom(outcome, summary)});
+  if (outcome.programs && outcome.programs->maelstrom.operations > 0)
+    table.add({"Maelstrom", as_maelstrom(*outcome.programs, outcome.runs)});
   if (outcome.lag) table.add({"lag", lag(*outcome.lag)});
   return table.text("  ", style.width);
 }
@@ -205,6 +216,20 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
   return fmt::format("\n  {}\n", wrapped(printable(outcome.programs->repeats), 2, style.width));
 }
 
+/// The first warning of each kind.
+std::string warnings(const Outcome& outcome, const TextStyle& style) {
+  if (!outcome.programs) return "";
+  std::string text;
+  std::set<std::string_view> kinds;
+  for (const measure::Finding& warning : outcome.programs->warnings) {
+    if (!kinds.insert(warning.flaw.kind).second) continue;
+    const std::string seed =
+        outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";
+    text += fmt::format("  !  {}\n", wrapped(seed + printable(warning.text), 5, style.width));
+  }
+  return text.empty() ? "" : '\n' + text;
+}
+
 std::string expectations(const verdict::Judgement& judgement, const TextStyle& style) {
   return judgement.expectations.empty() ? ""
                                         : '\n' + expectations_of(judgement, style).text("  ", style.width);
@@ -228,7 +253,7 @@ std::string to_text(const Result& result, const TextStyle& style) {
   const bool expects_nothing = verdict == verdict::Verdict::pass && result.judgement.expectations.empty();
   return heading(result, style) + figures(result, style) + faults(result, style) +
          lost(result.outcome, style) + expectations(result.judgement, style) +
-         repeats(result.outcome, style) + reasons(result.judgement, style) +
+         warnings(result.outcome, style) + repeats(result.outcome, style) + reasons(result.judgement, style) +
          fmt::format("\n  verdict: {}{}\n", coloured(verdict, verdict::to_string(verdict), style),
                      expects_nothing ? "; the scenario has no expectations" : "");
 }

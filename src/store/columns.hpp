@@ -65,9 +65,7 @@ struct Totals {
   std::string program = {};
   int method = 0;
   bool has_programs = false;
-  std::uint64_t unanswered = 0;
-  bool busy = false;
-  std::string repeats = {};
+  measure::Programs programs = {};  ///< its findings have a table of their own
 };
 
 template <Of<Totals> Record, typename Each>
@@ -85,9 +83,14 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
     for_all(each, totals.serves, OrNever{stale.p50}, OrNever{stale.p99}, OrNever{stale.max},
             totals.served.beaten);
   for_all(each, totals.trace_digest, totals.learned_digest);
-  if (schema == Schema::present)
-    for_all(each, totals.program, totals.method, totals.has_programs, totals.unanswered, totals.busy,
-            totals.repeats);
+  if (schema != Schema::present) return;
+  auto& programs = totals.programs;
+  for_all(each, totals.program, totals.method, totals.has_programs, programs.unanswered, programs.busy,
+          programs.repeats, programs.lacking, programs.cut_short, programs.work, programs.service_messages,
+          programs.precision);
+  auto& figures = programs.maelstrom;
+  for_all(each, figures.operations, figures.answered, figures.messages, figures.stable, figures.stale,
+          figures.lost, figures.median, figures.p95, figures.p99, figures.max);
 }
 
 /// A record of `versions`. A finished row has no open versions: a version that did not commit is lost.
@@ -129,12 +132,14 @@ void each_column(Record& phase, Each&& each) {
 inline constexpr std::pair<const char*, std::vector<measure::Finding> measure::Programs::*> kFindingLists[] =
     {{"gone", &measure::Programs::gone},
      {"missing", &measure::Programs::missing},
-     {"crashes", &measure::Programs::crashes}};
+     {"crashes", &measure::Programs::crashes},
+     {"warnings", &measure::Programs::warnings}};
 
 /// A record of `findings`.
 template <Of<measure::Finding> Record, typename Each>
 void each_column(Record& finding, Each&& each) {
-  for_all(each, finding.run, finding.flaw.kind, finding.flaw.should, finding.text, finding.version);
+  for_all(each, finding.run, finding.flaw.kind, finding.flaw.should, finding.text, finding.version,
+          finding.node, OrNever{finding.at});
 }
 
 /// A record of `apart`.

@@ -56,9 +56,7 @@ Totals totals_of(const Measured& measured) {
                 .method = static_cast<int>(measured.origin.method)};
   if (const auto& programs = outcome.programs) {
     totals.has_programs = true;
-    totals.unanswered = programs->unanswered;
-    totals.busy = programs->busy;
-    totals.repeats = programs->repeats;
+    totals.programs = *programs;
   }
   if (outcome.trace_digest) totals.trace_digest = to_string(*outcome.trace_digest);
   return totals;
@@ -78,8 +76,7 @@ Measured measured_of(const Totals& totals) {
   if (totals.asks_recovery) outcome.recovery = totals.recovery;
   if (totals.has_lag) outcome.lag = totals.lag;
   if (totals.serves) outcome.served = totals.served;
-  if (totals.has_programs)
-    outcome.programs = {.unanswered = totals.unanswered, .busy = totals.busy, .repeats = totals.repeats};
+  if (totals.has_programs) outcome.programs = totals.programs;
   if (totals.trace_digest) outcome.trace_digest = digest_of(*totals.trace_digest);
   outcome.learned_digest = digest_of(totals.learned_digest);
   return measured;

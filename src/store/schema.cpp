@@ -77,7 +77,22 @@ constexpr std::string_view kTables[] = {
   has_programs INTEGER NOT NULL CHECK (has_programs IN (0, 1)),
   unanswered INTEGER NOT NULL CHECK (unanswered >= 0),
   busy INTEGER NOT NULL CHECK (busy IN (0, 1)),
-  repeats TEXT NOT NULL
+  repeats TEXT NOT NULL,
+  lacking INTEGER NOT NULL CHECK (lacking >= 0),
+  cut_short INTEGER NOT NULL CHECK (cut_short IN (0, 1)),
+  work INTEGER NOT NULL CHECK (work >= 0),
+  service_messages INTEGER NOT NULL CHECK (service_messages >= 0),
+  precision_us INTEGER NOT NULL CHECK (precision_us >= 0),
+  operations INTEGER NOT NULL CHECK (operations >= 0),
+  answered INTEGER NOT NULL CHECK (answered >= 0),
+  server_messages INTEGER NOT NULL CHECK (server_messages >= 0),
+  stable_count INTEGER NOT NULL CHECK (stable_count >= 0),
+  stale_count INTEGER NOT NULL CHECK (stale_count >= 0),
+  lost_count INTEGER NOT NULL CHECK (lost_count >= 0),
+  stable_p50_us INTEGER NOT NULL CHECK (stable_p50_us >= 0),
+  stable_p95_us INTEGER NOT NULL CHECK (stable_p95_us >= 0),
+  stable_p99_us INTEGER NOT NULL CHECK (stable_p99_us >= 0),
+  stable_max_us INTEGER NOT NULL CHECK (stable_max_us >= 0)
 ) STRICT)",
     R"(CREATE TABLE versions (
   cell INTEGER NOT NULL REFERENCES results,
@@ -153,13 +168,15 @@ constexpr std::string_view kTables[] = {
 ) STRICT, WITHOUT ROWID)",
     R"(CREATE TABLE findings (
   cell INTEGER NOT NULL REFERENCES results,
-  list TEXT NOT NULL CHECK (list IN ('gone', 'missing', 'crashes')),
+  list TEXT NOT NULL CHECK (list IN ('gone', 'missing', 'crashes', 'warnings')),
   place INTEGER NOT NULL CHECK (place >= 0),
   run INTEGER NOT NULL CHECK (run >= 0),
   kind TEXT NOT NULL,
   should TEXT NOT NULL,
   text TEXT NOT NULL,
   version INTEGER NOT NULL,
+  node INTEGER NOT NULL CHECK (node >= 0),
+  at_us INTEGER,
   PRIMARY KEY (cell, list, place)
 ) STRICT, WITHOUT ROWID)",
     R"(CREATE TABLE apart (

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/units.hpp"
+
 namespace hearsay::verdict {
 namespace {
 
@@ -76,7 +78,9 @@ void recover(Outcome& outcome, Duration after) {
 
 }  // namespace
 
-bool in_doubt(const Outcome& outcome) { return outcome.lag || outcome.interrupted; }
+bool in_doubt(const Outcome& outcome) {
+  return outcome.lag || outcome.interrupted || (outcome.programs && outcome.programs->precision > 0);
+}
 
 /// If some versions may have spread further, assumes that all nodes served the same values.
 void converge(Outcome& outcome) {
@@ -155,6 +159,10 @@ std::string why_unsure(const Outcome& outcome) {
   if (const std::string what = interference(outcome); !what.empty())
     return what + ", which may have changed the result; stop these clients";
   if (outcome.interrupted) return "interrupted before the result was sure";
+  if (outcome.programs && !outcome.programs->busy && outcome.programs->precision > 0)
+    return fmt::format(
+        "reads show latencies only to within {}; in [clients], set timed = true and a finer \"precision\"",
+        format_duration(outcome.programs->precision));
   if (outcome.programs)
     return "at the end nodes still had many messages to read: the program sends more than it, or this "
            "machine, can handle";

@@ -232,6 +232,7 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
 }
 
 std::string why_no_version(const Outcome& outcome) {
+  if (outcome.programs && outcome.programs->cut_short) return "\"budget\" in [clients] cut a run short";
   if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
   return outcome.versions.empty() ? "no node acknowledged a version"
                                   : "in some runs, no node acknowledged a version";

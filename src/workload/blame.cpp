@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
+#include <tuple>
 
 #include "base/text.hpp"
 #include "workload/flaws.hpp"
@@ -23,113 +25,155 @@ std::string names_of(const std::vector<scenario::Fault>& faults, Fate fate) {
   return names;
 }
 
-/// For a node that lost a version without any fault.
-measure::Finding lost_alive(const std::string& who, Tick kept, Tick lacked) {
-  return {.text = fmt::format("{} still had it at {}, and no longer at {}", who, shown_time(kept),
-                              shown_time(lacked)),
-          .flaw = kNotKept};
-}
-
-measure::Finding after(const std::string& words, measure::Finding finding) {
-  finding.text.insert(0, words);
-  return finding;
-}
-
-/// Whether restarted nodes have only the versions that they were told since, so they lost even old ones.
-bool forgets_all(const History& history) {
-  constexpr Duration kLong = 300 * kMillisecond;
-  bool knew_for_long = false;
-  for (Slot slot = 0; slot < history.versions(); ++slot)
-    for (NodeId node = 0; node < history.nodes(); ++node) {
-      const History::Trail& own = history.trail(slot, node);
-      if (history.life(node).wiped || own.told_before == kNever || own.told != kNever) continue;
-      if (own.held) return false;
-      knew_for_long |= own.killed - own.told_before >= kLong;
-    }
-  return knew_for_long;
-}
-
-/// For a node that had a version, was killed, and came back without it.
-measure::Finding why_forgotten(const History& history, Slot slot, NodeId node) {
-  const std::string killed =
-      fmt::format("node {} was killed {} later and came back without it", node,
-                  shown_time(history.trail(slot, node).killed - history.trail(slot, node).told_before));
-  if (history.life(node).wiped)
-    return {.text = killed + ", since its folder was wiped", .flaw = kNotRecovered};
-  if (forgets_all(history))
-    return {.text = killed + ": it forgets everything when it restarts", .flaw = kForgetsAll};
-  return {.text = killed + ": it answers before it stores the version", .flaw = kAnswersEarly};
-}
-
 }  // namespace
 
-/// First looks for a node that was told the version and did not keep it: that may be why others were never
-/// told. Then looks for a node to which messages were dropped or refused.
-NodeId first_to_lack(const History& history, Slot slot, const std::vector<NodeId>& lacking) {
-  for (const NodeId node : lacking)
-    if (history.trail(slot, node).told != kNever) return node;
-  for (const NodeId node : lacking)
-    if (history.trail(slot, node).dropped + history.trail(slot, node).refused > 0) return node;
-  return lacking.front();
+Blame::Blame(const Context& context, const History& history)
+    : context_(context), history_(history), hints_fit_(history.hints_fit()), forgets_all_(forgets_all()) {}
+
+measure::Finding Blame::why_gone(Slot slot) const {
+  const History::Write& write = history_.write(slot);
+  const Seen seen = what_was_seen(slot, write.node);
+  return finding(
+      fmt::format("node {} acknowledged version {} (value {}) at {}, and in the end no node has it: {}",
+                  write.node, slot + 1, slot, shown_time(write.acknowledged), seen.text),
+      seen, slot, write.node);
 }
 
-NodeId witness(const History& history, Slot slot, NodeId node) {
-  const History::Trail& own = history.trail(slot, node);
-  if (own.first() != kNever) return node;
-  return own.sender == kInitiator ? history.write(slot).node : own.sender;
+measure::Finding Blame::why_missing(Slot slot, const std::vector<NodeId>& lacking) const {
+  const NodeId node = first_to_lack(slot, lacking);
+  const Seen seen = what_was_seen(slot, node);
+  std::string text =
+      fmt::format("node {} lacks version {} (value {}) in the end: {}", node, slot + 1, slot, seen.text);
+  if (lacking.size() == 2) text += "; another node lacks it, too";
+  if (lacking.size() > 2) text += fmt::format("; {} other nodes lack it, too", lacking.size() - 1);
+  return finding(text, seen, slot, node);
 }
 
-measure::Finding why_gone(const History& history, Slot slot) {
-  const History::Write& known = history.write(slot);
-  const History::Trail& own = history.trail(slot, known.node);
-  const std::string said =
-      fmt::format("node {} acknowledged version {} at {}, and in the end no node has it; ", known.node,
-                  slot + 1, shown_time(known.acknowledged));
-  if (own.lost_alive()) return lost_alive(said + "that node", own.kept, own.lacked);
-  if (history.life(known.node).killed != kNever && known.acknowledged <= history.life(known.node).killed)
-    return after(said, why_forgotten(history, slot, known.node));
-  if (own.lacked == kNever) return {.text = said + "no read showed what that node has", .flaw = kCrash};
-  return {
-      .text = said +
-              fmt::format("that node was not killed, but it lacked the version at {}, when it was first read",
-                          shown_time(own.lacked)),
-      .flaw = kNotKept};
+measure::Finding Blame::finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const {
+  return {.text = text + context_.cluster.logged(seen.witness, seen.from, seen.to),
+          .flaw = seen.flaw,
+          .version = Version{slot} + 1,
+          .node = node,
+          .at = seen.to};
 }
 
-measure::Finding why_missing(const History& history, Slot slot, NodeId node,
-                             const std::vector<scenario::Fault>& faults, Tick end) {
-  const History::Write& known = history.write(slot);
-  const History::Trail& own = history.trail(slot, node);
-  const std::string lacks = fmt::format("node {} lacks version {} in the end: ", node, slot + 1);
-  if (own.lost_alive()) return lost_alive(lacks + "it", own.kept, own.lacked);
-  if (own.told != kNever && own.was_passed_on())
-    return {.text = lacks + fmt::format("it received the version at {} and passed it on, but its answer to "
-                                        "\"read\" lacks the version",
-                                        shown_time(own.told)),
-            .flaw = kNotServed};
-  if (own.told != kNever)
-    return {.text = lacks +
-                    fmt::format("it received the version at {} and did not keep it", shown_time(own.told)),
-            .flaw = kNotKept};
-  if (own.told_before != kNever) return after(lacks, why_forgotten(history, slot, node));
-  if (own.dropped > 0) {
-    const std::string messages = own.dropped == 1
-                                     ? "the only message that carried it"
-                                     : fmt::format("all {} messages that carried it", own.dropped);
-    return {.text = lacks + fmt::format("{}{} dropped {}, and nobody sent it again", names_of(faults, own.by),
-                                        own.by_several ? " and other faults" : "", messages),
-            .flaw = kNotRetried};
+/// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
+/// messages were lost.
+NodeId Blame::first_to_lack(Slot slot, const std::vector<NodeId>& lacking) const {
+  return *std::ranges::min_element(lacking, {}, [&](NodeId node) {
+    const History::Trail& own = history_.trail(slot, node);
+    return std::tuple(own.had == kNever, !hints_fit_ || own.told == kNever,
+                      !hints_fit_ || own.missed == kNever);
+  });
+}
+
+/// Whether killed nodes kept no version that nobody told them again, not even old ones.
+bool Blame::forgets_all() const {
+  constexpr Duration kLong = 300 * kMillisecond;
+  bool had_for_long = false;
+  for (Slot slot = 0; slot < history_.versions(); ++slot)
+    for (NodeId node = 0; node < history_.nodes(); ++node) {
+      const History::Trail& own = history_.trail(slot, node);
+      const bool was_told_again = own.told != kNever && own.told_last > own.killed;
+      if (history_.life(node).wiped || own.killed == kNever || was_told_again) continue;
+      if (own.held) return false;
+      had_for_long |= own.killed - own.had >= kLong;
+    }
+  return had_for_long;
+}
+
+Blame::Seen Blame::what_was_seen(Slot slot, NodeId node) const {
+  const History::Trail& own = history_.trail(slot, node);
+  if (own.lacked != kNever)
+    return {fmt::format("it still served the version at {}, and no longer at {}", shown_time(own.kept),
+                        shown_time(own.lacked)),
+            kNotKept, node, own.kept, own.lacked};
+  if (own.killed != kNever) return forgotten(slot, node);
+  const History::Write& write = history_.write(slot);
+  if (const std::optional<measure::Finding> suspicion = context_.services.suspicion(node))
+    return {suspicion->text, suspicion->flaw, write.node, write.asked, write.acknowledged};
+  if (node == write.node && !context_.cluster.is_up(node))
+    return {"that node is down", kCrash, node, write.asked, write.acknowledged};
+  if (node == write.node)
+    return {"it took the write and was not killed, but no read showed the version there", kNotKept, node,
+            write.asked, write.acknowledged};
+  if (hints_fit_ && own.told != kNever) return told_in_vain(slot, node);
+  if (hints_fit_ && own.missed != kNever) return never_told(slot, node);
+  return unexplained(slot, node);
+}
+
+/// For a node that had a version, was killed, and lacks it.
+Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
+  const History::Trail& own = history_.trail(slot, node);
+  const bool took_write = node == history_.write(slot).node;
+  Seen seen = {fmt::format("it was killed {} after it {} the version", shown_time(own.killed - own.had),
+                           took_write ? "acknowledged" : "served"),
+               kNotRecovered, node, own.had, own.killed};
+  if (!context_.cluster.is_up(node)) {
+    seen.text += ", and is still down";
+    seen.flaw = kNotReached;
+  } else if (history_.life(node).wiped) {
+    seen.text += ", and its folder was wiped";
+  } else if (forgets_all_) {
+    seen.text += ": it forgets everything when it restarts";
+    seen.flaw = kForgetsAll;
+  } else {
+    seen.text += ", and came back without it";
+    if (took_write) seen.flaw = kAnswersEarly;
   }
-  if (own.refused > 0)
-    return {.text = lacks + "it was down when the version came, and nobody sent it again",
-            .flaw = kNotRetried};
-  if (!known.sent && !history.life(known.node).sends_other)
-    return {.text = lacks + fmt::format("node {} acknowledged it at {} and sent it to no other node",
-                                        known.node, shown_time(known.acknowledged)),
-            .flaw = kNotSent};
-  return {.text = lacks + fmt::format("Hearsay saw no node send it there in {}",
-                                      shown_time(end - known.acknowledged)),
-          .flaw = kNotPassedOn};
+  return seen;
+}
+
+/// A message with the value may only have announced it. So the node is to blame only if nothing else was
+/// lost.
+Blame::Seen Blame::told_in_vain(Slot slot, NodeId node) const {
+  const History::Trail& own = history_.trail(slot, node);
+  const History::Life& life = history_.life(node);
+  Seen seen = {fmt::format("a message with that value reached it at {}", shown_time(own.told)), kNotReached,
+               node, own.told, own.told};
+  if (life.killed != kNever && life.killed >= own.told) {
+    seen.text += fmt::format(", and it was killed at {}", shown_time(life.killed));
+    seen.flaw = kNotRecovered;
+    return seen;
+  }
+  seen.text += ", but no read showed the version there";
+  if (own.dropped > 0)
+    seen.text += fmt::format("; {} dropped {} with that value", names_of(context_.scenario.faults, own.by),
+                             shown_count(own.dropped, "other message"));
+  else if (std::max(life.missed, history_.life(own.from).missed) < own.told)
+    seen.flaw = kNotKept;
+  return seen;
+}
+
+Blame::Seen Blame::never_told(Slot slot, NodeId node) const {
+  const History::Trail& own = history_.trail(slot, node);
+  const std::string messages =
+      own.dropped == 1 ? "the only message" : fmt::format("all {} messages", own.dropped);
+  const std::string fate = own.refused > 0 ? "it was down when that value came"
+                                           : fmt::format("{}{} dropped {} that carried that value to it",
+                                                         names_of(context_.scenario.faults, own.by),
+                                                         own.by_several ? " and other faults" : "", messages);
+  return {fate + ", and nobody sent it again", kNotRetried, own.sender, own.missed, own.missed};
+}
+
+Blame::Seen Blame::unexplained(Slot slot, NodeId node) const {
+  const History::Write& write = history_.write(slot);
+  Seen seen = {fmt::format("node {} acknowledged it at {}", write.node, shown_time(write.acknowledged)),
+               kNotReached, write.node, write.asked, write.acknowledged};
+  const bool is_direct = !context_.services.was_used();
+  const Tick missed = history_.life(node).missed;
+  if (is_direct && history_.life(write.node).sent < write.asked) {
+    seen.text += ", and then sent nothing to any other node";
+    seen.flaw = kNotSent;
+  } else if (is_direct && hints_fit_ && !write.sent) {
+    seen.text += ", and none of its messages had that value, though they had others";
+    seen.flaw = kNotSent;
+  } else if (missed >= write.asked) {
+    seen.text += fmt::format(", and messages to node {} were lost until {}", node, shown_time(missed));
+  } else {
+    seen.text += fmt::format(", and no message to node {} was lost after that", node);
+  }
+  return seen;
 }
 
 }  // namespace hearsay::workload

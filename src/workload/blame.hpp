@@ -1,27 +1,51 @@
 #pragma once
 
-// Says from a history why nodes lack a version that was acknowledged.
+// Says from a history what was seen of a version that was acknowledged, and that nodes lack. It names a cause
+// only if the run shows it. It uses the hints of messages only if they agree with all reads.
 
+#include <string>
 #include <vector>
 
 #include "measure/outcome.hpp"
-#include "scenario/scenario.hpp"
 #include "workload/history.hpp"
+#include "workload/workload.hpp"
 
 namespace hearsay::workload {
 
-/// For a version that no node holds in the end.
-measure::Finding why_gone(const History& history, Slot slot);
+class Blame {
+ public:
+  /// Both must outlive it. The history must be complete.
+  Blame(const Context& context, const History& history);
 
-/// Of the nodes that lack a version, the one whose lack may explain that of the others.
-NodeId first_to_lack(const History& history, Slot slot, const std::vector<NodeId>& lacking);
+  /// For a version that no node holds in the end.
+  measure::Finding why_gone(Slot slot) const;
 
-/// For a version that `node` lacks at `end`, though other nodes hold it.
-measure::Finding why_missing(const History& history, Slot slot, NodeId node,
-                             const std::vector<scenario::Fault>& faults, Tick end);
+  /// For a version that these nodes lack, though others hold it.
+  measure::Finding why_missing(Slot slot, const std::vector<NodeId>& lacking) const;
 
-/// The node whose log may explain why `node` lacks a version: `node` itself, or the one that should have told
-/// it.
-NodeId witness(const History& history, Slot slot, NodeId node);
+ private:
+  /// What was seen, as a clause. The log of `witness` from `from` to `to` may say more.
+  struct Seen {
+    std::string text;
+    measure::Flaw flaw;
+    NodeId witness;
+    Tick from;
+    Tick to;
+  };
+
+  NodeId first_to_lack(Slot slot, const std::vector<NodeId>& lacking) const;
+  bool forgets_all() const;
+  Seen what_was_seen(Slot slot, NodeId node) const;
+  Seen forgotten(Slot slot, NodeId node) const;
+  Seen told_in_vain(Slot slot, NodeId node) const;
+  Seen never_told(Slot slot, NodeId node) const;
+  Seen unexplained(Slot slot, NodeId node) const;
+  measure::Finding finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const;
+
+  const Context& context_;
+  const History& history_;
+  bool hints_fit_;
+  bool forgets_all_;
+};
 
 }  // namespace hearsay::workload

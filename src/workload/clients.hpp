@@ -5,17 +5,19 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "workload/workload.hpp"
 
 namespace hearsay::workload {
 
-/// Each request is sent once, to one node, and no fault affects it.
+/// Each request is sent once, to one node, and no fault affects it. Each client counts "msg_id" from 1.
 class Clients {
  public:
-  /// Gives a line to a node.
-  using Send = std::function<void(NodeId node, const std::string& line)>;
+  /// Gives a node the body of a message from a client.
+  using Send = std::function<void(const std::string& client, NodeId node, const Json& body)>;
 
   /// `scenario` must outlive it.
   Clients(const Words& words, const scenario::Scenario& scenario, Send send);
@@ -28,14 +30,17 @@ class Clients {
   /// The node went down. Its open requests get no answer.
   void forget(NodeId node);
 
-  /// Handles the body that a node sent to a client. An answer to a request goes to `workload`. `ready`: the
-  /// node has started. `refused`: it refused "init".
+  /// Handles the body that a node sent to a client; any JSON is allowed. An answer to a request goes to
+  /// `workload`. `ready`: the node has started. `refused`: it refused "init".
   enum class Heard { nothing_new, ready, refused };
-  Heard hear(NodeId node, Json body, Workload& workload);
+  Heard hear(NodeId node, const std::string& client, Json body, Workload& workload);
 
   /// Describes the node's first answer that matched no request, as the end of a sentence. Empty if there was
   /// none.
   std::string stray(NodeId node) const;
+
+  /// The first answer that Maelstrom's schema would refuse.
+  const std::optional<measure::Finding>& malformed() const { return malformed_; }
 
  private:
   struct Open {
@@ -44,14 +49,16 @@ class Clients {
   };
 
   void send(const Open& open, Json body);
+  void check_schema(const Open& open, const Json& body);
   Answer answer_to(const Request& request, Json body) const;
 
   Words words_;
   const scenario::Scenario& scenario_;
   Send send_;
-  std::int64_t last_id_ = 0;
-  std::map<std::int64_t, Open> open_;  // by "msg_id"
+  std::map<std::uint32_t, std::int64_t> last_ids_;             // by client
+  std::map<std::pair<std::string, std::int64_t>, Open> open_;  // by client and "msg_id"
   std::map<NodeId, std::string> strays_;
+  std::optional<measure::Finding> malformed_;
 };
 
 }  // namespace hearsay::workload

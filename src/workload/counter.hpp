@@ -6,8 +6,7 @@
 
 namespace hearsay::workload {
 
-/// A workload whose nodes answer a read with a sum. The kind's delta of version n must be 2^(n - 1) or its
-/// negative. Then each sum shows which versions it counts.
+/// A workload whose nodes answer a read with a sum. The kind must have deltas.
 std::unique_ptr<Workload> make_counter(const Context& context);
 
 }  // namespace hearsay::workload

@@ -6,27 +6,24 @@
 
 namespace hearsay::workload {
 
-inline const measure::Flaw kNotKept = {"not-kept", "a node should keep every version that it receives"};
-inline const measure::Flaw kNotRecovered = {
-    "not-recovered", "a node that comes back empty should ask others for what it lacks"};
+inline const measure::Flaw kNotKept = {"not-kept",
+                                       "a node should keep and serve every version that it receives"};
+inline const measure::Flaw kNotRecovered = {"not-recovered",
+                                            "a node that comes back should ask others for what it lacks"};
 inline const measure::Flaw kNotRetried = {
     "not-retried", "a node should send a version again until the other one has answered"};
 inline const measure::Flaw kNotSent = {"not-sent",
                                        "a node that gets a version from a client should send it to others"};
-inline const measure::Flaw kNotPassedOn = {"not-passed-on",
-                                           "nodes should pass a version on until all have it"};
-inline const measure::Flaw kNotServed = {"not-served",
-                                         "a node should answer \"read\" with every version that it received"};
+inline const measure::Flaw kNotReached = {"not-reached",
+                                          "every node should serve every acknowledged version in the end"};
 inline const measure::Flaw kForgetsAll = {"forgets-all",
                                           "a node that starts should read what it wrote to disk"};
-inline const measure::Flaw kAnswersEarly = {"answers-early",
-                                            "a node should write a version to disk before it answers"};
+inline const measure::Flaw kAnswersEarly = {
+    "answers-early", "a node should write a version to disk before it answers, and read it when it starts"};
 inline const measure::Flaw kCountsTwice = {"counts-twice",
                                            "a sum should count each number once, however often it arrives"};
 inline const measure::Flaw kSumFalls = {"sum-falls",
                                         "a node should never replace a newer sum by an older one"};
-inline const measure::Flaw kSumNotStored = {
-    "sum-not-stored", "a node should write to disk before it answers, and read the disk when it starts"};
 inline const measure::Flaw kWrongSum = {
     "wrong-sum", "each number should reach every node, and be added there exactly once"};
 inline const measure::Flaw kLostUpdate = {
@@ -34,6 +31,10 @@ inline const measure::Flaw kLostUpdate = {
     "a node that reads a value and writes back another should use \"cas\": others may write in between"};
 inline const measure::Flaw kCasNotRepeated = {
     "cas-not-repeated", "a node should read again, and repeat a \"cas\" that was refused"};
+inline const measure::Flaw kTrustsOldValue = {
+    "trusts-old-value",
+    "a node should expect old values from seq-kv and lww-kv: a read shows the newest one only after a write, "
+    "or if it is repeated"};
 inline const measure::Flaw kUnreadable = {
     "unreadable", "a node should always answer \"read\" with the numbers that it holds"};
 inline const measure::Flaw kWrongValue = {
@@ -54,5 +55,16 @@ inline const measure::Flaw kFlood = {"flood", "a node should send a version on o
 inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
 inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
+
+// These only warn.
+inline const measure::Flaw kReadsGoBack = {"reads-go-back",
+                                           "a read should show all that an earlier read of that node showed"};
+inline const measure::Flaw kSumOvershoots = {"sum-overshoots",
+                                             "a sum should never count an add twice, even for a moment"};
+inline const measure::Flaw kEndlessRetries = {"endless-retries",
+                                              "a node should stop repeating a message that was answered"};
+inline const measure::Flaw kMalformed = {
+    "malformed-answer", "an answer should have exactly the keys that Maelstrom's schema names"};
+inline const measure::Flaw kSlow = {"slow", "nodes should agree within the 10 s that Maelstrom waits"};
 
 }  // namespace hearsay::workload

@@ -4,78 +4,87 @@
 
 namespace hearsay::workload {
 
-void History::asked(NodeId node) {
-  writes_.push_back({.node = node});
+void History::asked(NodeId node, Tick now) {
+  writes_.push_back({.node = node, .asked = now});
   trails_.resize(trails_.size() + nodes());
 }
 
 void History::acknowledged(Slot slot, Tick now) {
-  Write& known = writes_[slot];
-  known.acknowledged = std::min(known.acknowledged, now);
-  Trail& own = at(slot, known.node);
-  own.told = std::min(own.told, now);
-}
-
-void History::told(Slot slot, NodeId from, NodeId to, Tick now) {
-  writes_[slot].sent |= from != to;
-  ++at(slot, from).sends;
-  ++at(slot, to).tells;
-  Trail& own = at(slot, to);
-  if (own.told == kNever && own.told_before == kNever) own.from = from;
-  own.told = std::min(own.told, now);
-}
-
-void History::dropped(Slot slot, NodeId from, NodeId to, Fate by) {
-  writes_[slot].sent |= from != to;
-  Trail& own = at(slot, to);
-  own.by_several |= own.dropped > 0 && own.by != by;
-  own.by = by;
-  own.sender = from;
-  ++own.dropped;
-}
-
-void History::refused(Slot slot, NodeId from, NodeId to) {
-  writes_[slot].sent |= from != to;
-  ++at(slot, to).refused;
-  at(slot, to).sender = from;
+  writes_[slot].acknowledged = now;
+  ++acknowledged_;
+  Trail& own = at(slot, writes_[slot].node);
+  own.had = std::min(own.had, now);
+  for (NodeId node = 0; node < nodes(); ++node) lives_[node].acknowledged += trail(slot, node).held ? 1U : 0U;
 }
 
 void History::killed(NodeId node, bool wiped, Tick now) {
-  lives_[node].killed = now;
-  lives_[node].wiped = wiped;
+  Life& life = lives_[node];
+  life = {.killed = now, .wiped = wiped, .sent = life.sent, .missed = life.missed};
   for (Slot slot = 0; slot < versions(); ++slot) {
     Trail& own = at(slot, node);
     own.held = false;
-    if (own.told_before == kNever && own.told != kNever) own.killed = now;
-    own.told_before = std::min(own.told_before, own.told);
-    own.told = kNever;
+    if (own.had != kNever) own.killed = std::min(own.killed, now);
     if (own.lacked == kNever) own.kept = kNever;
   }
 }
 
-void History::read(NodeId node, const std::vector<Version>& held, Tick now) {
-  for (Slot slot = 0; slot < versions(); ++slot) at(slot, node).held = false;
-  for (const Version version : held)
-    if (is_version(version)) at(static_cast<Slot>(version - 1), node).held = true;
+History::Change History::read(NodeId node, const std::vector<bool>& held, Tick unseen, Tick asked, Tick now) {
+  Change change;
+  Life& life = lives_[node];
+  life.held = life.acknowledged = 0;
   for (Slot slot = 0; slot < versions(); ++slot) {
     Trail& own = at(slot, node);
-    const bool was_told = own.first() != kNever;
-    if (own.held) {
-      own.seen = std::min(own.seen, now);
-      own.kept = now;
-      own.lacked = kNever;
-    } else if (was_told) {
-      own.lacked = std::min(own.lacked, now);
+    if (!held[slot]) {
+      if (own.held && !change.lost) change.lost = slot;
+      if (own.kept != kNever) own.lacked = std::min(own.lacked, now);
+      own.held = false;
+      continue;
     }
+    if (own.seen == kNever) {
+      own.seen = now;
+      own.unseen = std::max(unseen, writes_[slot].asked);
+    }
+    change.is_news |= !own.held;
+    own.held = true;
+    own.had = std::min(own.had, now);
+    own.kept = std::max(asked, own.seen);
+    own.lacked = kNever;
+    ++life.held;
+    life.acknowledged += is_acknowledged(slot) ? 1U : 0U;
   }
+  return change;
 }
 
-bool History::complete(const std::vector<NodeId>& nodes) const {
+void History::told(Slot slot, NodeId from, NodeId to, Tick now) {
+  writes_[slot].sent |= from != to;
+  Trail& own = at(slot, to);
+  if (own.told == kNever) own.from = from;
+  own.told = std::min(own.told, now);
+  own.told_last = now;
+}
+
+History::Trail& History::miss(Slot slot, NodeId from, NodeId to, Tick now) {
+  writes_[slot].sent |= from != to;
+  Trail& own = at(slot, to);
+  own.sender = from;
+  own.missed = now;
+  return own;
+}
+
+void History::dropped(Slot slot, NodeId from, NodeId to, Fate by, Tick now) {
+  Trail& own = miss(slot, from, to, now);
+  own.by_several |= own.dropped > 0 && own.by != by;
+  own.by = by;
+  ++own.dropped;
+}
+
+void History::refused(Slot slot, NodeId from, NodeId to, Tick now) { ++miss(slot, from, to, now).refused; }
+
+bool History::hints_fit() const {
   for (Slot slot = 0; slot < versions(); ++slot)
-    if (is_acknowledged(slot) &&
-        !std::ranges::all_of(nodes, [&](NodeId node) { return trail(slot, node).held; }))
-      return false;
-  return true;
+    for (NodeId node = 0; node < nodes(); ++node)
+      if (node != writes_[slot].node && trail(slot, node).told > trail(slot, node).seen) return false;
+  return std::ranges::any_of(writes_, &Write::sent);
 }
 
 }  // namespace hearsay::workload

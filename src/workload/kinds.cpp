@@ -42,6 +42,11 @@ bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario) {
   return scenario.clients.deltas.empty() ? scenario.clients.timed : scenario.clients.deltas == "distinct";
 }
 
+bool is_timed(const Kind& kind, const scenario::Scenario& scenario) {
+  const bool may_fall = kind.deltas && kind.deltas->least < 0;
+  return scenario.clients.timed && (!may_fall || has_distinct_deltas(kind, scenario));
+}
+
 std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version) {
   if (!kind.deltas) return version - 1;
   const auto [least, most] = *kind.deltas;

@@ -52,6 +52,10 @@ std::vector<scenario::KnownWorkload> known_workloads();
 /// Whether the delta of version n is 2^(n - 1) or its negative. Then a sum shows which versions it counts.
 bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario);
 
+/// Whether a run has extra reads that measure latency. A sum of small deltas that rises and falls may be
+/// right by chance, so reads cannot time it.
+bool is_timed(const Kind& kind, const scenario::Scenario& scenario);
+
 /// What a client writes for a version: a value of a set, or a delta.
 std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version);
 

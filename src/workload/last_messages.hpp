@@ -27,19 +27,17 @@ class LastMessages {
     if (is_again || !last.is_again || now - last.at >= crash_within_) last = {message, now, is_again};
   }
 
-  void clear() { last_.clear(); }
+  /// A client asked the node something, which is a likelier reason now.
+  void forget(NodeId node) { last_.erase(node); }
 
-  /// ", after node 4 sent it version 5 again". Empty if the node got no message.
-  std::string text(NodeId node) const {
-    if (!last_.contains(node)) return "";
+  /// ", after node 4 sent it …". Empty if the node got no message just before `now`.
+  std::string text(NodeId node, Tick now) const {
+    if (!last_.contains(node) || now - last_.at(node).at >= crash_within_) return "";
     const auto& [message, at, is_again] = last_.at(node);
     const Json body = parse(message.line)["body"];
     if (body.contains("in_reply_to"))
       return fmt::format(", after node {} answered it: {}", message.from, shown(body.dump()));
-    if (message.told.empty())
-      return fmt::format(", after node {} sent it {}", message.from, shown(body.dump()));
-    return fmt::format(", after node {} sent it version {}{}", message.from, message.told.back() + 1,
-                       is_again ? " again" : "");
+    return fmt::format(", after node {} sent it {}", message.from, shown(body.dump()));
   }
 
  private:

@@ -40,6 +40,11 @@ std::optional<NodeId> node_named(std::string_view name, NodeId nodes) {
   return is_node ? std::optional(node) : std::nullopt;
 }
 
+bool is_client(std::string_view name) {
+  return name.size() > 1 && name[0] == 'c' &&
+         name.find_first_not_of("0123456789", 1) == std::string_view::npos;
+}
+
 /// The text under a key of an object; null if there is none.
 const std::string* text_at(const Json& object, std::string_view key) {
   const auto found = object.find(key);
@@ -50,32 +55,48 @@ const std::string* text_at(const Json& object, std::string_view key) {
 
 std::string name_of(NodeId node) { return fmt::format("n{}", node); }
 
-std::string line_of(std::string_view from, std::string_view to, const Json& body) {
-  return Json{{"src", from}, {"dest", to}, {"body", body}}.dump();
+std::string line_of(std::string_view from, std::string_view to, const Json& body, std::uint64_t id) {
+  return fmt::format(R"({{"id":{},"src":"{}","dest":"{}","body":{}}})", id, from, to, body.dump());
+}
+
+std::string with_id(std::string_view line, std::uint64_t id) {
+  if (line.find("\"id\"") != std::string_view::npos)
+    if (Json message = parse(line); message.contains("id")) {
+      message["id"] = id;
+      return message.dump();
+    }
+  return fmt::format("{{\"id\":{},{}", id, line.substr(line.find('{') + 1));
+}
+
+std::string type_of(const Json& body) {
+  const std::string* type = text_at(body, "type");
+  return type == nullptr ? "" : *type;
 }
 
 Json parse(std::string_view line) {
   constexpr int kMostLevels = 100;  // copying JSON recurses once for each level
   Json json = Json::parse(line, nullptr, false);
-  return json.is_discarded() || is_deeper(json, kMostLevels) ? Json() : json;
+  if (json.is_discarded() || is_deeper(json, kMostLevels)) return {};
+  return json;
 }
 
 Envelope open_envelope(std::string_view line, NodeId sender, NodeId nodes) {
   constexpr std::size_t kMostShown = 100;
   Json message = parse(line);
   const std::string* to = text_at(message, "dest");
-  const std::string* type = message.contains("body") ? text_at(message["body"], "type") : nullptr;
-  if (to == nullptr || type == nullptr) {
+  if (to == nullptr || !message.contains("body")) {
     const std::string text =
         fmt::format("wrote a line to standard output that is not a message: {}; write logs to standard error",
                     shown(line));
     return {.mistake = measure::Finding{.text = text, .flaw = kStrayOutput}};
   }
-  Envelope envelope = {.name = *to, .type = type->substr(0, kMostShown), .body = std::move(message["body"])};
+  Envelope envelope = {.name = *to,
+                       .type = type_of(message["body"]).substr(0, kMostShown),
+                       .body = std::move(message["body"])};
   if (const std::optional<NodeId> node = node_named(*to, nodes)) {
     envelope.to = Envelope::To::node;
     envelope.node = *node;
-  } else if (*to == kClient) {
+  } else if (is_client(*to)) {
     envelope.to = Envelope::To::client;
   } else if (Services::is_service(*to)) {
     envelope.to = Envelope::To::service;

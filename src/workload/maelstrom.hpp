@@ -1,8 +1,9 @@
 #pragma once
 
 // The protocol of Maelstrom, as described in its doc/protocol.md and doc/workloads.md: JSON lines on standard
-// input and output. Nodes are called n0, n1, …; clients c1, c2, …
+// input and output. Nodes are called n0, n1, …; clients c0, c1, …
 
+#include <cstdint>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -21,7 +22,13 @@ inline constexpr const char* kClient = "c1";
 std::string name_of(NodeId node);
 
 /// The line of a message.
-std::string line_of(std::string_view from, std::string_view to, const Json& body);
+std::string line_of(std::string_view from, std::string_view to, const Json& body, std::uint64_t id = 0);
+
+/// A line that a node wrote, as its receiver gets it: with an "id". The line must be a message.
+std::string with_id(std::string_view line, std::uint64_t id);
+
+/// The "type" of a body. Empty if it has none; any JSON is allowed.
+std::string type_of(const Json& body);
 
 /// Parses a line that a program wrote. Returns null if it is not JSON, or nested too deep.
 Json parse(std::string_view line);
@@ -31,7 +38,7 @@ struct Envelope {
   enum class To { nobody, client, node, service } to = To::nobody;
   NodeId node = 0;        ///< the receiver, if that is a node
   std::string name = {};  ///< of the receiver
-  std::string type = {};  ///< shortened, if it is long
+  std::string type = {};  ///< shortened, if it is long; empty: the body has none
   Json body = {};
   std::optional<measure::Finding> mistake = {};  ///< its text follows the words "node 3"
 };

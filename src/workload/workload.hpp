@@ -25,15 +25,16 @@ using Json = nlohmann::json;
 struct Request {
   enum class What { write, read } what;
   NodeId node;
-  Slot number = 0;         ///< the workload's own number of a write
-  std::int64_t value = 0;  ///< what a write writes
+  std::uint32_t client = 0;  ///< who asks. The clients below the number of nodes also introduce the nodes
+  std::uint64_t number = 0;  ///< counts the requests of a run
+  std::int64_t value = 0;    ///< what a write writes
 };
 
 struct Answer {
   Request request;
   bool is_error = false;     ///< the node said that it cannot do this now
   std::string refusal = {};  ///< of a write: what the node said, if that was no acknowledgement
-  Json result = {};          ///< of a read; null: the answer has none
+  Json result = {};          ///< of a read; null: the answer has none, or null
   Json whole = {};           ///< the answer as it came, to quote it
 };
 
@@ -59,15 +60,15 @@ class Cluster {
   /// Sends a request to a node that is up. The answer comes later, or never.
   virtual void ask(const Request& request) = 0;
 
-  /// A new version exists from `due` on. Its slot is one less than its number.
-  virtual void publish(Version version, Tick due) = 0;
+  /// A new version exists from now on. Its slot is one less than its number.
+  virtual void publish(Version version) = 0;
 
   /// Notes a mistake of a node. `what` follows the words "node 3".
   virtual void blame(NodeId node, const std::string& what, const measure::Flaw& flaw) = 0;
 
-  /// Each returns the end of a sentence, or "". `log_end` quotes the node's log: "; node 3's log ends: …".
-  /// `stray` describes an answer of the node that fits no request.
-  virtual std::string log_end(NodeId node) const = 0;
+  /// Each returns the end of a sentence, or "". `logged` quotes the last line that the node logged from
+  /// `from` to `to`. `stray` describes an answer of the node that fits no request.
+  virtual std::string logged(NodeId node, Tick from, Tick to) const = 0;
   virtual std::string stray(NodeId node) const = 0;
 };
 
@@ -80,13 +81,13 @@ struct Context {
   bool is_virtual = true;  ///< computing takes no time
 };
 
-/// A node came to hold a version.
+/// A node came to serve a version.
 struct Learning {
-  Tick at;
+  Tick at;  ///< when a read showed that
   Slot slot;
   NodeId node;
-  NodeId from;       ///< kInitiator: a client told it. `node`: nobody saw who did
-  bool kept = true;  ///< false: the node acknowledged the version, and lacks it in the end
+  NodeId from;        ///< kInitiator: a client told it. `node`: nobody saw who did. It is a hint
+  Tick earliest = 0;  ///< the node did not serve the version before this
 
   friend auto operator<=>(const Learning&, const Learning&) = default;
 };
@@ -95,6 +96,7 @@ struct Learning {
 struct Spread {
   std::vector<Learning> learnings = {};  ///< in order of time
   std::vector<bool> acknowledged = {};   ///< by slot; nobody judges the other versions
+  std::vector<NodeId> entries = {};      ///< by slot: the node that a client asked
   bool share_fate = false;               ///< versions travel together, so they are not independent
 };
 
@@ -109,6 +111,9 @@ class Workload {
   enum class Down { crashed, killed, wiped };
   virtual void went_down(NodeId node, Down how) = 0;
 
+  /// Something other than a client reached the node, or it woke by itself. So its state may have changed.
+  virtual void stirred(NodeId node) = 0;
+
   /// When clients next act by themselves; kNever: only after an answer, or not at all.
   virtual Tick next() const = 0;
 
@@ -117,17 +122,29 @@ class Workload {
 
   virtual void hear(const Answer& answer) = 0;
 
-  /// Whether the run may end, because all that must hold does. The faults healed at `healed`.
-  virtual bool has_settled(Tick healed) const = 0;
+  /// Whether clients have sent all their requests, and wait for no answer.
+  virtual bool is_done() const = 0;
 
-  /// Asks the nodes for the last time. The run calls this if the workload does not settle.
+  /// Clients send none of the requests that are left.
+  virtual void stop() = 0;
+
+  /// Whether clients are done, and all that must hold does. Only a timed run can know that before its end.
+  virtual bool has_settled() const = 0;
+
+  /// Asks each node for its final state, unless it has already given that.
   virtual void ask_last() = 0;
 
-  /// Whether the node is up, and has not answered the latest question about its state.
+  /// Whether the node is up, and has not answered the latest of those requests.
   virtual bool awaits(NodeId node) const = 0;
+
+  /// Whether the node is up, and has not given its final state.
+  virtual bool owes_state(NodeId node) const = 0;
 
   /// Adds what the program did wrong. Call this once, at the end.
   virtual void conclude(measure::Programs& found) const = 0;
+
+  /// Maelstrom's figures, except for the messages.
+  virtual measure::MaelstromFigures figures() const = 0;
 
   virtual Spread spread() const { return {}; }
 
@@ -141,7 +158,7 @@ class Workload {
   virtual void dropped(const Message&, Fate /*by*/) {}
   virtual void refused(const Message&) {}
 
-  /// What may have made a node crash just now: ", after node 4 sent it version 5". Empty: nothing.
+  /// What may have made a node crash just now: ", after node 4 sent it …". Empty: nothing.
   virtual std::string before_crash(NodeId) const { return ""; }
 };
 

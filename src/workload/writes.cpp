@@ -3,15 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
-#include "workload/blame.hpp"
+#include "base/text.hpp"
 #include "workload/flaws.hpp"
 #include "workload/shown.hpp"
 
 namespace hearsay::workload {
 namespace {
-
-constexpr Duration kBetweenReads = 50 * kMillisecond;
 
 /// What is wrong with the result of a read. Empty if nothing is.
 std::string wrong_in(const Json& result, bool is_readable) {
@@ -19,7 +18,7 @@ std::string wrong_in(const Json& result, bool is_readable) {
   const Json* number = &result;
   if (is_readable && result.is_array())
     if (const auto other = std::ranges::find_if(result, is_other); other != result.end()) number = &*other;
-  if (number->is_string()) return fmt::format("with the text {} where a number should be", number->dump());
+  if (number->is_string()) return "with a text where a number should be";
   return is_readable ? "" : "without saying what it holds";
 }
 
@@ -28,96 +27,127 @@ std::string wrong_in(const Json& result, bool is_readable) {
 Writes::Writes(const Context& context)
     : context_(context),
       nodes_(context.scenario.cluster.nodes),
-      entries_(context.scenario.seed, "entries"),
+      is_timed_(is_timed(context.kind, context.scenario)),
       history_(nodes_),
+      schedule_(context.scenario, context.cluster),
+      sampler_(context.scenario, context.is_virtual),
       last_messages_(context.is_virtual ? 1 : 500 * kMillisecond),
-      answered_(nodes_, true) {}
+      readers_(nodes_) {}
 
 void Writes::came_up(NodeId node) {
-  is_complete_.reset();
-  answered_[node] = true;
-  was_read_ = false;  // what the node held before says nothing now
+  readers_[node] = {};
+  if (requests_ > 0) sampler_.reset(node, cluster().now());
 }
 
 void Writes::went_down(NodeId node, Down how) {
-  is_complete_.reset();
-  std::erase_if(open_writes_, [node](const auto& write) { return write.second == node; });
+  std::erase_if(open_, [&](const auto& open) {
+    if (open.second.node == node) schedule_.close(open.first);
+    return open.second.node == node;
+  });
   if (how != Down::crashed) history_.killed(node, how == Down::wiped, cluster().now());
 }
 
 // ---- Clients ask.
 
-Tick Writes::next_write() const {
-  const scenario::Publish& publish = context_.scenario.publish;
-  return history_.versions() < publish.versions ? (history_.versions() + Tick{1}) * publish.interval : kNever;
+bool Writes::wants_sample(NodeId node) const {
+  return is_timed_ && !is_last_read_ && history_.life(node).held < history_.versions() &&
+         cluster().is_up(node);
 }
 
-bool Writes::awaits_any() const {
-  for (NodeId node = 0; node < nodes_; ++node)
-    if (awaits(node)) return true;
-  return false;
+Tick Writes::next() const {
+  Tick next = schedule_.next();
+  for (NodeId node = 0; is_timed_ && node < nodes_; ++node)
+    if (wants_sample(node)) next = std::min(next, sampler_.due(node));
+  return next;
 }
-
-bool Writes::may_read() const { return (next_write() == kNever || reads_early()) && !awaits_any(); }
-
-Tick Writes::next() const { return std::min(next_write(), may_read() ? next_read_ : kNever); }
 
 void Writes::act() {
-  while (next_write() <= cluster().now()) write();
-  if (next_read_ > cluster().now() || !may_read()) return;
-  read_all();
-  if (context_.is_virtual) last_messages_.clear();  // earlier messages caused no crash
-  was_read_ = true;
-  next_read_ = cluster().now() + kBetweenReads;
-}
-
-void Writes::write() {
-  const Slot slot = history_.versions();
-  const Version version = Version{slot} + 1;
-  NodeId node = entries_.block(slot + 1, 0, 0, 0)[0] % nodes_;
-  for (NodeId tried = 0; tried < nodes_ && !cluster().is_up(node); ++tried) node = (node + 1) % nodes_;
-  cluster().publish(version, next_write());
-  history_.asked(node);
-  if (!cluster().is_up(node)) return;
-  open_writes_[slot] = node;
-  cluster().ask({Request::What::write, node, slot, value_of(version)});
-}
-
-void Writes::read_all() {
-  for (NodeId node = 0; node < nodes_; ++node) {
-    if (!cluster().is_up(node)) continue;
-    answered_[node] = false;
-    cluster().ask({Request::What::read, node});
-  }
+  const Tick now = cluster().now();
+  for (NodeId node = 0; is_timed_ && node < nodes_; ++node)
+    if (wants_sample(node) && sampler_.due(node) <= now)
+      ask({Request::What::read, node, node}, Read::By::sampler);
+  while (const std::optional<Request> request = schedule_.take(requests_ + 1))
+    ask(*request, Read::By::client);
 }
 
 void Writes::ask_last() {
   is_last_read_ = true;
-  read_all();
+  for (NodeId node = 0; node < nodes_; ++node) {
+    if (!owes_state(node)) continue;
+    readers_[node].refusal.clear();
+    ask({Request::What::read, node, node}, Read::By::last);
+  }
+}
+
+void Writes::ask(Request request, Read::By by) {
+  const Tick now = cluster().now();
+  request.number = ++requests_;
+  Open& open = open_[request.number] = {request.node, now, by};
+  if (by == Read::By::client) ++operations_;
+  if (request.what == Request::What::read) {
+    sampler_.asked(request.node, request.number, now);
+  } else {
+    open.writes = history_.versions();
+    const Version version = Version{history_.versions()} + 1;
+    request.value = value_of(context_.kind, context_.scenario, version);
+    cluster().publish(version);
+    history_.asked(request.node, now);
+    sampler_.wrote(now);
+    sampler_.stirred(request.node, now);
+  }
+  if (context_.is_virtual) last_messages_.forget(request.node);
+  cluster().ask(request);
 }
 
 // ---- Nodes answer.
 
 void Writes::hear(const Answer& answer) {
-  is_complete_.reset();
-  const Request& request = answer.request;
-  if (request.what == Request::What::read) return hear_read(answer);
-  open_writes_.erase(request.number);
-  if (answer.refusal.empty())
-    history_.acknowledged(request.number, cluster().now());
+  const auto closed = open_.extract(answer.request.number);
+  if (!closed) return;
+  const Open& open = closed.mapped();
+  schedule_.close(answer.request.number);
+  if (open.by == Read::By::client && !answer.is_error && answer.refusal.empty() &&
+      cluster().now() - open.asked <= kClientWaits)
+    ++succeeded_;
+  if (!open.writes)
+    hear_read(answer, open);
+  else if (answer.refusal.empty())
+    history_.acknowledged(*open.writes, cluster().now());
   else if (refusal_.empty())
-    refusal_ = fmt::format("node {} {}", request.node, answer.refusal);
+    refusal_ = fmt::format("node {} {}", open.node, answer.refusal);
 }
 
-/// A node may answer with an error, except to the last read.
-void Writes::hear_read(const Answer& answer) {
-  const NodeId node = answer.request.node;
-  answered_[node] = true;
-  const std::string wrong = wrong_in(answer.result, is_readable(answer.result));
-  if (wrong.empty()) return read(node, answer.result);
-  if (is_last_read_ || !answer.is_error)
-    cluster().blame(node, fmt::format("answered \"read\" {}: {}", wrong, shown(answer.whole.dump())),
-                    kUnreadable);
+void Writes::hear_read(const Answer& answer, const Open& open) {
+  const NodeId node = open.node;
+  const std::uint64_t number = answer.request.number;
+  const bool is_last = open.by == Read::By::last;
+  Reader& reader = readers_[node];
+  if (reader.is_final) return;
+  const bool says_nothing = is_last && history_.acknowledged() > 0 && !context_.kind.is_sum() &&
+                            !answer.whole.contains(context_.kind.words.result);
+  const std::string wrong = wrong_in(answer.result, !says_nothing && is_readable(answer.result));
+  if (answer.is_error || !wrong.empty()) {
+    sampler_.refused(node, number);
+    if (is_last) reader.refusal = shown(answer.whole.dump());
+    if (!answer.is_error)
+      cluster().blame(node, fmt::format("answered \"read\" {}: {}", wrong, shown(answer.whole.dump())),
+                      kUnreadable);
+    return;
+  }
+  const Read read = {node, open.asked, open.by, number > reader.answered_at, number < reader.newest};
+  const std::vector<bool> held = shown_by(read, answer.result);
+  if (read.is_late) return;
+  reader = {.newest = number, .answered_at = requests_, .is_final = is_last};
+  const Tick now = cluster().now();
+  const History::Change change =
+      history_.read(node, held, sampler_.unchanged_until(node, open.asked, now), open.asked, now);
+  sampler_.answered(node, number, open.asked, change.is_news);
+  if (change.lost && read.follows) went_back(read, *change.lost);
+}
+
+void Writes::warn(measure::Finding warning) {
+  const auto is_same = [&](const measure::Finding& each) { return each.flaw.kind == warning.flaw.kind; };
+  if (std::ranges::none_of(warnings_, is_same)) warnings_.push_back(std::move(warning));
 }
 
 // ---- Hints.
@@ -128,101 +158,102 @@ void Writes::delivered(const Message& message) {
 }
 
 void Writes::dropped(const Message& message, Fate by) {
-  for (const Slot slot : message.told) history_.dropped(slot, message.from, message.to, by);
+  history_.missed(message.to, cluster().now());
+  for (const Slot slot : message.told) history_.dropped(slot, message.from, message.to, by, cluster().now());
 }
 
 void Writes::refused(const Message& message) {
-  for (const Slot slot : message.told) history_.refused(slot, message.from, message.to);
+  history_.missed(message.to, cluster().now());
+  for (const Slot slot : message.told) history_.refused(slot, message.from, message.to, cluster().now());
 }
 
 // ---- The end.
 
-/// The nodes that are up and answered the latest read.
-std::vector<NodeId> Writes::answering() const {
+std::vector<NodeId> Writes::judged() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < nodes_; ++node)
-    if (cluster().is_up(node) && answered_[node]) nodes.push_back(node);
+    if (cluster().is_up(node) && (is_last_read_ ? readers_[node].is_final : readers_[node].newest > 0))
+      nodes.push_back(node);
   return nodes;
 }
 
-bool Writes::has_settled(Tick healed) const {
-  if (next_write() != kNever || !was_read_ || awaits_any()) return false;
-  const scenario::Publish& publish = context_.scenario.publish;
-  const Tick last_write = history_.versions() * publish.interval;
-  const bool waits =
-      !open_writes_.empty() && cluster().now() < std::max(last_write, healed) + publish.deadline;
-  if (waits) return false;
-  if (!is_complete_) is_complete_ = history_.complete(answering());
-  return *is_complete_;
+std::vector<NodeId> Writes::lacking(Slot slot, std::vector<NodeId> nodes) const {
+  std::erase_if(nodes, [&](NodeId node) { return history_.trail(slot, node).held; });
+  return nodes;
+}
+
+bool Writes::has_settled() const {
+  if (!is_timed_ || !is_done() || history_.acknowledged() == 0) return false;
+  for (NodeId node = 0; node < nodes_; ++node)
+    if (cluster().is_up(node) && history_.life(node).acknowledged < history_.acknowledged()) return false;
+  return true;
 }
 
 void Writes::conclude(measure::Programs& found) const {
-  if (found.crashes.empty()) find_unwritten(found.crashes);
-  const std::vector<NodeId> nodes = answering();
-  for (Slot slot = 0; slot < history_.versions(); ++slot) {
-    if (!history_.is_acknowledged(slot)) {
-      ++found.unanswered;
-      continue;
-    }
-    std::vector<NodeId> lacking = nodes;
-    std::erase_if(lacking, [&](NodeId node) { return history_.trail(slot, node).held; });
-    if (lacking.empty()) continue;
-    const bool is_gone = lacking.size() == nodes.size();
-    measure::Finding finding = is_gone ? find_gone(slot, nodes) : find_missing(slot, lacking);
-    finding.version = Version{slot} + 1;
-    (is_gone ? found.gone : found.missing).push_back(std::move(finding));
+  found.unanswered = context_.scenario.publish.versions - history_.acknowledged();
+  found.warnings.insert(found.warnings.end(), warnings_.begin(), warnings_.end());
+  find_unanswered(found);
+  for (NodeId node = 0; is_last_read_ && node < nodes_; ++node)
+    if (owes_state(node) && !awaits(node) && found.crashes.empty())
+      found.crashes.push_back({.text = fmt::format("node {} answered the last read, again and again, with {}",
+                                                   node, readers_[node].refusal),
+                               .flaw = kUnreadable,
+                               .node = node,
+                               .at = cluster().now()});
+  if (const std::vector<NodeId> nodes = judged(); !nodes.empty()) find_lacks(nodes, found);
+}
+
+/// A request without an answer may or may not have happened, so it only warns. But a program that accepts no
+/// write at all, though no fault hinders it, fails.
+void Writes::find_unanswered(measure::Programs& found) const {
+  const bool is_useless =
+      history_.acknowledged() == 0 && context_.scenario.faults.empty() && found.crashes.empty();
+  for (const bool writes : {true, false}) {
+    const auto is_unanswered = [&](const auto& each) {
+      const Open& open = each.second;
+      return open.by == Read::By::client && open.writes.has_value() == writes &&
+             cluster().now() - open.asked >= kClientWaits;
+    };
+    const auto count = static_cast<std::uint64_t>(std::ranges::count_if(open_, is_unanswered));
+    if (count == 0) continue;
+    const Open& first = std::ranges::find_if(open_, is_unanswered)->second;
+    const std::string stray = writes ? cluster().stray(first.node) : "";
+    const measure::Flaw& flaw = writes ? kWriteUnanswered : kReadUnanswered;
+    (writes && is_useless ? found.crashes : found.warnings)
+        .push_back({.text = fmt::format("{} never got an answer, first one to node {} at {}{}{}",
+                                        shown_count(count, writes ? "write" : "read"), first.node,
+                                        shown_time(first.asked), stray,
+                                        cluster().logged(first.node, first.asked, first.asked)),
+                    .flaw = stray.empty() ? flaw : kWrongReplyId,
+                    .node = first.node,
+                    .at = first.asked});
   }
+  if (history_.acknowledged() == 0 && !refusal_.empty() && found.crashes.empty())
+    (is_useless ? found.crashes : found.warnings)
+        .push_back({.text = "no node accepted any version: " + refusal_, .flaw = kWritesRefused});
 }
 
-/// Adds a finding if nodes never answered a write, or refused all writes.
-void Writes::find_unwritten(std::vector<measure::Finding>& findings) const {
-  if (open_writes_.empty()) {
-    if (!refusal_.empty() && history_.none_acknowledged())
-      findings.push_back({.text = "no node accepted any version: " + refusal_, .flaw = kWritesRefused});
-    return;
+/// In Maelstrom each client has a last read. Here one read of each node stands for those of its clients.
+measure::MaelstromFigures Writes::figures() const {
+  measure::MaelstromFigures figures = {.operations = operations_, .answered = succeeded_};
+  for (std::uint32_t client = 0; is_last_read_ && client < schedule_.clients(); ++client) {
+    ++figures.operations;
+    if (readers_[client % nodes_].is_final) ++figures.answered;
   }
-  const auto [slot, node] = *open_writes_.begin();
-  const std::size_t more = open_writes_.size() - 1;
-  const std::string stray = cluster().stray(node);
-  findings.push_back(
-      {.text = fmt::format("node {} never answered the client that sent it version {}{}{}", node, slot + 1,
-                           stray, more == 0 ? "" : fmt::format("; {} more like this", more)),
-       .flaw = stray.empty() ? kWriteUnanswered : kWrongReplyId});
+  return figures;
 }
 
-measure::Finding Writes::find_gone(Slot slot, const std::vector<NodeId>& nodes) const {
-  const NodeId writer = history_.write(slot).node;
-  const NodeId node = std::ranges::count(nodes, writer) > 0 ? writer : nodes.front();
-  const std::optional<measure::Finding> own = explain(slot, node);
-  measure::Finding finding = own ? *own : why_gone(history_, slot);
-  finding.text += cluster().log_end(own ? node : writer);
-  return finding;
-}
-
-measure::Finding Writes::find_missing(Slot slot, const std::vector<NodeId>& lacking) const {
-  const NodeId node = first_to_lack(history_, slot, lacking);
-  const std::optional<measure::Finding> own = explain(slot, node);
-  measure::Finding finding =
-      own ? *own : why_missing(history_, slot, node, context_.scenario.faults, cluster().now());
-  if (!own && lacking.size() == 2) finding.text += "; another node lacks it, too";
-  if (!own && lacking.size() > 2)
-    finding.text += fmt::format("; {} other nodes lack it, too", lacking.size() - 1);
-  finding.text += cluster().log_end(witness(history_, slot, node));
-  return finding;
-}
-
-/// Only versions that a node holds in the end count as learned.
+/// Only versions that a node serves in the end count as learned.
 Spread Writes::spread() const {
   Spread spread;
-  const std::vector<NodeId> nodes = answering();
+  const std::vector<NodeId> nodes = judged();
   for (Slot slot = 0; slot < history_.versions(); ++slot) {
-    spread.acknowledged.push_back(history_.is_acknowledged(slot));
-    for (const NodeId node : nodes)
-      if (const Tick at = history_.learned(slot, node); at != kNever)
-        spread.learnings.push_back({at, slot, node, history_.teller(slot, node)});
     const History::Write& write = history_.write(slot);
-    if (write.acknowledged != kNever && history_.learned(slot, write.node) == kNever)
-      spread.learnings.push_back({write.acknowledged, slot, write.node, kInitiator, false});
+    spread.acknowledged.push_back(history_.is_acknowledged(slot));
+    spread.entries.push_back(write.node);
+    for (const NodeId node : nodes)
+      if (const History::Trail& own = history_.trail(slot, node); own.held)
+        spread.learnings.push_back({own.seen, slot, node, history_.teller(slot, node), own.unseen});
   }
   std::ranges::sort(spread.learnings);
   return spread;

@@ -94,11 +94,18 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
                     .beaten = 2};
   outcome.programs = {.gone = {{0, "version 1 is gone", {"not-kept", "keep it"}, 1},
                                {1, "so is 2", {"forgets-all", "read it"}, 2}},
-                      .missing = {{1, "node 3 lacks 2", {"not-retried", "send it again"}, 2}},
+                      .missing = {{1, "node 3 lacks 2", {"not-retried", "send it again"}, 2, 3, 61}},
                       .crashes = {{0, "node 4 ended", {"crashes", "keep running"}, 0}},
                       .unanswered = 6,
                       .busy = true,
-                      .repeats = "a second run was the same"};
+                      .repeats = "a second run was the same",
+                      .warnings = {{1, "reads go backwards", {"reads-go-back", "keep it"}, 0, 2, 62}},
+                      .lacking = 7,
+                      .cut_short = true,
+                      .work = 8,
+                      .service_messages = 9,
+                      .precision = 11,
+                      .maelstrom = {21, 22, 23, 24, 25, 26, 27, 28, 29, 30}};
   outcome.trace_digest = {0xFEDCBA9876543210, 0x1};
   outcome.learned_digest = {0x1, 0xFEDCBA9876543210};
   outcome.lag = {.p50 = 10, .p99 = 20, .max = 30};

@@ -79,9 +79,9 @@ auto parts(const measure::Apart& apart) {
 }
 
 auto parts(const measure::Finding& finding) {
-  const auto& [run, text, flaw, version] = finding;
+  const auto& [run, text, flaw, version, node, at] = finding;
   const auto& [kind, should] = flaw;
-  return std::tuple(run, text, kind, should, version);
+  return std::tuple(run, text, kind, should, version, node, at);
 }
 
 template <typename Record>
@@ -98,9 +98,12 @@ auto parts(const std::optional<measure::Served>& served) {
 }
 
 auto parts(const std::optional<measure::Programs>& programs) {
-  const auto& [gone, missing, crashes, unanswered, busy, repeats] = programs.value_or(measure::Programs{});
+  const auto& [gone, missing, crashes, unanswered, busy, repeats, warnings, lacking, cut_short, work,
+               service_messages, precision, maelstrom] = programs.value_or(measure::Programs{});
+  const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(gone), parts(missing), parts(crashes), unanswered, busy,
-                    repeats);
+                    repeats, parts(warnings), lacking, cut_short, work, service_messages, precision,
+                    std::tuple(operations, answered, messages, stable, stale, lost, median, p95, p99, max));
 }
 
 void expect_same(const Measured& a, const Measured& b) {

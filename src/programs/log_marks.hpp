@@ -1,0 +1,38 @@
+#pragma once
+
+// Remembers how long the log of each node was at each moment. So a finding can quote what a node logged when
+// something went wrong: many programs log every message, and the end of such a log says nothing.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "programs/processes.hpp"
+
+namespace hearsay::programs {
+
+class LogMarks {
+ public:
+  /// `processes` must outlive it.
+  explicit LogMarks(const Processes& processes) : processes_(processes), marks_(processes.count()) {}
+
+  /// Call this when the node has worked.
+  void mark(NodeId node, Tick now);
+
+  /// The last line that the node logged from `from` to `to`, unless it is indented as in a stack trace. Empty
+  /// if there is none.
+  std::string line(NodeId node, Tick from, Tick to) const;
+
+ private:
+  struct Mark {
+    Tick at;
+    std::int64_t size;
+  };
+
+  const Processes& processes_;
+  std::vector<std::vector<Mark>> marks_;  // by node; only where the size changed
+};
+
+}  // namespace hearsay::programs

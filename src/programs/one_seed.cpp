@@ -1,0 +1,163 @@
+#include "programs/one_seed.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/units.hpp"
+#include "programs/one_run.hpp"
+#include "programs/time_modes.hpp"
+#include "programs/world.hpp"
+#include "workload/flaws.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+/// One run that may or may not be reported. It keeps what the observer would get, except for progress.
+class Attempt final : private run::Observer, private measure::EventSink {
+ public:
+  /// `sink` is that of the observer.
+  Attempt(scenario::Scenario scenario, run::Observer& observer, measure::EventSink* sink, Tick open_until)
+      : scenario_(std::move(scenario)), observer_(&observer), sink_(sink), open_until_(open_until) {}
+
+  void start(bool is_virtual) {
+    outcome_ = run_once(scenario_, *this, is_virtual ? &transcript_ : nullptr, open_until_);
+  }
+
+  measure::Outcome& outcome() { return outcome_; }
+  measure::Programs& found() { return outcome_.programs ? *outcome_.programs : outcome_.programs.emplace(); }
+  bool passes() { return !outcome_.interrupted && !found().cut_short && !found().fails(); }
+  bool has_logs() const { return !scenario_.programs.logs.empty(); }
+
+  /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
+  void repeat(const std::string& logs, bool notes) {
+    Attempt second(scenario_, *observer_, nullptr, open_until_);
+    second.scenario_.programs.logs = logs;
+    second.start(true);
+    if (notes && !second.outcome_.interrupted)
+      found().repeats = how_it_repeats(transcript_, second.transcript_);
+  }
+
+  /// Tells the observer what happened.
+  measure::Outcome report() {
+    observer_->ready({});
+    for (const Version version : published_) observer_->published(version);
+    for (const Learned& each : learned_)
+      observer_->learned(each.version, each.at, each.holders, each.commits);
+    for (const measure::Event& event : events_) {
+      sink_->reached(event.at);
+      sink_->happened(event);
+    }
+    return std::move(outcome_);
+  }
+
+ private:
+  struct Learned {
+    Version version;
+    Tick at;
+    NodeId holders;
+    bool commits;
+  };
+
+  void published(Version version) override { published_.push_back(version); }
+  void learned(Version version, Tick at, NodeId holders, bool commits) override {
+    learned_.push_back({version, at, holders, commits});
+  }
+  void progress(const run::Progress& progress) override { observer_->progress(progress); }
+  bool interrupted() override { return observer_->interrupted(); }
+  measure::EventSink* events() override { return sink_ == nullptr ? nullptr : this; }
+  void happened(const measure::Event& event) override { events_.push_back(event); }
+  void reached(Tick) override {}
+
+  scenario::Scenario scenario_;
+  run::Observer* observer_;
+  measure::EventSink* sink_;
+  Tick open_until_;
+  Transcript transcript_;
+  measure::Outcome outcome_;
+  std::vector<Version> published_;
+  std::vector<Learned> learned_;
+  std::vector<measure::Event> events_;
+};
+
+/// Adds the warnings of kinds that `to` lacks.
+void add_warnings(const measure::Programs& from, measure::Programs& to) {
+  for (const measure::Finding& warning : from.warnings)
+    if (std::ranges::none_of(
+            to.warnings, [&](const measure::Finding& each) { return each.flaw.kind == warning.flaw.kind; }))
+      to.warnings.push_back(warning);
+}
+
+class OneSeed {
+ public:
+  OneSeed(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual)
+      : scenario_(scenario), observer_(observer), sink_(observer.events()), is_virtual_(is_virtual) {}
+
+  measure::Outcome run() {
+    Attempt reported = workload::is_timed(workload::kind_named(scenario_.programs.workload), scenario_)
+                           ? timed_and_quiet()
+                           : quiet(scenario_, kNever);
+    if (!is_virtual_ || reported.outcome().interrupted) return reported.report();
+    const bool is_first = reported.found().fails() && time_modes().is_first_failure(scenario_);
+    const std::string logs = reported.has_logs() ? "" : scenario_.programs.logs;
+    if (is_first || !logs.empty()) reported.repeat(logs, is_first);
+    return reported.report();
+  }
+
+ private:
+  Attempt attempt(scenario::Scenario scenario, Tick open_until) const {
+    Attempt made(std::move(scenario), observer_, sink_, open_until);
+    made.start(is_virtual_);
+    return made;
+  }
+
+  /// In real time a quiet time is dear, so the scenario must ask for it.
+  Attempt timed_and_quiet() const {
+    Attempt timed = attempt(scenario_, kNever);
+    if (!timed.passes() || (!is_virtual_ && !scenario_.clients.quiet)) return timed;
+    scenario::Scenario plain = scenario_;
+    plain.clients.timed = false;
+    if (is_virtual_) plain.programs.logs.clear();
+    Attempt second = quiet(std::move(plain), timed.outcome().duration);
+    if (!second.passes()) return second;
+    add_warnings(second.found(), timed.found());
+    timed.found().maelstrom = second.found().maelstrom;
+    return timed;
+  }
+
+  /// Slow is not wrong: unless the scenario sets the quiet time, nodes get as long as in a timed run.
+  Attempt quiet(scenario::Scenario scenario, Tick open_until) const {
+    Attempt first = attempt(scenario, open_until);
+    const Duration longer = 2 * scenario.publish.deadline;
+    if (first.found().lacking == 0 || !first.found().crashes.empty() || scenario.clients.quiet ||
+        longer <= ProgramWorld::kMaelstromWaits)
+      return first;
+    scenario.clients.quiet = longer;
+    Attempt second = attempt(std::move(scenario), open_until);
+    second.found().maelstrom = first.found().maelstrom;
+    if (second.passes())
+      second.found().warnings.push_back(
+          {.text = fmt::format(
+               "nodes agree after {} without faults and clients, but not after the {} that Maelstrom waits",
+               format_duration(longer), format_duration(ProgramWorld::kMaelstromWaits)),
+           .flaw = workload::kSlow});
+    return second;
+  }
+
+  const scenario::Scenario& scenario_;
+  run::Observer& observer_;
+  measure::EventSink* sink_;
+  bool is_virtual_;
+};
+
+}  // namespace
+
+measure::Outcome run_seed(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual) {
+  return OneSeed(scenario, observer, is_virtual).run();
+}
+
+}  // namespace hearsay::programs

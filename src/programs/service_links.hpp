@@ -1,0 +1,79 @@
+#pragma once
+
+// Carries requests to the services, and their answers back. Both ways have the latency of the network. No
+// fault drops, copies or delays them, as in Maelstrom.
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "base/random.hpp"
+#include "base/random_duration.hpp"
+#include "scenario/scenario.hpp"
+#include "workload/maelstrom.hpp"
+#include "workload/services.hpp"
+
+namespace hearsay::programs {
+
+class ServiceLinks {
+ public:
+  /// `services` must outlive it.
+  ServiceLinks(const scenario::Scenario& scenario, workload::Services& services)
+      : services_(services),
+        latency_(scenario.network.latency.value_or(DurationModel{})),
+        key_(scenario.seed, "latency of services") {}
+
+  void send(NodeId node, std::string service, workload::Json body, Tick now) {
+    leave({node, std::move(service), std::move(body)}, now);
+  }
+
+  /// When the next message arrives; kNever: none is under way.
+  Tick next() const { return under_way_.empty() ? kNever : under_way_.begin()->first; }
+
+  /// Lets services answer what has arrived. Calls `give(service, node, body)` for each answer that has
+  /// arrived.
+  void deliver(Tick now, const auto& give) {
+    while (next() <= now) {
+      Call call = std::move(under_way_.extract(under_way_.begin()).mapped());
+      if (call.is_answer) {
+        if (call.is_wanted) give(call.service, call.node, call.body);
+        continue;
+      }
+      call.body = services_.answer(call.service, call.node, call.body);
+      call.is_answer = true;
+      leave(std::move(call), now);
+    }
+  }
+
+  /// The node went down. Its requests still arrive, but its next life does not get their answers.
+  void forget(NodeId node) {
+    for (auto& [at, call] : under_way_) call.is_wanted &= call.node != node;
+  }
+
+  std::uint64_t sent() const { return sent_; }
+  std::uint64_t in_flight() const { return under_way_.size(); }
+
+ private:
+  struct Call {
+    NodeId node;
+    std::string service;
+    workload::Json body;
+    bool is_answer = false;
+    bool is_wanted = true;
+  };
+
+  void leave(Call call, Tick now) {
+    const std::uint32_t drawn = key_.block(static_cast<std::uint32_t>(++sent_), 0, 0, 0)[0];
+    under_way_.emplace(now + latency_.of(drawn), std::move(call));
+  }
+
+  workload::Services& services_;
+  RandomDuration latency_;
+  Key key_;
+  std::multimap<Tick, Call> under_way_;  // by arrival, then in the order in which they left
+  std::uint64_t sent_ = 0;
+};
+
+}  // namespace hearsay::programs
