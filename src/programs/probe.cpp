@@ -73,7 +73,7 @@ class Probe {
         "unique-ids and kafka, cannot be tested",
         program_.command);
     for (const Failure& failure : failures_)
-      text += fmt::format(". As {}, {}", failure.workloads, failure.why);
+      text += fmt::format("\n  as {}, {}", failure.workloads, failure.why);
     return text;
   }
 

@@ -19,7 +19,7 @@ struct Unknown {
 
 struct Found {
   std::vector<std::string> workloads = {};  ///< in the order of workload::kinds()
-  std::string why_not = {};                 ///< if there is no workload: a sentence that says why
+  std::string why_not = {};                 ///< if there is no workload: says why, in one or more lines
   bool interrupted = false;
 };
 

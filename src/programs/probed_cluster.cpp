@@ -114,6 +114,9 @@ void ProbedCluster::hear(NodeId node, const std::string& line) {
   const Json& body = message["body"];
   if (const auto peer = names_.find(to); peer != names_.end()) {
     if (has_started_) return carry(peer->second, line);
+    if (body.contains("type") && body["type"] == "init_ok")
+      nodes_[node].symptoms.misdirected =
+          fmt::format(R"(its answer has "dest" {}, but must go to the "src" of the request)", quote(to));
     if (++carried_ < 10'000) early_.push_back({0, peer->second, line});
   } else if (!body.is_object()) {
     hear_nonsense(node, line);
@@ -129,7 +132,7 @@ void ProbedCluster::hear_answer(NodeId node, const Json& body) {
   const Json id = body.value("in_reply_to", Json());
   if (own.awaits == 0) return;
   if (id != own.awaits) {
-    own.symptoms.wrong_id =
+    own.symptoms.misdirected =
         fmt::format("its answer has \"in_reply_to\" {}, but the request has \"msg_id\" {}",
                     shortened(id.dump()), own.awaits);
   } else if (body.value("type", Json()) == "error") {

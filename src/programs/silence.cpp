@@ -26,9 +26,8 @@ std::string mistake_in_output(const Symptoms& seen) {
   if (has_spread_message(seen.nonsense + seen.unfinished))
     return seen.nonsense.find('{') != std::string::npos
                ? "it writes its JSON over several lines; each message must be one line, so do not indent it"
-               : fmt::format("it wrote {} without a newline; each message must end with one",
-                             workload::shown(seen.unfinished));
-  if (!seen.wrong_id.empty()) return seen.wrong_id;
+               : "it wrote JSON without a newline; each message must end with one";
+  if (!seen.misdirected.empty()) return seen.misdirected;
   if (seen.answers_at_exit)
     return "its answer came only when its input ended; it must read line by line, and flush its output after "
            "each message";

@@ -130,7 +130,8 @@ class Story {
     const bool is_since = event.at >= written_;
     if (is_hit && is_since && event.to == node_ && !is_told_) return Weight::essential;
     const bool is_near = event.to == node_ || event.from == node_;
-    if (is_hit) return tells(event) || is_near ? Weight::cause : Weight::context;
+    const bool is_of_others = version_ != 0 && event.version != 0 && !tells(event);
+    if (is_hit) return tells(event) || (is_near && !is_of_others) ? Weight::cause : Weight::context;
     return tells(event) || is_near ? Weight::context : Weight::none;
   }
 
@@ -257,6 +258,8 @@ class Story {
                      : fmt::format("versions {}, {}", event.version, fmt::join(event.more, ", "));
     else if (tells(event))
       versions = fmt::format("version {}", version_);
+    else if (event.version != 0)
+      versions = version_ == 0 ? "versions" : "other versions";
     if (!passage.has_one_type || event.type.empty()) return versions.empty() ? "a message" : versions;
     return quote(event.type) + (versions.empty() ? "" : " with " + versions);
   }

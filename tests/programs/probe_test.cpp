@@ -83,15 +83,16 @@ TEST(Probe, SaysWhatIsWrongWithTheOutput) {
       why_refused(R"(out = open(1, "w", closefd=False); write = lambda it: print(json.dumps(it), file=out))"),
       HasSubstr("came only when its input ended"));
   EXPECT_THAT(why_refused("write = lambda it: print(it, flush=True)"), HasSubstr("which is not JSON"));
+  EXPECT_THAT(why_refused(R"(asked["src"] = me)"), HasSubstr("has \"dest\" \"n0\""));
   EXPECT_THAT(why_refused(R"(answer["in_reply_to"] = 77)"), HasSubstr("has \"in_reply_to\" 77"));
 }
 
 TEST(Probe, SaysForEachWorkloadWhyItDoesNotFit) {
   EXPECT_THAT(why_refused(R"(kind == "topology" and sys.exit("no such node"); )"
                           R"(kind == "add" and answer.update(type="error", text="unknown"))"),
-              AllOf(HasSubstr("As broadcast, it exited with status 1 before it answered \"topology\"; it "
+              AllOf(HasSubstr("as broadcast, it exited with status 1 before it answered \"topology\"; it "
                               "says: \"no such node\""),
-                    HasSubstr("As g-set or g-counter, it answered \"add\" with the error \"unknown\"")));
+                    HasSubstr("as g-set or g-counter, it answered \"add\" with the error \"unknown\"")));
 }
 
 TEST(Probe, KnowsAServer) {
