@@ -72,6 +72,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
       "hearsay, 130 interrupted.");
   int exit_code = kPass;
   add_try(app, exit_code);
+  add_test(app, exit_code);
   add_run(app, exit_code);
   add_compare(app, exit_code);
   add_check(app, exit_code, program);

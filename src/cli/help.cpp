@@ -23,6 +23,7 @@ struct Example {
 constexpr std::array kExamples = std::to_array<Example>({
     {"try ./my-node", "What is wrong in my program?"},
     {"try --crash python3 node.py", "And when nodes crash?"},
+    {"test -w broadcast --bin ./my-node", "What would Maelstrom say?"},
     {"shrink my.toml > small.toml", "The smallest run that fails?"},
     {"init my.toml", "What is a scenario like?"},
     {"init my.toml --node ./my-node", "And one for my program?"},

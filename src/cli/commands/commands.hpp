@@ -21,6 +21,7 @@ void add_report(CLI::App& app, int& exit_code, const std::string& program);
 void add_up(CLI::App& app, int& exit_code);
 void add_list(CLI::App& app, int& exit_code);
 void add_try(CLI::App& app, int& exit_code);
+void add_test(CLI::App& app, int& exit_code);
 void add_shrink(CLI::App& app, int& exit_code);
 void add_init(CLI::App& app, int& exit_code);
 

@@ -1,0 +1,270 @@
+// `hearsay test`: takes the command line of `maelstrom test`, and prints Maelstrom's figures and verdict.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cli/arguments.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/print.hpp"
+#include "cli/shell_command.hpp"
+#include "host/guard.hpp"
+#include "programs/probe.hpp"
+#include "questions/maelstrom.hpp"
+#include "report/table.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+constexpr NodeId kMostTestNodes = 200;
+
+struct TestOptions {
+  questions::MaelstromTest test;
+  std::string bin;
+  std::vector<std::string> arguments;
+  std::vector<std::string> names;  // of nodes
+  std::optional<NodeId> nodes;
+  std::string concurrency = "1n";
+  std::string availability = "0";
+  std::vector<std::string> nemesis;
+  std::uint32_t count = 1;
+  bool log_stderr = false;
+  bool log_net = false;
+  bool print_scenario = false;
+};
+
+void check_workload(const std::string& name) {
+  std::vector<std::string_view> names;
+  for (const workload::Kind& kind : workload::kinds()) names.push_back(kind.name);
+  if (std::ranges::find(names, name) != names.end()) return;
+  throw InputError(fmt::format("-w: Hearsay tests gossip, and has the workloads {}, but not {}",
+                               listed(names, "and"), quote(name)));
+}
+
+/// "10", or "2n" for two on each node.
+std::uint32_t clients_of(const std::string& concurrency, NodeId nodes) {
+  constexpr std::uint64_t kMost = 10'000;
+  const bool is_for_each = concurrency.ends_with('n');
+  const char* const end = concurrency.data() + concurrency.size() - (is_for_each ? 1 : 0);
+  std::uint32_t number = 0;
+  const bool is_number = std::from_chars(concurrency.data(), end, number).ptr == end;
+  const std::uint64_t clients = std::uint64_t{number} * (is_for_each ? nodes : 1);
+  if (!is_number || clients == 0 || clients > kMost)
+    throw InputError(
+        fmt::format("--concurrency takes 1 to {} clients, such as 10, or 2n for two on each "
+                    "node; not {}",
+                    kMost, quote(concurrency)));
+  return static_cast<std::uint32_t>(clients);
+}
+
+/// Throws InputError.
+questions::MaelstromTest test_of(const TestOptions& options) {
+  questions::MaelstromTest test = options.test;
+  check_workload(test.workload);
+  if (options.log_net)
+    throw InputError(
+        "Hearsay does not log messages, but traces them: add --print-scenario > test.toml, and then run: " +
+        program_name() + " run test.toml --trace -");
+  std::vector<std::string> words = options.arguments;
+  words.insert(words.begin(), options.bin);
+  std::error_code error;
+  if (options.bin.find('/') == std::string::npos && std::filesystem::is_regular_file(options.bin, error))
+    words[0].insert(0, "./");  // for Maelstrom, it is a path
+  test.command = checked_command(joined_command(words));
+  if (!options.names.empty()) test.nodes = static_cast<NodeId>(options.names.size());
+  test.nodes = options.nodes.value_or(test.nodes);
+  test.clients = clients_of(options.concurrency, test.nodes);
+  test.partitions = !options.nemesis.empty();
+  const std::optional<double> share = options.availability == "total" ? 1 : parse_share(options.availability);
+  if (!share)
+    throw InputError("--availability takes \"total\" or a number from 0 to 1, not " +
+                     quote(options.availability));
+  test.availability = *share;
+  return test;
+}
+
+void tell_logs(const std::string& folder, NodeId nodes) {
+  for (NodeId node = 0; node < nodes; ++node) {
+    std::ifstream log(fmt::format("{}/n{}.log", folder, node));
+    for (std::string line; std::getline(log, line);) tell(fmt::format("n{}: {}\n", node, line));
+  }
+}
+
+/// The rows have the names that Maelstrom's results have.
+std::string table_of(const questions::MaelstromTest& test, const measure::MaelstromFigures& figures) {
+  report::Table table({{"", report::Align::left}, {"", report::Align::left}});
+  std::vector<std::string> partitions;
+  for (const questions::Partition& each : questions::partitions_of(test))
+    partitions.push_back(fmt::format("{} from {} to {}", each.shape, format_duration(each.at),
+                                     format_duration(each.at + each.lasts)));
+  if (!partitions.empty()) table.add({"nemesis", fmt::format("{}", fmt::join(partitions, ", "))});
+  table.add({"ok-fraction", fmt::format("{:.4g}: {} of {} operations", questions::ok_fraction(figures),
+                                        figures.answered, figures.operations)});
+  const auto operations = static_cast<double>(std::max<std::uint64_t>(figures.operations, 1));
+  table.add(
+      {"msgs-per-op", fmt::format("{:.2f}: {} messages between servers",
+                                  static_cast<double>(figures.messages) / operations, figures.messages)});
+  if (!workload::kind_named(test.workload).is_sum())
+    table.add({"values", fmt::format("{} stable, {} of them stale; {} lost", figures.stable, figures.stale,
+                                     figures.lost)});
+  if (figures.stable > 0)
+    table.add({"stable-latencies", fmt::format("median {}ms, p95 {}ms, p99 {}ms, max {}ms",
+                                               figures.median / kMillisecond, figures.p95 / kMillisecond,
+                                               figures.p99 / kMillisecond, figures.max / kMillisecond)});
+  return table.text("  ", columns_of(1));
+}
+
+void print_marked(std::string_view sign, const std::string& text) {
+  print(fmt::format("  {}  {}\n", sign, report::wrapped(text, 5, columns_of(1))));
+}
+
+/// Prints the result of one test, and returns its exit code.
+int conclude_test(const questions::MaelstromTest& test, const measure::Outcome& outcome) {
+  const measure::Programs& found = *outcome.programs;
+  print(table_of(test, found.maelstrom) + '\n');
+  const std::vector<measure::Finding> objections = questions::objections(test, found);
+  for (const measure::Finding& warning : found.warnings)
+    if (std::ranges::count(objections, warning.text, &measure::Finding::text) == 0)
+      print_marked("!", warning.text);
+  if (!objections.empty()) {
+    const std::string more = objections.size() == 1 ? "" : fmt::format("; {} more", objections.size() - 1);
+    print_marked("✗", objections.front().text + more);
+  }
+  if (found.busy && found.crashes.empty() && !objections.empty()) {
+    print("unknown: the machine was too slow for the nodes\n");
+    return kInconclusive;
+  }
+  if (objections.empty() && outcome.versions.empty()) {
+    print("unknown: no node acknowledged a write\n");
+    return kInconclusive;
+  }
+  print(objections.empty() ? "valid\n" : "invalid\n");
+  return objections.empty() ? kPass : kFailed;
+}
+
+int run_test(const questions::MaelstromTest& test, bool log_stderr) {
+  scenario::Scenario scenario = runner::load_text(questions::scenario_of(test), "test", {});
+  const host::Folder logs;
+  if (log_stderr) scenario.programs.logs = logs.path();
+  print(report::wrapped(fmt::format("{}: {} on {} node{} for {}s, seed {}", test.command, test.workload,
+                                    test.nodes, test.nodes == 1 ? "" : "s", test.seconds, test.seed),
+                        2, columns_of(1)) +
+        "\n\n");
+  runner::LocalRunner local;
+  const std::optional<measure::Outcome> outcome = runner::run_merged(local, scenario, 1, progress_line());
+  tell_logs(logs.path(), test.nodes);
+  return outcome ? conclude_test(test, *outcome) : kInterrupted;
+}
+
+int test_program(const TestOptions& options) {
+  questions::MaelstromTest test = test_of(options);
+  const std::string toml = questions::scenario_of(test);
+  runner::load_text(toml, "test", {});
+  if (options.print_scenario) {
+    print(Verbatim{toml});
+    return kPass;
+  }
+  host::be_guarded();
+  runner::catch_interrupts();
+  const programs::Found found =
+      programs::probe({test.command, test.nodes, test.workload, runner::interrupted});
+  if (found.interrupted) return kInterrupted;
+  if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(test.command));
+  int exit_code = run_test(test, options.log_stderr);
+  for (std::uint32_t done = 1; done < options.count && exit_code == kPass; ++done) {
+    print("\n");
+    ++test.seed;
+    exit_code = run_test(test, options.log_stderr);
+  }
+  if (exit_code != kPass && exit_code != kFailed) return exit_code;
+  const std::string nodes =
+      test.nodes == questions::MaelstromTest().nodes ? "" : fmt::format(" --nodes {}", test.nodes);
+  print(fmt::format("\n{}: {} try --workload {}{} {}\n",
+                    exit_code == kPass ? "for harder faults" : "for a smaller failure and its story",
+                    program_name(), test.workload, nodes, test.command));
+  return exit_code;
+}
+
+/// CLI::Range lets "nan" pass, and prints six decimals.
+CLI::Validator number_from(double least, double most) {
+  return {
+      [least, most](const std::string& text) {
+        double number = 0;
+        const bool is_right = CLI::detail::lexical_cast(text, number) && number >= least && number <= most;
+        return is_right ? "" : fmt::format("takes a number from {} to {}, not {}", least, most, quote(text));
+      },
+      ""};
+}
+
+/// Options that change nothing for these workloads, in Maelstrom too; and those that get an error.
+void add_unlisted(CLI::App& command, TestOptions& options) {
+  for (const char* name : {"--consistency-models", "--key-count", "--max-txn-length", "--max-writes-per-key"})
+    command.add_option(name)->expected(1)->group("");
+  command.add_flag("--log-net-send,--log-net-recv", options.log_net)->group("");
+}
+
+}  // namespace
+
+void add_test(CLI::App& app, int& exit_code) {
+  auto options = std::make_shared<TestOptions>();
+  questions::MaelstromTest& test = options->test;
+  CLI::App& command = *app.add_subcommand(
+      "test", "Take the command line of `maelstrom test`, and print Maelstrom's figures and a verdict");
+  const auto add = [&command](const char* name, auto& value, const char* type, const char* meaning) {
+    return command.add_option(name, value, meaning)->type_name(type);
+  };
+  add("-w,--workload", test.workload, "NAME", "broadcast, g-set, g-counter or pn-counter")->required();
+  add("--bin", options->bin, "FILE", "The program of a node")->required();
+  add("arguments", options->arguments, "TEXT", "For the program; write -- before those that begin with -");
+  add("--node-count", options->nodes, "N", "How many nodes; default: 5")
+      ->check(number_from(1, kMostTestNodes));
+  add("--nodes", options->names, "LIST", "As many nodes as this list has names; they are called n0, n1, …")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  add("--time-limit", test.seconds, "SECONDS", "How long clients work; default: 60")
+      ->check(number_from(.001, 86'400));
+  add("--rate", test.rate, "RATE", "Operations in a second; default: 5")->check(number_from(.001, 100'000));
+  add("--concurrency", options->concurrency, "N", "How many clients; 2n: two for each node; default: 1n");
+  add("--latency", test.latency, "MS", "The mean latency between nodes; default: 0, which is under 1 ms")
+      ->check(number_from(0, 60'000));
+  add("--latency-dist", test.distribution, "TEXT", "Default: constant")
+      ->check(CLI::IsMember({"constant", "uniform", "exponential"}));
+  add("--topology", test.topology, "TEXT", "Default: grid")
+      ->check(CLI::IsMember({"grid", "line", "tree", "tree2", "tree3", "tree4", "total"}));
+  add("--nemesis", options->nemesis, "TEXT", "Cut the network in random ways, and heal it again")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::IsMember({"partition"}));
+  add("--nemesis-interval", test.nemesis_interval, "SECONDS",
+      "The mean time until it cuts or heals; default: 10")
+      ->check(number_from(.001, 86'400));
+  add("--availability", options->availability, "SHARE",
+      "The share of operations that must succeed, or total");
+  add("--test-count", options->count, "N", "Test so many seeds, until one fails")
+      ->check(number_from(1, 10'000));
+  command.add_flag("--log-stderr", options->log_stderr, "Print what the nodes wrote to standard error");
+  add("--seed", test.seed, "N", "Another seed draws other operations and partitions; default: 1");
+  command.add_flag("--print-scenario", options->print_scenario,
+                   "Run nothing, and print the scenario, for run, explain or shrink");
+  add_unlisted(command, *options);
+  command.callback([options, &exit_code] { exit_code = test_program(*options); });
+}
+
+}  // namespace hearsay::cli
