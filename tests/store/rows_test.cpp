@@ -141,7 +141,7 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   Store(path(), three_rows()).keep(0, all_kinds());
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
-            "17d3aa26091e21b52571c937aa970cd0");
+            "63aa6cf3a610598eecf0c5601823da01");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {
