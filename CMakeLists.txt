@@ -27,7 +27,7 @@ room(host      IN worlds FOLDER src/host      USES base)
 room(workload  IN worlds FOLDER src/workload  USES base scenario measure ${json})
 room(programs  IN worlds FOLDER src/programs  USES host workload faults run)
 room(runner    IN front  FOLDER src/runner    USES sim live programs verdict report OWNS Threads::Threads)
-room(questions IN front  FOLDER src/questions USES runner baseline page)
+room(questions IN front  FOLDER src/questions USES runner baseline page workload)
 room(cli       IN front  FOLDER src/cli       USES questions theory store CLI11::CLI11)
 
 # The page consists of plain JavaScript modules, which are compiled into the program.

@@ -90,6 +90,7 @@ tests(worlds    IN outer USES hearsay_sim hearsay_live)
 tests(host      IN outer USES hearsay_host)
 tests(workload  IN outer USES hearsay_workload)
 tests(programs  IN outer USES hearsay_programs)
+tests(questions IN outer USES hearsay_questions)
 tests(cli       IN outer USES hearsay_cli ${json})
 target_sources(${run_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)
 

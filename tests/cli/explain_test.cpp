@@ -135,32 +135,6 @@ TEST_F(Explain, ShrinksAScenarioWithoutVersions) {
   EXPECT_THAT(ended.out, HasSubstr("versions = 1\n"));
 }
 
-// Node 0 greets its neighbours, and they crash. If all nodes are its neighbours, it is left alone with all
-// versions.
-TEST_F(Explain, NamesACrashAndOffersNoRemedyThatCrashesMoreNodes) {
-  const std::string node = folder_.write("node.py", R"(
-import json, sys
-def say(to, **body): print(json.dumps({"src": got["dest"], "dest": to, "body": body}), flush=True)
-seen = []
-for line in sys.stdin:
-    got = json.loads(line)
-    body = got["body"]
-    if body["type"] == "hello": sys.exit(3)
-    if body["type"] == "topology" and got["dest"] == "n0":
-        for peer in body["topology"]["n0"]: say(peer, type="hello")
-    if "message" in body: seen.append(body["message"])
-    say(got["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], messages=seen)
-)");
-  const std::string text = explain({}, fmt::format(R"(
-cluster = {{ nodes = 3, commit = "alive" }}
-nodes = {{ command = "python3 {}", topology = "line" }}
-publish = {{ versions = 1, interval = "100ms", deadline = "200ms" }}
-)",
-                                                   node));
-  EXPECT_THAT(text, AllOf(HasSubstr("1 of 1 versions is lost"), HasSubstr("node 1 exited with status 3"),
-                          Not(HasSubstr("total"))));
-}
-
 TEST_F(Explain, FollowsAVersion) {
   const std::string text = explain({"--version", "3"});
   EXPECT_THAT(text,

@@ -104,25 +104,6 @@ TEST_F(LimitTest, TheTextHasALineForEachRowAndTheAnswer) {
   EXPECT_THAT(ended.err, IsEmpty());
 }
 
-// Runs of a program take long. Without loss, ten runs prove that the versions commit. Where half of the
-// versions are lost, two runs are enough.
-TEST_F(LimitTest, RunsAProgramSeldomFarFromTheBreakingPoint) {
-  const std::string file = folder_.write("program.toml", fmt::format(R"(
-cluster = {{ nodes = 2, commit = "alive" }}
-publish = {{ versions = 50, interval = "1ms", deadline = "300ms" }}
-network.latency = "1ms"
-nodes.command = "python3 {}/examples/flawed.py never-again"
-)",
-                                                                     HEARSAY_SOURCE_DIR));
-  const Json json = Json::parse(hearsay({"limit", file, "--json", "-"}).out);
-  EXPECT_EQ(json["holds"], "0%");
-  int runs = 0;
-  for (const Json& row : json["places"]) runs += row["runs"].get<int>();
-  EXPECT_LE(runs, 60);
-  EXPECT_EQ(json["places"].front()["runs"], 10);
-  EXPECT_EQ(json["places"].back()["runs"], 2);
-}
-
 TEST_F(LimitTest, AnInterruptedSearchShowsWhatItTried) {
   Process search({"limit", folder_.write("endless.toml", endless()), "--world", "live", "--loss", "0..70%",
                   "--until", "commit_rate >= 99%"});

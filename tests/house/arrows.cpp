@@ -149,7 +149,7 @@ const Arrows& designed_arrows() {
       {"report", {"base", "scenario", "measure", "verdict"}},
       {"page", {"base", "scenario", "measure", "faults", "run", "report"}},
       {"runner", {"sim", "live", "programs", "verdict", "report"}},
-      {"questions", {"runner", "baseline", "page"}},
+      {"questions", {"runner", "baseline", "page", "workload"}},
       {"cli", {"questions", "theory", "store"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -15,9 +15,9 @@
 #include "cli/commands/commands.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
-#include "host/guard.hpp"
-#include "programs/probe.hpp"
-#include "questions/ladder.hpp"
+#include "cli/subject.hpp"
+#include "questions/try/ladder.hpp"
+#include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -94,20 +94,16 @@ struct InitOptions {
   std::string name = kFile;
   std::string node;
   std::string rung = "loss";
-  bool crash = false;
+  SubjectOptions subject;
   std::uint64_t seed = 1;
 };
 
 /// The scenario in which `hearsay try` tries a program.
 std::string text_for_program(const InitOptions& options) {
-  const std::vector<questions::Rung> rungs =
-      questions::ladder(options.crash || options.rung == "crash", options.seed);
-  const auto rung = std::ranges::find(rungs, options.rung, &questions::Rung::name);
-  const std::string command = checked_command(options.node);
-  host::be_guarded();
-  const programs::Found found = programs::probe({command});
-  if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
-  return questions::scenario_of(*rung, command, found.workloads[0], options.seed);
+  const std::optional<Probed> probed = probe_subject(checked_command(options.node), options.subject);
+  if (!probed) throw runner::Interrupted();
+  return questions::toml_of(questions::attempt_named(options.rung, probed->subject, options.seed),
+                            probed->subject);
 }
 
 void init(const InitOptions& options) {
@@ -138,18 +134,18 @@ void add_init(CLI::App& app, int&) {
   CLI::Option* const node =
       command.add_option("--node", options->node, "Write a scenario that runs this program, as `try` does")
           ->type_name("COMMAND");
-  std::vector<std::string> rungs;
-  for (const questions::Rung& rung : questions::ladder(true, 1)) rungs.emplace_back(rung.name);
+  const std::vector<std::string> rungs = questions::attempt_names();
   command
       .add_option("--with", options->rung,
                   fmt::format("Which test of `try` to write: {}", fmt::join(rungs, ", ")))
       ->type_name("TEST")
       ->transform(CLI::IsMember(rungs, CLI::ignore_case).description(""))
       ->needs(node);
-  command.add_flag("--crash", options->crash, "Mixed faults also kill nodes, as with `try --crash`")
+  command.add_flag("--crash", options->subject.crash, "Random faults also kill nodes, as with `try --crash`")
       ->needs(node);
-  command.add_option("--seed", options->seed, "The seed of the scenario; it also chooses the mixed faults")
+  command.add_option("--seed", options->seed, "The seed of the scenario; it also chooses the random faults")
       ->needs(node);
+  for (CLI::Option* option : options->subject.add_to(command)) option->needs(node);
   command.callback([options] { init(*options); });
 }
 

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/errors.hpp"
@@ -16,19 +18,18 @@
 #include "cli/exit_code.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
-#include "host/guard.hpp"
-#include "programs/probe.hpp"
-#include "questions/ladder.hpp"
-#include "questions/try.hpp"
+#include "cli/subject.hpp"
+#include "questions/try/draws.hpp"
+#include "questions/try/ladder.hpp"
+#include "questions/try/try.hpp"
 #include "report/table.hpp"
-#include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 
 namespace hearsay::cli {
 namespace {
 
 struct TryOptions {
-  bool crash = false;
+  SubjectOptions subject;
   std::uint64_t seed = 1;
   std::optional<Duration> time;  // to look for failures
   std::vector<std::string> command;
@@ -42,9 +43,45 @@ std::string command_of(const std::vector<std::string>& words) {
   return checked_command(joined_command(words));
 }
 
+/// The options that the user gave, as text.
+std::string options_of(const TryOptions& options) {
+  return options.subject.options() + (options.subject.crash ? " --crash" : "") +
+         (options.seed == 1 ? "" : fmt::format(" --seed {}", options.seed)) +
+         (options.time ? " --for " + format_duration(*options.time) : "");
+}
+
+/// Warns of options of `try` that stand after the program, which therefore gets them. Returns whether there
+/// are any.
+bool warn_of_late_options(const TryOptions& options, const CLI::App& command) {
+  const std::vector<std::string>& words = options.command;
+  std::string late;
+  std::string program = " " + shell_word(words[0]);
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    const std::string name = words[i].substr(0, words[i].find('='));
+    const CLI::Option* const option = name.starts_with("--") ? command.get_option_no_throw(name) : nullptr;
+    const bool is_late = option != nullptr && option->count() == 0 && name != "--help";
+    (is_late ? late : program) += " " + shell_word(words[i]);
+    if (is_late && name == words[i] && name != "--crash" && i + 1 < words.size())
+      late += " " + shell_word(words[++i]);
+  }
+  if (late.empty()) return false;
+  print(
+      report::wrapped(
+          fmt::format(
+              "! Your program gets{}, as all words after its name. If that is meant for Hearsay, run:", late),
+          2, columns_of(1)) +
+      fmt::format("\n  {} try{}{}{}\n\n", program_name(), options_of(options), late, program));
+  return true;
+}
+
 /// Prints each result when it is known.
 class TryPrinter final : public questions::TryListener {
   void progress(const std::string& line) override { progress_line().progress(line); }
+
+  void takes_long(const std::string& time) override {
+    progress("");
+    tell(fmt::format("this program is slow: the other tests may take {}\n", time));
+  }
 
   void found(const questions::TryLine& line) override {
     constexpr std::array kSigns = {"✓", "✗", "–", "!"};
@@ -54,50 +91,70 @@ class TryPrinter final : public questions::TryListener {
   }
 };
 
-int conclude(const questions::Trial& trial, const questions::TryPlan& plan) {
-  const std::string runs = trial.has_virtual_time ? fmt::format(" in {} runs", trial.runs) : "";
-  if (!trial.failed) {
-    if (plan.workload == "g-counter")
-      print("\nIf it uses seq-kv: Hearsay never returns old values from it, but Maelstrom does.");
-    const std::string untested =
-        trial.untested.empty() ? ""
-                               : fmt::format(", but not all was tested: {}", fmt::join(trial.untested, ", "));
-    print(fmt::format("\nNo failure was found{}{}.{}\n", runs, untested,
-                      plan.crash ? "" : " To kill nodes as well, add --crash."));
-    return trial.untested.empty() ? kPass : kInconclusive;
-  }
-  const scenario::Scenario& first = *trial.failed;
-  if (trial.smallest) {
-    print(fmt::format("\nthe smallest run that fails like \"{}\":\n", first.name));
-    for (const std::string& line : trial.smallest->story) print("  " + line + '\n');
-  }
-  const std::string seed = first.seed == 1 ? "" : fmt::format(" --seed {}", first.seed);
-  const std::string deadline = first.publish.deadline == questions::kPatience
-                                   ? ""
-                                   : " --set publish.deadline=" + format_duration(first.publish.deadline);
-  print(fmt::format("\nto repeat: {} init --node {} --with {}{}{} - > try.toml && {} run try.toml{}\n",
-                    program_name(), shell_word(plan.command), shell_word(first.name),
-                    plan.crash && first.name == questions::kMixed ? " --crash" : "", seed, program_name(),
-                    deadline));
-  return kFailed;
+std::string command_to_repeat(const questions::Attempt& failed, const questions::Subject& subject,
+                              const TryOptions& options) {
+  const questions::Attempt written = questions::attempt_named(failed.name, subject, failed.seed);
+  std::string with = shell_word(failed.name) + options.subject.options();
+  if (subject.crash && failed.name != "crash") with += " --crash";
+  if (failed.seed != 1) with += fmt::format(" --seed {}", failed.seed);
+  std::string settings;
+  if (failed.deadline != written.deadline)
+    settings += " --set publish.deadline=" + format_duration(failed.deadline);
+  const Duration quiet = failed.clients.quiet.value_or(questions::kUsualQuiet);
+  if (quiet != written.clients.quiet.value_or(questions::kUsualQuiet))
+    settings += " --set clients.quiet=" + format_duration(quiet);
+  return fmt::format("{0} init --node {1} --with {2} - > try.toml && {0} run try.toml{3}", program_name(),
+                     shell_word(subject.command), with, settings);
 }
 
-int try_program(const TryOptions& options) {
+void print_blame(const questions::Blame& blame) {
+  std::vector<std::string> lines = blame.thresholds;
+  if (blame.waited)
+    lines.push_back(fmt::format("waiting does not help: it still fails after {} without faults",
+                                format_duration(*blame.waited)));
+  if (blame.beyond)
+    lines.push_back(blame.beyond->empty() ? "that is no more than Maelstrom can do"
+                                          : "that is more than Maelstrom would do: " + *blame.beyond);
+  if (!blame.also.empty() && blame.beyond && !blame.beyond->empty())
+    lines.back() += fmt::format("; but Maelstrom can do \"{}\"", blame.also);
+  if (!lines.empty()) print(fmt::format("\nhow much it takes to fail like \"{}\":\n", blame.attempt.name));
+  for (const std::string& line : lines) print("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
+  if (!blame.smallest) return;
+  print(fmt::format("\nthe smallest run that fails like \"{}\":\n", blame.attempt.name));
+  for (const std::string& line : blame.smallest->story) print("  " + line + '\n');
+}
+
+int conclude_without_blame(const questions::Trial& trial, bool advises_crash) {
+  const std::string runs = trial.has_virtual_time ? fmt::format(" in {} runs", trial.runs) : "";
+  const std::string untested =
+      trial.untested.empty() ? ""
+                             : fmt::format(", but not all was tested: {}", fmt::join(trial.untested, ", "));
+  print(fmt::format("\nNo failure was found{}{}.{}\n", runs, untested,
+                    advises_crash ? " To kill nodes as well, add --crash." : ""));
+  return trial.untested.empty() ? kPass : kInconclusive;
+}
+
+int try_program(const TryOptions& options, const CLI::App& app) {
   const std::string command = command_of(options.command);
-  host::be_guarded();
-  runner::catch_interrupts();
-  const programs::Found found = programs::probe({.command = command, .is_interrupted = runner::interrupted});
-  if (found.interrupted) return kInterrupted;
-  if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
-  const std::string heading =
-      fmt::format("{}: a program for Maelstrom's \"{}\"", command, found.workloads[0]);
+  const bool has_late_options = warn_of_late_options(options, app);
+  const std::optional<Probed> probed = probe_subject(command, options.subject);
+  if (!probed) return kInterrupted;
+  const questions::Subject& subject = probed->subject;
+  std::string heading = fmt::format("{}: a program for Maelstrom's \"{}\"", command, subject.workload);
+  for (const std::string& other : probed->other_workloads)
+    heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
   print(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
-  const questions::TryPlan plan = {command, found.workloads[0], options.crash, options.seed,
-                                   options.time.value_or(10 * kSecond)};
+  questions::TryPlan plan = {subject, options.seed};
+  plan.time = options.time.value_or(plan.time);
+  if (!options.time) plan.least_rounds = questions::kRoundsOfALap;
   runner::LocalRunner local;
   TryPrinter printer;
   const questions::Trial trial = questions::try_program(local, plan, printer);
-  return local.interrupted() ? kInterrupted : conclude(trial, plan);
+  if (local.interrupted()) return kInterrupted;
+  if (!trial.blame) return conclude_without_blame(trial, !subject.crash && !has_late_options);
+  print_blame(*trial.blame);
+  print("\nto repeat: " + command_to_repeat(trial.blame->attempt, subject, options) + "\n");
+  return kFailed;
 }
 
 }  // namespace
@@ -105,21 +162,24 @@ int try_program(const TryOptions& options) {
 void add_try(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<TryOptions>();
   CLI::App& command = *app.add_subcommand(
-      "try", "Test your own program: run it as five nodes under faults, and say what it does wrong");
-  command.add_flag("--crash", options->crash,
+      "try", "Test your own program: run it as a cluster under faults, and say what it does wrong");
+  command.add_flag("--crash", options->subject.crash,
                    "Also kill nodes and start them again: for programs that write to disk");
-  command.add_option("--seed", options->seed, "Another seed drops other messages, and mixes other faults")
+  command.add_option("--seed", options->seed, "Another seed drops other messages, and draws other faults")
       ->capture_default_str();
   add_duration(command, "--for", options->time,
-               "Test for this long, with a new seed each time; default: 10s");
+               "Search for this long; a longer search also draws longer faults and more writes; default: "
+               "10s, and at least 11 runs");
+  options->subject.add_to(command);
   command.footer(
       "Write the program and its arguments after the options: hearsay try ./my-node. The program must speak "
-      "Maelstrom's protocol, which is JSON lines on standard input and output, and solve broadcast, g-set or "
-      "g-counter. About 20 s after the last fault, all nodes must have all versions.");
+      "Maelstrom's protocol, which is JSON lines on standard input and output. After the last fault, all "
+      "nodes "
+      "must get all versions. In virtual time, they may take five minutes for that.");
   command.prefix_command();  // the words after the program are its own arguments
   command.callback([options, &command, &exit_code] {
     options->command = command.remaining();
-    exit_code = try_program(*options);
+    exit_code = try_program(*options, command);
   });
 }
 

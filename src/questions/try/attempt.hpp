@@ -1,0 +1,65 @@
+#pragma once
+
+// One run of `hearsay try`, in a form that is easy to vary. It becomes a scenario file that users can run.
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::questions {
+
+inline constexpr NodeId kUsualNodes = 5;
+inline constexpr Duration kUsualDeadline = 10 * kSecond;
+inline constexpr Duration kUsualQuiet = 10 * kSecond;  ///< as in Maelstrom
+inline constexpr const char* kFastLinks = "1ms..5ms";
+
+/// The program to test, and what the user has said about the test.
+struct Subject {
+  std::string command;  ///< for the shell
+  std::string workload;
+  std::optional<NodeId> nodes = {};  ///< nothing: five on the ladder, and the search draws the number
+  bool crash = false;                ///< also kill nodes
+};
+
+struct PlannedFault {
+  std::string name;
+  std::string kind;
+  std::string noun;  ///< for sentences: "a one-way partition"
+  /// Its other keys, as lines of TOML, for a cluster of this size and for its length.
+  std::function<std::string(NodeId nodes, Duration length)> keys;
+  std::optional<Duration> at = {};
+  std::optional<Duration> length = {};  ///< of a kill: until the restart. Nothing: until the deadline
+  NodeId least_nodes = 1;               ///< smaller clusters go without it
+  bool maelstrom_has_it = false;
+};
+
+struct Attempt {
+  std::string name;
+  std::string about;  ///< a comment for the scenario file
+  std::uint64_t seed = 1;
+  NodeId nodes = kUsualNodes;
+  std::string topology = {};  ///< empty: the default
+  std::string latency = kFastLinks;
+  std::uint64_t versions = 0;
+  Duration interval = 20 * kMillisecond;
+  Duration deadline = kUsualDeadline;  ///< the scenario gets a later one if its faults need that
+  scenario::Clients clients = {};
+  bool needs_virtual_time = false;
+  std::vector<PlannedFault> faults = {};
+};
+
+/// About when the writes are over, and all faults have healed.
+Duration busy_until(const Attempt& attempt);
+
+/// The text of its scenario file.
+std::string toml_of(const Attempt& attempt, const Subject& subject);
+
+scenario::Scenario scenario_of(const Attempt& attempt, const Subject& subject);
+
+}  // namespace hearsay::questions

@@ -1,0 +1,329 @@
+#include "questions/try/draws.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <initializer_list>
+#include <numeric>
+#include <string>
+#include <utility>
+
+#include "base/random.hpp"
+#include "base/units.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+/// Each draw has a name, so that adding a draw does not change the others.
+class Draw {
+ public:
+  explicit Draw(const hearsay::Key& key) : key_(key) {}
+
+  Draw of(std::string_view name) const { return Draw(key_.with(name)); }
+
+  std::uint64_t number(std::string_view name, std::uint64_t least, std::uint64_t most) const {
+    return least + scaled(most - least + 1, key_.with(name).block(0, 0, 0, 0)[0]);
+  }
+
+  bool one_in(std::uint64_t all, std::string_view name) const { return number(name, 1, all) == 1; }
+
+  template <typename T>
+  T one_of(std::string_view name, std::initializer_list<T> all) const {
+    return *(all.begin() + number(name, 0, all.size() - 1));
+  }
+
+  /// Whole milliseconds.
+  Duration time(std::string_view name, Duration least, Duration most) const {
+    const auto drawn = number(name, static_cast<std::uint64_t>(least / kMillisecond),
+                              static_cast<std::uint64_t>(most / kMillisecond));
+    return static_cast<Duration>(drawn) * kMillisecond;
+  }
+
+  /// From a millisecond to `most`. Each order of magnitude is equally likely.
+  Duration any_time(std::string_view name, Duration most) const {
+    const auto halvings =
+        static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(most / kMillisecond)));
+    const Duration top = most >> of(name).number("halvings", 0, halvings - 1);
+    return time(name, std::max(top / 2, kMillisecond), top);
+  }
+
+  std::string probability(std::uint64_t least, std::uint64_t most) const {
+    return fmt::format("probability = \"{}%\"", 5 * number("share", least / 5, most / 5));
+  }
+
+  /// All nodes, in a random order.
+  std::vector<NodeId> shuffled(NodeId nodes) const {
+    std::vector<NodeId> all(nodes);
+    std::iota(all.begin(), all.end(), NodeId{0});
+    std::ranges::sort(all, {}, [this](NodeId node) { return key_.with("order").block(node, 0, 0, 0); });
+    return all;
+  }
+
+  /// One node, or two, but never all of several.
+  std::string few_nodes(NodeId nodes) const {
+    return fmt::format("nodes = {{ count = {} }}", nodes > 2 && one_in(3, "two") ? 2 : 1);
+  }
+
+ private:
+  hearsay::Key key_;
+};
+
+/// The key "between": the first `first` nodes against the others, except the last `neither`.
+std::string sides_of(const Draw& draw, NodeId nodes, std::uint64_t first, std::ptrdiff_t neither = 0) {
+  std::vector<NodeId> all = draw.shuffled(nodes);
+  const auto middle = all.begin() + static_cast<std::ptrdiff_t>(first);
+  const auto end = all.end() - neither;
+  std::sort(all.begin(), middle);
+  std::sort(middle, end);
+  return fmt::format("between = [[[{}], [{}]]]", fmt::join(all.begin(), middle, ", "),
+                     fmt::join(middle, end, ", "));
+}
+
+struct Ingredient {
+  std::string_view name;
+  std::string_view kind;
+  std::string_view noun;
+  std::string (*keys)(const Draw& draw, NodeId nodes, Duration length);
+  NodeId least_nodes = 2;
+  bool maelstrom_has_it = false;
+};
+
+constexpr std::array kIngredients = {
+    Ingredient{"loss", "drop", "loss",
+               [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 70); }},
+    Ingredient{"bursts", "burst", "bursts of loss",
+               [](const Draw& draw, NodeId, Duration) {
+                 return fmt::format("{}\nburst_length = {}", draw.probability(15, 50),
+                                    draw.number("length", 2, 10));
+               }},
+    Ingredient{"split", "partition", "a partition",
+               [](const Draw& draw, NodeId nodes, Duration) { return sides_of(draw, nodes, nodes / 2); }, 2,
+               true},
+    Ingredient{"alone", "partition", "a partition",
+               [](const Draw& draw, NodeId nodes, Duration) { return sides_of(draw, nodes, 1); }, 2, true},
+    Ingredient{"bridge", "partition", "a partition with a bridge",
+               [](const Draw& draw, NodeId nodes, Duration) {
+                 return sides_of(draw, nodes, draw.number("first", 1, nodes - 2), 1);
+               },
+               3, true},
+    Ingredient{"one way", "partition", "a one-way partition",
+               [](const Draw& draw, NodeId nodes, Duration) {
+                 return sides_of(draw, nodes, draw.number("first", 1, nodes - 1)) +
+                        "\ndirection = \"one-way\"";
+               }},
+    Ingredient{"copies", "duplicate", "copies",
+               [](const Draw& draw, NodeId, Duration) {
+                 return fmt::format("{}\ncopies = {}", draw.probability(30, 100),
+                                    draw.number("copies", 1, 2));
+               }},
+    Ingredient{"late", "reorder", "late messages",
+               [](const Draw& draw, NodeId, Duration length) {
+                 return fmt::format("{}\ndelay = \"0s..{}\"", draw.probability(20, 50),
+                                    format_duration(length));
+               }},
+    Ingredient{"delays", "delay", "delays",
+               [](const Draw& draw, NodeId, Duration) {
+                 const std::uint64_t least = 50 * draw.number("least", 0, 10);
+                 return fmt::format("delay = \"{}ms..{}ms\"", least, least + 50 * draw.number("more", 1, 20));
+               }},
+    Ingredient{"disorder", "reorder", "reordering",
+               [](const Draw& draw, NodeId, Duration) {
+                 return fmt::format("{}\nbehind = {}", draw.probability(10, 50),
+                                    draw.number("behind", 1, 10));
+               }},
+    Ingredient{"freeze", "pause", "a pause",
+               [](const Draw& draw, NodeId nodes, Duration) { return draw.few_nodes(nodes); }, 1},
+    Ingredient{"clock", "skew", "a wrong clock",
+               [](const Draw& draw, NodeId nodes, Duration) {
+                 return fmt::format("{}\nfactor = {}", draw.few_nodes(nodes),
+                                    draw.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
+               },
+               1},
+    Ingredient{"crash", "kill", "a downtime",
+               [](const Draw& draw, NodeId nodes, Duration) {
+                 return fmt::format("state = \"keep\"\nmoment = \"{}\"\nnodes = {{ count = {} }}",
+                                    draw.one_in(4, "exact") ? "exact" : "busy",
+                                    draw.number("nodes", 1, nodes));
+               },
+               1},
+};
+
+PlannedFault planned(std::string_view name, const Draw& draw, Duration at, Duration length) {
+  const Ingredient& each = *std::ranges::find(kIngredients, name, &Ingredient::name);
+  const auto keys = [&each, own = draw.of(name)](NodeId nodes, Duration its_length) {
+    return each.keys(own, nodes, its_length);
+  };
+  return {std::string(name), std::string(each.kind), std::string(each.noun), keys, at, length,
+          each.least_nodes,  each.maelstrom_has_it};
+}
+
+/// `count` ingredients that work in real time, and that `faults` does not have.
+std::vector<std::string_view> other_ingredients(const Draw& draw, std::size_t count,
+                                                const std::vector<PlannedFault>& faults) {
+  std::vector<std::string_view> names;
+  for (const NodeId index : draw.of("others").shuffled(kIngredients.size())) {
+    const Ingredient& each = kIngredients.at(index);
+    const bool is_there = std::ranges::count(faults, each.name, &PlannedFault::name) > 0;
+    if (names.size() < count && each.kind != "skew" && each.kind != "kill" && !is_there)
+      names.push_back(each.name);
+  }
+  return names;
+}
+
+/// The main faults of the runs of a lap. The first run has none.
+constexpr std::array<std::array<std::string_view, 2>, kRoundsOfALap> kMainFaults = {{{},
+                                                                                     {"alone"},
+                                                                                     {"split"},
+                                                                                     {"copies", "late"},
+                                                                                     {"one way"},
+                                                                                     {"clock"},
+                                                                                     {"bridge"},
+                                                                                     {"freeze"},
+                                                                                     {"loss"},
+                                                                                     {"delays"},
+                                                                                     {"alone", "disorder"}}};
+
+/// The ranges of a lap.
+struct Width {
+  Duration fault;
+  Duration begin;  ///< of the main fault
+  Duration quiet;
+  std::uint64_t writes;
+  std::uint64_t budget;
+};
+
+/// The last one stays.
+constexpr std::array kWidths = {Width{24 * kSecond, 2 * kSecond, 60 * kSecond, 250, 25'000},
+                                Width{60 * kSecond, 5 * kSecond, 120 * kSecond, 500, 40'000},
+                                Width{120 * kSecond, 10 * kSecond, 180 * kSecond, 1'000, 60'000},
+                                Width{120 * kSecond, 30 * kSecond, 300 * kSecond, 1'000, 100'000},
+                                Width{120 * kSecond, 60 * kSecond, 300 * kSecond, 1'000, 200'000}};
+
+constexpr std::uint64_t kRounds = 1'000'000;  // of one seed
+
+const Width& width_of(std::uint64_t seed) {
+  return kWidths.at(std::min<std::size_t>(seed % kRounds / kMainFaults.size(), kWidths.size() - 1));
+}
+
+/// Draws one run of the search. Its cost grows with nodes, writes and time. So a run goes far in only one of
+/// them, until the search is at its widest.
+class Round {
+ public:
+  explicit Round(std::uint64_t seed)
+      : draw_(hearsay::Key(seed, "search")),
+        round_(seed % kRounds),
+        lap_(round_ / kMainFaults.size()),
+        width_(width_of(seed)),
+        attempt_{
+            .name = std::string(kSearch), .about = "A run of the search of `hearsay try`.", .seed = seed} {}
+
+  Attempt draw(const Subject& subject) {
+    draw_cluster(subject.nodes);
+    draw_faults(subject.crash);
+    draw_clients();
+    attempt_.needs_virtual_time = true;
+    return std::move(attempt_);
+  }
+
+ private:
+  bool has_many_writes() const { return round_ % 3 == 2; }
+  bool has_many_nodes() const { return round_ % 15 == 13; }
+  bool is_widest() const { return lap_ + 1 >= kWidths.size(); }
+  const std::array<std::string_view, 2>& main_faults() const {
+    return kMainFaults.at(round_ % kMainFaults.size());
+  }
+
+  void draw_cluster(std::optional<NodeId> nodes) {
+    // Without faults, a large cluster is cheap.
+    const std::uint64_t least = main_faults()[0].empty() && !is_widest() ? 7
+                                : main_faults()[0] == "bridge"           ? 3
+                                                                         : 2;
+    const std::uint64_t most = least == 7 || is_widest() || draw_.one_in(4, "large") ? 9 : 5;
+    attempt_.nodes =
+        nodes.value_or(has_many_nodes() ? 25 : static_cast<NodeId>(draw_.number("nodes", least, most)));
+    attempt_.topology = draw_.one_of("topology", {"", "", "", "line", "tree2", "tree4", "total"});
+    attempt_.latency =
+        draw_.one_of("latency", {kFastLinks, kFastLinks, "1ms", "20ms", "1ms..100ms", "100ms"});
+  }
+
+  /// What survives a long fault mostly survives a short one. So most faults are long.
+  Duration draw_length() const {
+    const bool is_dear = has_many_writes() || has_many_nodes();
+    const Duration most =
+        is_dear && !(is_widest() && draw_.one_in(3, "both")) ? width_.fault / 12 : width_.fault;
+    return lap_ > 1 && draw_.one_in(3, "short") ? draw_.any_time("length", most)
+                                                : draw_.time("length", most / 2, most);
+  }
+
+  void draw_faults(bool crash) {
+    const Duration at = draw_.any_time("at", has_many_writes() ? kSecond : width_.begin);
+    const Duration length = draw_length();
+    end_ = at + length;
+    for (const std::string_view name : main_faults())
+      if (!name.empty()) attempt_.faults.push_back(planned(name, draw_, at, length));
+    const std::size_t more = lap_ == 0 || attempt_.faults.empty() ? 0 : draw_.number("more", 0, 2);
+    for (const std::string_view name : other_ingredients(draw_, more, attempt_.faults)) {
+      const Draw own = draw_.of(name);
+      attempt_.faults.push_back(
+          planned(name, draw_, own.time("at", kMillisecond, end_), own.any_time("for", length)));
+    }
+    if (!crash || draw_.one_in(4, "no crash")) return;
+    for (std::uint64_t kill = draw_.number("kills", 1, 2); kill > 0; --kill) {
+      const Draw own = draw_.of(fmt::format("kill {}", kill));
+      attempt_.faults.push_back(
+          planned("crash", own, own.time("at", at, end_), own.any_time("down", length)));
+      if (kill > 1) attempt_.faults.back().name = "other crash";
+    }
+  }
+
+  /// The writes end during the faults, or after them: a later write may repair a loss, or reveal it.
+  void draw_clients() {
+    attempt_.versions = has_many_writes()
+                            ? draw_.number("writes", width_.writes / 2, width_.writes)
+                            : draw_.number("writes", 4 * std::min<NodeId>(attempt_.nodes, 5), 40);
+    const Duration writing = end_ / 100 * static_cast<Duration>(draw_.number("writing", 60, 130));
+    const Duration interval = writing / static_cast<Duration>(attempt_.versions);
+    attempt_.interval = interval < kMillisecond ? interval : interval / kMillisecond * kMillisecond;
+    scenario::Clients& clients = attempt_.clients;
+    clients.timed = false;
+    clients.count = attempt_.nodes * static_cast<std::uint32_t>(draw_.number("clients", 1, 4));
+    clients.reads = draw_.one_in(5, "no reads") ? 0 : std::min<std::uint64_t>(attempt_.versions, 100);
+    const bool waits_long = main_faults()[0].empty() || (lap_ > 2 && draw_.one_in(5, "waits"));
+    clients.quiet =
+        waits_long ? draw_.time("quiet", width_.quiet / 2, width_.quiet) / kSecond * kSecond : kUsualQuiet;
+  }
+
+  Draw draw_;
+  std::uint64_t round_;
+  std::uint64_t lap_;
+  const Width& width_;
+  Attempt attempt_;
+  Duration end_ = 0;  // of the main fault
+};
+
+}  // namespace
+
+std::vector<PlannedFault> mixture(std::uint64_t seed, bool crash) {
+  const Draw draw(hearsay::Key(seed, "mixture"));
+  std::vector<std::string_view> names = other_ingredients(draw, draw.number("faults", 2, 4), {});
+  if (crash) names.back() = "crash";
+  std::vector<PlannedFault> faults;
+  faults.reserve(names.size());
+  for (const std::string_view name : names)
+    faults.push_back(planned(name, draw, draw.of(name).time("at", 100 * kMillisecond, 600 * kMillisecond),
+                             draw.of(name).time("for", 200 * kMillisecond, 1'500 * kMillisecond)));
+  return faults;
+}
+
+std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round) {
+  constexpr std::uint64_t kSeeds = 9'000'000'000'000;  // so that the result fits a number of TOML
+  return seed % kSeeds * kRounds + round;
+}
+
+Attempt drawn_attempt(const Subject& subject, std::uint64_t seed) { return Round(seed).draw(subject); }
+
+std::uint64_t budget_of_round(std::uint64_t seed) { return width_of(seed).budget; }
+
+}  // namespace hearsay::questions

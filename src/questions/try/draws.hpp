@@ -1,0 +1,32 @@
+#pragma once
+
+// What `hearsay try` draws from a seed. All these faults heal, so a correct program gets every version to all
+// nodes.
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "questions/try/attempt.hpp"
+
+namespace hearsay::questions {
+
+inline constexpr std::string_view kSearch = "search";
+inline constexpr std::size_t kRoundsOfALap = 11;
+
+/// Two to four short faults that also work in real time. If `crash`, one of them kills nodes.
+std::vector<PlannedFault> mixture(std::uint64_t seed, bool crash);
+
+/// The seed of a run of the search. `round` counts the runs from 0. The last six digits of the result say how
+/// far the search has come, so the seed alone describes the run.
+std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round);
+
+/// The run of the search with this seed. The search goes in laps. Each lap has one run for each main fault,
+/// and draws from wider ranges than the lap before it.
+Attempt drawn_attempt(const Subject& subject, std::uint64_t seed);
+
+/// The steps of work that the run with this seed may take.
+std::uint64_t budget_of_round(std::uint64_t seed);
+
+}  // namespace hearsay::questions

@@ -1,0 +1,35 @@
+#pragma once
+
+// Slow is not wrong. Before `try` blames a program for missing versions, it repeats the run with longer quiet
+// times.
+
+#include <cstdint>
+
+#include "measure/outcome.hpp"
+#include "questions/try/attempt.hpp"
+#include "runner/runner.hpp"
+
+namespace hearsay::questions {
+
+struct Waited {
+  enum class End {
+    fails,    ///< more time does not help, as far as the budget shows
+    agrees,   ///< after `quiet`, all nodes have all versions
+    unknown,  ///< the budget ended too early, or the user interrupted
+  };
+
+  End end;
+  Duration quiet;            ///< of the run that decided
+  Duration too_short;        ///< the longest quiet time that failed
+  bool has_progress;         ///< more time brought more versions
+  measure::Outcome outcome;  ///< of the run that decided
+  std::uint64_t runs = 0;
+};
+
+/// `failed` is the outcome of `attempt`, in virtual time. Waits five minutes where `budget` allows, and
+/// longer while that shows progress or costs little. `budget`: the steps of work that waiting may add to each
+/// run.
+Waited wait_longer(runner::Runner& runner, const Subject& subject, const Attempt& attempt,
+                   measure::Outcome failed, std::uint64_t budget);
+
+}  // namespace hearsay::questions

@@ -1,0 +1,51 @@
+#pragma once
+
+// What `hearsay try` says about single runs, and about its search.
+
+#include <cstdint>
+#include <string>
+
+#include "measure/outcome.hpp"
+#include "questions/try/attempt.hpp"
+#include "questions/try/patience.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::questions {
+
+/// Of a run that passed.
+std::string what_held(const Attempt& attempt, const measure::Outcome& outcome);
+
+/// "after more than 20s and at most 40s without faults"
+std::string how_late(const Waited& waited);
+
+/// What the program did wrong first. Empty if it did nothing wrong.
+std::string what_failed(const measure::Programs& programs);
+
+std::string why_untested(const verdict::Judgement& judgement);
+
+/// A warning if a run without faults sent far more messages than its nodes need. Else empty.
+std::string waste_in(const Attempt& calm, const measure::Outcome& outcome);
+
+/// "7 nodes, 30 writes, a partition and loss"
+std::string in_short(const Attempt& attempt);
+
+/// How far the runs of the search went that passed.
+class Reach {
+ public:
+  void add(const Attempt& attempt, const measure::Outcome& outcome);
+  void add_unjudged() { ++unjudged_; }
+
+  std::uint64_t runs() const { return runs_; }
+  std::uint64_t unjudged() const { return unjudged_; }
+  std::string text() const;
+
+ private:
+  std::uint64_t runs_ = 0;
+  std::uint64_t unjudged_ = 0;
+  NodeId least_nodes_ = 0;
+  NodeId most_nodes_ = 0;
+  std::uint64_t writes_ = 0;
+  Duration fault_ = 0;
+};
+
+}  // namespace hearsay::questions

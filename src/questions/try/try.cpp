@@ -1,0 +1,336 @@
+#include "questions/try/try.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <functional>
+#include <limits>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/units.hpp"
+#include "questions/try/draws.hpp"
+#include "questions/try/ladder.hpp"
+#include "questions/try/patience.hpp"
+#include "questions/try/sentences.hpp"
+#include "questions/try/thresholds.hpp"
+#include "verdict/verdict.hpp"
+#include "workload/flaws.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using measure::Outcome;
+
+constexpr Duration kToEase = 6 * kSecond;
+constexpr Duration kToShrink = 5 * kSecond;
+constexpr std::uint64_t kWorkToWait = 80'000;      // steps: some seconds of a Python program
+constexpr std::uint64_t kWorkToWaitAgain = 8'000;  // once the program has failed
+
+/// In real time: how long a version may take. A program that gossips rarely needs longer under loss.
+Duration deadline_for(const Outcome& calm) {
+  const auto slowest = measure::latency(measure::summarize(calm), 1);
+  return std::clamp<Duration>(4 * slowest.value_or(0) / kSecond * kSecond, kUsualDeadline,
+                              4 * kUsualDeadline);
+}
+
+class SearchWatch final : public runner::Watch {
+ public:
+  explicit SearchWatch(std::function<bool()> is_over) : is_over_(std::move(is_over)) {}
+  bool interrupted() override { return is_over_(); }
+
+ private:
+  std::function<bool()> is_over_;
+};
+
+class ProgramTrial {
+ public:
+  ProgramTrial(runner::Runner& runner, const TryPlan& plan, TryListener& listener)
+      : runner_(runner), plan_(plan), subject_(plan.subject), listener_(listener), limit_(plan.time) {}
+
+  Trial run() {
+    climb();
+    if (trial_.has_virtual_time && !trial_.blame) search();
+    if (trial_.has_virtual_time && trial_.blame && !runner_.interrupted()) examine(*trial_.blame);
+    for (const Attempt& rung : undecided_) {
+      const auto has_hit = [this](const PlannedFault& fault) { return survived_.contains(fault.kind); };
+      if (rung.faults.empty() || !std::ranges::all_of(rung.faults, has_hit))
+        trial_.untested.push_back(rung.name);
+    }
+    return std::move(trial_);
+  }
+
+ private:
+  void tell(TryLine::Kind kind, std::string_view name, const std::string& text) {
+    if (!runner_.interrupted()) listener_.found({kind, std::string(name), text});
+  }
+
+  std::vector<scenario::Scenario> scenarios_of(const std::vector<Attempt>& attempts) const {
+    std::vector<scenario::Scenario> scenarios;
+    scenarios.reserve(attempts.size());
+    for (const Attempt& attempt : attempts) scenarios.push_back(scenario_of(attempt, subject_));
+    return scenarios;
+  }
+
+  /// Runs each rung once, but only the first one if the program fails even there.
+  void climb() {
+    std::vector<Attempt> rungs = ladder(subject_, plan_.seed);
+    runner::ProgressLine line(listener_);
+    line.say("trying " + rungs.front().name);
+    const auto begin = std::chrono::steady_clock::now();
+    const Outcome calm = runner::run_once(runner_, scenario_of(rungs.front(), subject_));
+    if (calm.interrupted) return;
+    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
+    trial_.has_virtual_time = !calm.lag;
+    calm_work_ = calm.programs.value().work;
+    judge_rung(rungs.front(), calm);
+    if (trial_.blame) return;
+    if (const std::string waste = waste_in(rungs.front(), calm); !waste.empty())
+      tell(TryLine::Kind::warning, "", waste);
+    rungs.erase(rungs.begin());
+    tell_time(took.count(), rungs.size());
+    if (trial_.has_virtual_time && warned_.contains(workload::kSlow.kind)) quiet_ = 2 * kUsualDeadline;
+    for (Attempt& rung : rungs) {
+      if (trial_.has_virtual_time) {
+        rung.clients.quiet = quiet_;
+        rung.clients.timed = rung.latency != kFastLinks;  // timing takes a second run
+      } else {
+        rung.deadline = deadline_for(calm);
+      }
+    }
+    climb_on(rungs, line);
+  }
+
+  /// `calm`: the seconds that the first rung took. In virtual time it had two runs, and others go in
+  /// parallel.
+  void tell_time(double calm, std::size_t rungs) {
+    constexpr double kLong = 15;
+    const double rest = trial_.has_virtual_time ? calm / 2 * static_cast<double>(rungs + plan_.least_rounds)
+                                                : calm * static_cast<double>(rungs);
+    if (rest > kLong) listener_.takes_long(runner::in_words(rest));
+  }
+
+  /// A rung that fails needs further runs. So it waits until all rungs have run, and those after it wait,
+  /// too.
+  void climb_on(const std::vector<Attempt>& rungs, runner::ProgressLine& line) {
+    std::vector<std::pair<const Attempt*, Outcome>> waiting;
+    const auto take = [&](std::size_t i, runner::Runs run) {
+      if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
+      if (!run.outcome || run.outcome->interrupted) return false;
+      if (trial_.has_virtual_time && (!waiting.empty() || run.outcome->programs.value().fails()))
+        waiting.emplace_back(&rungs[i], *std::move(run.outcome));
+      else
+        judge_rung(rungs[i], *run.outcome);
+      if (i + 1 < rungs.size())
+        line.say("trying " + rungs[i + 1].name,
+                 static_cast<double>(i + 2) / static_cast<double>(rungs.size() + 1));
+      return true;
+    };
+    runner::Watch watch;
+    runner_.run_each(scenarios_of(rungs), take, watch);
+    for (const auto& [rung, outcome] : waiting) judge_rung(*rung, outcome);
+  }
+
+  void judge_rung(const Attempt& rung, const Outcome& outcome) {
+    ++trial_.runs;
+    const verdict::Judgement judgement = verdict::judge(scenario_of(rung, subject_), outcome);
+    const measure::Programs& programs = outcome.programs.value();
+    const auto has_hit = [](const measure::Evidence& fault) { return fault.hit > 0; };
+    const bool is_judged = !outcome.versions.empty() && !programs.fails();
+    if (programs.fails() && trial_.has_virtual_time) {
+      judge_failed_rung(rung, outcome);
+    } else if (judgement.verdict == verdict::Verdict::fail) {
+      tell(TryLine::Kind::failed, rung.name,
+           programs.fails() ? what_failed(programs) : why_untested(judgement));
+      if (!trial_.blame) trial_.blame = Blame{rung};
+    } else if (is_judged && !rung.faults.empty() && outcome.messages.sent == 0 &&
+               std::ranges::none_of(outcome.faults, has_hit)) {
+      tell(TryLine::Kind::untested, rung.name, "nothing to break: nodes sent each other no messages");
+    } else if (judgement.verdict == verdict::Verdict::pass ||
+               (is_judged && rung.name == kMixed && std::ranges::any_of(outcome.faults, has_hit))) {
+      tell(TryLine::Kind::passed, rung.name, what_held(rung, outcome));
+    } else {
+      tell(TryLine::Kind::untested, rung.name, "not tested: " + why_untested(judgement));
+      if (rung.name != kMixed) undecided_.push_back(rung);
+    }
+    warn(rung, programs);
+  }
+
+  void judge_failed_rung(const Attempt& rung, const Outcome& outcome) {
+    const Waited waited = wait_for(rung, outcome);
+    const std::string failed = what_failed(waited.outcome.programs.value());
+    if (waited.end == Waited::End::agrees) {
+      tell(TryLine::Kind::passed, rung.name, "all versions on all nodes, but only " + how_late(waited));
+      note_hits(waited.outcome);
+      const auto has_missed = [](const measure::Evidence& fault) { return fault.hit == 0; };
+      if (rung.name != kMixed && std::ranges::any_of(waited.outcome.faults, has_missed) &&
+          waited.outcome.messages.sent > 0)
+        undecided_.push_back(rung);
+    } else if (waited.end == Waited::End::unknown && waited.has_progress) {
+      tell(TryLine::Kind::untested, rung.name,
+           fmt::format("not tested: after {} without faults, nodes were still catching up",
+                       format_duration(waited.quiet)));
+      undecided_.push_back(rung);
+    } else {
+      tell(TryLine::Kind::failed, rung.name, failed);
+      blame(rung, waited);
+    }
+  }
+
+  /// Draws runs until one fails, or the time is over. If the ladder was slow, the search still gets half the
+  /// time.
+  void search() {
+    constexpr std::uint64_t kAtATime = 64;
+    const std::uint64_t most = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
+    runner::ProgressLine line(listener_);
+    runner::TimeLimit half(plan_.time / 2);
+    SearchWatch watch(
+        [&] { return rounds_done_ >= plan_.least_rounds && limit_.interrupted() && half.interrupted(); });
+    while (rounds_done_ < most && !trial_.blame && !watch.interrupted() && !runner_.interrupted()) {
+      std::vector<Attempt> attempts;
+      while (attempts.size() < std::min(kAtATime, most - rounds_done_))
+        attempts.push_back(attempt_of(rounds_done_ + attempts.size()));
+      std::optional<std::pair<Attempt, Outcome>> failed;
+      const auto take = [&](std::size_t i, runner::Runs run) {
+        line.say(fmt::format("searching: {} runs done", ++rounds_done_));
+        if (!fails_in_search(attempts[i], run)) return true;
+        failed.emplace(attempts[i], *std::move(run.outcome));
+        return false;
+      };
+      runner_.run_each(scenarios_of(attempts), take, watch);
+      if (failed) judge_failed_search(failed->first, failed->second);
+    }
+    if (trial_.blame || reach_.runs() + reach_.unjudged() == 0) return;
+    tell(reach_.runs() > 0 ? TryLine::Kind::passed : TryLine::Kind::untested, kSearch,
+         reach_.text() + (slowest_.empty() ? "" : "; in the slowest, nodes agreed " + slowest_));
+  }
+
+  /// A program that works a lot even without faults gets a greater budget.
+  Attempt attempt_of(std::uint64_t round) const {
+    Attempt attempt = drawn_attempt(subject_, seed_of_round(plan_.seed, round));
+    attempt.clients.quiet = std::max(attempt.clients.quiet.value_or(0), quiet_);
+    attempt.clients.budget = budget_of_round(attempt.seed) + 2 * calm_work_;
+    return attempt;
+  }
+
+  /// Notes what a run of the search has shown, unless it failed.
+  bool fails_in_search(const Attempt& attempt, const runner::Runs& run) {
+    try {
+      if (run.thrown) std::rethrow_exception(run.thrown);
+    } catch (const CannotRun& error) {
+      if (warned_.emplace("cannot run").second)
+        tell(TryLine::Kind::warning, kSearch,
+             fmt::format("a run with {} is left out: {}", in_short(attempt), error.what()));
+      reach_.add_unjudged();
+    }
+    if (!run.outcome || run.outcome->interrupted) return false;
+    const measure::Programs& programs = run.outcome->programs.value();
+    if (programs.fails()) return true;
+    if (run.outcome->versions.empty())
+      reach_.add_unjudged();
+    else
+      note_pass(attempt, *run.outcome);
+    return false;
+  }
+
+  void note_pass(const Attempt& attempt, const Outcome& outcome) {
+    ++trial_.runs;
+    reach_.add(attempt, outcome);
+    note_hits(outcome);
+    warn(attempt, outcome.programs.value());
+  }
+
+  void note_hits(const Outcome& passed) {
+    for (const measure::Evidence& fault : passed.faults)
+      if (fault.hit > 0) survived_.insert(fault.kind);
+    if (survived_.contains("partition") || survived_.contains("burst"))
+      survived_.insert("drop");  // they drop, too
+  }
+
+  void judge_failed_search(const Attempt& attempt, const Outcome& outcome) {
+    const Waited waited = wait_for(attempt, outcome);
+    if (waited.end == Waited::End::unknown) return reach_.add_unjudged();
+    if (waited.end == Waited::End::agrees) {
+      slowest_ = how_late(waited);
+      return note_pass(attempt, waited.outcome);
+    }
+    tell(TryLine::Kind::failed, kSearch,
+         fmt::format("with {}: {}", in_short(attempt), what_failed(waited.outcome.programs.value())));
+    blame(attempt, waited);
+  }
+
+  /// If the program is only slow, later runs wait as long from the start. A longer search may wait longer.
+  Waited wait_for(const Attempt& attempt, const Outcome& outcome) {
+    runner::ProgressLine line(listener_);
+    line.say(attempt.name + ": waiting longer");
+    const auto times = static_cast<std::uint64_t>(std::clamp<Duration>(plan_.time / (20 * kSecond), 1, 20));
+    const bool is_known_to_fail = trial_.blame && quiet_ == kUsualQuiet;
+    Waited waited = wait_longer(runner_, subject_, attempt, outcome,
+                                is_known_to_fail ? kWorkToWaitAgain : times * kWorkToWait);
+    if (waited.end == Waited::End::agrees) quiet_ = std::max(quiet_, waited.quiet);
+    return waited;
+  }
+
+  /// The runs that examine the failure keep the short quiet time, unless the program has shown that it is
+  /// slow.
+  void blame(Attempt attempt, const Waited& waited) {
+    if (trial_.blame) {
+      if (trial_.blame->also.empty() && beyond_maelstrom(attempt).empty()) trial_.blame->also = attempt.name;
+      return;
+    }
+    if (waited.has_progress || quiet_ > kUsualQuiet || !waited.outcome.programs.value().crashes.empty())
+      attempt.clients.quiet = waited.quiet;
+    attempt.clients.budget.reset();
+    failed_work_ = waited.outcome.programs.value().work;
+    trial_.blame = Blame{std::move(attempt)};
+    if (waited.runs > 0 && waited.outcome.programs.value().lacking > 0) trial_.blame->waited = waited.quiet;
+  }
+
+  void examine(Blame& blame) {
+    Attempt failing = blame.attempt;
+    failing.clients.quiet = failing.clients.quiet.value_or(kUsualQuiet);
+    failing.clients.timed = failing.clients.timed && !blame.waited;  // else only the timed run may fail
+    failing.clients.budget = 2 * failed_work_ + kWorkToWaitAgain;
+    Thresholds found = find_thresholds(runner_, subject_, failing, kToEase, listener_);
+    blame.thresholds = std::move(found.lines);
+    blame.beyond = beyond_maelstrom(found.mildest);
+    blame.smallest = shrink(runner_, scenario_of(found.mildest, subject_), listener_, kToShrink);
+  }
+
+  /// Tells each kind of warning once.
+  void warn(const Attempt& attempt, const measure::Programs& programs) {
+    for (const measure::Finding& warning : programs.warnings) {
+      if (!warned_.insert(warning.flaw.kind).second) continue;
+      const std::string where = attempt.name == kSearch ? fmt::format("with {}: ", in_short(attempt)) : "";
+      tell(TryLine::Kind::warning, attempt.name, where + warning.text);
+    }
+  }
+
+  runner::Runner& runner_;
+  const TryPlan& plan_;
+  const Subject& subject_;
+  TryListener& listener_;
+  runner::TimeLimit limit_;
+  Trial trial_;
+  Duration quiet_ = kUsualQuiet;  // the longest that the program has needed
+  std::string slowest_;           // the same in words, if a run of the search needed it
+  std::uint64_t calm_work_ = 0;
+  std::uint64_t failed_work_ = 0;
+  std::vector<Attempt> undecided_;  // rungs
+  std::set<std::string> survived_;  // the kinds of faults that hit in a run that passed
+  std::set<std::string> warned_;
+  std::atomic<std::uint64_t> rounds_done_ = 0;  // runs ask for it from their threads
+  Reach reach_;
+};
+
+}  // namespace
+
+Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener) {
+  return ProgramTrial(runner, plan, listener).run();
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,65 @@
+#pragma once
+
+// Which faults a user's program survives.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+#include "questions/shrink.hpp"
+#include "questions/try/attempt.hpp"
+#include "runner/runner.hpp"
+
+namespace hearsay::questions {
+
+struct TryPlan {
+  Subject subject;
+  std::uint64_t seed = 1;
+  Duration time = 10 * kSecond;              ///< to look for failures
+  std::optional<std::uint64_t> rounds = {};  ///< the most runs of the search
+  std::uint64_t least_rounds = 0;            ///< so many runs of the search are made even if the time is over
+};
+
+/// One result.
+struct TryLine {
+  enum class Kind { passed, failed, untested, warning };
+
+  Kind kind;
+  std::string name;  ///< of the scenario
+  std::string text;
+};
+
+/// Hears each result as soon as it is known.
+class TryListener : public runner::Listener {
+ public:
+  virtual void found(const TryLine& /*line*/) {}
+
+  /// The program is slow: the other runs will take about so long.
+  virtual void takes_long(const std::string& /*time*/) {}
+};
+
+/// The first failure, and how much it takes.
+struct Blame {
+  Attempt attempt;                           ///< as it ran, but without a budget
+  std::vector<std::string> thresholds = {};  ///< "survives a partition of 9s, fails from 11s on"
+  std::optional<std::string> beyond = {};    ///< what Maelstrom would not do; empty: it can do all of this
+  std::optional<Duration> waited = {};  ///< the longest quiet time after which versions were still missing
+  std::string also = {};                ///< a later rung that fails, too, and that Maelstrom can do
+  std::optional<Smallest> smallest = {};
+};
+
+struct Trial {
+  std::uint64_t runs = 0;         ///< that were judged
+  bool has_virtual_time = false;  ///< else each run takes seconds, and there is no search
+  std::vector<std::string> untested =
+      {};  ///< rungs without a verdict, whose faults the search did not test either
+  std::optional<Blame> blame = {};
+};
+
+/// Runs the program on each rung of the ladder. Then searches until a run fails, or the time is over. After
+/// an interruption, the result is incomplete. Throws what a run of the ladder threw.
+Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener);
+
+}  // namespace hearsay::questions

@@ -1,0 +1,87 @@
+#pragma once
+
+// A runner that starts no process: a script says what comes of each run.
+
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <limits>
+#include <utility>
+#include <vector>
+
+#include "runner/runner.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::questions {
+
+class ScriptedRunner final : public runner::Runner {
+ public:
+  using Script = std::function<measure::Outcome(const scenario::Scenario& scenario)>;
+
+  explicit ScriptedRunner(Script script) : script_(std::move(script)) {}
+
+  runner::Runs run(const runner::Job& job, runner::Watch& watch) override {
+    if (interrupted()) return {};
+    return runner::run_all(job.scenario, job.runs, 1, one_run(), watch);
+  }
+
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::Take& take,
+                runner::Watch& watch) override {
+    for (std::size_t i = 0; i < scenarios.size() && !interrupted() && !watch.interrupted(); ++i)
+      if (!take(i, run({scenarios[i]}, watch))) return;
+  }
+
+  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
+                const runner::Keep& keep, runner::RowWatch& watch) override {
+    if (const auto thrown = runner::run_rows(rows, runs, 1, one_run(), keep, watch))
+      std::rethrow_exception(thrown);
+  }
+
+  bool interrupted() override { return started.size() >= interrupt_after; }
+
+  std::vector<scenario::Scenario> started;
+  std::size_t interrupt_after = std::numeric_limits<std::size_t>::max();  ///< runs
+
+ private:
+  runner::Run one_run() {
+    return [this](const scenario::Scenario& scenario, run::Observer&) {
+      started.push_back(scenario);
+      measure::Outcome outcome = script_(scenario);
+      outcome.facts = verdict::facts_of(scenario, outcome);
+      return outcome;
+    };
+  }
+
+  Script script_;
+};
+
+/// A run of programs in virtual time in which each fault hits, and node 0 lacks the first `lost` versions.
+inline measure::Outcome outcome_with(const scenario::Scenario& scenario, std::uint64_t lost = 0) {
+  measure::Outcome outcome;
+  outcome.world = scenario.world;
+  outcome.seed = scenario.seed;
+  outcome.nodes = scenario.cluster.nodes;
+  outcome.unit = measure::Unit::run;
+  outcome.messages.sent = outcome.messages.delivered = 10 * scenario.publish.versions;
+  measure::Programs& programs = outcome.programs.emplace();
+  programs.work = 1'000;
+  for (Version version = 1; static_cast<std::uint64_t>(version) <= scenario.publish.versions; ++version) {
+    const bool is_lost = static_cast<std::uint64_t>(version) <= lost;
+    outcome.versions.push_back({.version = version,
+                                .end = is_lost ? measure::End::lost : measure::End::committed,
+                                .committed = is_lost ? kNever : 5 * kMillisecond,
+                                .required = outcome.nodes,
+                                .holding = outcome.nodes - (is_lost ? 1 : 0),
+                                .learnings = 1});
+    if (!is_lost) continue;
+    ++programs.lacking;
+    programs.missing.push_back(
+        {.text = "node 0 lacks a version", .flaw = {"lacks", ""}, .version = version, .node = 0});
+  }
+  for (const scenario::Fault& fault : scenario.faults)
+    outcome.faults.push_back(
+        {.name = fault.name, .kind = fault.kind, .eligible = 1, .hit = 1, .opened = true});
+  return outcome;
+}
+
+}  // namespace hearsay::questions

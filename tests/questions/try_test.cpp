@@ -1,0 +1,239 @@
+// `hearsay try` on programs that a script stands for.
+
+#include "questions/try/try.hpp"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/units.hpp"
+#include "questions/try/ladder.hpp"
+#include "tests/questions/scripted_runner.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using measure::Outcome;
+using scenario::Scenario;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+
+class Try : public ::testing::Test, protected TryListener {
+ protected:
+  Trial tried(ScriptedRunner::Script script) {
+    ScriptedRunner runner(std::move(script));
+    Trial trial = try_program(runner, plan_, *this);
+    started_ = std::move(runner.started);
+    return trial;
+  }
+
+  void found(const TryLine& line) override {
+    lines_.push_back(fmt::format("{} {}: {}", "+x-!"[static_cast<int>(line.kind)], line.name, line.text));
+  }
+
+  static Duration longest(const Scenario& scenario, const std::string& kind) {
+    Duration most = 0;
+    for (const scenario::Fault& fault : scenario.faults)
+      if (fault.kind == kind) most = std::max(most, fault.window.length);
+    return most;
+  }
+
+  static Duration quiet_of(const Scenario& scenario) { return scenario.clients.quiet.value_or(kUsualQuiet); }
+
+  /// The two durations or numbers of a line "survives … A, fails from B … on".
+  static std::pair<std::string, std::string> bounds_in(const Blame& blame, const std::string& begin) {
+    for (const std::string& line : blame.thresholds) {
+      if (!line.starts_with(begin)) continue;
+      const std::string fails = line.substr(line.find("from ") + 5);
+      return {line.substr(begin.size(), line.find_first_of(" ,", begin.size()) - begin.size()),
+              fails.substr(0, fails.find(' '))};
+    }
+    return {};
+  }
+
+  TryPlan plan_ = {.subject = {"./node", "broadcast"}, .time = 3'600 * kSecond, .rounds = 33};
+  std::vector<std::string> lines_;
+  std::vector<Scenario> started_;
+};
+
+TEST_F(Try, PassesAProgramThatLosesNothing) {
+  const Trial trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
+  EXPECT_FALSE(trial.blame);
+  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_EQ(trial.runs, 8U + 33U);
+  EXPECT_EQ(lines_.front(), "+ calm: all 50 versions on all nodes, half of them within 5ms");
+  EXPECT_THAT(lines_.back(), HasSubstr("+ search: 33 runs with 2 to 25 nodes"));
+}
+
+TEST_F(Try, SaysHowLongAPartitionMustBe) {
+  plan_.rounds = 100;
+  for (const Duration most : {10 * kSecond, 70 * kSecond}) {
+    const Trial trial = tried([most](const Scenario& scenario) {
+      const bool is_two_way = std::ranges::none_of(scenario.faults, [](const auto& fault) {
+        return fault.name == "one way" || fault.name == "bridge";
+      });
+      return outcome_with(scenario, is_two_way && longest(scenario, "partition") > most ? 1 : 0);
+    });
+    const Blame& blame = trial.blame.value();
+    const auto [survives, fails] = bounds_in(blame, "survives a partition of ");
+    EXPECT_THAT(parse_duration(survives).value(),
+                ::testing::AllOf(::testing::Le(most), ::testing::Ge(most * 8 / 10)));
+    EXPECT_THAT(parse_duration(fails).value(),
+                ::testing::AllOf(::testing::Gt(most), ::testing::Le(most * 5 / 4)));
+    EXPECT_EQ(blame.beyond.value().empty(), most < 20 * kSecond);
+    EXPECT_GE(blame.waited, 300 * kSecond);
+    const Attempt again = attempt_named(blame.attempt.name, plan_.subject, blame.attempt.seed);
+    EXPECT_EQ(toml_of(again, plan_.subject), toml_of(blame.attempt, plan_.subject))
+        << "the seed repeats the run";
+  }
+}
+
+TEST_F(Try, SaysHowManyNodesItTakes) {
+  const auto script = [](const Scenario& scenario) {
+    return outcome_with(scenario, scenario.cluster.nodes > 5 ? 1 : 0);
+  };
+  EXPECT_THAT(tried(script).blame.value().thresholds,
+              ElementsAre("fails without any fault", "survives 5 nodes, fails from 6 nodes on"));
+  plan_.subject.nodes = 3;
+  EXPECT_FALSE(tried(script).blame);
+  for (const Scenario& scenario : started_) EXPECT_EQ(scenario.cluster.nodes, 3U);
+}
+
+TEST_F(Try, SaysHowManyWritesItTakes) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    return outcome_with(scenario, scenario.publish.versions > 300 ? 1 : 0);
+  });
+  const auto [survives, fails] = bounds_in(trial.blame.value(), "survives ");
+  EXPECT_THAT(std::stoi(survives), ::testing::AllOf(::testing::Le(300), ::testing::Ge(240)));
+  EXPECT_THAT(std::stoi(fails), ::testing::AllOf(::testing::Gt(300), ::testing::Le(375)));
+}
+
+TEST_F(Try, FindsAProgramThatForgetsWhenItIsLeftAlone) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    return outcome_with(scenario, quiet_of(scenario) > 100 * kSecond ? 1 : 0);
+  });
+  EXPECT_THAT(trial.blame.value().thresholds, Contains(HasSubstr("survives a quiet time of ")));
+}
+
+TEST_F(Try, SaysThatMaelstromHasNoWrongClocks) {
+  const Trial trial = tried(
+      [](const Scenario& scenario) { return outcome_with(scenario, longest(scenario, "skew") > 0 ? 1 : 0); });
+  EXPECT_EQ(trial.blame.value().beyond, "Maelstrom has no fault like \"clock\"");
+}
+
+TEST_F(Try, WaitsForASlowProgramAndSaysHowLong) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    return outcome_with(scenario, quiet_of(scenario) < 60 * kSecond ? 5 : 0);
+  });
+  EXPECT_FALSE(trial.blame);
+  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(lines_.front(),
+              HasSubstr("+ calm: all versions on all nodes, but only after more than 40s and at most 80s"));
+}
+
+// Each step of the wait costs too much to be tried without a reason.
+TEST_F(Try, WaitsLongerThanFiveMinutesWhileThatShowsProgress) {
+  plan_.rounds = 0;
+  const auto one_version_each = [](Duration time) {
+    return [time](const Scenario& scenario) {
+      Outcome outcome = outcome_with(
+          scenario, static_cast<std::uint64_t>(std::max<Duration>(10 - quiet_of(scenario) / time, 0)));
+      outcome.programs->work = static_cast<std::uint64_t>(20 * quiet_of(scenario) / kSecond);
+      return outcome;
+    };
+  };
+  EXPECT_FALSE(tried(one_version_each(200 * kSecond)).blame);
+  EXPECT_TRUE(tried(one_version_each(2'000 * kSecond)).blame);
+}
+
+TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario, quiet_of(scenario) > kUsualQuiet ? 0 : 1);
+    if (outcome.programs->fails()) outcome.programs->crashes.push_back({.text = "node 1 exited"});
+    return outcome;
+  });
+  EXPECT_TRUE(trial.blame);
+  EXPECT_THAT(lines_, ElementsAre("x calm: node 1 exited"));
+}
+
+TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (scenario.name != "search") return outcome;
+    for (measure::Evidence& fault : outcome.faults) fault.hit = 0;
+    if (scenario.seed % 4 == 1) throw CannotRun("it needs real time");
+    // It would need more time, which the budget does not allow.
+    if (scenario.seed % 4 == 2 && quiet_of(scenario) == kUsualQuiet) return outcome_with(scenario, 1);
+    outcome.programs->cut_short = scenario.seed % 4 != 0;
+    if (outcome.programs->cut_short) outcome.versions.clear();
+    return outcome;
+  });
+  EXPECT_FALSE(trial.blame);
+  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(lines_, Contains(HasSubstr("is left out: it needs real time")).Times(1));
+  EXPECT_THAT(lines_.back(), HasSubstr("24 more ended without a verdict"));
+  for (const Scenario& scenario : started_) EXPECT_TRUE(scenario.name != "search" || scenario.clients.budget);
+}
+
+TEST_F(Try, LeavesARungUntestedUntilTheSearchHitsWithItsFault) {
+  const auto script = [](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (scenario.name == "partition") outcome.faults[0].hit = 0;
+    return outcome;
+  };
+  EXPECT_THAT(tried(script).untested, IsEmpty());
+  plan_.rounds = 0;
+  EXPECT_THAT(tried(script).untested, ElementsAre("partition"));
+}
+
+TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (!scenario.faults.empty())
+      outcome.programs->warnings.push_back({.text = "reads go back", .flaw = {"back", ""}});
+    return outcome;
+  });
+  EXPECT_FALSE(trial.blame);
+  EXPECT_THAT(lines_, Contains(::testing::StartsWith("!")).Times(1));
+  EXPECT_THAT(lines_, Contains("! loss: reads go back"));
+}
+
+TEST_F(Try, MakesItsLeastRunsEvenIfTheTimeIsOver) {
+  plan_.time = 0;
+  plan_.least_rounds = 11;
+  plan_.rounds.reset();
+  EXPECT_EQ(tried([](const Scenario& scenario) { return outcome_with(scenario); }).runs, 8U + 11U);
+}
+
+TEST_F(Try, DoesNotSearchInRealTime) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    outcome.lag.emplace();
+    return outcome;
+  });
+  EXPECT_EQ(started_.size(), 8U);
+  EXPECT_FALSE(trial.has_virtual_time);
+}
+
+TEST_F(Try, StartsNoRunAndBlamesNobodyAfterAnInterruption) {
+  for (const std::size_t runs : {1U, 3U, 9U, 12U}) {
+    ScriptedRunner runner([](const Scenario& scenario) {
+      return outcome_with(scenario, quiet_of(scenario) < 60 * kSecond && !scenario.faults.empty() ? 1 : 0);
+    });
+    runner.interrupt_after = runs;
+    try_program(runner, plan_, *this);
+    EXPECT_EQ(runner.started.size(), runs);
+    EXPECT_THAT(lines_, Not(Contains(::testing::StartsWith("x"))));
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::questions
