@@ -1,6 +1,7 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cpp sim/*.cpp)
 add_executable(hearsay-bench ${HEARSAY_HOT_OBJECTS} ${sources})
-target_compile_definitions(hearsay-bench PRIVATE HEARSAY_BENCH_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/sim")
+target_compile_definitions(hearsay-bench PRIVATE HEARSAY_BENCH_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/sim"
+                                                 HEARSAY_BENCH_EXAMPLES="${PROJECT_SOURCE_DIR}/examples")
 target_link_libraries(hearsay-bench PRIVATE hearsay_options hearsay_cli fmt::fmt CLI11::CLI11
                       PkgConfig::EVENT CURL::libcurl)
 add_dependencies(hearsay-bench hearsay)

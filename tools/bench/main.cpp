@@ -12,6 +12,7 @@
 #include "tools/bench/delay.hpp"
 #include "tools/bench/faults.hpp"
 #include "tools/bench/harness.hpp"
+#include "tools/bench/programs.hpp"
 #include "tools/bench/sim/harness.hpp"
 
 namespace {
@@ -61,6 +62,19 @@ void add_sim(CLI::App& app, sim::Plan& plan) {
   word->callback([&plan] { sim::run_plan(plan); });
 }
 
+void add_programs(CLI::App& app, hearsay::bench::ProgramsPlan& plan) {
+  CLI::App* word = app.add_subcommand("programs", "Runs of a user's program per processor second");
+  word->add_option("--node", plan.commands, "Commands of nodes; default: the examples");
+  word->add_option("--set", plan.settings, "Change the scenario, as in hearsay run");
+  word->add_option("--against", plan.against, "Another hearsay, to run side by side")
+      ->check(CLI::ExistingFile);
+  word->add_option("--runs", plan.runs, "Seeds in a round")
+      ->check(CLI::Range(1, 10'000))
+      ->capture_default_str();
+  word->add_option("--rounds", plan.rounds, "Rounds")->check(CLI::Range(1, 1'000))->capture_default_str();
+  word->callback([&plan] { hearsay::bench::run_programs(plan); });
+}
+
 struct One {
   std::string name;
   unsigned nodes = 0;
@@ -96,10 +110,12 @@ int run(int argc, char** argv) {
   app.require_subcommand(1);
   Plan plan;
   sim::Plan sim_plan;
+  hearsay::bench::ProgramsPlan programs_plan;
   One one;
   OneSim one_sim;
   add_live(app, plan);
   add_sim(app, sim_plan);
+  add_programs(app, programs_plan);
   add_delay(app);
   add_faults(app);
   add_one(app, one);
