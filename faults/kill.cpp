@@ -16,7 +16,7 @@ class Kill final : public NodeFault {
       : window_(context.rule.window),
         nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
         wipe_(context.rule.get<std::string>("state") == "wipe"),
-        busy_(context.rule.has("moment") && context.rule.get<std::string>("moment") == "busy"),
+        busy_(kills_busy(context.rule)),
         limit_(context.rule.limit),
         opening_(window_.first_from(context.since)) {
     if (context.rule.has(kRestart)) restart_after_ = context.rule.get<Duration>(kRestart);
@@ -55,6 +55,10 @@ class Kill final : public NodeFault {
 };
 
 }  // namespace
+
+bool kills_busy(const scenario::Fault& fault) {
+  return fault.has("moment") && fault.get<std::string>("moment") == "busy";
+}
 
 Kind kill() {
   return {

@@ -25,4 +25,7 @@ std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& 
 /// their delays.
 std::vector<Problem> problems(const scenario::Scenario& scenario);
 
+/// Whether the fault calls NodeControl::kill_busy.
+bool kills_busy(const scenario::Fault& fault);
+
 }  // namespace hearsay::faults

@@ -1,5 +1,6 @@
 #include "host/end.hpp"
 
+#include <fcntl.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -48,7 +49,7 @@ void End::flush() {
 }
 
 /// Stops after a megabyte, since a node may write for ever.
-void End::drain() {
+void End::drain(bool to_the_end) {
   constexpr int kMostReads = 16;
   std::array<char, 65'536> bytes;
   for (int reads = 0; reads < kMostReads && output_; ++reads) {
@@ -56,7 +57,13 @@ void End::drain() {
     has_ended_ = count == 0;
     if (count <= 0) return;
     received_.append(bytes.data(), static_cast<std::size_t>(count));
+    if (count < std::ssize(bytes) && !to_the_end) return;
   }
+}
+
+void End::widen() {
+  constexpr int kWide = 1 << 20;
+  fcntl(output_.number(), F_SETPIPE_SZ, kWide);
 }
 
 bool End::is_pipe_empty() {

@@ -37,9 +37,13 @@ class End {
   /// Takes our ends of the two pipes. Both must be non-blocking.
   void connect(Descriptor input, Descriptor output);
 
-  /// Moves bytes into the one pipe, and out of the other, as far as that works now.
+  /// Moves bytes into the one pipe, and out of the other, as far as that works now. Only `to_the_end` is sure
+  /// to see whether the node closed its output.
   void flush();
-  void drain();
+  void drain(bool to_the_end = true);
+
+  /// The node waited for room to write. Gives it more for the next time.
+  void widen();
 
   /// Whether the node closed its output.
   bool has_ended() const { return has_ended_; }

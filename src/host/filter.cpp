@@ -76,15 +76,19 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
 }
 
 /// The kernel runs this at a system call, to decide whether the call is trapped.
-const Instructions& filter_code() {
-  static const Instructions all = [] {
-    Instructions code = {load_word(offsetof(seccomp_data, arch)), jump_if(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
-                         kAllow, load_word(offsetof(seccomp_data, nr))};
-    const Instructions search = search_calls(trapped_calls());
-    code.insert(code.end(), search.begin(), search.end());
-    return code;
-  }();
-  return all;
+Instructions make_filter(bool traps_writes) {
+  std::vector<TrappedCall> calls = trapped_calls();
+  if (!traps_writes) std::erase_if(calls, [](const TrappedCall& call) { return call.is_write; });
+  Instructions code = {load_word(offsetof(seccomp_data, arch)), jump_if(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
+                       kAllow, load_word(offsetof(seccomp_data, nr))};
+  const Instructions search = search_calls(calls);
+  code.insert(code.end(), search.begin(), search.end());
+  return code;
+}
+
+const Instructions& filter_code(bool traps_writes) {
+  static const std::array<Instructions, 2> both = {make_filter(false), make_filter(true)};
+  return both[traps_writes ? 1 : 0];
 }
 
 /// Two processes that take turns are ten times as fast on one processor. Since Linux 6.6 the kernel can wake
@@ -110,11 +114,10 @@ struct Parcel {
 
 }  // namespace
 
-Filter::Filter() {
+Filter::Filter(bool traps_writes) : code_(filter_code(traps_writes)) {
 #if !defined(__x86_64__)
   throw NotVirtual("virtual time needs x86-64");
 #endif
-  filter_code();
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair.data()) != 0)
     throw NotVirtual("too many files are open");
@@ -129,8 +132,8 @@ bool Filter::install() {
   close_range(kSocket + 1, ~0U, 0);            // files of other nodes, and of other runs
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   personality(ADDR_NO_RANDOMIZE);  // if this is refused, runs of some runtimes do not repeat exactly
-  const sock_fprog program = {static_cast<unsigned short>(filter_code().size()),
-                              const_cast<sock_filter*>(filter_code().data())};
+  const sock_fprog program = {static_cast<unsigned short>(code_.size()),
+                              const_cast<sock_filter*>(code_.data())};
   const auto install_with = [&](unsigned flags) {
     return static_cast<int>(
         syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER | flags, &program));

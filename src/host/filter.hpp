@@ -3,7 +3,10 @@
 // Makes the kernel trap the system calls of a new process (seccomp). The process itself must ask for that,
 // before it runs the program.
 
+#include <linux/filter.h>
+
 #include <cstdint>
+#include <vector>
 
 #include "host/descriptor.hpp"
 
@@ -16,7 +19,7 @@ inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 class Filter {
  public:
   /// Throws NotVirtual if this machine has no virtual time.
-  Filter();
+  explicit Filter(bool traps_writes);
 
   /// Call this in the new process, just before exec. It allocates nothing. Returns false if it fails.
   bool install();
@@ -29,6 +32,7 @@ class Filter {
   bool holds_signals() const { return holds_signals_; }
 
  private:
+  const std::vector<sock_filter>& code_;
   Descriptor ours_;  // of a pair of sockets, which carries the listener
   Descriptor theirs_;
   int error_ = 0;  // the new process shares our memory, and sets these two

@@ -105,7 +105,7 @@ void Node::launch(Tick now) {
   for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
   standard_.connect(std::move(our_input), std::move(our_output));
   std::optional<Filter> filter;
-  if (setup_.randomness) filter.emplace();
+  if (setup_.randomness) filter.emplace(setup_.traps_writes);
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter ? shortcuts().find(setup_.command) : std::nullopt;
   if (std::error_code error; shortcut && !std::filesystem::is_empty(setup_.folder, error)) shortcut.reset();

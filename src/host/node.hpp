@@ -31,6 +31,10 @@ struct Setup {
 
   /// In virtual time, this is asked while the program works. If it returns true, the node throws Abandoned.
   std::function<bool()> is_abandoned = {};
+
+  /// In virtual time: whether writes to standard output and error are trapped. Only then can a thread lose
+  /// its turn at a write, or the node stop there. It doubles the trapped calls of most programs.
+  bool traps_writes = true;
 };
 
 class Node {

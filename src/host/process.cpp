@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +14,8 @@
 #include <csignal>
 #include <cstring>
 #include <map>
+#include <utility>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "host/clock_code.hpp"
@@ -107,11 +110,26 @@ Nanos Process::clock() {
   return clock_;
 }
 
-void Process::resume_at(Nanos time) {
+bool Process::is_behind(Nanos time) {
   // After so many reads of its clock, a program makes a call in which we read the clock.
   constexpr Nanos kMostUnseen = kToReadClock << (64 - kClockBits);
-  if (time > clock_ && (time - clock_ > kMostUnseen || time > clock())) put(clock_address_, clock_ = time);
+  return time > clock_ && (time - clock_ > kMostUnseen || time > clock());
+}
+
+void Process::resume_at(Nanos time) {
+  if (is_behind(time)) put(clock_address_, clock_ = time);
   may_be_later_ = true;
+}
+
+/// Some containers refuse process_vm_writev.
+bool Process::write_before(Nanos time, std::uint64_t address, std::string_view bytes) {
+  const std::array<iovec, 2> ours = {{{const_cast<char*>(bytes.data()), bytes.size()}, {&time, sizeof time}}};
+  const std::array<std::uint64_t, 4> theirs = {address, bytes.size(), clock_address_, sizeof time};
+  if (!is_behind(time) || syscall(SYS_process_vm_writev, id_, ours.data(), 2, theirs.data(), 2, 0) !=
+                              static_cast<long>(bytes.size() + sizeof time))
+    return write(address, bytes.data(), bytes.size());
+  clock_ = time;
+  return true;
 }
 
 bool Process::wait_for_end(int milliseconds) const {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "base/random.hpp"
 #include "host/descriptor.hpp"
@@ -60,6 +61,9 @@ class Process {
   /// Call this before a thread of it goes on. The clock shows at least `time` then.
   void resume_at(Nanos time);
 
+  /// Does what `write` does, for a thread that then resumes at `time`. It saves a system call.
+  bool write_before(Nanos time, std::uint64_t address, std::string_view bytes);
+
   /// The next random numbers. They begin anew with each program.
   Block draw() { return randomness_.block(drawn_++, 0, 0, 0); }
 
@@ -82,6 +86,7 @@ class Process {
 
  private:
   void open_memory();
+  bool is_behind(Nanos time);
 
   pid_t id_;
   pid_t parent_ = 0;

@@ -5,6 +5,7 @@
 #include <linux/sched.h>
 #include <sys/ioctl.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -21,6 +22,7 @@ Supervisor::Supervisor(Machine machine, pid_t process, Files files, std::functio
       is_abandoned_(std::move(is_abandoned)),
       turns_(machine_.randomness.with("turns").block(0, 0, 0, 0)[0]) {
   machine_.processes.push_back(std::make_unique<Process>(process, machine_.randomness.with(0)));
+  output_ = files.known(STDOUT_FILENO);
   machine_.processes[0]->files = std::move(files);
   machine_.threads.push_back(
       std::make_unique<Thread>(Thread{.id = process, .process = machine_.processes[0].get()}));
@@ -49,10 +51,10 @@ void Supervisor::run(Tick now) {
   standard.news_seen();
   fire_timers(machine_);
   work();
+  rest();
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
-  rest();
 }
 
 void Supervisor::work() {
@@ -68,7 +70,7 @@ void Supervisor::work() {
 
 void Supervisor::rest() {
   machine_.standard.flush();
-  machine_.standard.drain();
+  machine_.standard.drain(output_.expired());
   wake_needed_sysmons(machine_);
   Nanos next = kForever;
   for (const auto& thread : machine_.threads)
@@ -121,8 +123,7 @@ bool Supervisor::loses_turn(const Thread& thread) {
   constexpr unsigned kAtWrite = 3;
   constexpr unsigned kElsewhere = 16;
   if (machine_.threads.size() == 1 || !machine_.holds_signals || spinner_ != nullptr) return false;
-  const bool writes = thread.call.data.nr == SYS_write || thread.call.data.nr == SYS_writev;
-  return turns_() % (writes ? kAtWrite : kElsewhere) == 0;
+  return turns_() % (trapped_call(thread.call.data.nr).is_write ? kAtWrite : kElsewhere) == 0;
 }
 
 void Supervisor::handle(Thread& thread) {

@@ -106,6 +106,7 @@ class Supervisor {
   std::function<bool()> is_abandoned_;
   std::minstd_rand turns_;  // the standard defines its numbers, so all compilers agree
   Tick next_ = 0;
+  std::weak_ptr<File> output_;  // expires when the node has closed its standard output
   std::optional<Birth> birth_;
   Process* last_process_ = nullptr;  // that ran
   const Thread* spinner_ = nullptr;  // it runs beside the others, since it waits for them in a loop

@@ -30,6 +30,7 @@ constexpr Nanos kNeverRests = 5 * kNanosInSecond;
 /// much computing in one instant we assume that. Some programs need seconds to start.
 constexpr Nanos kNeverEnds = 20 * kNanosInSecond;
 
+constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
 constexpr std::size_t kMostInOneInstant = std::size_t{128} << 20;  // bytes of output
 
 std::string where_asleep(const Thread& thread) {
@@ -74,7 +75,7 @@ void Supervisor::bear_silence() {
   const std::size_t written = machine_.standard.untaken().size();
   machine_.standard.drain();
   if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");
-  if (machine_.standard.untaken().size() > written) return;
+  if (machine_.standard.untaken().size() >= written + kFullPipe) return machine_.standard.widen();
   if (++silence_.in_a_row == 1) silence_.computed = computed();
   const Nanos computing = computed() - silence_.computed;
   const Thread* asleep = nullptr;

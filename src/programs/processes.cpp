@@ -17,8 +17,9 @@ namespace hearsay::programs {
 namespace fs = std::filesystem;
 
 Processes::Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness,
-                     const std::function<bool()>& is_abandoned)
+                     const std::function<bool()>& is_abandoned, bool may_kill_busy)
     : programs_(programs), is_virtual_(randomness.has_value()), faults_(count) {
+  constexpr std::uint32_t kOneIn = 4;  // of so many nodes, one has its writes trapped. The seed chooses which
   const std::string logs = programs.logs.empty() ? folder_.path() : programs.logs;
   std::error_code error;
   if (!programs.logs.empty()) fs::create_directories(logs, error);
@@ -28,7 +29,8 @@ Processes::Processes(const scenario::Programs& programs, NodeId count, const std
         .folder = fmt::format("{}/{}", folder_.path(), workload::name_of(node)),
         .log = fmt::format("{}/{}.log", logs, workload::name_of(node)),
         .randomness = randomness ? std::optional(randomness->with(node)) : std::nullopt,
-        .is_abandoned = is_abandoned};
+        .is_abandoned = is_abandoned,
+        .traps_writes = may_kill_busy || (randomness && randomness->block(node, 0, 0, 0)[0] % kOneIn == 0)};
     fs::create_directory(setup.folder, error);
     if (!programs.logs.empty()) fs::remove(setup.log, error);
     all_.push_back(

@@ -21,9 +21,10 @@ namespace hearsay::programs {
 class Processes {
  public:
   /// With `randomness` the programs run in virtual time. Then `run` may throw host::NotVirtual, or
-  /// host::Abandoned once `is_abandoned` returns true.
+  /// host::Abandoned once `is_abandoned` returns true. Set `may_kill_busy` if a fault may stop nodes at a
+  /// write.
   Processes(const scenario::Programs& programs, NodeId count, const std::optional<Key>& randomness,
-            const std::function<bool()>& is_abandoned = {});
+            const std::function<bool()>& is_abandoned = {}, bool may_kill_busy = false);
 
   /// The time since construction. Virtual time advances only in `wait`.
   Tick now() const;

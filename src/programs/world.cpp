@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "faults/kinds.hpp"
 #include "programs/learnings.hpp"
 #include "run/finish.hpp"
 #include "workload/flaws.hpp"
@@ -25,9 +26,11 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
       events_(observer.events()),
       network_(scenario, {}),
       ledger_(run::make_ledger(scenario)),
-      processes_(scenario.programs, scenario.cluster.nodes,
-                 transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs")),
-                 [&observer] { return observer.interrupted(); }),
+      processes_(
+          scenario.programs, scenario.cluster.nodes,
+          transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs")),
+          [&observer] { return observer.interrupted(); },
+          std::ranges::any_of(scenario.faults, faults::kills_busy)),
       busy_kills_(scenario.seed, processes_),
       services_(scenario.seed, scenario.cluster.nodes),
       workload_([&] {

@@ -41,7 +41,7 @@ std::optional<Answer> read_input(Call& call) {
   std::size_t count = 0;
   for_each_buffer(call, [&](const Buffer& buffer) {
     const std::string_view bytes = end.unsent().substr(count, buffer.size);
-    if (!call.process.write(buffer.address, bytes.data(), bytes.size())) return false;
+    if (!call.process.write_before(call.machine.now, buffer.address, bytes)) return false;
     count += bytes.size();
     return true;
   });
@@ -123,8 +123,8 @@ Family stream_calls() {
   const Condition to_output_or_error = {0, {STDOUT_FILENO, STDERR_FILENO}};
   return {{HEARSAY_CALL(read), on_read},
           {HEARSAY_CALL(readv), on_read},
-          {HEARSAY_CALL(write), on_write, to_output_or_error},
-          {HEARSAY_CALL(writev), on_write, to_output_or_error}};
+          {HEARSAY_CALL(write), on_write, to_output_or_error, true},
+          {HEARSAY_CALL(writev), on_write, to_output_or_error, true}};
 }
 
 }  // namespace hearsay::host

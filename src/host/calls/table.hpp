@@ -24,6 +24,7 @@ struct TrappedCall {
   std::string_view name;
   Answer (*handle)(Call& call);  ///< null: the call does nothing, and returns 0 without being trapped
   Condition when = {};
+  bool is_write = false;  ///< it is trapped only in nodes that ask for that
 };
 
 /// The number and the name of a call, for its row.
