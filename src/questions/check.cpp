@@ -136,7 +136,7 @@ void need_same_time(const std::string& before, const std::string& now) {
   throw CannotRun(fmt::format(
       "these runs in {} time cannot be compared with the earlier ones in {} time; measure both with --set "
       "nodes.time=real{}",
-      now, before, now == "real" ? ", or allow virtual time (in Docker: --cap-add SYS_PTRACE)" : ""));
+      now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
 }
 
 baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome, const CheckTerms& terms) {
