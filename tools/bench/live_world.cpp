@@ -19,7 +19,7 @@ publish = {{ interval = "1ms", deadline = "1h" }}
 fault = [{{ name = "never", kind = "drop", probability = 1e-9 }}]
 )";
 
-scenario::Scenario questions::scenario_of(unsigned nodes, std::uint64_t messages) {
+scenario::Scenario scenario_of(unsigned nodes, std::uint64_t messages) {
   scenario::Scenario scenario = runner::load_text(fmt::format(kAlwaysBusy, nodes), "live", {});
   const scenario::Gossip& gossip = scenario.gossip;
   const std::uint64_t a_version =
@@ -68,7 +68,7 @@ class Stopwatch final : public run::Observer {
 
 Sample run_live_world(unsigned nodes, std::uint64_t messages) {
   const std::uint64_t warm_up = warm_up_messages(nodes);
-  const scenario::Scenario scenario = questions::scenario_of(nodes, warm_up + messages);
+  const scenario::Scenario scenario = scenario_of(nodes, warm_up + messages);
   Stopwatch stopwatch(warm_up);
   live::Cluster cluster(scenario, stopwatch);
   stopwatch.cluster = &cluster;
