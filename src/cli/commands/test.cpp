@@ -50,9 +50,14 @@ struct TestOptions {
   bool print_scenario = false;
 };
 
-void check_workload(const std::string& name) {
+std::vector<std::string_view> names_of_workloads() {
   std::vector<std::string_view> names;
   for (const workload::Kind& kind : workload::kinds()) names.push_back(kind.name);
+  return names;
+}
+
+void check_workload(const std::string& name) {
+  const std::vector<std::string_view> names = names_of_workloads();
   if (std::ranges::find(names, name) != names.end()) return;
   throw InputError(fmt::format("-w: Hearsay tests gossip, and has the workloads {}, but not {}",
                                listed(names, "and"), quote(name)));
@@ -227,10 +232,10 @@ void add_test(CLI::App& app, int& exit_code) {
   questions::MaelstromTest& test = options->test;
   CLI::App& command = *app.add_subcommand(
       "test", "Take the command line of `maelstrom test`, and print Maelstrom's figures and a verdict");
-  const auto add = [&command](const char* name, auto& value, const char* type, const char* meaning) {
+  const auto add = [&command](const char* name, auto& value, const char* type, const std::string& meaning) {
     return command.add_option(name, value, meaning)->type_name(type);
   };
-  add("-w,--workload", test.workload, "NAME", "broadcast, g-set, g-counter or pn-counter")->required();
+  add("-w,--workload", test.workload, "NAME", listed(names_of_workloads(), "or"))->required();
   add("--bin", options->bin, "FILE", "The program of a node")->required();
   add("arguments", options->arguments, "TEXT", "For the program; write -- before those that begin with -");
   add("--node-count", options->nodes, "N", "How many nodes; default: 5")
