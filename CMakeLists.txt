@@ -25,7 +25,7 @@ room(page      IN front  FOLDER src/page      USES base scenario measure faults 
 room(live      IN worlds FOLDER src/live      USES run control page OWNS PkgConfig::EVENT CURL::libcurl)
 room(host      IN worlds FOLDER src/host      USES base)
 room(workload  IN worlds FOLDER src/workload  USES base scenario measure ${json})
-room(programs  IN worlds FOLDER src/programs  USES host workload faults run)
+room(programs  IN worlds FOLDER src/programs  USES host workload faults run OWNS Threads::Threads)
 room(runner    IN front  FOLDER src/runner    USES sim live programs verdict report OWNS Threads::Threads)
 room(questions IN front  FOLDER src/questions USES runner baseline page workload)
 room(cli       IN front  FOLDER src/cli       USES questions theory store CLI11::CLI11)

@@ -3,7 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <future>
+#include <memory>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -16,6 +21,8 @@
 
 namespace hearsay::programs {
 namespace {
+
+constexpr NodeId kMostSideBySide = 50;  // each node needs some open files
 
 /// One run that may or may not be reported. It keeps what the observer would get, except for progress.
 class Attempt final : private run::Observer, private measure::EventSink {
@@ -34,8 +41,8 @@ class Attempt final : private run::Observer, private measure::EventSink {
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
   /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
-  void repeat(const std::string& logs, bool notes) {
-    Attempt second(scenario_, *observer_, nullptr, open_until_);
+  void repeat(run::Observer& observer, const std::string& logs, bool notes) {
+    Attempt second(scenario_, observer, nullptr, open_until_);
     second.scenario_.programs.logs = logs;
     second.start(true);
     if (notes && !second.outcome_.interrupted)
@@ -43,11 +50,10 @@ class Attempt final : private run::Observer, private measure::EventSink {
   }
 
   /// Tells the observer what happened.
-  measure::Outcome report() {
-    observer_->ready({});
-    for (const Version version : published_) observer_->published(version);
-    for (const Learned& each : learned_)
-      observer_->learned(each.version, each.at, each.holders, each.commits);
+  measure::Outcome report(run::Observer& observer) {
+    observer.ready({});
+    for (const Version version : published_) observer.published(version);
+    for (const Learned& each : learned_) observer.learned(each.version, each.at, each.holders, each.commits);
     for (const measure::Event& event : events_) {
       sink_->reached(event.at);
       sink_->happened(event);
@@ -92,37 +98,61 @@ void add_warnings(const measure::Programs& from, measure::Programs& to) {
       to.warnings.push_back(warning);
 }
 
+/// Observes a run on another thread, where the real observer must not be called.
+class Stoppable final : public run::Observer {
+ public:
+  bool interrupted() override { return is_stopped_; }
+  void stop() { is_stopped_ = true; }
+
+ private:
+  std::atomic<bool> is_stopped_ = false;
+};
+
 class OneSeed {
  public:
-  OneSeed(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual)
-      : scenario_(scenario), observer_(observer), sink_(observer.events()), is_virtual_(is_virtual) {}
+  OneSeed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting)
+      : scenario_(scenario),
+        observer_(observer),
+        sink_(observer.events()),
+        is_virtual_(setting.is_virtual),
+        has_second_processor_(setting.is_alone && scenario.cluster.nodes <= kMostSideBySide &&
+                              std::thread::hardware_concurrency() > 1) {}
 
   measure::Outcome run() {
     Attempt reported = workload::is_timed(workload::kind_named(scenario_.programs.workload), scenario_)
                            ? timed_and_quiet()
-                           : quiet(scenario_, kNever);
-    if (!is_virtual_ || reported.outcome().interrupted) return reported.report();
+                           : quiet(scenario_, observer_, kNever);
+    if (!is_virtual_ || reported.outcome().interrupted) return reported.report(observer_);
     const bool is_first = reported.found().fails() && time_modes().is_first_failure(scenario_);
     const std::string logs = reported.has_logs() ? "" : scenario_.programs.logs;
-    if (is_first || !logs.empty()) reported.repeat(logs, is_first);
-    return reported.report();
+    if (is_first || !logs.empty()) reported.repeat(observer_, logs, is_first);
+    return reported.report(observer_);
   }
 
  private:
-  Attempt attempt(scenario::Scenario scenario, Tick open_until) const {
-    Attempt made(std::move(scenario), observer_, sink_, open_until);
+  Attempt attempt(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
+    Attempt made(std::move(scenario), observer, sink_, open_until);
     made.start(is_virtual_);
     return made;
   }
 
   /// In real time a quiet time is dear, so the scenario must ask for it.
-  Attempt timed_and_quiet() const {
-    Attempt timed = attempt(scenario_, kNever);
-    if (!timed.passes() || (!is_virtual_ && !scenario_.clients.quiet)) return timed;
+  Attempt timed_and_quiet() {
     scenario::Scenario plain = scenario_;
     plain.clients.timed = false;
     if (is_virtual_) plain.programs.logs.clear();
-    Attempt second = quiet(std::move(plain), timed.outcome().duration);
+    // The timed run has judged what faults without an end do in the long run.
+    const Tick open_until = scenario::last_deadline(plain) - plain.publish.deadline + kSecond;
+    std::future<Attempt> later =
+        std::async(has_second_processor_ ? std::launch::async : std::launch::deferred,
+                   [&] { return quiet(plain, has_second_processor_ ? beside_ : observer_, open_until); });
+    const std::unique_ptr<Stoppable, void (*)(Stoppable*)> stops(&beside_, [](Stoppable* it) { it->stop(); });
+
+    Attempt timed = attempt(scenario_, observer_, kNever);
+    if (!timed.passes() || (!is_virtual_ && !scenario_.clients.quiet)) return timed;
+    while (later.wait_for(std::chrono::milliseconds(20)) == std::future_status::timeout)
+      if (observer_.interrupted()) beside_.stop();
+    Attempt second = later.get();
     if (!second.passes()) return second;
     add_warnings(second.found(), timed.found());
     timed.found().maelstrom = second.found().maelstrom;
@@ -130,14 +160,14 @@ class OneSeed {
   }
 
   /// Slow is not wrong: unless the scenario sets the quiet time, nodes get as long as in a timed run.
-  Attempt quiet(scenario::Scenario scenario, Tick open_until) const {
-    Attempt first = attempt(scenario, open_until);
+  Attempt quiet(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
+    Attempt first = attempt(scenario, observer, open_until);
     const Duration longer = 2 * scenario.publish.deadline;
     if (first.found().lacking == 0 || !first.found().crashes.empty() || scenario.clients.quiet ||
         longer <= ProgramWorld::kMaelstromWaits)
       return first;
     scenario.clients.quiet = longer;
-    Attempt second = attempt(std::move(scenario), open_until);
+    Attempt second = attempt(std::move(scenario), observer, open_until);
     second.found().maelstrom = first.found().maelstrom;
     if (second.passes())
       second.found().warnings.push_back(
@@ -152,12 +182,14 @@ class OneSeed {
   run::Observer& observer_;
   measure::EventSink* sink_;
   bool is_virtual_;
+  bool has_second_processor_;
+  Stoppable beside_;
 };
 
 }  // namespace
 
-measure::Outcome run_seed(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual) {
-  return OneSeed(scenario, observer, is_virtual).run();
+measure::Outcome run_seed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting) {
+  return OneSeed(scenario, observer, setting).run();
 }
 
 }  // namespace hearsay::programs

@@ -9,8 +9,13 @@
 
 namespace hearsay::programs {
 
+struct Setting {
+  bool is_virtual;
+  bool is_alone = false;  ///< no other seed runs now, so the runs of this one may go side by side
+};
+
 /// The observer, and the logs of nodes, get the run whose outcome this returns. Throws what `run_once`
 /// throws.
-measure::Outcome run_seed(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual);
+measure::Outcome run_seed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting);
 
 }  // namespace hearsay::programs

@@ -24,7 +24,8 @@ measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer
     alone.lock();
   std::signal(SIGPIPE, SIG_IGN);
   if (time_modes().may_be_virtual(scenario)) try {
-      measure::Outcome outcome = run_seed(scenario, observer, true);
+      measure::Outcome outcome =
+          run_seed(scenario, observer, {.is_virtual = true, .is_alone = alone.owns_lock()});
       time_modes().had_virtual(scenario);
       return outcome;
     } catch (const host::NotVirtual& why) {
@@ -35,7 +36,7 @@ measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer
     alone.lock();
   }
   const host::NothingLeft nothing_left;
-  return run_seed(scenario, observer, false);
+  return run_seed(scenario, observer, {.is_virtual = false});
 }
 
 }  // namespace hearsay::programs

@@ -1,7 +1,7 @@
 #pragma once
 
-// Carries requests to the services, and their answers back. Both ways have the latency of the network. No
-// fault drops, copies or delays them, as in Maelstrom.
+// Carries requests to the services, and their answers back. Both ways have the latency of the network, and
+// keep the order of messages, as a connection does. No fault drops, copies or delays them.
 
 #include <algorithm>
 #include <cstdint>
@@ -66,13 +66,16 @@ class ServiceLinks {
 
   void leave(Call call, Tick now) {
     const std::uint32_t drawn = key_.block(static_cast<std::uint32_t>(++sent_), 0, 0, 0)[0];
-    under_way_.emplace(now + latency_.of(drawn), std::move(call));
+    Tick& arrival = last_arrivals_[{call.node, call.is_answer}];
+    arrival = std::max(arrival, now + latency_.of(drawn));
+    under_way_.emplace(arrival, std::move(call));
   }
 
   workload::Services& services_;
   RandomDuration latency_;
   Key key_;
-  std::multimap<Tick, Call> under_way_;  // by arrival, then in the order in which they left
+  std::multimap<Tick, Call> under_way_;                    // by arrival, then in the order in which they left
+  std::map<std::pair<NodeId, bool>, Tick> last_arrivals_;  // by node, and whether it is the way back
   std::uint64_t sent_ = 0;
 };
 

@@ -41,8 +41,13 @@ std::string versions(const Outcome& outcome, const Summary& summary) {
   std::string text =
       fmt::format("{} published: {} committed, {} lost", summary.published, summary.committed, summary.lost);
   std::vector<std::string> notes;
-  if (const auto late = std::ranges::count_if(outcome.versions, is_late); late > 0)
+  const auto read_late = std::ranges::count_if(outcome.versions, [&](const measure::VersionRecord& version) {
+    return outcome.programs && is_late(version) && version.earliest != kNever;
+  });
+  if (const auto late = std::ranges::count_if(outcome.versions, is_late) - read_late; late > 0)
     notes.push_back(fmt::format("{} too late", late));
+  if (read_late > 0)
+    notes.push_back(fmt::format("{} on all nodes, but read only after the deadline", read_late));
   if (summary.never_entered > 0) notes.push_back(fmt::format("{} never entered", summary.never_entered));
   if (!notes.empty()) text += fmt::format(" ({})", fmt::join(notes, ", "));
   if (outcome.programs) {
@@ -155,8 +160,8 @@ std::string as_maelstrom(const measure::Programs& programs, std::uint32_t runs) 
 
 std::string precision(const Outcome& outcome) {
   if (!outcome.programs || outcome.programs->precision == 0) return "";
-  return fmt::format("; as reads show it, which may be up to {} too late",
-                     format_duration(outcome.programs->precision));
+  const Duration rounded_up = (outcome.programs->precision + kMillisecond - 1) / kMillisecond * kMillisecond;
+  return fmt::format("; each may be up to {} too long", format_duration(rounded_up));
 }
 
 std::string figures(const Result& result, const TextStyle& style) {

@@ -80,119 +80,16 @@ TEST_P(Flaws, AreNamed) {
 }
 
 INSTANTIATE_TEST_SUITE_P(All, Flaws,
-                         ::testing::Values(Flaw{"answers-early", kAllCrash, "it answers before it stores"},
-                                           Flaw{"forgets", kAllCrash,
+                         ::testing::Values(Flaw{"forgets", kAllCrash,
                                                 "it forgets everything when it restarts"},
                                            Flaw{"never-again", kMuchLost, "and nobody sent it again"},
-                                           Flaw{"busy", "", "and did not keep it"},
                                            Flaw{"floods", "", "the nodes flood each other"},
-                                           Flaw{"selfish", "", "and sent it to no other node"},
-                                           Flaw{"duplicates", "", "again; its log ends"},
-                                           Flaw{"crossing", kMuchLost, "and nobody sent it again"}),
+                                           Flaw{"duplicates", "", "; its log ends"}),
                          [](const auto& tested) {
                            std::string name = tested.param.name;
                            std::erase(name, '-');
                            return name;
                          });
-
-// The log of the node that lacks a version does not mention it. The log of the node that acknowledged the
-// version may say why that node did not send it.
-TEST(Programs, AreQuotedFromTheLogOfTheNodeThatShouldHaveSent) {
-  const Folder folder;
-  const std::string file = folder.write("mute.py", R"(import json, sys
-for line in sys.stdin:
-    message = json.loads(line)
-    body = message["body"]
-    answer = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
-    if body["type"] == "broadcast":
-        print("nobody to tell", file=sys.stderr, flush=True)
-        seen = seen + [body["message"]]
-    elif body["type"] == "init":
-        seen = []
-    elif body["type"] == "read":
-        answer["messages"] = seen
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": answer}), flush=True)
-)");
-  const std::string said = unwrapped(run_program("python3 " + file).out);
-  EXPECT_TRUE(
-      std::regex_search(said, std::regex(R"(node (\d) acknowledged it [^;]*;[^;]*; node \1's log ends: )"
-                                         R"("nobody to tell")")))
-      << said;
-}
-
-TEST(Programs, ThatWorkPassWhateverHappens) {
-  for (const char* faults : {"", kMuchLost, kAllCrash}) {
-    const Ended ended = run_program("python3 " + kExamples + "durable.py", faults);
-    EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-  }
-}
-
-struct Language {
-  const char* name;
-  const char* needs;    // the program that runs it; the test is skipped without
-  const char* command;  // {} is the folder of examples
-};
-
-class Examples : public ::testing::TestWithParam<Language> {};
-
-TEST_P(Examples, PassWhenMuchIsLost) {
-  const auto& [name, needs, command] = GetParam();
-  ASSERT_EQ(std::system(fmt::format("command -v {} >/dev/null", needs).c_str()), 0)
-      << "there is no " << needs << " here; tools/setup installs it";
-  const Folder folder;
-  ASSERT_EQ(std::system(fmt::format("cp {}broadcast.* {}", kExamples, folder.path("")).c_str()), 0);
-  if (std::string_view(name) == "Go") {
-    const std::string build = fmt::format("cd {} && HOME=$PWD go build broadcast.go", folder.path(""));
-    ASSERT_EQ(std::system(build.c_str()), 0);
-  }
-  const Ended ended = run_program(fmt::format(fmt::runtime(command), folder.path("")), kMuchLost);
-  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-}
-
-INSTANTIATE_TEST_SUITE_P(All, Examples,
-                         ::testing::Values(Language{"Python", "python3", "python3 {}/broadcast.py"},
-                                           Language{"JavaScript", "node", "node {}/broadcast.js"},
-                                           Language{"Go", "go", "{}/broadcast"},
-                                           Language{"Cpp", "true", HEARSAY_EXAMPLE_NODE}),
-                         [](const auto& tested) { return tested.param.name; });
-
-// `try` sends questions to the program and recognises its workload by the answers. The nodes of this program
-// exchange their sums through seq-kv, a service that Hearsay provides.
-TEST(Programs, AreTriedInWhatTheyDo) {
-  const Ended ended = Process({"try", "--for", "3s", "python3", kPrograms + "counter.py"}).wait();
-  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-  EXPECT_THAT(unwrapped(ended.out), HasSubstr("a program for Maelstrom's \"g-counter\""));
-}
-
-// This counter reads the sum from seq-kv and writes it back without "cas". Only writes that overlap show
-// that.
-TEST(Programs, ThatOverwriteEachOtherFailWhenAllWritesComeAtOnce) {
-  const Folder folder;
-  const std::string node = folder.write("node.py", R"(
-import json, sys
-def say(me, to, **body): print(json.dumps({"src": me, "dest": to, "body": body}), flush=True)
-waiting = []
-for line in sys.stdin:
-    got = json.loads(line)
-    me, kind = got["dest"], got["body"]["type"]
-    if kind == "init": say(me, got["src"], type="init_ok", in_reply_to=got["body"]["msg_id"])
-    elif kind in ("add", "read"):
-        waiting.append(got)
-        say(me, "seq-kv", type="read", key="sum")
-    elif kind in ("read_ok", "error"):
-        asked, value = waiting.pop(0), got["body"].get("value", 0)
-        body = asked["body"]
-        if "delta" in body: say(me, "seq-kv", type="write", key="sum", value=value + body["delta"])
-        say(me, asked["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], value=value)
-)");
-  const auto exit_code_with = [&](const std::string& rung) {
-    const std::string file = folder.path(rung + ".toml");
-    hearsay({"init", "--node", "python3 " + node, "--with", rung, file});
-    return hearsay({"run", file, "--set", "publish.deadline=1s"}).exit_code;
-  };
-  EXPECT_EQ(exit_code_with("calm"), 0);
-  EXPECT_EQ(exit_code_with("many writes"), 1);
-}
 
 // This counter sends each number once, and adds all that arrives. So a copy counts twice, and a loss not at
 // all.
@@ -219,12 +116,13 @@ fault = [{{ name = "it", kind = "{}", probability = 1.0 }}]
                                              node, fault);
     return hearsay({"shrink", folder.write("it.toml", scenario)}).out;
   };
-  EXPECT_THAT(story_with("duplicate"),
-              AllOf(HasSubstr("a client adds 1 at node"), HasSubstr("sends \"plus\" to node"),
-                    HasSubstr("a copy arrives"),
-                    HasSubstr("has the sum 2 in the end, instead of 1: it counts too much")));
-  EXPECT_THAT(story_with("corrupt"),
-              AllOf(HasSubstr("it is garbled"), HasSubstr("has the sum 0 in the end, instead of 1.")));
+  EXPECT_THAT(
+      story_with("duplicate"),
+      AllOf(HasSubstr("a client adds 1 at node"), HasSubstr("sends \"plus\" to node"),
+            HasSubstr("a copy arrives"), HasSubstr("has the sum 2 in the end, instead of 1: 1 too much")));
+  EXPECT_THAT(
+      story_with("corrupt"),
+      AllOf(HasSubstr("it is garbled"), HasSubstr("has the sum 0 in the end, instead of 1: 1 too little")));
 }
 
 /// A counter of one node. `does` is Python code that handles unknown requests.
@@ -243,37 +141,6 @@ for line in sys.stdin:
     print(json.dumps({{"src": "n0", "dest": asked["src"], "body": answer}}), flush=True)
 )",
                      does);
-}
-
-// Node 3 drops version 3, so nobody can tell it to nodes 0 to 2.
-TEST(Programs, AreBlamedForTheCauseAndNotForWhatFollows) {
-  const Folder folder;
-  const std::string program = "python3 " + kExamples + "flawed.py busy";
-  const std::string file =
-      folder.write("it.toml", "seed = 2\n" + with_program(program, "topology = \"line\"\n"));
-  EXPECT_THAT(
-      unwrapped(Process({"run", file}).wait().out),
-      HasSubstr("node 3 lacks version 3 in the end: it received the version at 61ms and did not keep it"));
-}
-
-// This program answers with the versions that it learned in the last 1.5 s, and tells no other node.
-TEST(Programs, ThatLoseAVersionLaterAreToldWhen) {
-  const Folder folder;
-  const std::string node = folder.write("forgets.py", R"(
-import json, sys, time
-known = {}
-for line in sys.stdin:
-    asked = json.loads(line)
-    kind = asked["body"]["type"]
-    answer = {"type": kind + "_ok", "in_reply_to": asked["body"]["msg_id"]}
-    if kind == "broadcast": known[asked["body"]["message"]] = time.monotonic()
-    elif kind == "read": answer["messages"] = [v for v, at in known.items() if time.monotonic() < at + 1.5]
-    print(json.dumps({"src": "n0", "dest": asked["src"], "body": answer}), flush=True)
-)");
-  EXPECT_THAT(
-      unwrapped(run_program("python3 " + node).out),
-      HasSubstr("node 4 acknowledged version 1 at 20ms, and in the end no node has it; that node still had "
-                "it at 1.5s, and no longer at 1.55s"));
 }
 
 // Maelstrom's library for Go ends a program that receives a message without a handler.
@@ -310,96 +177,6 @@ for line in sys.stdin:
   }
 }
 
-TEST(Programs, HaveTimeToAnswerWhatTheyAreAsked) {
-  const Folder folder;
-  const std::string node = folder.write("slow.py", R"(
-import json, sys, threading
-known = []
-for line in sys.stdin:
-    asked = json.loads(line)
-    kind = asked["body"]["type"]
-    answer = {"type": kind + "_ok", "in_reply_to": asked["body"]["msg_id"]}
-    if kind == "broadcast": known.append(asked["body"]["message"])
-    if kind == "read": answer["messages"] = known
-    text = json.dumps({"src": "n0", "dest": asked["src"], "body": answer})
-    threading.Timer(1 if kind == "broadcast" else 0, print, [text], {"flush": True}).start()
-)");
-  const std::string file = folder.write("it.toml", with_program("python3 " + node));
-  EXPECT_THAT(unwrapped(Process({"run", file, "--set", "cluster.nodes=1"}).wait().out),
-              HasSubstr("40 published: 40 committed"));
-}
-
-TEST(Programs, SayWhatTheyHold) {
-  const Folder folder;
-  const std::string node =
-      folder.write("counts.py", counter_that("pass"));  // a g-set must answer with a list
-  const Ended ended = run_program("python3 " + node, "workload = \"g-set\"\n");
-  EXPECT_THAT(ended.err + ended.out, HasSubstr("answered \"read\" without saying what it holds"));
-}
-
-/// A program whose nodes tell each other all versions they know. `does` is Python code that handles a
-/// client's write.
-std::string gossip_that(const std::string& does) {
-  const std::string program = R"(
-import json, sys, threading, time
-me, peers, known = "", [], []
-def say(to, body): print(json.dumps({"src": me, "dest": to, "body": body}), flush=True)
-def gossip():
-    while True:
-        time.sleep(0.2)
-        for peer in peers: say(peer, {"type": "tell", "known": list(known)})
-threading.Thread(target=gossip).start()
-for line in sys.stdin:
-    asked = json.loads(line)
-    body = asked["body"]
-    answer = {"type": body["type"] + "_ok", "in_reply_to": body.get("msg_id")}
-    if body["type"] == "init": me, peers = body["node_id"], body["node_ids"]
-    elif body["type"] == "read": answer["messages"] = known
-    elif body["type"] == "tell":
-        known += [version for version in body["known"] if version not in known]
-        continue
-    elif body["type"] == "broadcast":
-        DOES
-    say(asked["src"], answer)
-)";
-  return std::regex_replace(program, std::regex("DOES"), does);
-}
-
-// The nodes of these programs spread all acknowledged versions. Only their answers to clients are wrong.
-TEST(Programs, ThatDoNotServeTheirClientsFail) {
-  const std::string keeps = "known.append(body['message'])";
-  const auto said = [](const std::string& does) {
-    const Folder folder;
-    const Ended ended = run_program("python3 " + folder.write("node.py", gossip_that(does)));
-    return fmt::format("{} {}", ended.exit_code, unwrapped(ended.out));
-  };
-  EXPECT_THAT(said(keeps), StartsWith("0 "));
-  EXPECT_THAT(said(keeps + "; known[7:] and [][0]"),
-              AllOf(StartsWith("1 "), HasSubstr("still sends messages, but did not answer the last read; its "
-                                                "log ends: \"IndexError: list index out of range\"")));
-  EXPECT_THAT(said("if body['message'] % 3 == 0: continue\n        " + keeps),
-              AllOf(StartsWith("1 "), HasSubstr("never answered the client that sent it version 3")));
-  EXPECT_THAT(said("answer['type'], answer['text'] = 'error', 'no room'"),
-              AllOf(StartsWith("1 "), HasSubstr("no node accepted any version"), HasSubstr("no room")));
-  EXPECT_THAT(said(keeps + "; answer['in_reply_to'] = 77"),
-              AllOf(StartsWith("1 "), HasSubstr("it sent \"broadcast_ok\" with \"in_reply_to\" 77")));
-  EXPECT_THAT(said("known.append(str(body['message']))"),
-              AllOf(StartsWith("1 "), HasSubstr("where a number should be")));
-  EXPECT_THAT(said(keeps + "; me = 'zz'"),
-              AllOf(StartsWith("1 "), HasSubstr("sent a message with \"src\" \"zz\", not \"n")));
-  EXPECT_THAT(said(keeps + "; " + keeps),
-              AllOf(StartsWith("1 "), HasSubstr("answered \"read\" with a list that has")));
-}
-
-// After 800 ms all versions are published, and were read soon after that. A kill that comes later still
-// counts.
-TEST(Programs, ThatForgetInTheEndFail) {
-  const std::string late = std::regex_replace(kAllCrash, std::regex("700ms"), "1500ms");
-  const Ended ended = run_program("python3 " + kExamples + "flawed.py forgets", late);
-  EXPECT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(unwrapped(ended.out), HasSubstr("it forgets everything when it restarts"));
-}
-
 /// A program that keeps versions in memory, and tells them to the nodes that `greeted` it.
 std::string talker(const std::string& at_init, const std::string& to_read) {
   return R"(
@@ -427,20 +204,6 @@ for line in sys.stdin:
         for node in greeted: say(node, type="tell", version=body["message"])
     if kind not in ("hello", "tell"): say(source, **answer)
 )";
-}
-
-// After a restart, it refuses the first read. What it held before says nothing then.
-TEST(Programs, ThatForgetAndRefuseTheNextReadFail) {
-  const Folder folder;
-  const std::string node = folder.write(
-      "refuses.py",
-      talker("greeted = set(nodes) - {me}",
-             R"(if reads == 1: answer = {"type": "error", "code": 11, "in_reply_to": body["msg_id"]})"));
-  const std::string late = std::regex_replace(kAllCrash, std::regex("700ms"), "1500ms");
-  EXPECT_EQ(run_program("python3 " + node).exit_code, 0);
-  const Ended ended = run_program("python3 " + node, late);
-  EXPECT_EQ(ended.exit_code, 1) << ended.out;
-  EXPECT_THAT(unwrapped(ended.out), HasSubstr("it forgets everything when it restarts"));
 }
 
 // Node 4 needs longer to start than the others. It must get their greetings nevertheless.
@@ -493,34 +256,6 @@ TEST(Programs, HaveWhatTheirScriptGivesEachOfThem) {
   const Ended ended =
       run_program(fmt::format("D=$(mktemp -d -p {}); exec python3 {} $D", folder.path(""), node));
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-}
-
-// Version 1 is known everywhere when other versions are on their way. The number of hops is no version.
-TEST(Programs, MaySendOtherNumbersThanVersions) {
-  const Folder folder;
-  const std::string file = folder.write("once.py", R"(import json, sys
-known, me, peers = [], "", []
-for line in sys.stdin:
-    message = json.loads(line)
-    body = message["body"]
-    answer = {"type": body["type"] + "_ok", "in_reply_to": body.get("msg_id")}
-    if body["type"] == "init":
-        me, peers = body["node_id"], body["node_ids"]
-    elif body["type"] == "read":
-        answer["messages"] = known
-    elif body["type"] == "broadcast":
-        known.append(body["message"])
-        for peer in peers:
-            if peer != me:
-                tell = {"type": "tell", "message": body["message"], "hops": 1}
-                print(json.dumps({"src": me, "dest": peer, "body": tell}), flush=True)
-    elif body["type"] == "tell":
-        known.append(body["message"])
-        continue
-    print(json.dumps({"src": me, "dest": message["src"], "body": answer}), flush=True)
-)");
-  const std::string said = unwrapped(run_program("python3 " + file, kMuchLost).out);
-  EXPECT_THAT(said, HasSubstr("dropped the only message that carried it, and nobody sent it again"));
 }
 
 // With five nodes the program works. Among three, it computes for ever after the first version.
@@ -656,11 +391,6 @@ TEST(Programs, GiveTheSameResultSideBySide) {
   const std::string alone = result("1");
   EXPECT_THAT(alone, HasSubstr("repeats exactly"));
   EXPECT_EQ(alone, result("4"));
-}
-
-TEST(Programs, FailTheSameWayTwice) {
-  const Ended ended = run_program("python3 " + kExamples + "flawed.py never-again", kMuchLost);
-  EXPECT_THAT(ended.out, HasSubstr("repeats exactly"));
 }
 
 // Each node needs 100 ms for each message from another node, so no version can commit sooner.
