@@ -20,7 +20,7 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(broadcast), ROW(g_set), ROW(g_counter)};
+  static const std::vector<Kind> table = {ROW(broadcast), ROW(g_set), ROW(g_counter), ROW(pn_counter)};
 #undef ROW
   return table;
 }
