@@ -18,6 +18,7 @@ namespace {
 std::string printed_by(const std::string& command) {
   FILE* output =
       popen((command + " 2>&1 || echo failed").c_str(), "r");  // NOLINT(bugprone-command-processor)
+  if (output == nullptr) return "failed";
   std::string text;
   for (std::array<char, 4096> bytes; std::fgets(bytes.data(), bytes.size(), output) != nullptr;)
     text += bytes.data();

@@ -136,7 +136,6 @@ print('done'))")));
 }
 
 TEST(VirtualTime, RunsOtherLanguages) {
-  ASSERT_EQ(std::system("command -v node >/dev/null"), 0) << "there is no node here; tools/setup installs it";
   expect_at(kHour, written_by("node -e 'setTimeout(() => console.log(1), 3600 * 1000)'"));
   expect_at(kHour, written_by("ruby -e 'Thread.new { sleep 3600 }.join; puts 1'"));
 }

@@ -74,6 +74,12 @@ timespec soon(clockid_t clock) {
     show("  waited", now() - begin >= kShort.tv_nsec / 2 ? 1 : 0); \
   }
 
+/// The result of a call that must work.
+int made(int descriptor) {
+  if (descriptor < 0) std::abort();
+  return descriptor;
+}
+
 void nap() { nanosleep(&kShort, nullptr); }
 
 std::atomic<int> handled = 0;
@@ -277,7 +283,7 @@ void files() {
   SHOW(pipe2(ends.data(), O_CLOEXEC));
   SHOW(ends[1] - ends[0]);
   SHOW(fcntl(ends[0], F_GETFD));
-  const int copy = fcntl(ends[1], F_DUPFD, 100);
+  const int copy = made(fcntl(ends[1], F_DUPFD, 100));
   SHOW(copy);
   SHOW(fcntl(copy, F_GETFD));
   SHOW(dup2(copy, 101));
@@ -345,11 +351,11 @@ void sockets() {
   sockaddr_un address = {AF_UNIX, {}};
   std::snprintf(address.sun_path, sizeof address.sun_path, "%s/socket", std::getenv("NODE_DIR"));
   const auto* name = reinterpret_cast<const sockaddr*>(&address);
-  const int listener = socket(AF_UNIX, SOCK_STREAM, 0);
+  const int listener = made(socket(AF_UNIX, SOCK_STREAM, 0));
   SHOW(bind(listener, name, sizeof address) + listen(listener, 1));
   std::jthread client([&] {
     nap();
-    const int own = socket(AF_UNIX, SOCK_STREAM, 0);
+    const int own = made(socket(AF_UNIX, SOCK_STREAM, 0));
     if (connect(own, name, sizeof address) == 0) nap();
     close(own);
   });
@@ -378,8 +384,8 @@ void processes() {
   SHOW(kill(child, SIGTERM) + poll(&end, 1, -1));
   SHOW(waitpid(child, &status, 0) == child && WTERMSIG(status) == SIGTERM);
   handle(SIGCHLD, SA_RESTART);
-  WAITS(std::system("sleep 0.02; (sleep 0.02; echo piped) | cat; exit 3") >>
-        8);  // NOLINT(bugprone-command-processor)
+  const char* const script = "sleep 0.02; (sleep 0.02; echo piped) | cat; exit 3";
+  WAITS(std::system(script) >> 8);  // NOLINT(bugprone-command-processor)
 }
 
 }  // namespace
