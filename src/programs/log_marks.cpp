@@ -8,21 +8,27 @@
 
 namespace hearsay::programs {
 
-void LogMarks::mark(NodeId node, Tick now) {
+void LogMarks::mark(NodeId node, Tick now, bool only_read) {
   struct stat status = {};
   if (stat(processes_.log(node).c_str(), &status) != 0) return;
   std::vector<Mark>& marks = marks_[node];
-  if (status.st_size != (marks.empty() ? 0 : marks.back().size)) marks.push_back({now, status.st_size});
+  if (status.st_size != (marks.empty() ? 0 : marks.back().size))
+    marks.push_back({now, status.st_size, only_read});
 }
 
 std::string LogMarks::line(NodeId node, Tick from, Tick to) const {
-  constexpr std::int64_t kMostRead = std::int64_t{1} << 16;
   const std::vector<Mark>& marks = marks_[node];
-  const auto size_before = [&](auto mark) { return mark == marks.begin() ? 0 : std::prev(mark)->size; };
-  const std::int64_t end = size_before(std::ranges::upper_bound(marks, to, {}, &Mark::at));
-  std::int64_t place =
-      std::max(size_before(std::ranges::lower_bound(marks, from, {}, &Mark::at)), end - kMostRead);
-  if (place >= end) return "";
+  const auto first = std::ranges::lower_bound(marks, from, {}, &Mark::at);
+  const auto end = std::ranges::upper_bound(marks, to, {}, &Mark::at);
+  if (first >= end) return "";
+  auto last = std::prev(end);
+  while (last != first && last->only_read) --last;
+  return last_line(node, last == marks.begin() ? 0 : std::prev(last)->size, last->size);
+}
+
+std::string LogMarks::last_line(NodeId node, std::int64_t begin, std::int64_t end) const {
+  constexpr std::int64_t kMostRead = std::int64_t{1} << 16;
+  std::int64_t place = std::max(begin, end - kMostRead);
   std::ifstream file(processes_.log(node));
   file.seekg(place);
   std::string last;

@@ -18,18 +18,21 @@ class LogMarks {
   /// `processes` must outlive it.
   explicit LogMarks(const Processes& processes) : processes_(processes), marks_(processes.count()) {}
 
-  /// Call this when the node has worked.
-  void mark(NodeId node, Tick now);
+  /// Call this when the node has worked. `only_read`: it got nothing but reads for that.
+  void mark(NodeId node, Tick now, bool only_read);
 
   /// The last line that the node logged from `from` to `to`, unless it is indented as in a stack trace. Empty
-  /// if there is none.
+  /// if there is none. What it logged about reads counts only if it logged nothing else.
   std::string line(NodeId node, Tick from, Tick to) const;
 
  private:
   struct Mark {
     Tick at;
     std::int64_t size;
+    bool only_read;
   };
+
+  std::string last_line(NodeId node, std::int64_t begin, std::int64_t end) const;
 
   const Processes& processes_;
   std::vector<std::vector<Mark>> marks_;  // by node; only where the size changed

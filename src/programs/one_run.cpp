@@ -92,9 +92,9 @@ class OneRun {
     flow_until(patience, [this] { return starting().empty(); });
     if (const std::vector<NodeId> silent = starting();
         !silent.empty() && !interrupted_ && !world_.found().cut_short)
-      throw CannotRun(fmt::format("node {} did not answer \"init\" within {}{}{}", silent[0],
-                                  format_duration(scenario_.programs.start_within), world_.stray(silent[0]),
-                                  processes_.last_words(silent[0])));
+      throw CannotRun(fmt::format("node {} did not answer \"{}\" within {}{}{}", silent[0],
+                                  world_.owed(silent[0]), format_duration(scenario_.programs.start_within),
+                                  world_.stray(silent[0]), processes_.last_words(silent[0])));
     world_.begin();
   }
 
@@ -189,9 +189,9 @@ class OneRun {
     flow_until(patience, [&] { return late().empty(); });
     if (!goes_on()) return;
     for (const NodeId node : late())
-      note(
-          fmt::format("node {} did not answer \"init\" after a restart{}", node, processes_.last_words(node)),
-          workload::kNoRestart, node);
+      note(fmt::format("node {} did not answer \"{}\" after a restart{}", node, world_.owed(node),
+                       processes_.last_words(node)),
+           workload::kNoRestart, node);
   }
 
   /// A node that gives no answer, or an error, is asked again.

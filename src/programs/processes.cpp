@@ -82,7 +82,7 @@ void Processes::resume(NodeId node) {
 }
 
 void Processes::send(NodeId node, std::string_view line) {
-  all_[node].has_input = true;
+  ++all_[node].lines;
   if (!is_down(node)) all_[node].program->standard().give(std::string(line) + '\n');
 }
 
@@ -136,9 +136,8 @@ void Processes::run(const Heard& heard, const Ended& ended, const Worked& worked
 void Processes::run_node(NodeId node, const Heard& heard, const Ended& ended, const Worked& worked) {
   host::Node& program = *all_[node].program;
   const bool hangs = !let_work(node);
-  const bool by_itself = is_virtual_ && !std::exchange(all_[node].has_input, false);
   std::optional<std::string> line = program.standard().take_line();
-  if (worked && (is_virtual_ || line)) worked(node, by_itself);
+  if (worked && (is_virtual_ || line)) worked(node, std::exchange(all_[node].lines, 0));
   for (; line; line = program.standard().take_line()) heard(node, *std::move(line));
   if (!program.runs()) return;  // `heard` has killed it
   const std::string how = hangs ? std::string(kHangs) : program.ending();

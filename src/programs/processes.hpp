@@ -66,8 +66,8 @@ class Processes {
 
   using Heard = std::function<void(NodeId node, std::string line)>;
   using Ended = std::function<void(NodeId node, const std::string& how)>;
-  /// `by_itself`: in virtual time, the node got no line since it last worked.
-  using Worked = std::function<void(NodeId node, bool by_itself)>;
+  /// `lines`: how many the node got since it last worked. With none, it woke by itself.
+  using Worked = std::function<void(NodeId node, std::size_t lines)>;
   /// Lets time pass until a node has something to do, but at most for `most`. In real time it may return
   /// earlier.
   void wait(Duration most);
@@ -93,7 +93,7 @@ class Processes {
     std::unique_ptr<host::Node> program;
     std::string folder;
     std::string log;
-    bool has_input = false;  // since it last worked
+    std::size_t lines = 0;  // that it got since it last worked
     State state = State::down;
     Tick starts = kNever;  // in virtual time, until it has started
   };

@@ -49,7 +49,8 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
       service_links_(scenario, services_),
       log_marks_(processes_),
       mistakes_(scenario.cluster.nodes),
-      spoke_(scenario.cluster.nodes) {}
+      spoke_(scenario.cluster.nodes),
+      reads_(scenario.cluster.nodes) {}
 
 /// Nodes that start together would tick together, and every seed would show the same phase of their timers.
 void ProgramWorld::start_all() {
@@ -102,7 +103,7 @@ void ProgramWorld::let_nodes_work() {
                          });
   processes_.run([this](NodeId node, std::string line) { hear(node, std::move(line)); },
                  [this](NodeId node, const std::string& how) { crashed(node, how); },
-                 [this](NodeId node, bool by_itself) { worked(node, by_itself); });
+                 [this](NodeId node, std::size_t lines) { worked(node, lines); });
   while (const std::optional<NodeId> node = busy_kills_.due()) kill(*node, false);
 }
 
@@ -110,10 +111,11 @@ void ProgramWorld::give(const std::string& from, NodeId node, const workload::Js
   processes_.send(node, workload::line_of(from, workload::name_of(node), body, next_id_++));
 }
 
-void ProgramWorld::worked(NodeId node, bool by_itself) {
+void ProgramWorld::worked(NodeId node, std::size_t lines) {
   ++found_.work;
-  log_marks_.mark(node, has_begun_ ? now() : -1);
-  if (by_itself && has_begun_) workload_->stirred(node);
+  const bool only_read = std::exchange(reads_[node], 0) == lines && lines > 0;
+  log_marks_.mark(node, has_begun_ ? now() : -1, only_read);
+  if (lines == 0 && has_begun_) workload_->stirred(node);
 }
 
 void ProgramWorld::stop_watching_retries(Duration quiet) {
@@ -170,7 +172,8 @@ void ProgramWorld::crashed(NodeId node, const std::string& how) {
   const std::string log = processes_.last_words(node);
   if (transcript_ != nullptr && log.find("no new privileges") != std::string::npos)
     throw host::NotVirtual("it runs sudo");
-  if (!has_begun_) throw CannotRun(fmt::format("node {} {} before it answered \"init\"{}", node, how, log));
+  if (!has_begun_)
+    throw CannotRun(fmt::format("node {} {} before it answered \"{}\"{}", node, how, owed(node), log));
   found_.crashes.push_back(
       {.text = fmt::format("node {} {} at {}{}{}", node, how, workload::shown_time(now()),
                            workload_->before_crash(node), log),
@@ -191,6 +194,11 @@ void ProgramWorld::note_down(NodeId node) {
 }
 
 // ---- What the workload does.
+
+void ProgramWorld::ask(const workload::Request& request) {
+  if (request.what == workload::Request::What::read) ++reads_[request.node];
+  clients_.ask(request);
+}
 
 void ProgramWorld::publish(Version version) {
   const Tick due = now();

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "faults/node_control.hpp"
@@ -72,6 +73,9 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   /// Describes an answer of the node that fits no request, as the end of a sentence.
   std::string stray(NodeId node) const override { return clients_.stray(node); }
 
+  /// The request that a node which is starting has yet to answer.
+  std::string_view owed(NodeId node) const { return clients_.owed(node); }
+
   Processes& processes() { return processes_; }
   workload::Workload& workload() { return *workload_; }
   const measure::Ledger& ledger() const { return ledger_; }
@@ -86,14 +90,14 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   void let_nodes_work();
   void hear(NodeId node, std::string line);
   void hear_answer(NodeId node, const std::string& client, workload::Json body);
-  void worked(NodeId node, bool by_itself);
+  void worked(NodeId node, std::size_t lines);
   void give(const std::string& from, NodeId node, const workload::Json& body);
   void crashed(NodeId node, const std::string& how);
   void note_down(NodeId node);
 
   // What the workload may do.
   bool is_up(NodeId node) const override { return processes_.is_up(node); }
-  void ask(const workload::Request& request) override { clients_.ask(request); }
+  void ask(const workload::Request& request) override;
   void publish(Version version) override;
   void blame(NodeId node, const std::string& what, const measure::Flaw& flaw) override;
   std::string logged(NodeId node, Tick from, Tick to) const override;
@@ -133,6 +137,7 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   std::vector<workload::Message> early_;  // that nodes sent before time 0
   std::vector<std::uint32_t> mistakes_;   // how many each node made
   std::vector<bool> spoke_;
+  std::vector<std::size_t> reads_;  // that each node got since it last worked
   measure::Programs found_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "workload/flaws.hpp"
@@ -41,6 +42,13 @@ void Clients::send(const Open& open, Json body) {
 
 void Clients::introduce(NodeId node) {
   send({Open::Of::init, {Request::What::read, node, node}}, init(node, scenario_.cluster.nodes));
+}
+
+std::string_view Clients::owed(NodeId node) const {
+  const auto is_its_topology = [node](const auto& open) {
+    return open.second.of == Open::Of::topology && open.second.request.node == node;
+  };
+  return std::ranges::any_of(open_, is_its_topology) ? "topology" : "init";
 }
 
 void Clients::ask(const Request& request) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "workload/workload.hpp"
@@ -24,6 +25,9 @@ class Clients {
 
   /// Turns a started program into a node, as Maelstrom does: sends "init", then "topology".
   void introduce(NodeId node);
+
+  /// The request that a node which is starting has yet to answer: "init" or "topology".
+  std::string_view owed(NodeId node) const;
 
   void ask(const Request& request);
 

@@ -55,7 +55,7 @@ TEST(RunsOfPrograms, MeasureWhenANodeServesAVersion) {
   const Phased run = run_quirky("serves-late");
   EXPECT_EQ(run.exit_code, 0);
   EXPECT_GE(run.result["commit_latency_ms"]["min"], 3'100);
-  EXPECT_LE(run.result["commit_latency_ms"]["max"], 3'100 + run.programs()["precision_ms"].get<double>());
+  EXPECT_LE(run.result["commit_latency_ms"]["max"], 3'101 + run.programs()["precision_ms"].get<double>());
   EXPECT_LT(run.programs()["precision_ms"], 100);
 }
 

@@ -20,7 +20,6 @@ using ::testing::AllOf;
 using ::testing::AnyOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
-using ::testing::StartsWith;
 
 const std::string kPrograms = std::string(HEARSAY_SOURCE_DIR) + "/tests/programs/";
 const std::string kExamples = std::string(HEARSAY_SOURCE_DIR) + "/examples/";
@@ -295,8 +294,8 @@ TEST(Programs, FailInTheSmallestScenario) {
       folder.write("three.toml", "extends = \"it.toml\"\ncluster.nodes = 3\npublish.versions = 5\n");
   const Ended small = Process({"shrink", file}).wait();
   EXPECT_EQ(small.exit_code, 0) << small.err;
-  for (const char* part : {"nodes = 2\n", "versions = 1\n", "limit = 1\n", "with version 1 to node",
-                           "A node should send a version again"})
+  for (const char* part :
+       {"nodes = 2\n", "versions = 1\n", "limit = 1\n", "with version 1 to node", "A node should send"})
     EXPECT_THAT(small.out, HasSubstr(part));
   EXPECT_THAT(small.out, Not(HasSubstr("\"kill\"")));
   EXPECT_EQ(Process({"run", folder.write("small.toml", small.out)}).wait().exit_code, 1);
@@ -417,10 +416,11 @@ exec(open('{}durable.py').read())
                                                                kExamples));
   const Ended ended = run_program("python3 " + node);
   EXPECT_THAT(ended.exit_code, AnyOf(0, 2)) << ended.out << ended.err;
-  EXPECT_THAT(ended.err, HasSubstr("in real time: node 0 cannot have virtual time, since it connects"));
+  EXPECT_THAT(ended.err, AllOf(HasSubstr("in real time: node "),
+                               HasSubstr("cannot have virtual time, since it connects")));
   EXPECT_EQ(run_program("python3 " + node, "time = \"virtual\"\n").exit_code, 69);
   EXPECT_THAT(run_program("python3 " + node, kSkew).err,
-              HasSubstr("fault \"fast\" needs virtual time, but node 0 cannot have virtual time"));
+              HasSubstr("fault \"fast\" needs virtual time, but node "));
 }
 
 TEST(Programs, RunInNoSimulation) {

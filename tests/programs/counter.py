@@ -18,7 +18,7 @@ def send(to, body):
 def ask_for_sums():
     global last_id
     while True:
-        time.sleep(0.05)
+        time.sleep(0.5)
         with lock:
             for node in nodes:
                 last_id += 1
