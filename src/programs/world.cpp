@@ -211,7 +211,8 @@ void ProgramWorld::publish(Version version) {
 /// Notes only the first mistake of a node. Kills a node that makes thousands of them.
 void ProgramWorld::blame(NodeId node, const std::string& what, const measure::Flaw& flaw) {
   constexpr std::uint32_t kMost = 10'000;
-  if (++mistakes_[node] == kMost && is_up(node)) kill(node, false);
+  if (++mistakes_[node] == kMost && !has_begun_) throw CannotRun(fmt::format("node {} {}", node, what));
+  if (mistakes_[node] == kMost) kill(node, false);
   if (mistakes_[node] == 1)
     found_.crashes.push_back({.text = fmt::format("node {} {}", node, what),
                               .flaw = flaw,

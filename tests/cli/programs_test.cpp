@@ -149,7 +149,7 @@ TEST(Programs, AreTriedThoughTheyDieOfQuestions) {
   const std::string file = folder.path("it.toml");
   EXPECT_EQ(Process({"init", "--node", "python3 " + dies, file}).wait().exit_code, 0);
   EXPECT_THAT(text_of(file), HasSubstr("workload = \"g-counter\""));
-  const std::string floods = folder.write("floods.py", counter_that("while True: print('hello')"));
+  const std::string floods = folder.write("floods.py", counter_that("while True: print('hello' * 1000)"));
   EXPECT_EQ(Process({"init", "--node", "python3 " + floods, folder.path("two.toml")}).wait().exit_code, 0);
 }
 
