@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <compare>
 #include <cstdint>
 #include <cstdlib>
 #include <iterator>
@@ -32,6 +33,21 @@ bool is_window(const Event& event) {
 /// How much an event matters to the story.
 enum class Weight : std::uint8_t { essential, cause, context, none };
 
+/// What the events of a passage have in common.
+struct Likeness {
+  Event::Kind kind;
+  Weight weight;
+  std::string fate = {};  // of messages; empty: they arrive
+  Fate fault = kGoesOn;   // whose window opens or closes
+  bool tells = false;     // the version of the story
+  NodeId from = 0;
+  NodeId to = 0;
+  std::string type = {};
+  std::size_t period = 0;
+
+  friend auto operator<=>(const Likeness&, const Likeness&) = default;
+};
+
 /// Events that share a sentence.
 struct Passage {
   Weight weight;
@@ -57,6 +73,7 @@ class Story {
         written_ = std::min(written_, event.at);
         writer_ = event.to;
       }
+      writes_ += is_write(event) ? 1 : 0;
       is_told_ |= is_send(event) && event.to == node_ && tells(event);
     }
     if (written_ == kNever) written_ = 0;
@@ -122,8 +139,7 @@ class Story {
   /// Hearsay does not see versions in all messages. If it saw none on the way to the node, any message to it
   /// may have had the version.
   Weight weight_of(const Event& event, bool is_hit) const {
-    if (is_write(event))
-      return tells(event) ? Weight::essential : version_ == 0 ? Weight::cause : Weight::context;
+    if (is_write(event)) return tells(event) ? Weight::essential : Weight::cause;
     if (is_window(event)) return Weight::cause;
     if (!is_send(event)) return event.to == node_ || event.to == writer_ ? Weight::essential : Weight::cause;
     if (event.to == node_ && tells(event)) return Weight::essential;
@@ -135,32 +151,35 @@ class Story {
     return tells(event) || is_near ? Weight::context : Weight::none;
   }
 
+  /// Events of different periods never share a passage. Many writes share one. If `is_coarse`, so do all
+  /// essential messages of one fate, and the restarts of a node.
+  Likeness likeness_of(const Event& event, std::size_t period, bool is_coarse) const {
+    constexpr std::size_t kMostWrites = 5;
+    const std::string fate = is_send(event) ? mishap_of(event) : "";
+    Likeness like = {event.kind, weight_of(event, !fate.empty()), fate};
+    if (is_window(event)) like.fault = event.fate;
+    if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMostWrites)) return like;
+    like.tells = tells(event);
+    like.to = event.to;
+    if (is_coarse && like.weight == Weight::essential) return like;
+    like.from = event.from;
+    like.type = event.type;
+    like.period = period;
+    return like;
+  }
+
   /// A passage has the messages of one type and fate between two nodes, until one of the two goes down or
-  /// comes up. If `is_coarse`, all essential messages of one fate share a passage, and so do the restarts of
-  /// a node.
+  /// comes up.
   std::vector<Passage> passages(bool is_coarse) const {
-    using Likeness =
-        std::tuple<Event::Kind, Weight, NodeId, NodeId, std::string, std::string, bool, std::size_t>;
     std::map<Likeness, std::size_t> places;
     std::map<NodeId, std::size_t> changes;
     std::vector<Passage> all;
     for (const Event* event : in_order()) {
-      const bool sends = is_send(*event);
-      const std::string fate = sends               ? mishap_of(*event)
-                               : is_window(*event) ? std::to_string(event->fate)
-                                                   : "";
-      const Weight weight = weight_of(*event, !fate.empty());
-      Likeness like = {event->kind, weight, 0, event->to, fate, "", sends && tells(*event), 0};
-      if (!is_coarse || weight != Weight::essential) {
-        std::get<2>(like) = event->from;
-        std::get<5>(like) = event->type;
-        std::get<7>(like) = sends               ? changes[event->from] + changes[event->to]
-                            : is_window(*event) ? 0
-                                                : all.size();
-      }
+      const std::size_t period = is_send(*event) ? changes[event->from] + changes[event->to] : all.size();
+      const Likeness like = likeness_of(*event, period, is_coarse);
       if (event->kind == Event::Kind::down || event->kind == Event::Kind::up) ++changes[event->to];
-      const auto [place, is_new] = places.emplace(std::move(like), all.size());
-      if (is_new) all.push_back({weight, event, fate});
+      const auto [place, is_new] = places.emplace(like, all.size());
+      if (is_new) all.push_back({like.weight, event, like.fate});
       Passage& passage = all[place->second];
       passage.last = event->at;
       ++passage.times;
@@ -234,6 +253,10 @@ class Story {
       return fmt::format("{} {} to node {}: {}", who_sends(passage.senders), what_is_sent(passage), event.to,
                          passage.fate.empty() ? "it arrives" : passage.fate);
     const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
+    if (passage.times > 1 && !tells(event))
+      return kind.is_sum()   ? "a client adds a number"
+             : version_ == 0 ? "a client writes"
+                             : "a client writes another version";
     if (kind.is_sum())
       return fmt::format("a client adds {} at node {}", workload::value_of(kind, scenario_, event.version),
                          event.to);
@@ -270,6 +293,7 @@ class Story {
   NodeId node_;                 // kInitiator: about no node
   NodeId writer_ = kInitiator;  // got the version from a client
   Tick written_ = kNever;
+  std::size_t writes_ = 0;
   Tick end_ = kNever;                                    // of the story
   bool is_told_ = false;                                 // some message to the node had the version
   std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up

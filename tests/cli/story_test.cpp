@@ -70,6 +70,14 @@ TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
               HasSubstr("24 nodes send \"tell\" with version 1 to node 9: \"cut\" drops it, 24 times"));
 }
 
+TEST_F(StoryOfAFailure, LeavesRoomForMessagesAmongManyWrites) {
+  for (Version version = 2; version <= 100; ++version)
+    chronicle_.happened({.kind = measure::Event::Kind::learn, .version = version, .from = kInitiator});
+  send(1, 9, 0, 0, false);
+  EXPECT_THAT(story(), HasSubstr("a client writes another version, 99 times"));
+  EXPECT_THAT(story(), HasSubstr("node 9 sends"));
+}
+
 TEST_F(StoryOfAFailure, DoesNotNeedToSeeVersionsInMessages) {
   for (NodeId to = 1; to < 25; ++to) send(1, 0, to, 0, to == 9);
   EXPECT_THAT(story(), HasSubstr("node 0 sends \"tell\" to node 9: \"cut\" drops it"));
