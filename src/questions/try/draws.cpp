@@ -145,7 +145,7 @@ constexpr std::array kIngredients = {
                [](const Draw& draw, NodeId nodes, Duration) {
                  return fmt::format("state = \"keep\"\nmoment = \"{}\"\nnodes = {{ count = {} }}",
                                     draw.one_in(4, "exact") ? "exact" : "busy",
-                                    draw.number("nodes", 1, nodes));
+                                    draw.one_in(2, "one") ? 1 : draw.number("nodes", 1, nodes));
                },
                1},
 };
@@ -174,15 +174,15 @@ std::vector<std::string_view> other_ingredients(const Draw& draw, std::size_t co
 
 /// The main faults of the runs of a lap. The first run has none.
 constexpr std::array<std::array<std::string_view, 2>, kRoundsOfALap> kMainFaults = {{{},
-                                                                                     {"alone"},
                                                                                      {"split"},
+                                                                                     {"alone"},
                                                                                      {"copies", "late"},
                                                                                      {"one way"},
-                                                                                     {"clock"},
+                                                                                     {"delays"},
                                                                                      {"bridge"},
                                                                                      {"freeze"},
                                                                                      {"loss"},
-                                                                                     {"delays"},
+                                                                                     {"clock"},
                                                                                      {"alone", "disorder"}}};
 
 /// The ranges of a lap.
@@ -194,12 +194,14 @@ struct Width {
   std::uint64_t budget;
 };
 
+constexpr std::uint64_t kMostWrites = 1'000;
+
 /// The last one stays.
 constexpr std::array kWidths = {Width{24 * kSecond, 2 * kSecond, 60 * kSecond, 250, 25'000},
                                 Width{60 * kSecond, 5 * kSecond, 120 * kSecond, 500, 40'000},
-                                Width{120 * kSecond, 10 * kSecond, 180 * kSecond, 1'000, 60'000},
-                                Width{120 * kSecond, 30 * kSecond, 300 * kSecond, 1'000, 100'000},
-                                Width{120 * kSecond, 60 * kSecond, 300 * kSecond, 1'000, 200'000}};
+                                Width{120 * kSecond, 10 * kSecond, 180 * kSecond, kMostWrites, 60'000},
+                                Width{120 * kSecond, 30 * kSecond, 300 * kSecond, kMostWrites, 100'000},
+                                Width{120 * kSecond, 60 * kSecond, 300 * kSecond, kMostWrites, 200'000}};
 
 constexpr std::uint64_t kRounds = 1'000'000;  // of one seed
 
@@ -221,15 +223,17 @@ class Round {
 
   Attempt draw(const Subject& subject) {
     draw_cluster(subject.nodes);
-    draw_faults(subject.crash);
+    draw_faults();
     draw_clients();
+    if (subject.crash) draw_kills();
     attempt_.needs_virtual_time = true;
     return std::move(attempt_);
   }
 
  private:
   bool has_many_writes() const { return round_ % 3 == 2; }
-  bool has_many_nodes() const { return round_ % 15 == 13; }
+  bool has_many_nodes() const { return round_ % 15 == 7; }
+  bool has_burst() const { return round_ % 9 == 8; }  // many writes at once, to few nodes
   bool is_widest() const { return lap_ + 1 >= kWidths.size(); }
   const std::array<std::string_view, 2>& main_faults() const {
     return kMainFaults.at(round_ % kMainFaults.size());
@@ -243,6 +247,7 @@ class Round {
     const std::uint64_t most = least == 7 || is_widest() || draw_.one_in(4, "large") ? 9 : 5;
     attempt_.nodes =
         nodes.value_or(has_many_nodes() ? 25 : static_cast<NodeId>(draw_.number("nodes", least, most)));
+    if (has_burst() && !nodes && !is_widest()) attempt_.nodes = static_cast<NodeId>(least);
     attempt_.topology = draw_.one_of("topology", {"", "", "", "line", "tree2", "tree4", "total"});
     attempt_.latency =
         draw_.one_of("latency", {kFastLinks, kFastLinks, "1ms", "20ms", "1ms..100ms", "100ms"});
@@ -257,8 +262,9 @@ class Round {
                                                 : draw_.time("length", most / 2, most);
   }
 
-  void draw_faults(bool crash) {
-    const Duration at = draw_.any_time("at", has_many_writes() ? kSecond : width_.begin);
+  void draw_faults() {
+    const Duration at =
+        has_burst() ? 0 : draw_.any_time("at", has_many_writes() ? kSecond / 4 : width_.begin);
     const Duration length = draw_length();
     end_ = at + length;
     for (const std::string_view name : main_faults())
@@ -269,11 +275,17 @@ class Round {
       attempt_.faults.push_back(
           planned(name, draw_, own.time("at", kMillisecond, end_), own.any_time("for", length)));
     }
-    if (!crash || draw_.one_in(4, "no crash")) return;
-    for (std::uint64_t kill = draw_.number("kills", 1, 2); kill > 0; --kill) {
+  }
+
+  /// A kill begins just before a write, so that it falls between the answers that this write causes. After
+  /// the last write, no later one can repair the damage.
+  void draw_kills() {
+    for (std::uint64_t kill = draw_.one_of<std::uint64_t>("kills", {0, 1, 1, 2}); kill > 0; --kill) {
       const Draw own = draw_.of(fmt::format("kill {}", kill));
-      attempt_.faults.push_back(
-          planned("crash", own, own.time("at", at, end_), own.any_time("down", length)));
+      const std::uint64_t write =
+          own.one_in(3, "last") ? attempt_.versions : own.number("write", 1, attempt_.versions);
+      const Duration at = std::max<Duration>(attempt_.interval * static_cast<Duration>(write) - 1, 1);
+      attempt_.faults.push_back(planned("crash", own, at, own.any_time("down", draw_length())));
       if (kill > 1) attempt_.faults.back().name = "other crash";
     }
   }
@@ -289,6 +301,11 @@ class Round {
     scenario::Clients& clients = attempt_.clients;
     clients.timed = false;
     clients.count = attempt_.nodes * static_cast<std::uint32_t>(draw_.number("clients", 1, 4));
+    if (has_burst()) {
+      attempt_.versions = draw_.number("burst", kMostWrites / 2, kMostWrites);
+      attempt_.interval = 0;
+      clients.count = static_cast<std::uint32_t>(attempt_.versions);
+    }
     clients.reads = draw_.one_in(5, "no reads") ? 0 : std::min<std::uint64_t>(attempt_.versions, 100);
     const bool waits_long = main_faults()[0].empty() || (lap_ > 2 && draw_.one_in(5, "waits"));
     clients.quiet =

@@ -29,12 +29,13 @@ PlannedFault middle_node_paused() {
   return {"freeze", "pause", "a pause", middle, kSoon, kSecond};
 }
 
+/// All three fall among the writes.
 PlannedFault three_kills() {
   return {"crash",
           "kill",
-          "a kill",
-          always("state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }\nevery = \"400ms\"\nlimit = 3"),
-          200 * kMillisecond,
+          "a downtime",
+          always("state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }\nevery = \"300ms\"\nlimit = 3"),
+          100 * kMillisecond,
           200 * kMillisecond};
 }
 

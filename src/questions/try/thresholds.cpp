@@ -42,6 +42,7 @@ class Easing {
   Thresholds run() {
     progress_.say("finding out how much it takes");
     leave_out_faults();
+    begin_at_once();
     speed_up_links();
     take_fewer_nodes();
     for (std::size_t i = 0; i < now().faults.size(); ++i) shorten_fault(i);
@@ -109,6 +110,15 @@ class Easing {
       fails(milder);
     }
     if (now().faults.empty()) found_.lines.emplace_back("fails without any fault");
+  }
+
+  /// A fault that is open before the first write that it hits would seem to need more time than it does.
+  void begin_at_once() {
+    if (now().faults.size() != 1 || !now().faults[0].length || now().faults[0].kind == "kill") return;
+    Attempt sooner = now();
+    sooner.faults[0].at = 0;
+    sooner.interval = std::min(sooner.interval, kMillisecond);
+    fails(sooner);
   }
 
   void speed_up_links() {

@@ -26,9 +26,8 @@ namespace {
 
 using measure::Outcome;
 
-constexpr Duration kToEase = 6 * kSecond;
-constexpr Duration kToShrink = 5 * kSecond;
-constexpr std::uint64_t kWorkToWait = 80'000;      // steps: some seconds of a Python program
+constexpr Duration kToExamine = 14 * kSecond;  // at most half of it for the thresholds, the rest to shrink
+constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Python program
 constexpr std::uint64_t kWorkToWaitAgain = 8'000;  // once the program has failed
 
 /// In real time: how long a version may take. A program that gossips rarely needs longer under loss.
@@ -295,10 +294,12 @@ class ProgramTrial {
     failing.clients.quiet = failing.clients.quiet.value_or(kUsualQuiet);
     failing.clients.timed = failing.clients.timed && !blame.waited;  // else only the timed run may fail
     failing.clients.budget = 2 * failed_work_ + kWorkToWaitAgain;
-    Thresholds found = find_thresholds(runner_, subject_, failing, kToEase, listener_);
+    const auto begin = std::chrono::steady_clock::now();
+    Thresholds found = find_thresholds(runner_, subject_, failing, kToExamine / 2, listener_);
     blame.thresholds = std::move(found.lines);
     blame.beyond = beyond_maelstrom(found.mildest);
-    blame.smallest = shrink(runner_, scenario_of(found.mildest, subject_), listener_, kToShrink);
+    const Duration used = (std::chrono::steady_clock::now() - begin) / std::chrono::microseconds(1);
+    blame.smallest = shrink(runner_, scenario_of(found.mildest, subject_), listener_, kToExamine - used);
   }
 
   /// Tells each kind of warning once.
