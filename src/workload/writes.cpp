@@ -103,7 +103,8 @@ void Writes::ask(Request request, Read::By by) {
 
 void Writes::hear(const Answer& answer) {
   const auto closed = open_.extract(answer.request.number);
-  if (!closed) return;
+  if (!closed || (is_last_read_ && closed.mapped().writes))
+    return;  // the last reads may have come before that write
   const Open& open = closed.mapped();
   schedule_.close(answer.request.number);
   if (open.by == Read::By::client && !answer.is_error && answer.refusal.empty() &&

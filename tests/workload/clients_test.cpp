@@ -105,6 +105,15 @@ TEST(WorkloadClients, AskOnlyTheNodeAgainThatOwesItsLastRead) {
   EXPECT_EQ(cluster.asked[0].node, 1U);
 }
 
+TEST(WorkloadClients, DoNotJudgeAWriteThatIsAcknowledgedAfterTheLastReadBegan) {
+  Played cluster(played_scenario("broadcast", 1));
+  cluster.answers_after = 61 * kSecond;
+  cluster.serves = [](NodeId, const Played::Written&) { return false; };
+  const measure::Programs found = cluster.finish();
+  EXPECT_FALSE(found.fails());
+  EXPECT_EQ(found.unanswered, 1U);
+}
+
 TEST(WorkloadClients, FailANodeThatRefusesEveryLastRead) {
   Played cluster(played_scenario("broadcast", 3));
   cluster.alters = [](const Played::Asked& request, Json& answer) {
