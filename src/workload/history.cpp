@@ -81,6 +81,7 @@ void History::dropped(Slot slot, NodeId from, NodeId to, Fate by, Tick now) {
 void History::refused(Slot slot, NodeId from, NodeId to, Tick now) { ++miss(slot, from, to, now).refused; }
 
 bool History::hints_fit() const {
+  if (doubts_hints_) return false;
   for (Slot slot = 0; slot < versions(); ++slot)
     for (NodeId node = 0; node < nodes(); ++node)
       if (node != writes_[slot].node && trail(slot, node).told > trail(slot, node).seen) return false;

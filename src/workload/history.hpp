@@ -83,8 +83,11 @@ class History {
   void dropped(Slot slot, NodeId from, NodeId to, Fate by, Tick now);
   void refused(Slot slot, NodeId from, NodeId to, Tick now);
 
-  /// Whether the hints agree with the reads: some message seemed to tell a version, and every version that a
-  /// node served had come from a client or in such a message.
+  /// A message had other numbers beside values. So what seems to be a value may be such a number.
+  void doubt_hints() { doubts_hints_ = true; }
+
+  /// Whether nothing speaks against the hints, and they agree with the reads: some message seemed to tell a
+  /// version, and every version that a node served had come from a client or in such a message.
   bool hints_fit() const;
 
   NodeId nodes() const { return static_cast<NodeId>(lives_.size()); }
@@ -114,6 +117,7 @@ class History {
   std::vector<Write> writes_;
   std::vector<Trail> trails_;  // by version and node
   Slot acknowledged_ = 0;
+  bool doubts_hints_ = false;
 };
 
 }  // namespace hearsay::workload

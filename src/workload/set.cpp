@@ -27,9 +27,12 @@ class Set final : public Writes {
   std::vector<Slot> sent(NodeId from, const Json& body) override {
     history().sent(from, cluster().now());
     std::vector<Slot> told;
+    bool has_others = false;
     for (const std::string_view key : {context().kind.words.value, context().kind.words.result})
-      if (const auto found = body.find(key); found != body.end()) add_values(*found, from, told);
-    if (told.empty()) add_values(body, from, told);
+      if (const auto found = body.find(key); found != body.end())
+        has_others |= !add_values(*found, from, told);
+    if (told.empty()) has_others = !add_values(body, from, told);
+    if (has_others && !told.empty()) history().doubt_hints();
     std::ranges::sort(told);
     told.erase(std::unique(told.begin(), told.end()), told.end());
     share_messages_ |= told.size() > 1;
@@ -66,15 +69,20 @@ class Set final : public Writes {
     return static_cast<Slot>(number);
   }
 
-  /// Adds every number in `json` that is a value which the node may know, except the ids of messages.
-  void add_values(const Json& json, NodeId node, std::vector<Slot>& slots) const {
-    if (const std::optional<Slot> slot = slot_of(json); slot && history().may_know(*slot, node))
+  /// Adds every number in `json` that is a value which the node may know. Returns whether all numbers are,
+  /// except the ids of messages.
+  bool add_values(const Json& json, NodeId node, std::vector<Slot>& slots) const {
+    if (const std::optional<Slot> slot = slot_of(json); slot && history().may_know(*slot, node)) {
       slots.push_back(*slot);
+      return true;
+    }
+    bool are_values = !json.is_number();
     if (json.is_array())
-      for (const Json& item : json) add_values(item, node, slots);
+      for (const Json& item : json) are_values &= add_values(item, node, slots);
     if (json.is_object())
       for (const auto& [key, item] : json.get_ref<const Json::object_t&>())
-        if (key != "msg_id" && key != "in_reply_to") add_values(item, node, slots);
+        if (key != "msg_id" && key != "in_reply_to") are_values &= add_values(item, node, slots);
+    return are_values;
   }
 
   /// Go writes an empty list as null.

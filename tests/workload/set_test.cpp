@@ -123,6 +123,14 @@ TEST(Sets, NameNoCauseInMessagesThatTheyCannotRead) {
   EXPECT_THAT(finding.text, HasSubstr("messages to node 1 were lost until 20ms"));
 }
 
+TEST(Sets, TakeNoSequenceNumberForAValue) {
+  OneLacks run;
+  run.cluster.send(0, 1, {{"first", 0}, {"next", 1}});
+  const measure::Finding finding = run.finding();
+  EXPECT_EQ(finding.flaw.kind, "not-reached");
+  EXPECT_THAT(finding.text, HasSubstr("no message to node 1 was lost"));
+}
+
 // Other nodes serve each version 100 ms after its write. The last read that misses it comes just before that.
 TEST(Sets, HaveTheFiguresOfMaelstrom) {
   Played cluster(played_scenario("broadcast", 500));
