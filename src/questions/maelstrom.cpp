@@ -44,6 +44,7 @@ count = {clients}
 reads = {reads}
 quiet = "10s"
 timed = false
+budget = {budget}
 )";
 
 constexpr const char* kMaelstromPartition = R"(
@@ -71,6 +72,12 @@ std::string latency_in_toml(const MaelstromTest& test) {
 /// the adds.
 double share_of_writes(const workload::Kind& kind) {
   return kind.deltas && kind.deltas->least >= 0 ? 1. / 3 : 1. / 2;
+}
+
+/// Work takes no virtual time, so nodes that send ever more would never reach the end of the test. The budget
+/// is about what a machine does in real time, and enough for 25 nodes that all tell each value to all.
+std::int64_t work_allowed(const MaelstromTest& test) {
+  return std::llround(20'000 * (test.seconds + 10) + 1'000 * test.rate * test.seconds);
 }
 
 std::string pair_in_toml(std::span<const NodeId> one, std::span<const NodeId> other) {
@@ -140,7 +147,8 @@ std::string scenario_of(const MaelstromTest& test) {
                   fmt::arg("topology", test.topology == "tree" ? "tree2" : test.topology),
                   fmt::arg("latency", latency_in_toml(test)), fmt::arg("writes", writes),
                   fmt::arg("interval", format_duration(whole_milliseconds(test.seconds) / writes)),
-                  fmt::arg("clients", test.clients), fmt::arg("reads", std::llround(operations) - writes));
+                  fmt::arg("budget", work_allowed(test)), fmt::arg("clients", test.clients),
+                  fmt::arg("reads", std::llround(operations) - writes));
   int number = 0;
   for (const Partition& partition : partitions_of(test))
     toml += fmt::format(kMaelstromPartition, partition.shape, ++number, partition.between,

@@ -143,6 +143,17 @@ void print_marked(std::string_view sign, const std::string& text) {
 /// Prints the result of one test, and returns its exit code.
 int conclude_test(const questions::MaelstromTest& test, const measure::Outcome& outcome) {
   const measure::Programs& found = *outcome.programs;
+  if (found.cut_short && !found.fails()) {
+    print(
+        report::wrapped(
+            fmt::format("unknown: the nodes work more than Hearsay can follow, and had sent {} messages when "
+                        "it gave up. Do they answer answers? To go on, add --print-scenario, raise the "
+                        "budget in that scenario, and run it.",
+                        outcome.messages.sent + found.service_messages),
+            2, columns_of(1)) +
+        '\n');
+    return kInconclusive;
+  }
   print(table_of(test, found.maelstrom) + '\n');
   const std::vector<measure::Finding> objections = questions::objections(test, found);
   for (const measure::Finding& warning : found.warnings)
