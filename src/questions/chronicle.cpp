@@ -16,6 +16,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "report/characters.hpp"
 #include "report/table.hpp"
 #include "workload/kinds.hpp"
 
@@ -195,8 +196,14 @@ class Story {
   /// down in one instant, it acted first.
   std::vector<const Event*> in_order() const {
     std::vector<const Event*> order;
+    std::set<Fate> closes;
     for (const Event& event : events_)
-      if (event.at <= end_ && (event.kind != Event::Kind::learn || is_write(event))) order.push_back(&event);
+      if (event.kind == Event::Kind::close) closes.insert(event.fate);
+    for (const Event& event : events_) {
+      const bool is_always = event.kind == Event::Kind::open && event.at <= 0 && !closes.contains(event.fate);
+      if (event.at <= end_ && !is_always && (event.kind != Event::Kind::learn || is_write(event)))
+        order.push_back(&event);
+    }
     std::ranges::stable_sort(order, {}, [](const Event* event) {
       return std::tuple(event->at, event->kind == Event::Kind::down, is_send(*event));
     });
@@ -300,6 +307,21 @@ class Story {
 };
 
 }  // namespace
+
+std::vector<std::string> Chronicle::paragraph(std::string_view text) {
+  std::istringstream wrapped(report::wrapped(text, 0, kWidth));
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(wrapped, line);) {
+    while (report::width(line) > kWidth) {
+      std::size_t end = kWidth;
+      while (end > 1 && !starts_character(line[end])) --end;
+      lines.push_back(line.substr(0, end));
+      line.erase(0, end);
+    }
+    lines.push_back(line);
+  }
+  return lines;
+}
 
 void Chronicle::happened(const Event& event) {
   constexpr std::size_t kMost = 200'000;

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "measure/event.hpp"
@@ -23,6 +24,9 @@ class Chronicle final : public measure::EventSink {
   /// at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but never
   /// a dropped message that would have brought the version to the node.
   std::vector<std::string> story(const scenario::Scenario& scenario, const measure::Finding& flaw) const;
+
+  /// `text` in lines of at most kWidth columns. Splits a word that is longer, such as JSON from a log.
+  static std::vector<std::string> paragraph(std::string_view text);
 
  private:
   std::vector<measure::Event> events_;

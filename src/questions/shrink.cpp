@@ -4,14 +4,12 @@
 
 #include <algorithm>
 #include <cctype>
-#include <sstream>
 #include <string_view>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "questions/chronicle.hpp"
-#include "report/table.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "scenario/written.hpp"
@@ -268,8 +266,7 @@ class Shrinking {
     std::vector<std::string> story = chronicle.story(loaded(tree_), *flaw);
     std::string end = sentence_of(flaw->text);
     if (!flaw->flaw.should.empty()) end += ' ' + sentence_of(flaw->flaw.should);
-    std::istringstream lines(report::wrapped(end, 0, Chronicle::kWidth));
-    for (std::string line; std::getline(lines, line);) story.push_back(line);
+    for (std::string& line : Chronicle::paragraph(end)) story.push_back(std::move(line));
     if (is_over()) story.emplace_back("The time ran out. `hearsay shrink` may find a smaller run.");
     return Smallest{toml, std::move(story), runs_};
   }

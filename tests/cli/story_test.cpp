@@ -84,6 +84,12 @@ TEST_F(StoryOfAFailure, DoesNotNeedToSeeVersionsInMessages) {
   EXPECT_THAT(story(), Not(HasSubstr("node 8")));
 }
 
+TEST_F(StoryOfAFailure, SplitsALongLineOfALog) {
+  const std::string json(100, '{');
+  EXPECT_THAT(questions::Chronicle::paragraph("it logged " + json),
+              ::testing::ElementsAre("it logged", json.substr(0, 76), json.substr(76)));
+}
+
 // Nodes log the messages that they get. The fault drops all between nodes; without it, or with fewer nodes,
 // the logs would differ.
 TEST(LogsOfNodes, AreThoseOfTheRunAsItIs) {
