@@ -223,9 +223,17 @@ class Round {
 
   Attempt draw(const Subject& subject) {
     draw_cluster(subject.nodes);
-    draw_faults();
+    // A kill falls after an answer only if nodes are busy. So every third run has just kills and dense
+    // writes.
+    const bool has_only_kills = subject.crash && round_ % 3 == 1;
+    if (has_only_kills)
+      end_ = draw_.time("dense", 100 * kMillisecond, 500 * kMillisecond);
+    else
+      draw_faults();
     draw_clients();
-    if (subject.crash) draw_kills();
+    if (has_only_kills) draw_kills(1, end_);
+    if (subject.crash && !has_only_kills)
+      draw_kills(draw_.one_of<std::uint64_t>("kills", {0, 1, 1, 2}), draw_length());
     attempt_.needs_virtual_time = true;
     return std::move(attempt_);
   }
@@ -279,13 +287,13 @@ class Round {
 
   /// A kill begins just before a write, so that it falls between the answers that this write causes. After
   /// the last write, no later one can repair the damage.
-  void draw_kills() {
-    for (std::uint64_t kill = draw_.one_of<std::uint64_t>("kills", {0, 1, 1, 2}); kill > 0; --kill) {
+  void draw_kills(std::uint64_t kills, Duration most_down) {
+    for (std::uint64_t kill = kills; kill > 0; --kill) {
       const Draw own = draw_.of(fmt::format("kill {}", kill));
       const std::uint64_t write =
           own.one_in(3, "last") ? attempt_.versions : own.number("write", 1, attempt_.versions);
       const Duration at = std::max<Duration>(attempt_.interval * static_cast<Duration>(write) - 1, 1);
-      attempt_.faults.push_back(planned("crash", own, at, own.any_time("down", draw_length())));
+      attempt_.faults.push_back(planned("crash", own, at, own.any_time("down", most_down)));
       if (kill > 1) attempt_.faults.back().name = "other crash";
     }
   }
