@@ -60,12 +60,14 @@ std::string find_program(const std::string& name, const std::vector<std::string>
 }
 
 /// If the line starts a single program, that replaces the shell. `env` takes the variables before it, but
-/// would take a program with "=" in its name for one more.
+/// would take a program with "=" in its name for one more. If a name with a space is not found, its error
+/// misleads.
 std::string script_of(const std::string& line) {
   if (line.find_first_of(";&|<>()\n") != std::string::npos) return line;
   const std::optional<std::vector<std::string>> words = plain_words(line);
   const std::string first = words ? words->front() : line.substr(0, line.find(' '));
-  return (first.find('=') != std::string::npos && !is_assignment(line) ? "exec " : "exec env ") + line;
+  return (first.find_first_of("= ") != std::string::npos && !is_assignment(line) ? "exec " : "exec env ") +
+         line;
 }
 
 }  // namespace

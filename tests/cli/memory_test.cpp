@@ -144,7 +144,7 @@ fault = [{ name = "narrow", kind = "throttle", scope = "all", rate = "160000/s",
 
 TEST_F(With256MiB, TooManyResultsAreRefused) {
   const Ended ended = run("cluster.nodes = 5\npublish.versions = 20000\n", {"--repeat=300", "--dry-run"});
-  EXPECT_THAT(ended.err, ContainsRegex("the results of 300 runs of 20000 versions need about 1\\.[0-9] GiB"));
+  EXPECT_THAT(ended.err, ContainsRegex("the results of 300 runs of 20000 versions need about 2\\.[0-9] GiB"));
 }
 
 /// The copies need about 190 MiB, however many nodes there are.

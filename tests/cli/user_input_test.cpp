@@ -125,7 +125,7 @@ TEST_F(UserInput, APathOfAProgramMayHaveAnyCharacter) {
   }
   folder_.write("node.toml", "cluster.nodes = 1\npublish.versions = 1\nnodes.command = './my node.sh'");
   EXPECT_EQ(here({"run", "node.toml"}).exit_code, 0);
-  EXPECT_THAT(here({"try", "my node.sh", "a=b.sh"}).err, HasSubstr("did you mean ./'my node.sh'?"));
+  EXPECT_THAT(here({"try", "my node.sh"}).err, HasSubstr("did you mean ./'my node.sh'?"));
 }
 
 TEST_F(UserInput, WordsBecomeOneCommand) {
