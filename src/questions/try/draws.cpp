@@ -194,14 +194,14 @@ struct Width {
   std::uint64_t budget;
 };
 
-constexpr std::uint64_t kMostWrites = 1'000;
+constexpr std::uint64_t kMostDrawnWrites = 1'000;
 
 /// The last one stays.
 constexpr std::array kWidths = {Width{24 * kSecond, 2 * kSecond, 60 * kSecond, 250, 25'000},
                                 Width{60 * kSecond, 5 * kSecond, 120 * kSecond, 500, 40'000},
-                                Width{120 * kSecond, 10 * kSecond, 180 * kSecond, kMostWrites, 60'000},
-                                Width{120 * kSecond, 30 * kSecond, 300 * kSecond, kMostWrites, 100'000},
-                                Width{120 * kSecond, 60 * kSecond, 300 * kSecond, kMostWrites, 200'000}};
+                                Width{120 * kSecond, 10 * kSecond, 180 * kSecond, kMostDrawnWrites, 60'000},
+                                Width{120 * kSecond, 30 * kSecond, 300 * kSecond, kMostDrawnWrites, 100'000},
+                                Width{120 * kSecond, 60 * kSecond, 300 * kSecond, kMostDrawnWrites, 200'000}};
 
 constexpr std::uint64_t kRounds = 1'000'000;  // of one seed
 
@@ -302,7 +302,7 @@ class Round {
   void draw_clients() {
     attempt_.versions = has_many_writes()
                             ? draw_.number("writes", width_.writes / 2, width_.writes)
-                            : draw_.number("writes", 4 * std::min<NodeId>(attempt_.nodes, 5), 40);
+                            : draw_.number("writes", 4 * std::min<std::uint64_t>(attempt_.nodes, 5), 40);
     const Duration writing = end_ / 100 * static_cast<Duration>(draw_.number("writing", 60, 130));
     const Duration interval = writing / static_cast<Duration>(attempt_.versions);
     attempt_.interval = interval < kMillisecond ? interval : interval / kMillisecond * kMillisecond;
@@ -310,7 +310,7 @@ class Round {
     clients.timed = false;
     clients.count = attempt_.nodes * static_cast<std::uint32_t>(draw_.number("clients", 1, 4));
     if (has_burst()) {
-      attempt_.versions = draw_.number("burst", kMostWrites / 2, kMostWrites);
+      attempt_.versions = draw_.number("burst", kMostDrawnWrites / 2, kMostDrawnWrites);
       attempt_.interval = 0;
       clients.count = static_cast<std::uint32_t>(attempt_.versions);
     }
