@@ -63,6 +63,7 @@ std::optional<std::string> unknown_word(const CLI::App& app) {
   const Named named = with_unknown(app, app.get_name());
   const std::string& word = unknown.front();
   if (word.starts_with("-") && word != "-") return unknown_option(named, word);
+  if (named.command.get_prefix_command()) return std::nullopt;  // the word is the user's program
   const std::vector<std::string> commands = commands_of(named.command);
   if (commands.empty()) return fmt::format("{}: unexpected argument {}", named.name, quote(word));
   return fmt::format("{}: there is no command {}{}", named.name, quote(word),

@@ -27,8 +27,9 @@ constexpr Nanos kSpins = kNanosInSecond / 2;
 constexpr Nanos kNeverRests = 5 * kNanosInSecond;
 
 /// A program that reads a file until it changes, and does nothing else, makes calls without end. After this
-/// much computing in one instant we assume that. Some programs need seconds to start.
+/// much computing in one instant, or so many calls, we assume that. Some programs need seconds to start.
 constexpr Nanos kNeverEnds = 20 * kNanosInSecond;
+constexpr std::uint64_t kMostCalls = 1'000'000;
 
 constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
 constexpr std::size_t kMostInOneInstant = std::size_t{128} << 20;  // bytes of output
@@ -64,6 +65,7 @@ void Supervisor::mind_loops() {
   const std::uint64_t calls = machine_.calls - first_call_;
   if (calls % kSome == 0) mind_caller();
   if (calls % kMany != 0) return;
+  if (calls >= kMostCalls) throw NeverPauses();
   if (calls == kMany) computed_in_calls_ = computed();
   if (computed() - computed_in_calls_ > kNeverEnds) throw NeverPauses();
 }

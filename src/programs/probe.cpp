@@ -85,13 +85,13 @@ class Probe {
 /// Virtual time must not be what a program is refused for. So a program that does not start in it gets a
 /// second chance in real time, unless what it wrote shows its mistake.
 Found probe_in_any_time(const Unknown& program) {
-  bool started = true;
+  bool started = false;
   try {
     return Probe(program, true).find();
   } catch (const NoStart& no_start) {
     if (no_start.why.is_certain) throw;
-    started = false;
-  } catch (const host::NotVirtual&) {  // the first run says why
+  } catch (const host::NotVirtual&) {
+    started = true;  // the first run says why it needs real time
   }
   Found found = Probe(program, false).find();
   if (!started) time_modes().needs_real(program.command, "the program did not start in virtual time");

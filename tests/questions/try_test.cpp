@@ -183,6 +183,18 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
   for (const Scenario& scenario : started_) EXPECT_TRUE(scenario.name != "search" || scenario.clients.budget);
 }
 
+TEST_F(Try, GivesUpOnNodesThatNeverComeToRest) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    outcome.programs->cut_short = scenario.clients.budget.has_value();
+    outcome.versions.clear();
+    return outcome;
+  });
+  EXPECT_FALSE(trial.blame);
+  EXPECT_THAT(trial.untested, ElementsAre("calm"));
+  EXPECT_THAT(lines_, ElementsAre(HasSubstr("the nodes do not come to rest")));
+}
+
 TEST_F(Try, LeavesARungUntestedUntilTheSearchHitsWithItsFault) {
   const auto script = [](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);

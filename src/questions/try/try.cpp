@@ -26,8 +26,9 @@ namespace {
 
 using measure::Outcome;
 
-constexpr Duration kToExamine = 14 * kSecond;  // at most half of it for the thresholds, the rest to shrink
-constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Python program
+constexpr Duration kToExamine = 14 * kSecond;   // at most half of it for the thresholds, the rest to shrink
+constexpr std::uint64_t kWorkOfRung = 100'000;  // steps for each node, in a fixed scenario
+constexpr std::uint64_t kWorkToWait = 80'000;   // steps: some seconds of a Python program
 constexpr std::uint64_t kWorkToWaitAgain = 8'000;  // once the program has failed
 
 /// In real time: how long a version may take. A program that gossips rarely needs longer under loss.
@@ -53,7 +54,7 @@ class ProgramTrial {
 
   Trial run() {
     climb();
-    if (trial_.has_virtual_time && !trial_.blame) search();
+    if (trial_.has_virtual_time && !trial_.blame && !has_given_up_) search();
     if (trial_.has_virtual_time && trial_.blame && !runner_.interrupted()) examine(*trial_.blame);
     for (const Attempt& rung : undecided_) {
       const auto has_hit = [this](const PlannedFault& fault) { return survived_.contains(fault.kind); };
@@ -78,6 +79,8 @@ class ProgramTrial {
   /// Runs each rung once, but only the first one if the program fails even there.
   void climb() {
     std::vector<Attempt> rungs = ladder(subject_, plan_.seed);
+    const std::uint64_t budget = kWorkOfRung * rungs.front().nodes;
+    rungs.front().clients.budget = budget;
     runner::ProgressLine line(listener_);
     line.say("trying " + rungs.front().name);
     const auto begin = std::chrono::steady_clock::now();
@@ -86,6 +89,7 @@ class ProgramTrial {
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
     trial_.has_virtual_time = !calm.lag;
     calm_work_ = calm.programs.value().work;
+    if (calm.programs->cut_short && !calm.programs->fails()) return give_up(rungs.front(), calm);
     judge_rung(rungs.front(), calm);
     if (trial_.blame) return;
     if (const std::string waste = waste_in(rungs.front(), calm); !waste.empty())
@@ -94,6 +98,7 @@ class ProgramTrial {
     tell_time(took.count(), rungs.size());
     if (trial_.has_virtual_time && warned_.contains(workload::kSlow.kind)) quiet_ = 2 * kUsualDeadline;
     for (Attempt& rung : rungs) {
+      rung.clients.budget = budget + 10 * calm_work_;
       if (trial_.has_virtual_time) {
         rung.clients.quiet = quiet_;
         rung.clients.timed = rung.latency != kFastLinks;  // timing takes a second run
@@ -102,6 +107,16 @@ class ProgramTrial {
       }
     }
     climb_on(rungs, line);
+  }
+
+  /// Nodes that work without end even without faults would use up the budget of every run.
+  void give_up(const Attempt& calm, const Outcome& outcome) {
+    tell(TryLine::Kind::untested, calm.name,
+         fmt::format("not tested: the nodes do not come to rest, and sent {} messages in {} without faults; "
+                     "does a node answer each answer?",
+                     outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond)));
+    undecided_.push_back(calm);
+    has_given_up_ = true;
   }
 
   /// `calm`: the seconds that the first rung took. In virtual time it had two runs, and others go in
@@ -319,6 +334,7 @@ class ProgramTrial {
   Trial trial_;
   Duration quiet_ = kUsualQuiet;  // the longest that the program has needed
   std::string slowest_;           // the same in words, if a run of the search needed it
+  bool has_given_up_ = false;
   std::uint64_t calm_work_ = 0;
   std::uint64_t failed_work_ = 0;
   std::vector<Attempt> undecided_;  // rungs
