@@ -328,8 +328,8 @@ TEST_F(Check, AnInterruptedUpdateLeavesTheBaseline) {
   update();
   const std::string before = text_of(baseline_);
   Process process(
-      {"check", folder_.write("it.toml", endless()), "--baseline", baseline_, "--update", "--repeat", "5"});
-  process.wait_for("5 runs");
+      {"check", folder_.write("it.toml", endless()), "--baseline", baseline_, "--update", "--repeat", "50"});
+  process.wait_for("50 runs");
   process.signal(SIGINT);
   EXPECT_EQ(process.wait().exit_code, 130);
   EXPECT_EQ(text_of(baseline_), before);
