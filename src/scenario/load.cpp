@@ -91,7 +91,7 @@ fs::path simplified(const fs::path& path) {
 /// The file that `extends` names in `file`. If `file` is a link, this looks beside the file that the link
 /// leads to, and then beside the link.
 fs::path extended_by(const fs::path& file, const std::string& extends) {
-  const fs::path named = simplified(file.parent_path() / extends);
+  fs::path named = simplified(file.parent_path() / extends);
   std::error_code error;
   if (!fs::is_symlink(file, error)) return named;
   const fs::path real = simplified(identity(file).parent_path() / extends);

@@ -343,8 +343,8 @@ std::vector<PlannedFault> mixture(std::uint64_t seed, bool crash) {
 }
 
 std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round) {
-  constexpr std::uint64_t kSeeds = 9'000'000'000'000;  // so that the result fits a number of TOML
-  return seed % kSeeds * kRounds + round;
+  constexpr std::uint64_t kSeedsOfSearches = 9'000'000'000'000;  // so that the result fits a number of TOML
+  return seed % kSeedsOfSearches * kRounds + round;
 }
 
 Attempt drawn_attempt(const Subject& subject, std::uint64_t seed) { return Round(seed).draw(subject); }

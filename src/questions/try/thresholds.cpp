@@ -17,7 +17,7 @@ namespace hearsay::questions {
 namespace {
 
 /// Sets one quantity of an attempt.
-using Change = std::function<void(Attempt& attempt, std::int64_t value)>;
+using SetQuantity = std::function<void(Attempt& attempt, std::int64_t value)>;
 
 /// Between which values a quantity makes the program fail.
 struct Bounds {
@@ -80,7 +80,7 @@ class Easing {
   }
 
   /// Tries those of the ascending `values` that lie between the bounds, and moves the bounds.
-  void narrow(Bounds& bounds, std::vector<std::int64_t> values, const Change& change) {
+  void narrow(Bounds& bounds, std::vector<std::int64_t> values, const SetQuantity& change) {
     std::erase_if(values, [&](std::int64_t value) { return value >= bounds.fails; });
     std::vector<Attempt> milder(values.size(), now());
     for (std::size_t i = 0; i < values.size(); ++i) change(milder[i], values[i]);
@@ -93,7 +93,7 @@ class Easing {
 
   /// Tries `values`, and then bisects. All values are multiples of `unit`.
   Bounds find_bounds(std::int64_t failing, const std::vector<std::int64_t>& values, std::int64_t unit,
-                     const Change& change) {
+                     const SetQuantity& change) {
     Bounds bounds = {std::nullopt, failing};
     narrow(bounds, values, change);
     while (const auto middle = round_between(bounds.survives.value_or(bounds.fails), bounds.fails, unit)) {
