@@ -170,6 +170,7 @@ Kind burst() {
            .lasting = true,
            .ramps = {"probability", "p", "r", "1-h", "1-k"},
            .check = check_burst},
+      .target = Target::losses,
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Burst>(context);
       },

@@ -25,6 +25,7 @@ Kind corrupt() {
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},
+          .target = Target::datagrams,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Corrupt>(context);
           },

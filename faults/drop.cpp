@@ -75,6 +75,7 @@ Kind drop() {
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},
+          .target = Target::losses,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Drop>(context);
           },

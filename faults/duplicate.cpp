@@ -34,6 +34,7 @@ Kind duplicate() {
                     .lasting = true,
                     .ramps = {"probability"}},
           .takes = false,
+          .target = Target::datagrams,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Duplicate>(context);
           },

@@ -117,6 +117,14 @@ struct Longest {
   }
 };
 
+/// What a fault on messages hits if nodes are servers.
+enum class Target : std::uint8_t {
+  packets,      ///< datagrams, and all packets of TCP
+  losses,       ///< the same, but whole requests on connections of HTTP/1
+  connections,  ///< requests of HTTP/1, and other packets of TCP that carry bytes
+  datagrams,
+};
+
 /// A kind of fault: its parameters and its factory. Exactly one of `on_messages` and `on_nodes` is set.
 struct Kind {
   scenario::FaultKind known;
@@ -126,6 +134,7 @@ struct Kind {
   Longest (*longest_delay)(const scenario::Fault& rule) = nullptr;
   /// The keys that set this delay. Errors are placed at the first of them that is written.
   std::vector<std::string_view> delay_keys = {};
+  Target target = Target::packets;
   std::unique_ptr<MessageFault> (*on_messages)(const Context& context);
   std::unique_ptr<NodeFault> (*on_nodes)(const Context& context);
 };

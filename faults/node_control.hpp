@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
@@ -37,6 +38,10 @@ class NodeControl {
 
   /// Restarts a node that is down. Returns false if the node is up already.
   virtual bool restart(NodeId node) = 0;
+
+  /// From its next start on, the node runs this command; empty: the one that it began the run with. Nodes of
+  /// a model have no command.
+  virtual void set_command(NodeId, const std::string& /*command*/) {}
 
   /// Adds a pause to a node, or removes one. While it has any, its rounds and the messages that reach it
   /// wait.

@@ -134,6 +134,7 @@ Kind reorder() {
             return rule.has("delay") ? Longest::of(rule.get<DurationModel>("delay")) : Longest{};
           },
           .delay_keys = {"delay"},
+          .target = Target::datagrams,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             if (context.rule.has("behind")) return std::make_unique<ReorderBehind>(context);
             return std::make_unique<ReorderByTime>(context);

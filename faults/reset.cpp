@@ -29,6 +29,7 @@ Kind reset() {
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"}},
+          .target = Target::connections,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Reset>(context);
           },

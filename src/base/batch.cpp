@@ -23,6 +23,7 @@ void Batch::start(Content what, Version version, Round round, std::size_t sender
   delayed_ = 0;
   followed_ = 0;
   marked_ = false;
+  traffic_ = {};
   index_.clear();
   if (to_.size() >= size) return;
   from_.resize(size);
@@ -64,6 +65,7 @@ void Batch::copy(const Batch& of, std::span<const std::uint8_t> picked, std::uin
   copy_ = number;
   followed_ = of.followed_;
   bytes_ = of.bytes_;
+  traffic_ = of.traffic_;
   index_.resize(size_);
   std::size_t row = 0;
   for_each_nonzero(picked, [&](std::size_t i) {

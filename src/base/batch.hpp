@@ -24,6 +24,21 @@ inline constexpr Marks kUnanswered = 2;  ///< its response is dropped
 inline constexpr Marks kCut = 4;         ///< its connection is cut on the way
 inline constexpr Marks kHeldBack = 8;    ///< it waits until others have passed
 
+/// What a message of a server is. Faults can aim at it.
+struct Traffic {
+  enum class Unit : std::uint8_t {
+    message,      ///< of a model, or of a program that speaks Maelstrom
+    datagram,     ///< of UDP
+    packet,       ///< of TCP, unless its connection speaks HTTP/1
+    http_packet,  ///< of a connection that speaks HTTP/1
+    request,      ///< a whole request of HTTP/1; its packets are judged, too
+  };
+
+  Unit unit = Unit::message;
+  std::uint16_t from_port = 0;
+  std::uint16_t to_port = 0;
+};
+
 /// Messages with the same content that one or more nodes send in the same round, one row for each message.
 /// The rows are in order of time, unless several nodes send several messages each.
 class Batch {
@@ -40,6 +55,10 @@ class Batch {
   /// Sets the length of each message's body. By default, a message contains only its version number.
   void weigh(std::uint64_t bytes) { bytes_ = bytes; }
   std::uint64_t bytes() const { return bytes_; }
+
+  /// Says what the messages of a server are.
+  void carry(Traffic traffic) { traffic_ = traffic; }
+  const Traffic& traffic() const { return traffic_; }
 
   /// Adds to the number of messages that faults delayed.
   void count_delayed(std::uint64_t messages) { delayed_ += messages; }
@@ -113,6 +132,7 @@ class Batch {
   std::uint64_t bytes_ = 0;
   std::uint64_t delayed_ = 0;
   bool marked_ = false;
+  Traffic traffic_;
   std::vector<NodeId> from_;
   std::vector<Life> life_;
   std::vector<Tick> at_;

@@ -26,6 +26,7 @@ enum class ParameterType {
   nodes,           ///< a selector of nodes
   sides,           ///< two selectors, or several pairs of them
   choice,          ///< one of `choices`
+  command,         ///< one line for a shell
 };
 
 /// As Range::most: the range has no upper bound.

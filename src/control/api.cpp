@@ -31,8 +31,8 @@ const Parameter kTo = {"to", ParameterType::nodes, "*", "which receivers"};
 const Parameter kFor = {"for", ParameterType::duration, "never", "how long it is open"};
 
 std::string_view name_of(ParameterType type) {
-  constexpr std::string_view kNames[] = {"share", "duration", "duration_range", "count", "number",
-                                         "rate",  "factor",   "nodes",          "sides", "choice"};
+  constexpr std::string_view kNames[] = {"share",  "duration", "duration_range", "count",  "number", "rate",
+                                         "factor", "nodes",    "sides",          "choice", "command"};
   return kNames[static_cast<std::size_t>(type)];
 }
 

@@ -40,6 +40,7 @@ void merge(Evidence& into, const Evidence& next) {
   HEARSAY_CHECK(into.name == next.name, "merged runs are of one scenario");
   into.eligible += next.eligible;
   into.hit += next.hit;
+  into.units += next.units;
   into.opened |= next.opened;
   into.shared |= next.shared;
   into.expected_hits += next.expected_hits;
@@ -118,6 +119,14 @@ double share_holding(const VersionRecord& version) {
 std::optional<Lag> worst(const std::optional<Lag>& a, const std::optional<Lag>& b) {
   if (!a || !b) return a ? a : b;
   return Lag{std::max(a->p50, b->p50), std::max(a->p99, b->p99), std::max(a->max, b->max)};
+}
+
+HitUnits& HitUnits::operator+=(const HitUnits& other) {
+  datagrams += other.datagrams;
+  packets += other.packets;
+  requests += other.requests;
+  responses += other.responses;
+  return *this;
 }
 
 Messages& Messages::operator+=(const Messages& other) {

@@ -83,6 +83,16 @@ struct Messages {
   Messages& operator+=(const Messages& other);
 };
 
+/// What a fault hit, if nodes are servers.
+struct HitUnits {
+  std::uint64_t datagrams = 0;
+  std::uint64_t packets = 0;   ///< of TCP
+  std::uint64_t requests = 0;  ///< whole ones, of HTTP/1
+  std::uint64_t responses = 0;
+
+  HitUnits& operator+=(const HitUnits& other);
+};
+
 /// The proof that a fault hit.
 struct Evidence {
   std::string name;
@@ -101,6 +111,8 @@ struct Evidence {
   std::vector<Tick> times = {};  ///< the first kMostTimes instants at which it acted on nodes
   std::uint64_t instants = 0;    ///< at how many instants it acted
   static constexpr std::size_t kMostTimes = 1'000;
+
+  HitUnits units = {};
 
   /// The fault acted at this instant. Call this once for each instant.
   void add_time(Tick at) {

@@ -42,7 +42,7 @@ Tick settles_from(const Scenario& scenario) {
 bool same_rule(const Fault& a, const Fault& b) {
   const auto said = [](const Fault& fault) {
     return std::tie(fault.name, fault.kind, fault.from, fault.to, fault.window, fault.limit, fault.ramp,
-                    fault.parameters);
+                    fault.parameters, fault.protocol, fault.port);
   };
   return said(a) == said(b);
 }

@@ -54,8 +54,8 @@ struct Network {
 
 /// The value of one parameter of a fault or protocol; which alternative it holds follows from its
 /// ParameterType: share, number and factor → double, rate → double per second, duration → Duration,
-/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice →
-/// string.
+/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice and
+/// command → string.
 using Value =
     std::variant<double, Duration, DurationModel, std::uint64_t, Selector, std::vector<Sides>, std::string>;
 
@@ -86,6 +86,12 @@ struct Gossip : Parameters {
   std::string protocol = "push";
 };
 
+/// A [[nodes.group]]: nodes that run another command.
+struct CommandGroup {
+  Selector nodes;
+  std::string command;
+};
+
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct Programs {
   std::string command = {};                   ///< for a shell
@@ -95,8 +101,9 @@ struct Programs {
   std::string topology = "grid";
   std::string time = {};  ///< "virtual" or "real"; empty: virtual where that is possible
   std::string logs = {};  ///< the folder for what nodes write to standard error; empty: it is not kept
-  Duration start_within = 10 * kSecond;  ///< how long a node may take to answer "init"
-  Duration stop_within = 0;              ///< how long it may run on after its input has ended
+  Duration start_within = 10 * kSecond;   ///< how long a node may take to answer "init"
+  Duration stop_within = 0;               ///< how long it may run on after its input has ended
+  std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
 };
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].
@@ -169,6 +176,10 @@ struct Fault : Parameters {
   std::optional<Ramp> ramp = {};
   Location where;
   Table written = {};  ///< the table itself, as written, with the place of each of its keys
+
+  // Only for servers.
+  std::string protocol = {};  ///< "udp", "tcp" or "http"; empty: all that the fault can hit
+  std::uint16_t port = 0;     ///< at either end; 0: any
 
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 };

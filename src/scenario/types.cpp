@@ -215,6 +215,8 @@ ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
       return as_value<std::vector<Sides>>(sides(Selects::side, members));
     case ParameterType::choice:
       return as_value<std::string>(choice(parameter.choices));
+    case ParameterType::command:
+      return as_value<std::string>(plain_text("./my-node"));
   }
   HEARSAY_CHECK(false, "a parameter of an unknown type");
 }

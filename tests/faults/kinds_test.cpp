@@ -40,6 +40,8 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
       return scenario::Selector{};
     case ParameterType::sides:
       return std::vector<scenario::Sides>{{{.kind = scenario::Selector::Kind::initiator}, {}}};
+    case ParameterType::command:
+      return std::string("./next");
     case ParameterType::choice:
       return std::string(parameter.choices.at(0));
   }
