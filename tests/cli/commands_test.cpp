@@ -161,6 +161,19 @@ TEST(Init, WritesAScenarioThatRuns) {
   EXPECT_TRUE(passed(run)) << run.out << run.err;
 }
 
+TEST(Init, OverridesNothingOfAPreset) {
+  const Folder folder;
+  for (const std::string preset : {"serf-lan", "serf-wan", "consul"}) {
+    const std::string file = folder.path(preset + ".toml");
+    ASSERT_EQ(hearsay({"init", file, "--like", preset}).exit_code, 0);
+    EXPECT_THAT(text_of(file),
+                ::testing::ContainsRegex("\\[gossip]\nlike = \"" + preset + "\"\n(#[^\n]*\n)+\n\\[publish]"));
+    const Ended run = hearsay({"run", file, "--world", "sim"});
+    EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+  }
+  EXPECT_THAT(hearsay({"init", "-", "--like", "cassandra"}).err, HasSubstr("serf-lan"));
+}
+
 TEST(Init, WritesToStdoutWhatItWouldToAFile) {
   const Folder folder;
   hearsay({"init"}, {.folder = folder.path("")});

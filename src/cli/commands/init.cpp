@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -16,6 +17,7 @@
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/subject.hpp"
+#include "protocol/protocols.hpp"
 #include "questions/try/ladder.hpp"
 #include "runner/interrupt.hpp"
 
@@ -42,12 +44,7 @@ commit = "all"                 # or "alive": nodes that are down do not count
 # latency = "1ms..5ms"         # or "5ms", or
 #                              # {{ distribution = "lognormal", mean = "20ms" }}
 
-[gossip]                       # or only this: like = "consul", or "serf-lan"
-protocol = "push"
-fanout = 3                     # random nodes that a node tells in a round
-rounds = 5                     # rounds in which a node sends a version on
-interval = "100ms"
-
+{2}
 [publish]
 versions = 20
 interval = "100ms"
@@ -84,14 +81,37 @@ that = "lost <= 1"             # of the 20 versions
 that = "coverage >= 95%"       # nodes that have a version, on average
 )";
 
+constexpr std::string_view kOwnGossip =
+    R"([gossip]                       # for Serf or Consul, start from: init --like
+protocol = "push"
+fanout = 3                     # random nodes that a node tells in a round
+rounds = 5                     # rounds in which a node sends a version on
+interval = "100ms"
+)";
+
 constexpr const char* kFile = "scenario.toml";
 
-std::string text_for(const std::string& name) {
-  return fmt::format(kScenario, program_name(), printable(shell_file(name)));
+/// Shows the values of the preset only in comments, so that the scenario overrides none of them.
+std::string gossip_like(const std::string& name) {
+  std::string text = fmt::format(
+      "[gossip]\nlike = \"{}\"\n# The preset has these values. A key that you write overrides its value.\n",
+      name);
+  for (const auto& [key, value] : std::ranges::find(protocol::presets(), name, &Preset::name)->parameters) {
+    const bool is_number = value.find_first_not_of("0123456789") == std::string_view::npos;
+    text += fmt::format("# {0} = {2}{1}{2}\n", key, value, is_number ? "" : "\"");
+  }
+  return text;
+}
+
+/// `like` is the name of a preset, or empty.
+std::string text_for(const std::string& name, const std::string& like) {
+  return fmt::format(kScenario, program_name(), printable(shell_file(name)),
+                     like.empty() ? std::string(kOwnGossip) : gossip_like(like));
 }
 
 struct InitOptions {
   std::string name = kFile;
+  std::string like;
   std::string node;
   std::string rung = "loss";
   SubjectOptions subject;
@@ -109,7 +129,8 @@ std::string text_for_program(const InitOptions& options) {
 void init(const InitOptions& options) {
   const std::string& name = options.name;
   const auto text = [&] {
-    return options.node.empty() ? text_for(name == "-" ? kFile : name) : text_for_program(options);
+    return options.node.empty() ? text_for(name == "-" ? kFile : name, options.like)
+                                : text_for_program(options);
   };
   if (name == "-") return print(Verbatim{text()});
   const auto refuse = [&](const std::string& why) {
@@ -134,6 +155,15 @@ void add_init(CLI::App& app, int&) {
   CLI::Option* const node =
       command.add_option("--node", options->node, "Write a scenario that runs this program, as `try` does")
           ->type_name("COMMAND");
+  std::vector<std::string> presets;
+  for (const Preset& preset : protocol::presets()) presets.emplace_back(preset.name);
+  command
+      .add_option(
+          "--like", options->like,
+          fmt::format("Write a scenario with the model of this program: {}", fmt::join(presets, ", ")))
+      ->type_name("PRESET")
+      ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
+      ->excludes(node);
   const std::vector<std::string> rungs = questions::attempt_names();
   command
       .add_option("--with", options->rung,
