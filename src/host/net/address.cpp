@@ -1,0 +1,43 @@
+#include "host/net/address.hpp"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace hearsay::host::net {
+
+Address Address::v4(std::array<std::uint8_t, 4> bytes, std::uint16_t port) {
+  return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, bytes[0], bytes[1], bytes[2], bytes[3]}, port};
+}
+
+Address Address::of_machine(std::size_t machine, std::uint16_t port) {
+  return v4({127, 0, 1, static_cast<std::uint8_t>(machine + 1)}, port);
+}
+
+bool Address::is_v4() const { return std::equal(ip.begin(), ip.begin() + 12, localhost().ip.begin()); }
+
+bool Address::is_any() const { return ip == Address{}.ip || ip == v4({}).ip; }
+
+bool Address::is_loopback() const {
+  constexpr std::array<std::uint8_t, 16> kOfV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
+  return is_v4() ? ip[12] == 127 : ip == kOfV6;
+}
+
+std::optional<std::size_t> Address::machine() const {
+  if (ip != v4({127, 0, 1, ip[15]}).ip || ip[15] == 0 || ip[15] > kMostMachines) return {};
+  return ip[15] - 1U;
+}
+
+std::string Address::ip_text() const {
+  if (is_v4()) return fmt::format("{}.{}.{}.{}", ip[12], ip[13], ip[14], ip[15]);
+  std::array<char, INET6_ADDRSTRLEN> text = {};
+  inet_ntop(AF_INET6, ip.data(), text.data(), text.size());
+  return text.data();
+}
+
+std::string Address::text() const {
+  return is_v4() ? fmt::format("{}:{}", ip_text(), port) : fmt::format("[{}]:{}", ip_text(), port);
+}
+
+}  // namespace hearsay::host::net

@@ -1,0 +1,254 @@
+#include "host/net/stack.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <string_view>
+
+#include "host/net/connection.hpp"
+
+namespace hearsay::host::net {
+namespace {
+
+constexpr std::uint16_t kPortOfDns = 53;
+constexpr std::size_t kSegmentOfEthernet = 1'460;
+constexpr std::size_t kSegmentOfLoopback = 65'483;
+
+/// The name that a DNS query asks for. Empty if it asks for the name of an address.
+std::string name_in_query(std::string_view query) {
+  constexpr std::size_t kHeader = 12;
+  constexpr std::size_t kMostName = 255;
+  std::string name;
+  for (std::size_t at = kHeader; at < query.size() && query[at] > 0 && name.size() < kMostName;) {
+    const std::string_view label = query.substr(at + 1, static_cast<std::size_t>(query[at]));
+    name.append(name.empty() ? "" : ".").append(label);
+    at += 1 + label.size();
+  }
+  return name.ends_with(".arpa") ? "" : name;
+}
+
+std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}", port); }
+
+}  // namespace
+
+Stack::Stack(std::size_t machine, std::vector<std::string> names, bool loops_out)
+    : machine_(machine), names_(std::move(names)), loops_out_(loops_out) {}
+
+Stack::~Stack() = default;
+
+void Stack::run(Tick now) {
+  now_ = std::max(now_, now);
+  while (next() <= now_) {
+    const std::shared_ptr<Connection> connection = connections_.at(timers_.begin()->second);
+    connection->tcp.expire(now_);
+    settle(connection);
+  }
+}
+
+// ---- Sockets and ports.
+
+std::shared_ptr<Socket> Stack::open(Protocol protocol, bool is_v6, bool is_of_client) {
+  return sockets_ < kMostSockets ? std::make_shared<Socket>(*this, protocol, is_v6, is_of_client) : nullptr;
+}
+
+std::optional<Address> Stack::listener_at(std::uint16_t port) const {
+  for (const Address& usual : {Address::of_machine(machine_, port), Address::localhost(port)})
+    if (find(Protocol::tcp, usual, {}) != nullptr) return usual;
+  for (auto [each, end] = bound_.equal_range(port); each != end; ++each) {
+    Address address = each->second->local();
+    if (address.is_any()) address.ip.back() = 1;  // it takes only IPv6
+    if (each->second->is_listening()) return address;
+  }
+  return {};
+}
+
+std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
+  std::vector<std::uint16_t> ports;
+  for (const auto& [port, socket] : bound_) {
+    const bool serves = protocol == Protocol::tcp ? socket->is_listening() : socket->chose_port_;
+    if (socket->protocol() == protocol && serves && (ports.empty() || ports.back() != port))
+      ports.push_back(port);
+  }
+  return ports;
+}
+
+void Stack::note_outside(std::string what) {
+  if (outside_.size() < kMostOutside && !what.empty()) outside_.insert(std::move(what));
+}
+
+/// So a connection that localhost refused before was not meant for a server outside.
+void Stack::note_listener(std::uint16_t port) {
+  had_listener_.insert(port);
+  outside_.erase(on_localhost(port));
+}
+
+bool Stack::is_own(const Address& address) const {
+  return address.is_loopback() && address.machine().value_or(machine_) == machine_;
+}
+
+bool Stack::can_reach(const Address& to) {
+  if (is_own(to) || to.machine().value_or(kMostMachines) < names_.size()) return true;
+  note_outside(to.text());
+  return false;
+}
+
+Address Stack::source_for(const Address& to) const {
+  if (!to.is_v4()) return to.is_loopback() ? to.with_port(0) : Address{};
+  return to.is_loopback() && !to.machine() ? Address::localhost() : Address::of_machine(machine_);
+}
+
+std::uint16_t Stack::free_port() {
+  constexpr std::uint32_t kFirst = 32'768;
+  constexpr std::uint32_t kCount = 28'232;
+  static_assert(kCount > kMostSockets);
+  for (;;)
+    if (const auto port = static_cast<std::uint16_t>(kFirst + ports_given_++ % kCount);
+        !bound_.contains(port))
+      return port;
+}
+
+/// Unlike in Linux, a connection in TIME_WAIT never keeps a port busy.
+bool Stack::is_taken(const Socket& by, const Address& address) const {
+  const auto [first, end] = bound_.equal_range(address.port);
+  return std::any_of(first, end, [&](const auto& each) {
+    const Socket& other = *each.second;
+    const bool is_shared =
+        (by.options().reuses_port && other.options().reuses_port) ||
+        (by.options().reuses_address && other.options().reuses_address && !other.is_listening());
+    return &other != &by && other.protocol() == by.protocol() && !is_shared &&
+           (other.takes(address) || by.takes(other.local()));
+  });
+}
+
+/// The socket that names the addresses most exactly.
+Socket* Stack::find(Protocol protocol, const Address& to, const Address& from) const {
+  const auto rank = [](const Socket* socket) {
+    return std::pair(socket->peer_.has_value(), !socket->local().is_any());
+  };
+  Socket* best = nullptr;
+  for (auto [each, end] = bound_.equal_range(to.port); each != end; ++each) {
+    Socket* socket = each->second;
+    const bool is_open =
+        protocol == Protocol::tcp ? socket->is_listening() : socket->peer_.value_or(from) == from;
+    if (socket->protocol() == protocol && is_open && socket->takes(to) &&
+        (best == nullptr || rank(socket) > rank(best)))
+      best = socket;
+  }
+  return best;
+}
+
+// ---- Connections.
+
+std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_client) {
+  const Packet blank = {
+      .protocol = Protocol::tcp, .from = ends.first, .to = ends.second, .is_of_client = is_of_client};
+  const Tcp tcp(blank, ++connections_made_ * Tcp::kApart,
+                leaves(blank) ? kSegmentOfEthernet : kSegmentOfLoopback);
+  return connections_[ends] =
+             std::make_shared<Connection>(Connection{tcp, ends.first, ends.second, is_of_client});
+}
+
+/// Call this after each change of a connection. Wakes its socket, sets its timer, and sends its packets.
+void Stack::settle(const std::shared_ptr<Connection>& connection) {
+  Tcp& tcp = connection->tcp;
+  const Ends ends = {connection->local, connection->remote};
+  if (connection->seeks_listener && tcp.has_opened()) {
+    connection->seeks_listener = false;
+    if (Socket* listener = find(Protocol::tcp, ends.first, {}))
+      listener->take_connection(connection);
+    else
+      tcp.abort();
+  }
+  const Connection::Seen before =
+      std::exchange(connection->seen,
+                    {tcp.unread().size(), connection->is_writable(), tcp.peer_has_finished(), tcp.state()});
+  const bool has_changed = before.state != tcp.state() || before.peer_has_finished != tcp.peer_has_finished();
+  if (connection->socket != nullptr)
+    connection->socket->wake(has_changed || before.unread < tcp.unread().size(),
+                             has_changed || (!before.is_writable && connection->is_writable()));
+
+  if (const auto known = connections_.find(ends);
+      known != connections_.end() && known->second == connection) {
+    // Where no packet gets lost, nobody needs TIME_WAIT.
+    const bool loses_packets = leaves({.to = ends.second, .is_of_client = connection->is_of_client});
+    const bool is_gone = loses_packets ? tcp.state() == Tcp::State::closed : connection->is_over();
+    if (const Tick timer = is_gone ? kNever : tcp.next(); timer != connection->timer) {
+      timers_.erase({std::exchange(connection->timer, timer), ends});
+      if (timer != kNever) timers_.emplace(timer, ends);
+    }
+    if (is_gone) connections_.erase(known);
+  }
+  for (Packet& packet : tcp.take_packets()) send(std::move(packet));
+  loop_back();
+}
+
+// ---- Packets.
+
+bool Stack::leaves(const Packet& packet) const {
+  const bool is_of_dns = packet.to.port == kPortOfDns || packet.from.port == kPortOfDns;
+  return !is_own(packet.to) || (loops_out_ && !packet.is_of_client && !is_of_dns);
+}
+
+void Stack::send(Packet packet) {
+  if (leaves(packet))
+    leaving_.push_back(std::move(packet));
+  else
+    looping_.push_back(std::move(packet));
+}
+
+void Stack::loop_back() {
+  if (std::exchange(is_looping_, true)) return;
+  for (; !looping_.empty(); looping_.pop_front()) take_in(looping_.front());
+  is_looping_ = false;
+}
+
+void Stack::receive(const Packet& packet) {
+  take_in(packet);
+  loop_back();
+}
+
+void Stack::take_in(const Packet& packet) {
+  if (packet.protocol == Protocol::udp) return take_datagram(packet);
+  const bool is_first = packet.syn && packet.acknowledged == 0;
+  if (const auto known = connections_.find({packet.to, packet.from}); known != connections_.end()) {
+    const std::shared_ptr<Connection> connection = known->second;
+    const bool is_replaced = is_first && connection->is_over() && !connection->tcp.began_with(packet);
+    if (is_replaced)
+      connection->tcp.end();
+    else
+      connection->tcp.receive(packet, now_);
+    settle(connection);
+    if (!is_replaced) return;
+  }
+  if (is_first)
+    take_syn(packet);
+  else if (!packet.rst)
+    send(reset_in_answer_to(packet));
+}
+
+void Stack::take_datagram(const Packet& packet) {
+  if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
+  if (packet.is_refusal) return;
+  if (packet.to.port == kPortOfDns && !packet.to.machine()) note_outside(name_in_query(packet.bytes));
+  send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
+}
+
+/// A listener with a full queue ignores the SYN, so its sender tries again.
+void Stack::take_syn(const Packet& packet) {
+  const Socket* listener = find(Protocol::tcp, packet.to, packet.from);
+  if (listener == nullptr) {
+    if (!packet.is_of_client && !packet.to.machine() && !had_listener_.contains(packet.to.port))
+      note_outside(on_localhost(packet.to.port));
+    return send(reset_in_answer_to(packet));
+  }
+  if (listener->waiting_.size() > listener->most_waiting_) return;
+  const std::shared_ptr<Connection> connection =
+      add_connection({packet.to, packet.from}, packet.is_of_client);
+  connection->seeks_listener = true;
+  connection->tcp.set(listener->options().tcp);
+  connection->tcp.answer(packet, now_);
+  settle(connection);
+}
+
+}  // namespace hearsay::host::net

@@ -1,0 +1,116 @@
+#pragma once
+
+// The network stack of one machine: its ports and connections. It does no I/O. Packets for the machine itself
+// arrive at once. Its user carries all others, and moves its clock.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/time.hpp"
+#include "host/net/packet.hpp"
+#include "host/net/socket.hpp"
+
+namespace hearsay::host::net {
+
+struct Connection;
+
+/// It must outlive its sockets, and the nodes that run on it. A killed program closes its sockets, as in
+/// Linux: the machine sends FIN or RST, and refuses new connections.
+class Stack {
+ public:
+  static constexpr std::size_t kMostSockets = 4'096;  ///< more fail with ENFILE
+  static constexpr std::size_t kMostOutside = 16;
+
+  /// `names` has the host names of all machines. With `loops_out`, also the packets for this machine leave
+  /// it, except those of clients. That serves a program which holds all its nodes.
+  Stack(std::size_t machine, std::vector<std::string> names, bool loops_out = false);
+  ~Stack();
+  Stack(const Stack&) = delete;
+  Stack& operator=(const Stack&) = delete;
+
+  /// Moves the clock to `now`, and lets timers expire. Call it at each instant before anything else uses the
+  /// machine: a packet, a node or a client. It is cheap if no timer is due.
+  void run(Tick now);
+
+  /// When a timer next expires; kNever: none runs.
+  Tick next() const { return timers_.empty() ? kNever : timers_.begin()->first; }
+
+  /// The packets that have left since the last call, in order. Each is for an existing machine:
+  /// `to.machine()`, or this one with `loops_out`.
+  std::vector<Packet> take_packets() { return std::exchange(leaving_, {}); }
+
+  void receive(const Packet& packet);
+
+  /// A new socket for IPv4, or for both. Null if the machine has too many. Clients of Hearsay use a socket as
+  /// a program does; they set `is_of_client`.
+  std::shared_ptr<Socket> open(Protocol protocol, bool is_v6 = false, bool is_of_client = false);
+
+  /// An address at which a client on this machine reaches the TCP listener of a port; nothing: none listens.
+  std::optional<Address> listener_at(std::uint16_t port) const;
+
+  /// The ports that have a TCP listener, or a UDP socket that was bound to them; ascending.
+  std::vector<std::uint16_t> ports(Protocol protocol) const;
+
+  /// What programs tried to reach outside of the machines, and were refused: "10.0.0.7:80", "localhost:5432"
+  /// if nobody here ever listened there, the path of a socket, or the host name in a DNS query. At most
+  /// kMostOutside.
+  const std::set<std::string>& outside() const { return outside_; }
+  void note_outside(std::string what);
+
+  /// The paths of Unix sockets that programs of this machine have bound.
+  std::set<std::string>& paths() { return paths_; }
+
+  /// Programs of this machine talk over such a socket. We do not see that traffic. So each of them counts
+  /// here when it has worked, and the others then look at their sockets.
+  std::optional<std::uint64_t> hidden_work;
+
+  std::size_t machine() const { return machine_; }
+  const std::vector<std::string>& names() const { return names_; }
+
+ private:
+  friend class Socket;
+  using Ends = std::pair<Address, Address>;  // local, remote
+
+  void note_listener(std::uint16_t port);
+  bool is_own(const Address& address) const;
+  bool can_reach(const Address& to);
+  Address source_for(const Address& to) const;
+  std::uint16_t free_port();
+  bool is_taken(const Socket& by, const Address& address) const;
+  Socket* find(Protocol protocol, const Address& to, const Address& from) const;
+  std::shared_ptr<Connection> add_connection(const Ends& ends, bool is_of_client);
+  void settle(const std::shared_ptr<Connection>& connection);
+  bool leaves(const Packet& packet) const;
+  void send(Packet packet);
+  void loop_back();
+  void take_in(const Packet& packet);
+  void take_datagram(const Packet& packet);
+  void take_syn(const Packet& packet);
+
+  std::size_t machine_;
+  std::vector<std::string> names_;
+  bool loops_out_;
+  Tick now_ = 0;
+  std::size_t sockets_ = 0;
+  std::multimap<std::uint16_t, Socket*> bound_;  // by port; connections are not here
+  std::map<Ends, std::shared_ptr<Connection>> connections_;
+  std::set<std::pair<Tick, Ends>> timers_;
+  std::uint64_t connections_made_ = 0;
+  std::uint32_t ports_given_ = 0;
+  std::vector<Packet> leaving_;
+  std::deque<Packet> looping_;
+  bool is_looping_ = false;
+  std::set<std::string> outside_;
+  std::set<std::uint16_t> had_listener_;
+  std::set<std::string> paths_;
+};
+
+}  // namespace hearsay::host::net
