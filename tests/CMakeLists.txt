@@ -117,6 +117,7 @@ foreach(program cases confined)
   add_dependencies(${host_tests} host_${program})
 endforeach()
 target_compile_definitions(${host_tests} PRIVATE HEARSAY_HOST_CASES="$<TARGET_FILE:host_cases>"
+                                                 HEARSAY_HOST_SOCKETS="${CMAKE_CURRENT_SOURCE_DIR}/host/programs/sockets.py"
                                                  HEARSAY_HOST_CONFINED="$<TARGET_FILE:host_confined>")
 
 # A node speaks plain HTTP, so a peer can be written in any language. The test needs the program hearsay,

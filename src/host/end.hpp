@@ -42,6 +42,11 @@ class End {
   void flush();
   void drain(bool to_the_end = true);
 
+  /// Adds the line end that the last line lacks, if it does.
+  void end_line() {
+    if (!untaken().empty() && received_.back() != '\n') received_ += '\n';
+  }
+
   /// The node waited for room to write. Gives it more for the next time.
   void widen();
 

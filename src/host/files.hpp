@@ -9,10 +9,16 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <string>
+#include <utility>
 
 #include "host/descriptor.hpp"
 
 namespace hearsay::host {
+
+namespace net {
+class Socket;
+}
 
 /// An open file. Descriptors that were duplicated or inherited share it. Ours closes with the last of them.
 struct File {
@@ -25,10 +31,30 @@ struct File {
     socket,    ///< pollable, and it may have a timeout
     timer,     ///< a timerfd. It is really an eventfd, to which a virtual timer adds
     signals,   ///< a signalfd: ready if the process has one of `signals` pending
+    network,   ///< a virtual socket
   } kind = Kind::plain;
   Descriptor ours = {};
   std::uint64_t signals = 0;
   bool is_reopened = false;  ///< `ours` does not share the flags of the process's descriptor
+
+  // ---- A virtual socket, and the options that the program set, by level and name.
+  using Options = std::map<std::pair<int, int>, std::string>;
+  std::shared_ptr<net::Socket> socket = {};
+  Options options = {};
+
+  // ---- An epoll file, and the virtual sockets in it, by descriptor.
+  struct Watch {
+    std::weak_ptr<File> file;
+    std::uint32_t events;
+    std::uint64_t data;
+    bool is_new = true;
+    bool is_spent = false;      ///< by EPOLLONESHOT
+    std::uint64_t seen_in = 0;  ///< the edges of the socket when it was last reported
+    std::uint64_t seen_out = 0;
+  };
+  bool is_epoll = false;
+  std::map<int, Watch> watches = {};
+  int last_reported = -1;
 };
 
 class Files {

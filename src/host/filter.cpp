@@ -29,6 +29,7 @@ namespace {
 using Instructions = std::vector<sock_filter>;
 
 constexpr sock_filter kAllow = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+constexpr sock_filter kKill = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS);
 constexpr sock_filter kTrap = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF);
 
 sock_filter load_word(std::size_t offset) {
@@ -76,19 +77,24 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
 }
 
 /// The kernel runs this at a system call, to decide whether the call is trapped.
-Instructions make_filter(bool traps_writes) {
-  std::vector<TrappedCall> calls = trapped_calls();
-  if (!traps_writes) std::erase_if(calls, [](const TrappedCall& call) { return call.is_write; });
+Instructions make_filter(Filter::Traps traps) {
+  const bool has_network = traps == Filter::Traps::network;
+  const sock_filter of_32_bits = has_network ? kKill : kAllow;  // such a program would reach the real network
+  std::vector<TrappedCall> calls = trapped_calls(has_network);
+  if (traps == Filter::Traps::nothing_more)
+    std::erase_if(calls, [](const TrappedCall& call) { return call.is_write; });
   Instructions code = {load_word(offsetof(seccomp_data, arch)), jump_if(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
-                       kAllow, load_word(offsetof(seccomp_data, nr))};
+                       of_32_bits, load_word(offsetof(seccomp_data, nr))};
   const Instructions search = search_calls(calls);
   code.insert(code.end(), search.begin(), search.end());
   return code;
 }
 
-const Instructions& filter_code(bool traps_writes) {
-  static const std::array<Instructions, 2> both = {make_filter(false), make_filter(true)};
-  return both[traps_writes ? 1 : 0];
+const Instructions& filter_code(Filter::Traps traps) {
+  static const std::array<Instructions, 3> all = {make_filter(Filter::Traps::nothing_more),
+                                                  make_filter(Filter::Traps::output),
+                                                  make_filter(Filter::Traps::network)};
+  return all.at(static_cast<std::size_t>(traps));
 }
 
 /// Two processes that take turns are ten times as fast on one processor. Since Linux 6.6 the kernel can wake
@@ -114,7 +120,7 @@ struct Parcel {
 
 }  // namespace
 
-Filter::Filter(bool traps_writes) : code_(filter_code(traps_writes)) {
+Filter::Filter(Traps traps) : code_(filter_code(traps)) {
 #if !defined(__x86_64__)
   throw NotVirtual("virtual time needs x86-64");
 #endif

@@ -18,8 +18,11 @@ inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 
 class Filter {
  public:
+  /// What it traps, besides the calls that can wait.
+  enum class Traps { nothing_more, output, network };
+
   /// Throws NotVirtual if this machine has no virtual time.
-  explicit Filter(bool traps_writes);
+  explicit Filter(Traps traps);
 
   /// Call this in the new process, just before exec. It allocates nothing. Returns false if it fails.
   bool install();

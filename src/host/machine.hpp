@@ -21,6 +21,10 @@
 
 namespace hearsay::host {
 
+namespace net {
+class Stack;
+}
+
 /// An alarm, a POSIX timer or a timerfd.
 struct Timer {
   const Process* process = nullptr;  ///< gets its signal; null for a timerfd
@@ -42,6 +46,10 @@ struct Machine {
 
   /// Whether signals wait until we end a trapped call (Linux 5.19). If not, they end it by themselves.
   bool holds_signals = true;
+
+  net::Stack* network = nullptr;  ///< see Setup
+  bool is_client = false;
+  std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
   std::vector<std::unique_ptr<Process>> processes = {};
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.hpp"
 #include "base/errors.hpp"
 #include "host/last_words.hpp"
 #include "host/launch.hpp"
@@ -72,7 +73,7 @@ void Node::start(Tick now) {
   const std::string input(standard_.unsent());
   standard_ = {};
   launch(now);
-  if (supervisor_ && !shortcuts().knows(setup_.command)) find_shortcut(now);
+  if (supervisor_ && setup_.network == nullptr && !shortcuts().knows(setup_.command)) find_shortcut(now);
   if (!input.empty()) standard_.give(input);
 }
 
@@ -97,29 +98,38 @@ void Node::find_shortcut(Tick now) {
 }
 
 void Node::launch(Tick now) {
-  const Descriptor log(open(setup_.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
-  if (!log)
+  const bool has_network = setup_.network != nullptr;
+  HEARSAY_CHECK(!has_network || setup_.randomness, "a virtual network needs virtual time");
+  const Descriptor log(
+      has_network ? -1 : open(setup_.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+  if (!log && !has_network)
     throw CannotRun(fmt::format("{}: cannot open the log of a node: {}", setup_.log, std::strerror(errno)));
   auto [their_input, our_input] = open_pipe();
   auto [our_output, their_output] = open_pipe();
   for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
   standard_.connect(std::move(our_input), std::move(our_output));
   std::optional<Filter> filter;
-  if (setup_.randomness) filter.emplace(setup_.traps_writes);
+  if (setup_.randomness)
+    filter.emplace(has_network           ? Filter::Traps::network
+                   : setup_.traps_writes ? Filter::Traps::output
+                                         : Filter::Traps::nothing_more);
   // A script may start a node that finds files in its folder in another way.
-  std::optional<Launch> shortcut = filter ? shortcuts().find(setup_.command) : std::nullopt;
+  std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
   if (std::error_code error; shortcut && !std::filesystem::is_empty(setup_.folder, error)) shortcut.reset();
   process_ =
       host::start(shortcut ? std::vector{with_folder(*shortcut, setup_.folder)}
                            : launches_of(setup_.command, setup_.folder),
-                  {their_input.number(), their_output.number(), log.number()}, filter ? &*filter : nullptr);
+                  {their_input.number(), their_output.number(), (has_network ? their_output : log).number()},
+                  filter ? &*filter : nullptr);
   if (!filter) return;
   Files files;
   files.set(STDIN_FILENO, std::make_shared<File>(File{File::Kind::input, std::move(their_input)}));
   files.set(STDOUT_FILENO, std::make_shared<File>(File{File::Kind::output, std::move(their_output)}));
-  supervisor_ = std::make_unique<Supervisor>(
-      Machine{standard_, filter->listener(), setup_.randomness->with(starts_++), filter->holds_signals()},
-      process_, std::move(files), setup_.is_abandoned);
+  if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
+  supervisor_ =
+      std::make_unique<Supervisor>(Machine{standard_, filter->listener(), setup_.randomness->with(starts_++),
+                                           filter->holds_signals(), setup_.network, setup_.is_client},
+                                   process_, std::move(files), setup_.is_abandoned);
   supervisor_->run(now);
 }
 
@@ -131,11 +141,17 @@ void Node::run(Tick now) {
 
 Tick Node::next() const {
   if (!supervisor_ || has_stopped()) return kNever;
-  return standard_.has_news() ? 0 : supervisor_->next();
+  return supervisor_->has_news() ? 0 : supervisor_->next();
 }
 
 void Node::stop_after(std::function<bool(std::string_view)> stops) {
   if (supervisor_) supervisor_->machine().stops_after = std::move(stops);
+}
+
+void Node::terminate() {
+  if (!supervisor_) return;
+  signal(SIGTERM);
+  supervisor_->machine().signalled();
 }
 
 bool Node::has_stopped() const { return supervisor_ && supervisor_->machine().has_stopped; }
@@ -162,13 +178,25 @@ std::string Node::ending() {
     kill();
     return fmt::format("wrote a line of more than {} MiB", kMostLine >> 20);
   }
-  if (!standard_.has_ended()) return "";
+  if (setup_.network != nullptr ? !server_has_ended() : !standard_.has_ended()) return "";
   if (const Machine* machine = supervisor_ ? &supervisor_->machine() : nullptr;
       machine != nullptr && machine->refused_io_uring != 0 &&
       machine->calls - machine->refused_io_uring < kAtOnce)
     throw NotVirtual("it insists on io_uring; let it fall back on epoll, as most libraries do");
-  const std::string half = standard_.untaken().empty() ? "" : ", in the middle of a line";
+  const std::string half =
+      standard_.untaken().empty() || setup_.network != nullptr ? "" : ", in the middle of a line";
   return reap() + half;
+}
+
+/// A server may close its output, or leave its work to a child.
+bool Node::server_has_ended() const {
+  if (!supervisor_) return false;
+  const Machine& machine = supervisor_->machine();
+  if (machine.processes.empty()) return true;
+  siginfo_t end = {};
+  return std::ranges::count(machine.ended, process_) > 0 &&
+         waitid(P_PID, static_cast<id_t>(process_), &end, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         end.si_status != 0;
 }
 
 /// Call this when the program closed its output. Waits briefly for its exit, else kills it. Returns how it

@@ -20,6 +20,9 @@
 namespace hearsay::host {
 
 class Supervisor;
+namespace net {
+class Stack;
+}
 
 struct Setup {
   Command command;
@@ -35,6 +38,12 @@ struct Setup {
   /// In virtual time: whether writes to standard output and error are trapped. Only then can a thread lose
   /// its turn at a write, or the node stop there. It doubles the trapped calls of most programs.
   bool traps_writes = true;
+
+  /// With this, the program runs on that machine: its sockets and its host name are virtual. It needs
+  /// `randomness`. Standard error then goes to `standard()`, too, and `log` is not used. Several nodes may
+  /// share a machine, like a server and its commands.
+  net::Stack* network = nullptr;
+  bool is_client = false;  ///< see net::Packet::is_of_client
 };
 
 class Node {
@@ -52,7 +61,8 @@ class Node {
   /// can only be killed. In real time, only moves the bytes that wait in `standard()`.
   void run(Tick now);
 
-  /// In virtual time: when the program next has something to do. kNever: it waits for input, or has ended.
+  /// In virtual time: when the program next has something to do; 0 if input has come, also on a socket.
+  /// kNever: it waits for input, or has ended.
   Tick next() const;
 
   /// Its standard input and output. Input that is given before `start` waits for the program.
@@ -60,12 +70,17 @@ class Node {
   const End& standard() const { return standard_; }
 
   /// Call this after `run`, when all lines are taken. If the program has ended, returns how: "exited with
-  /// status 1". Kills a program that writes too long a line. Else returns "".
+  /// status 1". Kills a program that writes too long a line. Else returns "". On a network, a program that
+  /// exits with 0 has ended only when its children have, too.
   std::string ending();
+  static constexpr std::string_view kSucceeded = "exited with status 0";
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;
 
   /// Kills the program at once, with all processes in its process group. Drops what waits in `standard()`.
   void kill();
+
+  /// In virtual time: sends it SIGTERM. It sees that in the next `run`.
+  void terminate();
 
   /// In virtual time: lets the running program stop for good, in the middle of its work. It stops after the
   /// first write to standard output for which `stops` returns true.
@@ -91,6 +106,7 @@ class Node {
   void launch(Tick now);
   void find_shortcut(Tick now);
   void signal(int number) const;
+  bool server_has_ended() const;
   std::string reap();
 
   Setup setup_;

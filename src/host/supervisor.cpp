@@ -14,6 +14,7 @@
 #include "host/calls/table.hpp"
 #include "host/calls/timers.hpp"
 #include "host/go_runtime.hpp"
+#include "host/net/stack.hpp"
 
 namespace hearsay::host {
 
@@ -42,7 +43,7 @@ void Supervisor::run(Tick now) {
   ++happenings_;
   first_call_ = machine_.calls;
   silence_ = {};
-  Process* const late = standard.has_news() ? nullptr : overslept(machine_);
+  Process* const late = has_news() ? nullptr : overslept(machine_);
   const std::size_t written = standard.untaken().size();
   const auto reads_input = [](const auto& thread) {
     return thread->state == Thread::State::waiting && thread->wait.reads_input;
@@ -55,6 +56,11 @@ void Supervisor::run(Tick now) {
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
+}
+
+bool Supervisor::has_news() const {
+  return machine_.standard.has_news() || *machine_.has_news || machine_.has_new_signals ||
+         (machine_.network != nullptr && machine_.network->hidden_work != hidden_work_);
 }
 
 void Supervisor::work() {
@@ -71,6 +77,12 @@ void Supervisor::work() {
 void Supervisor::rest() {
   machine_.standard.flush();
   machine_.standard.drain(output_.expired());
+  if (machine_.network != nullptr && machine_.processes.empty()) machine_.standard.end_line();
+  *machine_.has_news = machine_.has_new_signals = false;
+  if (net::Stack* network = machine_.network; network != nullptr && network->hidden_work) {
+    if (machine_.calls > first_call_) ++*network->hidden_work;
+    hidden_work_ = network->hidden_work;
+  }
   wake_needed_sysmons(machine_);
   Nanos next = kForever;
   for (const auto& thread : machine_.threads)
@@ -123,12 +135,14 @@ bool Supervisor::loses_turn(const Thread& thread) {
   constexpr unsigned kAtWrite = 3;
   constexpr unsigned kElsewhere = 16;
   if (machine_.threads.size() == 1 || !machine_.holds_signals || spinner_ != nullptr) return false;
-  return turns_() % (trapped_call(thread.call.data.nr).is_write ? kAtWrite : kElsewhere) == 0;
+  return turns_() % (trapped_call(thread.call.data.nr, machine_.network != nullptr).is_write ? kAtWrite
+                                                                                             : kElsewhere) ==
+         0;
 }
 
 void Supervisor::handle(Thread& thread) {
   Call call(machine_, thread);
-  settle(thread, trapped_call(call.number()).handle(call));
+  settle(thread, trapped_call(call.number(), machine_.network != nullptr).handle(call));
 }
 
 // ---- Calls end.

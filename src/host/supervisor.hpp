@@ -53,6 +53,9 @@ class Supervisor {
   /// When the node next has something to do without input. kNever: it waits for input only.
   Tick next() const { return next_; }
 
+  /// Whether input, a packet or a signal has come since the node rested.
+  bool has_news() const;
+
   Machine& machine() { return machine_; }
   const Machine& machine() const { return machine_; }
 
@@ -108,12 +111,13 @@ class Supervisor {
   Tick next_ = 0;
   std::weak_ptr<File> output_;  // expires when the node has closed its standard output
   std::optional<Birth> birth_;
-  Process* last_process_ = nullptr;  // that ran
-  const Thread* spinner_ = nullptr;  // it runs beside the others, since it waits for them in a loop
-  bool overlapped_ = false;          // a call came while another thread still ran
-  std::uint64_t happenings_ = 0;     // counts whatever may end a wait
-  std::uint64_t first_call_ = 0;     // of this `run`
-  Nanos computed_in_calls_ = 0;      // processor time after the first 10,000 of them
+  Process* last_process_ = nullptr;           // that ran
+  const Thread* spinner_ = nullptr;           // it runs beside the others, since it waits for them in a loop
+  bool overlapped_ = false;                   // a call came while another thread still ran
+  std::uint64_t happenings_ = 0;              // counts whatever may end a wait
+  std::uint64_t first_call_ = 0;              // of this `run`
+  Nanos computed_in_calls_ = 0;               // processor time after the first 10,000 of them
+  std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
   Silence silence_;
   std::vector<pollfd> watched_;
   std::vector<Thread*> candidates_;

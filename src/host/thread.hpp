@@ -71,6 +71,7 @@ struct Thread {
   std::int64_t result = 0;
   std::uint64_t waits_since = 0;  ///< the number of the call in which it waits
   std::uint64_t attempted = 0;    ///< how much had happened when `wait.attempt` last failed
+  std::uint64_t moved = 0;        ///< bytes that its call on a virtual socket has sent or received so far
   int polls = 0;                  ///< how often it had to wait because it polled, since its last real wait
   bool has_signal = false;        ///< a signal handler runs when its call ends
   bool is_sysmon = false;         ///< it is Go's monitor thread

@@ -6,9 +6,11 @@
 #include <array>
 #include <cstdio>
 #include <filesystem>
+#include <random>
 #include <string>
 
 #include "host/guard.hpp"
+#include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 
 namespace hearsay::host {
@@ -45,6 +47,22 @@ INSTANTIATE_TEST_SUITE_P(All, Cases,
                                            "files", "sockets", "processes"),
                          [](const auto& tested) { return tested.param; });
 
+TEST(Sockets, PrintTheSameAsOnLinux) {
+  const bool has_ipv6 = std::filesystem::exists("/proc/net/if_inet6");
+  const std::string command = std::string("python3 -S -B " HEARSAY_HOST_SOCKETS) + (has_ipv6 ? " ipv6" : "");
+  const std::string on_linux = printed_by(command);
+  ASSERT_THAT(on_linux, ::testing::EndsWith("the end\n"));
+  for (const bool has_links : {false, true}) {
+    Machines machines(1, has_links);
+    machines.passes = [random = std::minstd_rand()](const net::Packet& packet) mutable {
+      return packet.protocol == net::Protocol::udp || packet.rst || random() % 20 != 0;
+    };
+    machines.start(0, command);
+    machines.run();
+    EXPECT_EQ(machines.text(), on_linux) << (has_links ? "over links that lose packets" : "on localhost");
+  }
+}
+
 /// Runs other tests of this program again, under the limits of `confined`.
 void expect_to_pass_in(const std::string& place, const std::string& tests, int count) {
   const std::string self = std::filesystem::read_symlink("/proc/self/exe");
@@ -55,8 +73,11 @@ void expect_to_pass_in(const std::string& place, const std::string& tests, int c
 }
 
 TEST(Confined, VirtualTimeWorksInDockerWithoutRoot) {
-  expect_to_pass_in(
-      "docker", "All/Cases.*:VirtualTime.GivesTheSameRun*:VirtualTime.RunsOtherLanguages:Turns.OfGo*", 11);
+  expect_to_pass_in("docker",
+                    "All/"
+                    "Cases.*:VirtualTime.GivesTheSameRun*:VirtualTime.RunsOtherLanguages:Turns.OfGo*:Sockets."
+                    "*:OnANetwork.*",
+                    17);
 }
 
 TEST(Confined, VirtualTimeWorksOnAnOlderKernel) {

@@ -39,7 +39,7 @@ std::vector<std::string> example_commands(const std::string& folder) {
 
 std::vector<std::uint64_t> counts_of_calls() {
   std::vector<std::uint64_t> counts;
-  for (const host::TrappedCall& call : host::trapped_calls())
+  for (const host::TrappedCall& call : host::trapped_calls(true))
     counts.push_back(host::count_of_call(call.number));
   return counts;
 }
@@ -51,7 +51,7 @@ std::string calls_since(const std::vector<std::uint64_t>& before, std::uint64_t 
   std::vector<std::pair<std::uint64_t, std::string_view>> calls;
   std::uint64_t all = 0;
   for (std::size_t i = 0; i < after.size(); ++i) {
-    calls.emplace_back((after[i] - before[i]) / runs, host::trapped_calls()[i].name);
+    calls.emplace_back((after[i] - before[i]) / runs, host::trapped_calls(true)[i].name);
     all += after[i] - before[i];
   }
   std::ranges::sort(calls, std::greater());

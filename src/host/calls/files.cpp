@@ -15,6 +15,7 @@
 
 #include "host/calls/files.hpp"
 #include "host/calls/identity.hpp"
+#include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
 
 namespace hearsay::host {
@@ -36,6 +37,9 @@ Answer on_open(Call& call) {
     const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
     return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
   }
+  if (call.machine.network != nullptr)
+    if (const std::optional<std::string> text = text_of_machine(call, path))
+      return open_text(call, *text, flags);
   // Java names a file there after its process id, and warns on standard output if two runs have the same.
   if (path.starts_with("/tmp/hsperfdata_")) return Answer::give(-EACCES);
   const std::string real = real_path(call.machine, path);
@@ -54,7 +58,9 @@ Answer on_pipe(Call& call) {
 
 Answer on_epoll_create(Call& call) {
   const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
-  return give_file(call, File::Kind::pollable, Descriptor(epoll_create1(flags | O_CLOEXEC)), flags);
+  File epoll = {
+      .kind = File::Kind::pollable, .ours = Descriptor(epoll_create1(flags | O_CLOEXEC)), .is_epoll = true};
+  return Answer::give(call.add_file(std::make_shared<File>(std::move(epoll)), flags));
 }
 
 Answer on_eventfd(Call& call) {

@@ -3,11 +3,23 @@
 // What the handlers of files, streams, polls and sockets share.
 
 #include <array>
+#include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "host/calls/call.hpp"
 
 namespace hearsay::host {
+
+/// An iovec of the process.
+struct Buffer {
+  std::uint64_t address;
+  std::uint64_t size;
+};
+
+/// The buffers of a call of read, write, readv or writev, and those in an array of iovec.
+std::vector<Buffer> buffers_of(const Call& call);
+std::vector<Buffer> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count);
 
 /// Ends a call that returns a new descriptor: `ours`, or the error in errno if that is not open.
 Answer give_file(Call& call, File::Kind kind, Descriptor ours, int flags);

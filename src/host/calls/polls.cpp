@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "host/calls/files.hpp"
+#include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
 
 namespace hearsay::host {
@@ -156,6 +157,8 @@ std::optional<Answer> look_for_epoll(Call& call) {
   const std::uint64_t awaited = call.machine.has_had_signals ? call.process.files.signals() : 0;
   if ((awaited != 0 && (call.pending_signals() & awaited) != 0) || lets_signal_in(call))
     return Answer::go_on();
+  if (const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0)))
+    if (const std::optional<Answer> answer = give_virtual_events(call, *epoll)) return answer;
   return go_on_if_readable(call);
 }
 
@@ -174,6 +177,8 @@ Answer on_epoll_wait(Call& call) {
 short events_of(const Call& call, const File& file, short events) {
   if (file.kind == File::Kind::plain || file.kind == File::Kind::random)
     return static_cast<short>(events & (POLLIN | POLLOUT | POLLRDNORM | POLLWRNORM));
+  if (file.socket) return static_cast<short>(file.socket->events() & (events | POLLERR | POLLHUP));
+  if (has_virtual_events(file)) return static_cast<short>(events & POLLIN);
   if (file.kind == File::Kind::signals)
     return static_cast<short>((call.pending_signals() & file.signals) != 0 ? events & POLLIN : 0);
   if (file.kind == File::Kind::output)

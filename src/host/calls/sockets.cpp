@@ -1,5 +1,5 @@
-// Sockets within one node. The world outside has real time, so a node that reaches it cannot have virtual
-// time.
+// Real sockets within one node. The world outside has real time, so a node that reaches it cannot have
+// virtual time. On a virtual network, such a node is refused instead.
 
 #include <netinet/in.h>
 #include <poll.h>
@@ -11,12 +11,14 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <set>
 #include <string>
 
 #include "host/calls/files.hpp"
 #include "host/calls/table.hpp"
 #include "host/errors.hpp"
 #include "host/filter.hpp"
+#include "host/net/stack.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -36,21 +38,26 @@ Answer on_socketpair(Call& call) {
   return give_pair(call, File::Kind::socket, pair, call.integer(1), 3);
 }
 
-/// The local address that a call binds or connects to; empty: it is no local one.
-std::string local_address(const Call& call) {
+/// The path or the abstract name in a sockaddr; empty: it is no local one.
+std::string local_address(const Call& call, std::uint64_t at, std::uint64_t given) {
   constexpr std::uint64_t kFamily = offsetof(sockaddr_un, sun_path);
   sockaddr_un address = {};
-  const std::uint64_t size = std::clamp<std::uint64_t>(call.argument(2), kFamily, sizeof address);
-  call.process.read(call.argument(1), &address, size);
+  const std::uint64_t size =
+      std::clamp<std::uint64_t>(static_cast<socklen_t>(given), kFamily, sizeof address);
+  call.process.read(at, &address, size);
   if (address.sun_family != AF_UNIX) return "";
   const bool is_abstract = address.sun_path[0] == 0;
   return {address.sun_path, is_abstract ? size - kFamily : strnlen(address.sun_path, size - kFamily)};
 }
 
+std::set<std::string>& own_sockets(const Call& call) {
+  return call.machine.network != nullptr ? call.machine.network->paths() : call.machine.own_sockets;
+}
+
 /// Replaces the port by 0, so that parallel runs each get a free port and do not conflict.
 Answer on_bind(Call& call) {
-  if (std::string local = local_address(call); !local.empty())
-    call.machine.own_sockets.insert(std::move(local));
+  if (std::string local = local_address(call, call.argument(1), call.argument(2)); !local.empty())
+    own_sockets(call).insert(std::move(local));
   const auto family = call.get<sa_family_t>(1);
   static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
   if (family == AF_INET || family == AF_INET6)
@@ -63,20 +70,32 @@ bool is_elsewhere(const Call& call, std::uint64_t address) {
   return family != AF_NETLINK && family != AF_UNSPEC;
 }
 
-/// Some functions of the C library connect to a path, to find out whether a system service runs.
-Answer on_connect(Call& call) {
-  const std::string path = local_address(call);
-  const bool is_nobody = !path.empty() && path[0] != 0 && access(path.c_str(), F_OK) != 0;
-  if (!is_elsewhere(call, call.argument(1)) || call.machine.own_sockets.contains(path) || is_nobody)
+/// For a call that connects or sends to a sockaddr. Some functions of the C library connect to a path, to
+/// find out whether a system service runs.
+Answer reach(const Call& call, std::uint64_t address, std::uint64_t size, const char* what) {
+  if (!is_elsewhere(call, address)) return Answer::go_on();
+  const std::string path = local_address(call, address, size);
+  net::Stack* const network = call.machine.network;
+  if (own_sockets(call).contains(path)) {
+    if (network != nullptr) network->hidden_work = network->hidden_work.value_or(0);
     return Answer::go_on();
-  throw NotVirtual("it connects to a server");
+  }
+  if (!path.empty() && path[0] != 0 && access(path.c_str(), F_OK) != 0) return Answer::go_on();
+  if (network == nullptr) throw NotVirtual(what);
+  if (!path.empty() && !path.ends_with("/nscd/socket"))
+    network->note_outside(path[0] == 0 ? '@' + path.substr(1) : path);
+  return Answer::give(-ECONNREFUSED);
 }
 
-/// A msghdr begins with the address.
+Answer on_connect(Call& call) {
+  return reach(call, call.argument(1), call.argument(2), "it connects to a server");
+}
+
 Answer on_send(Call& call) {
-  if (!is_elsewhere(call, call.number() == SYS_sendto ? call.argument(4) : call.get<std::uint64_t>(1)))
-    return Answer::go_on();
-  throw NotVirtual("it sends network packets");
+  constexpr const char* kWhat = "it sends network packets";
+  if (call.number() == SYS_sendto) return reach(call, call.argument(4), call.argument(5), kWhat);
+  const auto header = call.get<msghdr>(1);
+  return reach(call, reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen, kWhat);
 }
 
 std::optional<Answer> accept_connection(Call& call) {

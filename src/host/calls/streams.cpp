@@ -18,19 +18,11 @@
 namespace hearsay::host {
 namespace {
 
-/// An iovec of the process.
-struct Buffer {
-  std::uint64_t address;
-  std::uint64_t size;
-};
-
 /// Calls `use` with each buffer of a read or write, until it returns false.
 void for_each_buffer(const Call& call, auto use) {
   if (call.number() == SYS_read || call.number() == SYS_write)
     return static_cast<void>(use(Buffer{call.argument(1), call.argument(2)}));
-  std::vector<Buffer> buffers(std::min<std::uint64_t>(call.argument(2), IOV_MAX));
-  call.process.read(call.argument(1), buffers.data(), buffers.size() * sizeof(Buffer));
-  for (const Buffer& buffer : buffers)
+  for (const Buffer& buffer : buffers_of(call))
     if (!use(buffer)) return;
 }
 
@@ -70,13 +62,14 @@ Answer on_read(Call& call) {
   return answer;
 }
 
-/// Only writes to the descriptors 1 and 2 are trapped.
+/// Without a network, only writes to the descriptors 1 and 2 are trapped.
 Answer on_write(Call& call) {
   constexpr std::uint64_t kMost = 64 << 20;  // bytes in one call; the program writes the rest again
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || file->kind != File::Kind::output) return Answer::go_on();
   Machine& machine = call.machine;
-  if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
+  if (file.use_count() > 2)
+    machine.standard.drain();  // what came through other descriptors goes first
   std::string bytes;
   bool fails = false;
   for_each_buffer(call, [&](const Buffer& buffer) {
@@ -106,6 +99,17 @@ Nanos receive_timeout(const File& file) {
 }
 
 }  // namespace
+
+std::vector<Buffer> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count) {
+  std::vector<Buffer> buffers(std::min<std::uint64_t>(count, IOV_MAX));
+  call.process.read(address, buffers.data(), buffers.size() * sizeof(Buffer));
+  return buffers;
+}
+
+std::vector<Buffer> buffers_of(const Call& call) {
+  if (call.number() == SYS_read || call.number() == SYS_write) return {{call.argument(1), call.argument(2)}};
+  return buffers_at(call, call.argument(1), call.argument(2));
+}
 
 std::optional<Answer> go_on_if_readable(Call& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));

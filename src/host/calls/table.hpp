@@ -24,7 +24,7 @@ struct TrappedCall {
   std::string_view name;
   Answer (*handle)(Call& call);  ///< null: the call does nothing, and returns 0 without being trapped
   Condition when = {};
-  bool is_write = false;  ///< it is trapped only in nodes that ask for that
+  bool is_write = false;  ///< without a network, it is trapped only in nodes that ask for that
 };
 
 /// The number and the name of a call, for its row.
@@ -32,9 +32,12 @@ struct TrappedCall {
 
 using Family = std::vector<TrappedCall>;
 
-/// Sorted by number.
-const std::vector<TrappedCall>& trapped_calls();
-const TrappedCall& trapped_call(int number);
+/// Sorted by number. With a virtual network, the rows of calls/network come in, and replace others.
+const std::vector<TrappedCall>& trapped_calls(bool has_network);
+const TrappedCall& trapped_call(int number, bool has_network);
+
+/// Handles a call as in a node without a virtual network.
+Answer handle_without_network(Call& call);
 
 /// Counts the trapped calls of all nodes of this process, for the benchmark.
 void count_call(int number);

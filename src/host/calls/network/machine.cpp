@@ -1,0 +1,60 @@
+// What a server learns about its machine. Servers tell each other such facts, so none of them may come from
+// the real machine's load.
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+#include <sys/utsname.h>
+
+#include <algorithm>
+#include <cstring>
+#include <string>
+
+#include "host/calls/network/network.hpp"
+#include "host/net/stack.hpp"
+
+namespace hearsay::host {
+namespace {
+
+const std::string& name_of_machine(const Call& call) {
+  return call.machine.network->names()[call.machine.network->machine()];
+}
+
+Answer on_uname(Call& call) {
+  utsname about = {};
+  uname(&about);
+  std::memset(about.nodename, 0, sizeof about.nodename);
+  name_of_machine(call).copy(about.nodename, sizeof about.nodename - 1);
+  call.put(0, about);
+  return Answer::give(0);
+}
+
+Answer on_getrusage(Call& call) {
+  call.put(1, rusage{});
+  return Answer::give(0);
+}
+
+std::string hosts_of(const net::Stack& stack) {
+  std::string text = "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
+  for (std::size_t machine = 0; machine < stack.names().size(); ++machine)
+    text += fmt::format("{} {}\n", net::Address::of_machine(machine).ip_text(), stack.names()[machine]);
+  return text;
+}
+
+}  // namespace
+
+/// Nobody answers at the name server's address. So a query fails at once, and the stack notes its name.
+std::optional<std::string> text_of_machine(const Call& call, const std::string& path) {
+  if (path == "/etc/hosts") return hosts_of(*call.machine.network);
+  if (path == "/etc/resolv.conf") return "nameserver 127.0.0.53\n";
+  if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: files dns\n";
+  if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
+  if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
+  if (path != "/proc/stat") return {};
+  return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0", kDateOfBoot / kNanosInSecond);
+}
+
+Family network_machine_calls() {
+  return {{HEARSAY_CALL(uname), on_uname}, {HEARSAY_CALL(getrusage), on_getrusage}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,62 @@
+#pragma once
+
+// What the handlers share for a node on a virtual network. Its sockets of UDP and TCP are those of host/net.
+// The process holds an unconnected Unix socket in the place of each, which only keeps the flags.
+
+#include <cerrno>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "host/calls/call.hpp"
+#include "host/calls/table.hpp"
+#include "host/net/socket.hpp"
+
+namespace hearsay::host {
+
+/// The virtual socket that a descriptor refers to; null if it is anything else.
+std::shared_ptr<File> virtual_socket(const Call& call, int descriptor);
+
+/// A handler for calls whose first argument is a virtual socket. Other files get the usual handler.
+template <Answer (*kHandle)(Call&, File&)>
+Answer for_socket(Call& call) {
+  const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
+  call.thread.moved = 0;
+  return file ? kHandle(call, *file) : handle_without_network(call);
+}
+
+/// The same for `Wait::attempt`. Another thread may have closed the socket.
+template <std::optional<Answer> (*kAttempt)(Call&, File&)>
+std::optional<Answer> attempt_on_socket(Call& call) {
+  const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
+  return file ? kAttempt(call, *file) : Answer::give(-EBADF);
+}
+
+/// Lets `attempt` end the call, and waits as long as the socket allows: `timeout` is SO_RCVTIMEO or
+/// SO_SNDTIMEO. A call that has `moved` something returns that when it has to end.
+Answer wait_on_socket(Call& call, const File& file, int timeout, std::optional<Answer> (*attempt)(Call&),
+                      bool may_wait = true);
+bool is_blocking(const File& file);
+
+/// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set.
+Nanos timeout_of(const File& file, int option);
+
+/// Reads a sockaddr. Returns 0 or a negative errno.
+int read_address(const Call& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
+                 net::Address& address);
+
+/// Writes a sockaddr, and its size to the socklen_t at `size_at`. Does nothing if `at` is null.
+void write_address(const Call& call, const net::Socket& socket, const net::Address& address, std::uint64_t at,
+                   std::uint64_t size_at);
+
+/// Whether an epoll file has an event of a virtual socket.
+bool has_virtual_events(const File& epoll);
+
+/// Ends a call of epoll_wait with its events, if a virtual socket has one.
+std::optional<Answer> give_virtual_events(Call& call, File& epoll);
+
+/// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
+std::optional<std::string> text_of_machine(const Call& call, const std::string& path);
+
+}  // namespace hearsay::host

@@ -1,0 +1,353 @@
+"""Situations of TCP and UDP. It prints the same lines on Linux and on a virtual network.
+
+Each case waits for what it needs, so the speed of the machine and of the network does not matter.
+"""
+import array
+import ctypes
+import errno
+import fcntl
+import hashlib
+import os
+import select
+import signal
+import socket as S
+import struct
+import sys
+import tempfile
+import termios
+import threading
+import time
+
+HERE = "127.0.0.1"
+CASES = []
+case = CASES.append
+
+
+def result(action, *arguments):
+    try:
+        return action(*arguments)
+    except OSError as error:
+        return errno.errorcode.get(error.errno, "timeout")
+
+
+def listener():
+    return S.create_server((HERE, 0), backlog=200)
+
+
+def pair():
+    with listener() as door:
+        return S.create_connection(door.getsockname()), door.accept()[0]
+
+
+def silent_port(kind=S.SOCK_STREAM):
+    """An address at which nobody listens, and the socket that keeps other programs from it."""
+    holder = S.socket(S.AF_INET, kind)
+    holder.bind((HERE, 0))
+    if kind == S.SOCK_DGRAM:
+        holder.connect(holder.getsockname())
+    return holder.getsockname(), holder
+
+
+def events(file, wanted=select.POLLIN):
+    poll = select.poll()
+    poll.register(file, wanted)
+    return hex(poll.poll()[0][1])
+
+
+def beside(action, *arguments):
+    threading.Thread(target=action, args=arguments, daemon=True).start()
+
+
+def all_of(stream):
+    total, count = hashlib.sha1(), 0
+    while part := stream.recv(70_000):
+        total.update(part)
+        count += len(part)
+    return count, total.hexdigest()[:8]
+
+
+def send_and_close(stream, send):
+    send(stream)
+    stream.close()
+
+
+def reset(stream):
+    stream.setsockopt(S.SOL_SOCKET, S.SO_LINGER, struct.pack("ii", 1, 0))
+    stream.close()
+
+
+@case
+def refused():
+    address, holder = silent_port()
+    return result(S.create_connection, address)
+
+
+@case
+def more_than_the_buffers_hold():
+    a, b = pair()
+    beside(send_and_close, a, lambda it: it.sendall(bytes(range(251)) * 12_000))
+    time.sleep(0.05)
+    return all_of(b)
+
+
+@case
+def sendfile():
+    a, b = pair()
+    with tempfile.TemporaryFile() as file:
+        file.write(bytes(range(241)) * 1_000)
+        beside(send_and_close, a, lambda it: it.sendfile(file, 7, 200_000))
+        return all_of(b)
+
+
+@case
+def half_close():
+    a, b = pair()
+    a.sendall(b"question")
+    a.shutdown(S.SHUT_WR)
+    seen = events(b, select.POLLRDHUP), all_of(b)
+    send_and_close(b, lambda it: it.sendall(b"answer"))
+    return seen, events(a, select.POLLRDHUP), a.recv(9), a.recv(9), result(a.send, b"x")
+
+
+def connect_with_epoll(address):
+    stream, epoll = S.socket(), select.epoll()
+    stream.setblocking(False)
+    first = errno.errorcode[stream.connect_ex(address)]
+    epoll.register(stream, select.EPOLLIN | select.EPOLLOUT | select.EPOLLRDHUP | select.EPOLLET)
+    return first, hex(epoll.poll()[0][1]), stream.getsockopt(S.SOL_SOCKET, S.SO_ERROR), epoll.poll(0.01)
+
+
+@case
+def epoll_sees_a_connection_once():
+    with listener() as door:
+        return connect_with_epoll(door.getsockname())
+
+
+@case
+def epoll_sees_a_refusal_once():
+    address, holder = silent_port()
+    return connect_with_epoll(address)
+
+
+@case
+def epoll_by_level_by_edge_and_once():
+    seen = []
+    for mode in 0, select.EPOLLET, select.EPOLLONESHOT:
+        (a, b), epoll = pair(), select.epoll()
+        epoll.register(b, select.EPOLLIN | mode)
+        a.send(b"x")
+        seen.append((len(epoll.poll()), len(epoll.poll(0)), result(epoll.register, b)))
+        epoll.modify(b, select.EPOLLIN | mode)
+        seen.append(len(epoll.poll(0)))
+        b.close()
+        seen.append(len(epoll.poll(0)))
+    return seen
+
+
+@case
+def epoll_with_a_pipe_and_in_another():
+    (a, b), (reading, writing), inner, outer = pair(), os.pipe(), select.epoll(), select.epoll()
+    inner.register(b, select.EPOLLIN)
+    inner.register(reading, select.EPOLLIN)
+    outer.register(inner, select.EPOLLIN)
+    a.send(b"x")
+    seen = len(outer.poll()), events(inner)
+    os.write(writing, b"x")
+    return seen, len(inner.poll())
+
+
+@case
+def a_full_socket_becomes_writable():
+    (a, b), epoll, sent = pair(), select.epoll(), 0
+    a.setblocking(False)
+    while isinstance(count := result(a.send, bytes(100_000)), int):
+        sent += count
+    epoll.register(a, select.EPOLLOUT | select.EPOLLET)
+    return count, len(b.recv(sent, S.MSG_WAITALL)) == sent, hex(epoll.poll()[0][1])
+
+
+@case
+def reset_shows_once():
+    a, b = pair()
+    reset(b)
+    return events(a), result(a.recv, 9), result(a.recv, 9), result(a.send, b"x"), result(a.getpeername)
+
+
+@case
+def close_with_unread_bytes_resets():
+    a, b = pair()
+    a.send(b"unread")
+    events(b)
+    b.close()
+    return result(a.recv, 9)
+
+
+@case
+def writing_to_a_closed_socket():
+    a, b = pair()
+    b.close()
+    signals = []
+    signal.signal(signal.SIGPIPE, lambda *_: signals.append("SIGPIPE"))
+    seen = events(a), a.send(b"x"), events(a, 0), result(a.send, b"x", S.MSG_NOSIGNAL), result(a.send, b"x")
+    signal.signal(signal.SIGPIPE, signal.SIG_IGN)
+    return seen, a.recv(9), signals
+
+
+@case
+def count_peek_and_wait_for_all():
+    a, b = pair()
+    a.send(b"first")
+    events(b)
+    count = array.array("i", [0])
+    fcntl.ioctl(b, termios.FIONREAD, count)
+    seen = count[0], b.recv(9, S.MSG_PEEK)
+    threading.Timer(0.02, a.send, [b"later"]).start()
+    return seen, b.recv(10, S.MSG_WAITALL), result(b.recv, 1, S.MSG_DONTWAIT)
+
+
+@case
+def several_buffers():
+    a, b = pair()
+    os.writev(a.fileno(), [b"ab", b"", b"cde"])
+    a.sendmsg([b"f", b"gh"])
+    parts = [bytearray(3), bytearray(5)]
+    return b.recvmsg_into(parts, 0, S.MSG_WAITALL), parts
+
+
+@case
+def names_and_copies():
+    a, b = pair()
+    copy = S.socket(fileno=os.dup(a.fileno()))
+    seen = copy.family.name, copy.type.name, copy.proto, copy.getpeername() == b.getsockname()
+    a.close()
+    copy.send(b"still open")
+    return seen, b.getpeername()[0], b.recv(99)
+
+
+@case
+def a_child_keeps_a_socket_open():
+    a, b = pair()
+    if (child := os.fork()) == 0:
+        a.send(a.recv(9) * 2)
+        os._exit(0)
+    a.close()
+    b.send(b"echo")
+    return all_of(b), os.waitpid(child, 0)[1]
+
+
+@case
+def options_read_back():
+    a, b = pair()
+    wanted = (S.SOL_TCP, S.TCP_NODELAY, 1), (S.SOL_TCP, S.TCP_KEEPIDLE, 7), (S.SOL_SOCKET, S.SO_RCVBUF, 9_000)
+    for option in wanted:
+        a.setsockopt(*option)
+    return [a.getsockopt(*option[:2]) for option in wanted], b.getsockopt(S.SOL_SOCKET, S.SO_KEEPALIVE)
+
+
+@case
+def timeouts():
+    a, b = pair()
+    a.settimeout(0.02)
+    b.setsockopt(S.SOL_SOCKET, S.SO_RCVTIMEO, struct.pack("ll", 0, 20_000))
+    return result(a.recv, 1), result(b.recv, 1)
+
+
+@case
+def a_signal_ends_or_restarts_a_read():
+    libc, seen = ctypes.CDLL(None, use_errno=True), []
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    for interrupts in True, False:
+        a, b = pair()
+        signal.siginterrupt(signal.SIGALRM, interrupts)
+        if not interrupts:
+            threading.Timer(0.05, a.send, [b"x"]).start()
+        signal.setitimer(signal.ITIMER_REAL, 0.01, 0.01)
+        count = libc.read(b.fileno(), ctypes.create_string_buffer(1), 1)
+        seen.append(count if count >= 0 else errno.errorcode[ctypes.get_errno()])
+        signal.setitimer(signal.ITIMER_REAL, 0)
+    return seen
+
+
+@case
+def ports_are_taken():
+    with listener() as door:
+        address = door.getsockname()
+        return result(S.create_server, address), result(S.socket().bind, address), result(door.connect, address)
+
+
+@case
+def a_listener_that_closes_resets_who_waits():
+    with listener() as door:
+        stream = S.create_connection(door.getsockname())
+        events(door)
+    return result(stream.recv, 1)
+
+
+@case
+def shutdown_ends_accept():
+    door = listener()
+    threading.Timer(0.02, door.shutdown, [S.SHUT_RDWR]).start()
+    return result(door.accept)
+
+
+@case
+def a_socket_that_is_not_connected():
+    stream = S.socket()
+    return events(stream, select.POLLOUT), result(stream.recv, 1), result(stream.send, b"x"), stream.getsockname()
+
+
+@case
+def many_connections():
+    with listener() as door:
+        streams = [S.create_connection(door.getsockname()) for _ in range(150)]
+        for _ in streams:
+            send_and_close(door.accept()[0], lambda it: it.send(b"hello"))
+        return sum(all_of(stream)[0] for stream in streams)
+
+
+@case
+def select_sees_sockets():
+    a, b = pair()
+    first = [len(each) for each in select.select([a], [a], [a])]
+    b.send(b"x")
+    return first, select.select([a, b], [], [])[0] == [a]
+
+
+def datagram_sockets():
+    a, b = S.socket(S.AF_INET, S.SOCK_DGRAM), S.socket(S.AF_INET, S.SOCK_DGRAM)
+    a.bind((HERE, 0))
+    b.connect(a.getsockname())
+    return a, b
+
+
+def datagrams():
+    a, b = datagram_sockets()
+    for each in b"long one", b"", b"third":
+        b.send(each)
+    first, _, flags, sender = a.recvmsg(4)
+    a.sendto(b"back", sender)
+    return (first, flags, sender == b.getsockname(), a.recv(9), a.recv(2, S.MSG_PEEK), a.recv(9), b.recv(9),
+            result(b.send, bytes(70_000)), result(a.send, b"x"))
+
+
+def datagram_for_nobody():
+    address, holder = silent_port(S.SOCK_DGRAM)
+    sender = S.socket(S.AF_INET, S.SOCK_DGRAM)
+    sender.connect(address)
+    sender.send(b"x")
+    return events(sender), result(sender.recv, 9), result(sender.recv, 9, S.MSG_DONTWAIT)
+
+
+def ipv4_to_ipv6():
+    """On an address of its own, so that it listens only on loopback."""
+    door = S.socket(S.AF_INET6)
+    door.setsockopt(S.IPPROTO_IPV6, S.IPV6_V6ONLY, 0)
+    door.bind(("::ffff:" + HERE, 0))
+    door.listen()
+    with S.create_connection((HERE, door.getsockname()[1])):
+        return door.accept()[1][0]
+
+
+for each in CASES + [datagrams, datagram_for_nobody] + [ipv4_to_ipv6] * ("ipv6" in sys.argv):
+    print(each.__name__, each(), flush=True)
+print("the end")
