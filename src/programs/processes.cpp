@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "programs/time_modes.hpp"
+#include "scenario/placeholders.hpp"
 #include "workload/maelstrom.hpp"
 #include "workload/shown.hpp"
 
@@ -23,9 +24,12 @@ Processes::Processes(const scenario::Programs& programs, NodeId count, const std
   const std::string logs = programs.logs.empty() ? folder_.path() : programs.logs;
   std::error_code error;
   if (!programs.logs.empty()) fs::create_directories(logs, error);
+  host::Command command = {scenario::filled_command(programs.command, {programs.values}), programs.folder};
+  for (const std::string& variable : programs.environment)
+    command.environment.push_back(scenario::filled(variable, {programs.values}));
   for (NodeId node = 0; node < count; ++node) {
     const host::Setup setup = {
-        .command = {programs.command, programs.folder, programs.environment},
+        .command = command,
         .folder = fmt::format("{}/{}", folder_.path(), workload::name_of(node)),
         .log = fmt::format("{}/{}.log", logs, workload::name_of(node)),
         .randomness = randomness ? std::optional(randomness->with(node)) : std::nullopt,

@@ -11,6 +11,7 @@ namespace hearsay::scenario {
 namespace {
 
 constexpr std::int64_t kLastPort = 65'535;
+constexpr NodeId kUsualServers = 5;
 constexpr std::size_t kMostGroups = 100;
 
 /// Why a group may not have this name; empty: it may.
@@ -48,9 +49,12 @@ void read_groups(Fields& fields, Members& members, std::vector<Problem>& problem
 
 }  // namespace
 
-Cluster read_cluster(Fields fields, Members& members, std::vector<Problem>& problems) {
+Cluster read_cluster(Fields fields, Members& members, std::vector<Problem>& problems, bool of_servers) {
   Cluster cluster;
-  if (fields.require("nodes", whole_number(1, kMaxNodes, 50), cluster.nodes)) members.nodes = cluster.nodes;
+  if (of_servers && fields.find("nodes") == nullptr)
+    members.nodes = cluster.nodes = kUsualServers;
+  else if (fields.require("nodes", whole_number(1, kMaxNodes, 50), cluster.nodes))
+    members.nodes = cluster.nodes;
   const bool ports = fields.read("start_port", whole_number(0, kLastPort, 8000), cluster.start_port);
   const std::int64_t last = std::int64_t{cluster.start_port} + cluster.nodes - 1;
   if (ports && members.nodes && cluster.start_port != 0 && last > kLastPort) {

@@ -6,12 +6,14 @@
 #include <string>
 #include <string_view>
 
+#include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
 constexpr NodeId kMostProcesses = 200;
+constexpr Duration kServersStartWithin = 60 * kSecond;
 constexpr std::int64_t kMostClients = 10'000;
 constexpr std::int64_t kMostReads = 1'000'000;
 constexpr std::int64_t kMostSteps = 1'000'000'000'000;
@@ -41,9 +43,20 @@ void refuse_what_is_simulated(Fields& top) {
     top.refuse(*gossip, "cannot be combined with [nodes]: the program decides how it gossips");
 }
 
+/// Reports keys of [nodes] that servers cannot follow.
+void refuse_what_is_maelstroms(const Programs& programs, Fields& fields) {
+  for (const std::string_view key : {"speaks", "workload", "topology"})
+    if (const Member* member = fields.find(key))
+      fields.refuse(*member,
+                    "is only for programs that speak Maelstrom's protocol, not for a server with a \"port\"");
+  if (programs.time == "real")
+    fields.refuse(*fields.find("time"),
+                  "cannot be \"real\" for a server: it would open real ports, and escape the faults");
+}
+
 }  // namespace
 
-Programs read_programs(Fields fields, Fields& top, const Known& known) {
+Programs read_programs(Fields fields, Fields& top, const Known& known, std::vector<Problem>& problems) {
   Programs programs;
   const Member* nodes = top.find("nodes");
   if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return programs;
@@ -63,6 +76,13 @@ Programs read_programs(Fields fields, Fields& top, const Known& known) {
   fields.read("dir", plain_text("build"), programs.folder);
   read_environment(fields, programs.environment);
   fields.read("logs", plain_text("logs"), programs.logs);
+  programs.values = read_values(fields, problems);
+  programs.server = read_server(fields, problems);
+  if (programs.server) {
+    programs.start_within = kServersStartWithin;
+    refuse_what_is_maelstroms(programs, fields);
+  }
+  check_placeholders(programs, fields, problems);
   fields.read("start_within", duration(1, "10s"), programs.start_within);
   fields.read("stop_within", duration(0, "1s"), programs.stop_within);
   fields.finish();
@@ -83,6 +103,11 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   fields.read("budget", whole_number(1, kMostSteps, 100'000), clients.budget);
   fields.finish();
   if (top.find("nodes") == nullptr) top.refuse(*table, "needs [nodes]: only programs have clients");
+  for (const std::string_view key : {"count", "reads", "timed", "precision", "deltas"})
+    if (const Member* member = fields.find(key); member != nullptr && scenario.programs.server)
+      fields.refuse(*member,
+                    "is not for servers: \"write\" and \"read\" in [nodes] say what their clients do");
+  if (scenario.programs.server) return clients;
   const auto workload = std::ranges::find(known.workloads, scenario.programs.workload, &KnownWorkload::name);
   if (clients.deltas.empty() || workload == known.workloads.end()) return clients;
   if (workload->most_distinct == 0)
@@ -101,9 +126,20 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
     problems.push_back(
         {where, fmt::format("[nodes] starts one process for each node: at most {} nodes are possible, not {}",
                             kMostProcesses, scenario.cluster.nodes)});
+  const std::optional<Server>& server = scenario.programs.server;
+  if (server && server->one_process && server->port + scenario.cluster.nodes - 1 > 65'535)
+    problems.push_back(
+        {where, fmt::format("\"one_process\" gives node {} port {}; the highest port is 65535",
+                            scenario.cluster.nodes - 1, server->port + scenario.cluster.nodes - 1)});
   const Member* publish = top.find("publish");
   const Table* table = publish == nullptr ? nullptr : publish->node.as<Table>();
   if (table == nullptr) return;
+  for (const char* key : {"versions", "interval"})
+    if (const Member* member = table->find(key); member != nullptr && server && !server->write)
+      problems.push_back(
+          {member->node.where, fmt::format("\"{}\" in [publish] needs \"write\" and \"read\" in "
+                                           "[nodes]; \"length\" in [run] makes a run longer",
+                                           key)});
   for (const char* key : {"fanout", "retry", "entries"})
     if (const Member* member = table->find(key))
       problems.push_back({member->node.where, fmt::format("\"{}\" in [publish] does not apply to programs: a "

@@ -16,6 +16,7 @@
 #include "scenario/network_reader.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/programs_reader.hpp"
+#include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/window_reader.hpp"
@@ -32,7 +33,10 @@ std::string default_name(const std::filesystem::path& file) { return file.stem()
 class ScenarioReader {
  public:
   ScenarioReader(Table& tree, const std::string& file, const Known& known, std::vector<Problem>& problems)
-      : known_(known), problems_(problems), top_(tree, {file}, "", problems) {
+      : known_(known),
+        problems_(problems),
+        top_(tree, {file}, "", problems),
+        has_servers_(describes_server(tree)) {
     scenario_.file = file;
     scenario_.name = default_name(file);
   }
@@ -41,9 +45,10 @@ class ScenarioReader {
     top_.read("name", plain_text("thirty percent loss"), scenario_.name);
     top_.read("seed", whole_number(0, kNoBound, 7), scenario_.seed);
     top_.read("world", choice(known_.worlds), scenario_.world);
-    scenario_.cluster = read_cluster(section("cluster"), members_, problems_);
+    scenario_.cluster = read_cluster(section("cluster"), members_, problems_, has_servers_);
     scenario_.network = read_network(section("network"), members_, problems_);
-    scenario_.programs = read_programs(section("nodes"), top_, known_);
+    scenario_.programs = read_programs(section("nodes"), top_, known_, problems_);
+    if (scenario_.programs.server) take_defaults_of_servers();
     const Member* nodes = top_.find("nodes");
     const bool has_programs = nodes != nullptr && nodes->node.as<Table>() != nullptr;
     if (has_programs)
@@ -78,8 +83,18 @@ class ScenarioReader {
             fmt::format(" in [{}]", name), problems_};
   }
 
+  void take_defaults_of_servers() {
+    if (!scenario_.network.latency)
+      scenario_.network.latency = {.low = kMillisecond, .high = 5 * kMillisecond};
+    if (scenario_.programs.server->write) return;
+    scenario_.publish.versions = 0;
+    scenario_.run.length = 60 * kSecond;
+  }
+
   void read_run(Fields fields) {
     Run& run = scenario_.run;
+    if (fields.read("length", duration(1, "5m"), run.length) && !has_servers_)
+      fields.refuse(*fields.find("length"), "is only for servers; other runs end with their last version");
     const bool warmup = fields.read("warmup", duration(0, "5s"), run.warmup);
     const bool settle = fields.read("settle", duration(0, "10s"), run.settle);
     if (extent_known_ && (warmup || settle)) check_run(fields);
@@ -156,6 +171,7 @@ class ScenarioReader {
   const Known& known_;
   std::vector<Problem>& problems_;
   Fields top_;
+  bool has_servers_;
   Table empty_;
   Scenario scenario_;
   Members members_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/random.hpp"
+
 namespace hearsay::scenario {
 namespace {
 
@@ -21,6 +23,23 @@ bool asks_convergence(const Scenario& scenario) {
   return asks(scenario, "converged") || asks(scenario, "staleness");
 }
 
+void set_seed(Scenario& scenario, std::uint64_t seed) {
+  scenario.seed = seed;
+  for (Fault& fault : scenario.faults) {
+    if (!fault.spread) continue;
+    const Block drawn = Key(seed, "times").with(fault.name).block(0, 0, 0, 0);
+    const auto within = [](Duration most, std::uint32_t draw) {
+      return static_cast<Duration>(scaled(static_cast<std::uint64_t>(most / kMillisecond) + 1, draw)) *
+             kMillisecond;
+    };
+    const Duration later = within(fault.spread->at, drawn[0]);
+    fault.window = fault.spread->earliest;
+    fault.window.at += later;
+    if (fault.window.length != kNever)
+      fault.window.length += within(fault.spread->length, drawn[1]) - (fault.spread->keeps_end ? later : 0);
+  }
+}
+
 std::vector<std::string> names(const std::vector<Fault>& faults) {
   std::vector<std::string> all;
   all.reserve(faults.size());
@@ -31,12 +50,14 @@ std::vector<std::string> names(const std::vector<Fault>& faults) {
 Tick last_deadline(const Scenario& scenario) {
   const Publish& publish = scenario.publish;
   if (publish.versions == kEndless) return kNever;
-  return static_cast<Tick>(publish.versions) * publish.interval + publish.deadline;
+  return std::max(static_cast<Tick>(publish.versions) * publish.interval, scenario.run.length) +
+         publish.deadline;
 }
 
 Tick settles_from(const Scenario& scenario) {
   const Publish& publish = scenario.publish;
-  return static_cast<Tick>(publish.versions + 1) * publish.interval - scenario.run.settle;
+  return std::max(static_cast<Tick>(publish.versions + 1) * publish.interval, scenario.run.length) -
+         scenario.run.settle;
 }
 
 bool same_rule(const Fault& a, const Fault& b) {

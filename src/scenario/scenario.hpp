@@ -18,6 +18,7 @@
 #include "base/random_duration.hpp"
 #include "base/time.hpp"
 #include "scenario/selector.hpp"
+#include "scenario/server.hpp"
 #include "scenario/tree.hpp"
 
 namespace hearsay::scenario {
@@ -104,6 +105,8 @@ struct Programs {
   Duration start_within = 10 * kSecond;   ///< how long a node may take to answer "init"
   Duration stop_within = 0;               ///< how long it may run on after its input has ended
   std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
+  Values values = {};                     ///< for placeholders
+  std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
 };
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].
@@ -138,6 +141,7 @@ struct Publish {
 struct Run {
   Duration warmup = 0;
   Duration settle = 0;
+  Duration length = 0;  ///< only for servers: faults act at least this long, even if publishing is over
 };
 
 /// When a fault is open: [at, at + length), again every `every`.
@@ -152,6 +156,16 @@ struct Window {
     if (now < at) return false;
     return (every == 0 ? now - at : (now - at) % every) < length;
   }
+};
+
+/// Times of a fault that the seed draws: at = "10s..40s", for = "1m..2m".
+struct Spread {
+  Window earliest = {};    ///< with the least of each time
+  Duration at = 0;         ///< by how much it may open later
+  Duration length = 0;     ///< by how much it may last longer
+  bool keeps_end = false;  ///< if it opens later, it does not close later
+
+  friend bool operator==(const Spread&, const Spread&) = default;
 };
 
 /// A share or duration that changes while a window is open. It is `from` when the window opens, goes in a
@@ -175,7 +189,8 @@ struct Fault : Parameters {
   std::optional<std::uint64_t> limit = {};  ///< how many messages or nodes it may hit; at least 1
   std::optional<Ramp> ramp = {};
   Location where;
-  Table written = {};  ///< the table itself, as written, with the place of each of its keys
+  Table written = {};                 ///< the table itself, as written, with the place of each of its keys
+  std::optional<Spread> spread = {};  ///< with this, `window` is the one that `set_seed` drew
 
   // Only for servers.
   std::string protocol = {};  ///< "udp", "tcp" or "http"; empty: all that the fault can hit
@@ -221,6 +236,9 @@ struct Scenario {
   std::vector<Expectation> expectations;
   std::shared_ptr<const Table> written = {};  ///< all files and settings, merged into one tree
 };
+
+/// Sets the seed, and draws the times of faults that vary with it.
+void set_seed(Scenario& scenario, std::uint64_t seed);
 
 /// The names of all faults, in their order.
 std::vector<std::string> names(const std::vector<Fault>& faults);

@@ -83,6 +83,7 @@ Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Lo
   if (adds_loss(tree, path)) return added_loss(tree, where);
   if (path.size() == 3 && path[0] == "fault") return fault_named(tree, path[1]);
   if (path.size() == 2 && path[0] != "fault") return section(tree, path[0], where);
+  if (path.size() == 3 && path[0] == "nodes") return section(section(tree, path[0], where), path[1], where);
   throw Misplaced{std::string(kForm)};
 }
 

@@ -67,7 +67,8 @@ void lay_over(Table& base, Table&& over, bool of_sections) {
   std::vector<Member> added;
   for (Member& member : over.members) {
     Member* same = base.find(member.key);
-    const bool is_section = of_sections || member.key == "groups" || member.key == "env";
+    const bool is_section = of_sections || member.key == "groups" || member.key == "env" ||
+                            member.key == "values" || member.key == "files";
     if (same == nullptr) {
       added.push_back(std::move(member));
     } else if (is_section && std::holds_alternative<Table>(same->node.value) &&

@@ -16,8 +16,8 @@ struct Library {
 // The benchmark measures libevent and libcurl alone, as an upper bound for the live world.
 const std::vector<Library> kLibraries = {
     {"event", {"live", "bench"}}, {"evhttp", {"live", "bench"}}, {"curl/", {"live", "bench"}},
-    {"toml++/", {"scenario"}},    {"boost/", {"verdict"}},       {"sqlite3", {"store"}},
-    {"pugixml", {"report"}},
+    {"re2/", {"scenario"}},       {"http_parser", {"programs"}}, {"toml++/", {"scenario"}},
+    {"boost/", {"verdict"}},      {"sqlite3", {"store"}},        {"pugixml", {"report"}},
 };
 
 struct Include {

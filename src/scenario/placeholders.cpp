@@ -1,0 +1,227 @@
+#include "scenario/placeholders.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+constexpr std::string_view kOfWords = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+constexpr std::size_t kNowhere = std::string_view::npos;
+
+/// {word}, or a list: {peers:each} or {nodes:each}.
+struct Braces {
+  std::string_view word;
+  std::string_view each;
+  std::size_t end;  ///< after the closing brace
+};
+
+bool is_list(std::string_view word) { return word == "peers" || word == "nodes"; }
+
+/// The braces that open at `at`, if they may be a placeholder.
+std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_command) {
+  if (text[at] != '{' || (is_command && at > 0 && text[at - 1] == '$')) return {};
+  const std::size_t after = text.find_first_not_of(kOfWords, at + 1);
+  if (after == kNowhere || after == at + 1) return {};
+  const std::string_view word = text.substr(at + 1, after - at - 1);
+  if (text[after] == '}') return Braces{word, "{address}", after + 1};
+  if (text[after] != ':' || !is_list(word)) return {};
+  int open = 1;
+  for (std::size_t end = after; end < text.size(); ++end) {
+    open += (text[end] == '{' ? 1 : 0) - (text[end] == '}' ? 1 : 0);
+    if (open == 0) return Braces{word, text.substr(after + 1, end - after - 1), end + 1};
+  }
+  return {};
+}
+
+/// Follows the quotes of a shell command, so that a value can be added at any place.
+class Quoting {
+ public:
+  void pass(char letter) {
+    const char before = std::exchange(last_, letter);
+    const char open = open_.back();
+    if (open != '\'' && before == '\\')
+      last_ = 0;
+    else if (letter == (open == '(' ? ')' : open))
+      open_.pop_back();
+    else if (open != '\'' && (letter == '`' || (letter == '(' && (before == '$' || open != '"'))))
+      open_ += letter;
+    else if (open != '\'' && open != '"' && (letter == '\'' || letter == '"'))
+      open_ += letter;
+    if (open == '\'') last_ = 0;
+    if (open_.empty()) open_ = "\n";
+  }
+
+  std::string as_text(const std::string& value) const {
+    const char open = open_.back();
+    const bool is_quoted = open == '\'' || open == '"';
+    std::string word = is_quoted && value.empty() ? "" : shell_word(value);
+    if (is_quoted && word != value) word = open + word + open;
+    // Between backquotes, the shell takes away one level of backslashes.
+    if (open_.find('`') == std::string::npos) return word;
+    std::string escaped;
+    for (const char letter : word) (escaped += letter == '`' || letter == '\\' ? "\\" : "") += letter;
+    return escaped;
+  }
+
+ private:
+  std::string open_ = "\n";  // the quotes and parentheses that are open, the innermost last
+  char last_ = 0;
+};
+
+class Filler {
+ public:
+  Filler(const Filling& with, bool is_command) : with_(with), is_command_(is_command) {}
+
+  std::string fill(std::string_view text) {
+    for (std::size_t peer = find_peer(text); peer != kNowhere; peer = find_peer(text)) {
+      const auto [begin, end] = word_around(text, peer);
+      add(text.substr(0, begin), with_.node);
+      bool is_first = true;
+      for (peer_ = 0; peer_ < with_.nodes; ++peer_) {
+        if (peer_ == with_.node) continue;
+        if (!std::exchange(is_first, false)) add(" ", with_.node);
+        add(text.substr(begin, end - begin), with_.node);
+      }
+      text.remove_prefix(end);
+    }
+    add(text, with_.node);
+    return std::move(text_);
+  }
+
+ private:
+  std::size_t find_peer(std::string_view text) const {
+    if (with_.server == nullptr) return kNowhere;
+    std::size_t at = text.find("{peer}");
+    while (at != kNowhere && !braces_at(text, at, is_command_)) at = text.find("{peer}", at + 1);
+    return at;
+  }
+
+  /// A quote that opens or closes outside of the word is no part of it.
+  std::pair<std::size_t, std::size_t> word_around(std::string_view text, std::size_t at) const {
+    const std::string_view ends = is_command_ ? " \t\r\n;&|<>()" : " \t\r\n";
+    std::size_t begin = text.find_last_of(ends, at) + 1;
+    std::size_t end = std::min(text.find_first_of(ends, at), text.size());
+    for (const char mark : {'\'', '"'}) {
+      if (std::ranges::count(text.substr(begin, end - begin), mark) % 2 == 0) continue;
+      if (const std::size_t last = text.rfind(mark, end - 1); last > at)
+        end = last;
+      else
+        begin = last + 1;
+    }
+    return {begin, end};
+  }
+
+  void add(std::string_view text, NodeId node) {
+    for (std::size_t at = 0; at < text.size();) {
+      const std::optional<Braces> braces = braces_at(text, at, is_command_);
+      if (braces && add_placeholder(*braces, node)) {
+        at = braces->end;
+      } else {
+        quoting_.pass(text[at]);
+        text_ += text[at++];
+      }
+    }
+  }
+
+  bool add_placeholder(const Braces& braces, NodeId node) {
+    if (with_.server != nullptr && is_list(braces.word) && !is_in_list_) {
+      add_list(braces);
+      return true;
+    }
+    const std::optional<std::string> value = text_of(braces.word, node);
+    if (value) text_ += is_command_ ? quoting_.as_text(*value) : *value;
+    return value.has_value();
+  }
+
+  void add_list(const Braces& list) {
+    is_in_list_ = true;
+    bool is_first = true;
+    for (NodeId node = 0; node < with_.nodes; ++node) {
+      if (node == with_.node && list.word == "peers") continue;
+      if (!std::exchange(is_first, false)) add(",", node);
+      add(list.each, node);
+    }
+    is_in_list_ = false;
+  }
+
+  std::optional<std::string> text_of(std::string_view word, NodeId node) const {
+    if (const auto value = with_.values.find(word); value != with_.values.end()) return value->second;
+    if (with_.server == nullptr) return {};
+    if (word == "id") return fmt::to_string(node);
+    if (word == "name") return name_of_node(node);
+    if (word == "address") return address_of_node(*with_.server, node);
+    if (word == "port") return fmt::to_string(port_of_node(*with_.server, node));
+    if (word == "dir") return with_.dir;
+    if (word == "count") return fmt::to_string(with_.nodes);
+    if (word == "last") return fmt::to_string(with_.nodes - 1);
+    if (word == "first") return address_of_node(*with_.server, 0);
+    if (word == "peer") return address_of_node(*with_.server, peer_);
+    if (word == "version") return fmt::to_string(with_.version);
+    return {};
+  }
+
+  const Filling& with_;
+  bool is_command_;
+  bool is_in_list_ = false;
+  NodeId peer_ = 0;
+  Quoting quoting_;
+  std::string text_;
+};
+
+}  // namespace
+
+std::string name_of_node(NodeId node) { return fmt::format("n{}", node); }
+
+std::string address_of_node(const Server& server, NodeId node) {
+  return server.one_process ? "127.0.0.1" : fmt::format("127.0.1.{}", node + 1);
+}
+
+std::uint16_t port_of_node(const Server& server, NodeId node) {
+  return static_cast<std::uint16_t>(server.port + (server.one_process ? node : 0));
+}
+
+std::string filled(std::string_view text, const Filling& with) { return Filler(with, false).fill(text); }
+
+std::string filled_command(std::string_view command, const Filling& with) {
+  return Filler(with, true).fill(command);
+}
+
+const std::vector<std::string_view>& placeholders_of_servers() {
+  static const std::vector<std::string_view> names = {
+      "id", "name", "address", "port", "dir", "count", "last", "first", "peer", "peers", "nodes", "version"};
+  return names;
+}
+
+std::vector<std::string_view> words_in_braces(std::string_view text, bool is_command) {
+  std::vector<std::string_view> words;
+  for (std::size_t at = text.find('{'); at != kNowhere; at = text.find('{', at + 1))
+    if (const std::optional<Braces> braces = braces_at(text, at, is_command)) words.push_back(braces->word);
+  return words;
+}
+
+std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kSaid = {{{"ip", "address"},
+                                                                                   {"host", "address"},
+                                                                                   {"addr", "address"},
+                                                                                   {"node", "name"},
+                                                                                   {"index", "id"},
+                                                                                   {"folder", "dir"}}};
+  const std::string small = lower_case(word);
+  for (const auto& [said, name] : kSaid)
+    if (small == said && std::ranges::count(names, name) > 0) return name;
+  const std::string_view near = nearest(word, names);
+  if (near.empty() || small == near) return near;
+  const bool is_alike = small.size() > 2 && small[0] == near[0] && small.size() + 1 >= near.size() &&
+                        small.size() <= near.size() + 1;
+  return is_alike ? near : "";
+}
+
+}  // namespace hearsay::scenario

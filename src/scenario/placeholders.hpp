@@ -1,0 +1,48 @@
+#pragma once
+
+// Placeholders in the texts of [nodes], such as {address}. Braces around anything else stay as they are.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "scenario/server.hpp"
+
+namespace hearsay::scenario {
+
+/// The name of a node's machine: "n0".
+std::string name_of_node(NodeId node);
+
+/// The address and the port at which a node listens.
+std::string address_of_node(const Server& server, NodeId node);
+std::uint16_t port_of_node(const Server& server, NodeId node);
+
+/// What placeholders stand for.
+struct Filling {
+  const Values& values;
+  const Server* server = nullptr;  ///< null: only values are filled in
+  NodeId nodes = 0;
+  NodeId node = 0;
+  std::string dir = {};
+  Version version = 0;
+};
+
+/// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and
+/// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas.
+std::string filled(std::string_view text, const Filling& with);
+
+/// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.
+std::string filled_command(std::string_view command, const Filling& with);
+
+/// The names that only servers have, without those of values.
+const std::vector<std::string_view>& placeholders_of_servers();
+
+/// The words that stand in braces in a text, as a placeholder would: "port" of {port}, "peers" of {peers:…}.
+std::vector<std::string_view> words_in_braces(std::string_view text, bool is_command);
+
+/// The placeholder among `names` that a word in braces probably meant; empty: it is just text.
+std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names);
+
+}  // namespace hearsay::scenario

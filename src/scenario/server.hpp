@@ -1,0 +1,50 @@
+#pragma once
+
+// What [nodes] says about a server: a program that uses sockets. Plain data.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/errors.hpp"
+#include "base/time.hpp"
+
+namespace hearsay::scenario {
+
+/// A way to tell a server something, or to learn something from it. It acts inside the server's machine.
+struct Ask {
+  enum class Form {
+    run,   ///< `text` is a shell command
+    http,  ///< `text` is a method and a path: "PUT /gossip"
+    send,  ///< `text` goes to a TCP port
+    log,   ///< what the server writes to standard output and error
+    wire,  ///< what the network delivers to the server
+  };
+
+  Form form = Form::log;
+  std::string text = {};   ///< with placeholders
+  std::string body = {};   ///< of http, with placeholders
+  std::string match = {};  ///< a pattern for each line of the answer, the log or the wire; may be empty
+  std::string gone = {};   ///< of `members`: a pattern for lines which say that a node is dead
+  std::uint16_t port = 0;  ///< of http and send; 0: that of the server
+  Duration every = 0;      ///< ask again and again: each answer is the whole state; 0: follow one answer
+  bool on_first = false;   ///< of `setup` and `write`: only node 0 is asked
+  Location where = {};
+};
+
+struct Server {
+  std::uint16_t port = 0;
+  bool one_process = false;         ///< one program holds all nodes; node i has port + i
+  std::optional<Ask> ready = {};    ///< nothing: a node is ready when it listens on its port
+  std::optional<Ask> setup = {};    ///< once, when all nodes are ready
+  std::optional<Ask> write = {};    ///< there are `write` and `read`, or neither: then there are no versions
+  std::optional<Ask> read = {};     ///< its `match` finds versions
+  std::optional<Ask> members = {};  ///< its `match` finds the names or addresses of nodes that seem alive
+  std::map<std::string, std::string> files = {};  ///< for the folder of each node: names, and texts to fill
+};
+
+/// [nodes.values]: texts by name.
+using Values = std::map<std::string, std::string, std::less<>>;
+
+}  // namespace hearsay::scenario

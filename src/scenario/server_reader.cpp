@@ -1,0 +1,325 @@
+#include "scenario/server_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/text.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+constexpr std::array<std::string_view, 8> kKeysOfServers = {"port",  "one_process", "ready",   "setup",
+                                                            "write", "read",        "members", "files"};
+constexpr std::int64_t kHighestPort = 65'535;
+
+ValueType<std::string> any_text(std::string_view example) {
+  const std::string allowed = fmt::format("a string, such as {}", example);
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            const Text* text = node.as<Text>();
+            if (text == nullptr) return {{}, mismatch(allowed, node)};
+            return {text->text, {}};
+          }};
+}
+
+ValueType<std::string> request_line() {
+  const std::string allowed = R"(a method and a path, such as "GET /versions")";
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            static const Pattern form(R"(^[A-Z]+ /[^\x00-\x20\x7f]*$)");
+            const Text* text = node.as<Text>();
+            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
+            return {text->text, {}};
+          }};
+}
+
+ValueType<std::string> regular_expression() {
+  const std::string allowed = R"(a regular expression, such as 'got v(\d+)')";
+  return {
+      allowed, [allowed](const Node& node) -> Reading<std::string> {
+        const Text* text = node.as<Text>();
+        if (text == nullptr || text->text.empty()) return {{}, mismatch(allowed, node)};
+        if (const std::string mistake = Pattern(text->text).mistake(); !mistake.empty())
+          return {{}, "is no regular expression of RE2: " + shortened(mistake)};
+        for (const std::string_view word : words_in_braces(text->text, false))
+          if (std::ranges::count(placeholders_of_servers(), word) > 0)
+            return {
+                {},
+                fmt::format(
+                    R"(cannot have the placeholder {{{}}}; write a group in its place, such as (\d+) or (\S+))",
+                    word)};
+        return {text->text, {}};
+      }};
+}
+
+/// Reads one of ready, setup, write, read and members.
+class AskReader {
+ public:
+  AskReader(std::string_view key, Node& node, std::vector<Problem>& problems)
+      : key_(key),
+        table_(std::get<Table>(node.value)),
+        problems_(problems),
+        fields_(table_, node.where, fmt::format(" in {} of [nodes]", quote(key)), problems) {
+    ask_.where = node.where;
+  }
+
+  Ask read() {
+    const std::size_t before = problems_.size();
+    const int forms = read_form();
+    read_details();
+    fields_.finish();
+    if (problems_.size() > before) return ask_;
+    if (forms == 1)
+      check();
+    else
+      report(fmt::format("must have {}one of {}", forms > 1 ? "only " : "", listed(forms_, "and")));
+    return ask_;
+  }
+
+ private:
+  bool acts() const { return key_ == "setup" || key_ == "write"; }
+  bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
+
+  /// Returns how many forms are written.
+  int read_form() {
+    int written = 0;
+    const auto form = [&](std::string_view key, Ask::Form as, const ValueType<std::string>& type) {
+      forms_.push_back(key);
+      if (!fields_.read(key, type, as == Ask::Form::log || as == Ask::Form::wire ? ask_.match : ask_.text))
+        return;
+      ask_.form = as;
+      ++written;
+    };
+    form("run", Ask::Form::run, plain_text("serf members"));
+    form("http", Ask::Form::http, request_line());
+    form("send", Ask::Form::send, any_text(R"("PING\r\n")"));
+    if (!acts()) form("log", Ask::Form::log, regular_expression());
+    if (key_ == "read") form("wire", Ask::Form::wire, regular_expression());
+    return written;
+  }
+
+  void read_details() {
+    fields_.read("match", regular_expression(), ask_.match);
+    fields_.read("body", any_text("\"{version}\""), ask_.body);
+    fields_.read("port", whole_number(1, kHighestPort, 8080), ask_.port);
+    if (key_ == "members") fields_.read("gone", regular_expression(), ask_.gone);
+    if (key_ == "read" || key_ == "members") fields_.read("every", duration(1, "500ms"), ask_.every);
+    std::string on;
+    if (acts()) fields_.read("on", choice({"each", "first"}), on);
+    ask_.on_first = on == "first";
+  }
+
+  void check() {
+    refuse_unless("body", ask_.form == Ask::Form::http, "is only for \"http\"");
+    refuse_unless("port", ask_.form == Ask::Form::http || ask_.form == Ask::Form::send,
+                  "is only for \"http\" and \"send\"");
+    refuse_unless("match", is_asked(), "is not needed: \"log\" and \"wire\" are patterns themselves");
+    refuse_unless("every", is_asked(), "is not for \"log\" and \"wire\": they are followed all the time");
+    refuse_unless("every", ask_.every >= kMillisecond, "must be at least 1ms");
+    refuse_unless("gone", ask_.every == 0,
+                  "cannot be combined with \"every\": a node that an answer lacks is gone");
+    if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
+    if (key_ != "members") return;
+    if (ask_.match.empty())
+      report(
+          R"(needs "match": a pattern that finds the name or the address of each live node, such as '^(\S+) alive')");
+    else if (ask_.every == 0 && ask_.gone.empty())
+      report(
+          is_asked()
+              ? R"(needs "every", such as "500ms"; or "gone", if one endless answer tells each change)"
+              : R"(needs "gone": a pattern for lines which say that a node is dead, such as 'failed: (\S+)')");
+  }
+
+  void refuse_unless(std::string_view key, bool is_right, const std::string& why) {
+    if (const Member* member = table_.find(key); member != nullptr && !is_right) fields_.refuse(*member, why);
+  }
+
+  void report(const std::string& why) {
+    problems_.push_back({ask_.where, fmt::format("{} in [nodes] {}", quote(key_), why)});
+  }
+
+  std::string_view key_;
+  Table& table_;
+  std::vector<Problem>& problems_;
+  Fields fields_;
+  std::vector<std::string_view> forms_;
+  Ask ask_;
+};
+
+std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
+  Member* member = nodes.find(key);
+  if (member == nullptr) return {};
+  if (member->node.as<Table>() != nullptr) return AskReader(key, member->node, problems).read();
+  nodes.refuse(*member,
+               mismatch(R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })", member->node));
+  return {};
+}
+
+void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
+  const Member* files = nodes.find("files");
+  if (files == nullptr) return;
+  const Table* table = files->node.as<Table>();
+  if (table == nullptr)
+    return nodes.refuse(*files, R"(must be a table of texts, such as { "node.conf" = "port {port}" })");
+  static const Pattern plain_name(R"(^\w[\w.-]{0,99}$)");
+  for (const Member& file : table->members) {
+    const auto refuse = [&](std::string_view why) {
+      problems.push_back({file.where, fmt::format("file {} in [nodes.files] {}", quote(file.key), why)});
+    };
+    if (file.node.as<Text>() == nullptr)
+      refuse("must be a string; write a name with a dot in quotes, such as \"node.conf\"");
+    else if (!plain_name.is_in(file.key))
+      refuse("must have a name of 1 to 100 letters, digits, dots, - and _, such as \"node.conf\"");
+    else
+      server.files[file.key] = file.node.as<Text>()->text;
+  }
+}
+
+/// Without `write` and `read`, a server speaks the protocol of Hearsay's own nodes, unless it has `members`.
+void add_default_asks(Server& server, const Location& where) {
+  if (server.members && !server.write && !server.read) return;
+  if (!server.write)
+    server.write = {.form = Ask::Form::http, .text = "PUT /gossip", .body = "{version}", .where = where};
+  if (!server.read)
+    server.read = {.form = Ask::Form::http,
+                   .text = "GET /versions",
+                   .match = R"(\d+)",
+                   .every = 100 * kMillisecond,
+                   .where = where};
+}
+
+/// Looks at the words in braces of each text.
+class PlaceholderCheck {
+ public:
+  PlaceholderCheck(const Programs& programs, std::vector<Problem>& problems) : problems_(problems) {
+    if (programs.server) names_ = placeholders_of_servers();
+    for (const auto& [name, value] : programs.values) names_.push_back(name);
+  }
+
+  void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) {
+    for (const std::string_view word : words_in_braces(text, is_command)) {
+      const auto refuse = [&](const std::string& why) {
+        problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
+      };
+      if (std::ranges::count(names_, word) > 0) {
+        used_.emplace(word);
+        if (word == "version" && key != "write") refuse(", but only \"write\" has a version");
+      } else if (const std::string_view meant = placeholder_meant(word, names_); !meant.empty()) {
+        used_.emplace(meant);
+        refuse(fmt::format(", which is no placeholder; did you mean {{{}}}?", meant));
+      }
+    }
+  }
+
+  void look_at(const std::optional<Ask>& ask, std::string_view key) {
+    if (!ask) return;
+    look_at(ask->text, key, ask->where, ask->form == Ask::Form::run);
+    look_at(ask->body, key, ask->where, false);
+  }
+
+  bool is_used(std::string_view name) const { return used_.contains(name); }
+
+ private:
+  std::vector<Problem>& problems_;
+  std::vector<std::string_view> names_;
+  std::set<std::string, std::less<>> used_;
+};
+
+}  // namespace
+
+bool describes_server(const Table& file) {
+  const Member* nodes = file.find("nodes");
+  const Table* table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
+  return table != nullptr && std::ranges::any_of(kKeysOfServers, [table](std::string_view key) {
+           return table->find(key) != nullptr;
+         });
+}
+
+std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems) {
+  if (std::ranges::count_if(kKeysOfServers,
+                            [&](std::string_view key) { return nodes.find(key) != nullptr; }) == 0)
+    return {};
+  Server server;
+  nodes.require("port", whole_number(1, kHighestPort, 8000), server.port);
+  nodes.read("one_process", yes_or_no(), server.one_process);
+  server.ready = read_ask("ready", nodes, problems);
+  server.setup = read_ask("setup", nodes, problems);
+  server.write = read_ask("write", nodes, problems);
+  server.read = read_ask("read", nodes, problems);
+  server.members = read_ask("members", nodes, problems);
+  read_files(nodes, server, problems);
+  add_default_asks(server, nodes.where());
+  if (!server.one_process) return server;
+  if (server.members)
+    nodes.refuse(*nodes.find("members"), "cannot be combined with \"one_process\": no node can fail alone");
+  if (server.read && server.read->form == Ask::Form::log && nodes.find("read") != nullptr &&
+      !server.read->match.empty())
+    nodes.refuse(
+        *nodes.find("read"),
+        "cannot use \"log\" with \"one_process\": all nodes share one log; use \"http\" or \"wire\"");
+  return server;
+}
+
+Values read_values(Fields& nodes, std::vector<Problem>& problems) {
+  const Member* member = nodes.find("values");
+  if (member == nullptr) return {};
+  const Table* table = member->node.as<Table>();
+  if (table == nullptr) {
+    nodes.refuse(*member, "must be a table of strings and numbers, such as { timeout = \"60s\" }");
+    return {};
+  }
+  static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
+  Values values;
+  for (const Member& value : table->members) {
+    const auto refuse = [&](std::string_view why) {
+      problems.push_back({value.where, fmt::format("value {} in [nodes.values] {}", quote(value.key), why)});
+    };
+    const Node& node = value.node;
+    const Text* text = node.as<Text>();
+    if (!word.is_in(value.key))
+      refuse("must have a name of 1 to 64 letters, digits and _ that begins with a letter");
+    else if (std::ranges::count(placeholders_of_servers(), value.key) > 0)
+      refuse("has the name of a placeholder; choose another name");
+    else if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
+      refuse(mismatch("a string, a number, true or false", node));
+    else if (text != nullptr && text->text.find('\0') != std::string::npos)
+      refuse("cannot have the character U+0000");
+    else
+      values[value.key] = text != nullptr ? text->text : describe(node);
+  }
+  return values;
+}
+
+void check_placeholders(const Programs& programs, Fields& nodes, std::vector<Problem>& problems) {
+  const auto place = [&](std::string_view key) {
+    const Member* member = nodes.find(key);
+    return member == nullptr ? nodes.where() : member->node.where;
+  };
+  PlaceholderCheck check(programs, problems);
+  check.look_at(programs.command, "command", place("command"), true);
+  for (const std::string& variable : programs.environment)
+    check.look_at(variable, "env", place("env"), false);
+  if (const std::optional<Server>& server = programs.server) {
+    for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), false);
+    check.look_at(server->ready, "ready");
+    check.look_at(server->setup, "setup");
+    check.look_at(server->write, "write");
+    check.look_at(server->read, "read");
+    check.look_at(server->members, "members");
+    if (server->write && !check.is_used("version") && problems.empty())
+      problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
+  }
+  for (const auto& [name, value] : programs.values)
+    if (!check.is_used(name))
+      problems.push_back({nodes.find("values")->node.as<Table>()->find(name)->where,
+                          fmt::format("no text in [nodes] uses the value {}; write {{{}}} where it belongs",
+                                      quote(name), name)});
+}
+
+}  // namespace hearsay::scenario
