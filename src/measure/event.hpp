@@ -25,6 +25,11 @@ struct Event {
     commit,   ///< the version was committed
     send,     ///< `from` sent message `index` of `round` to `to`; `life` is the sender's life
     publish,  ///< the version entered: by the initiator, or an outside client
+
+    // Only for servers with `members`. At time 0, all believe all alive. A node that goes down loses its
+    // beliefs: it comes up again believing nobody alive.
+    believes_alive,  ///< node `from` now believes that node `to` is alive
+    believes_dead,   ///< or that it is dead
   };
 
   Tick at = 0;

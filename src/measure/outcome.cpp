@@ -85,6 +85,22 @@ void merge(MaelstromFigures& into, const MaelstromFigures& next) {
     into.*time = std::max(into.*time, next.*time);
 }
 
+void merge(Waits& into, const Waits& next) {
+  into.count += next.count;
+  into.least = std::min(into.least, next.least);
+  into.longest = std::max(into.longest, next.longest);
+  into.broken_off += next.broken_off;
+  into.longest_broken_off = std::max(into.longest_broken_off, next.longest_broken_off);
+}
+
+void merge(std::optional<Membership>& into, const std::optional<Membership>& next) {
+  if (!into || !next) return;
+  merge(into->detection, next->detection);
+  merge(into->merge, next->merge);
+  into->false_deaths += next->false_deaths;
+  into->watched += next->watched;
+}
+
 void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::uint32_t run) {
   if (!into || !next) return;
   into->unanswered += next->unanswered;
@@ -95,8 +111,10 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->service_messages += next->service_messages;
   into->precision = std::max(into->precision, next->precision);
   merge(into->maelstrom, next->maelstrom);
+  merge(into->members, next->members);
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);
-  for (const auto findings : {&Programs::gone, &Programs::missing, &Programs::crashes, &Programs::warnings})
+  for (const auto findings : {&Programs::gone, &Programs::missing, &Programs::crashes, &Programs::warnings,
+                              &Programs::mistaken, &Programs::cases})
     for (Finding& finding : (*next).*findings) {
       finding.run = run;
       ((*into).*findings).push_back(std::move(finding));
@@ -109,6 +127,10 @@ void append(std::vector<VersionRecord>& into, std::vector<VersionRecord>&& next,
 }
 
 }  // namespace
+
+void Waits::add(Duration wait) { merge(*this, {.count = 1, .least = wait, .longest = wait}); }
+
+void Waits::break_off(Duration after) { merge(*this, {.broken_off = 1, .longest_broken_off = after}); }
 
 double share_holding(const VersionRecord& version) {
   if (version.coverage) return *version.coverage;

@@ -196,6 +196,28 @@ struct MaelstromFigures {
   Duration max = 0;
 };
 
+/// How long a cluster needed to agree, after each kill or each healing.
+struct Waits {
+  std::uint64_t count = 0;  ///< those that ended, or were still open at the end of their run
+  Duration least = kNever;
+  Duration longest = 0;  ///< kNever: one never ended
+
+  /// The next fault or restart may break a wait off. It then shows only that the cluster needs more time.
+  std::uint64_t broken_off = 0;
+  Duration longest_broken_off = 0;
+
+  void add(Duration wait);
+  void break_off(Duration after);
+};
+
+/// Whom servers believed alive, held against the truth.
+struct Membership {
+  Waits detection = {};            ///< from a kill until all nodes that are up see it
+  Waits merge = {};                ///< from a healing or a restart until all nodes that are up see each other
+  std::uint64_t false_deaths = 0;  ///< how often a node declared one dead that was up and reachable
+  Duration watched = 0;            ///< how long faults could act, summed over the runs
+};
+
 /// What a run showed of the user's own program, if nodes run it.
 struct Programs {
   std::vector<Finding> gone = {};  ///< versions that a node acknowledged, and that no node holds in the end
@@ -214,7 +236,13 @@ struct Programs {
   Duration precision = 0;              ///< the most by which a latency may be too long
   MaelstromFigures maelstrom = {};
 
-  bool fails() const { return !gone.empty() || !missing.empty() || !crashes.empty(); }
+  // Only for servers with `members`:
+  std::optional<Membership> members = {};
+  std::vector<Finding> mistaken = {};  ///< nodes about which others are still wrong in the end
+  std::vector<Finding> cases = {};     ///< of each run: the longest detection and merge, and the first false
+                                       ///< death. Their kinds are "detection", "merge" and "false_deaths"
+
+  bool fails() const { return !gone.empty() || !missing.empty() || !crashes.empty() || !mistaken.empty(); }
 };
 
 /// The figure of an expectation in one run. Its least and its greatest possible value differ if a late

@@ -288,7 +288,8 @@ class Shrinking {
 
 std::optional<measure::Finding> flaw_of(const Outcome& outcome) {
   if (const auto& programs = outcome.programs) {
-    for (const auto* findings : {&programs->crashes, &programs->gone, &programs->missing})
+    for (const auto* findings :
+         {&programs->crashes, &programs->mistaken, &programs->gone, &programs->missing})
       if (!findings->empty()) return findings->front();
     return {};
   }

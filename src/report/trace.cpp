@@ -41,6 +41,10 @@ std::string_view name_of(Kind kind) {
       return "commit";
     case Kind::send:
       return "send";
+    case Kind::believes_alive:
+      return "believes_alive";
+    case Kind::believes_dead:
+      return "believes_dead";
     case Kind::publish:
       break;
   }
@@ -113,6 +117,10 @@ void TraceWriter::append(const Event& event) {
     case Kind::up:
     case Kind::down:
       add(text_, FMT_COMPILE(R"(,"node":{},"life":{})"), event.to, event.life);
+      break;
+    case Kind::believes_alive:
+    case Kind::believes_dead:
+      add(text_, FMT_COMPILE(R"(,"node":{},"about":{})"), event.from, event.to);
       break;
     case Kind::deliver:
     case Kind::fail:
