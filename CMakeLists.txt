@@ -7,7 +7,7 @@ include(cmake/rooms.cmake)
 # owns. tests/house checks that all includes follow these arrows.
 set(json nlohmann_json::nlohmann_json)
 room(base      IN engine FOLDER src/base      USES fmt::fmt PkgConfig::XXHASH)
-room(scenario  IN front  FOLDER src/scenario  USES base OWNS tomlplusplus::tomlplusplus PkgConfig::RE2)
+room(scenario  IN front  FOLDER src/scenario  USES base OWNS tomlplusplus::tomlplusplus ${RE2})
 room(protocol  IN engine FOLDER src/protocol  USES base scenario)
 room(wire      IN worlds FOLDER src/wire      USES base protocol OWNS ${json})
 room(measure   IN engine FOLDER src/measure   USES base)
