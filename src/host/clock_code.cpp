@@ -7,13 +7,32 @@
 
 #include "host/virtual_clock.hpp"
 
-// clock_gettime(%edi, %rsi). After the code comes what `Data` has.
-extern "C" const char hearsay_look[], hearsay_look_end[];
+// gettimeofday(%rdi, %rsi), and clock_gettime(%edi, %rsi). After the code comes what `Data` has.
+extern "C" const char hearsay_look_at_day[], hearsay_look[], hearsay_look_end[];
 #if defined(__x86_64__)
 asm(R"(
   .pushsection .rodata
-  .globl hearsay_look, hearsay_look_end
+  .globl hearsay_look_at_day, hearsay_look, hearsay_look_end
+hearsay_look_at_day:
+  test %rsi, %rsi
+  jz 5f
+  movq $0, (%rsi)                        # the time zone
+5:
+  mov %rdi, %rsi
+  xor %edi, %edi                         # CLOCK_REALTIME
+  test %rsi, %rsi
+  jz 6f
+  call 7f
+  mov 8(%rsi), %eax
+  xor %edx, %edx
+  mov $1000, %ecx
+  div %ecx
+  mov %rax, 8(%rsi)
+6:
+  xor %eax, %eax
+  ret
 hearsay_look:
+7:
   mov $0xF3, %eax                        # a bit for each clock that shows time; others count computing
   cmp $7, %edi
   ja 4f
@@ -51,7 +70,7 @@ hearsay_look_end:
   .popsection
 )");
 #else
-const char hearsay_look[1] = {}, hearsay_look_end[1] = {};
+const char hearsay_look_at_day[1] = {}, hearsay_look[1] = {}, hearsay_look_end[1] = {};
 #endif
 
 namespace hearsay::host {
@@ -68,13 +87,13 @@ std::string call(char number) { return {'\xB8', number, 0, 0, 0, '\x0F', '\x05',
 
 /// The new code for a function. Empty: the function stays as it is. `size`: how many bytes the old code has.
 std::string code_of(std::string_view function, std::uint64_t size, const Data& data) {
-  if (function == "__vdso_gettimeofday") return call(96);
   if (function == "__vdso_time") return call('\xC9');
   if (function == "__vdso_getrandom")  // fails, so that programs use the system call
     return {'\x48', '\xC7', '\xC0', '\xDA', '\xFF', '\xFF', '\xFF', '\xC3'};  // mov $-ENOSYS, %rax; ret
-  if (function != "__vdso_clock_gettime") return "";
-  const std::string look(hearsay_look, hearsay_look_end);
-  if (size < look.size() + sizeof data) return call('\xE4');
+  const bool is_of_day = function == "__vdso_gettimeofday";
+  if (function != "__vdso_clock_gettime" && !is_of_day) return "";
+  const std::string look(is_of_day ? hearsay_look_at_day : hearsay_look, hearsay_look_end);
+  if (size < look.size() + sizeof data) return call(is_of_day ? '\x60' : '\xE4');
   return look + std::string(reinterpret_cast<const char*>(&data), sizeof data);
 }
 

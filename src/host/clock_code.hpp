@@ -17,7 +17,8 @@ struct Replacement {
 
 /// The replacements for a program whose clock is at `address` in its memory. Each read moves the clock
 /// forward by `kToReadClock`. The time is in the lower `kClockBits`. The bits above count the reads, so that
-/// a thread which reads the clock in a loop yields to others. The other time functions become system calls.
+/// a thread which reads the clock in a loop yields to others. `time` becomes a system call, and so does a
+/// function whose old code is too short.
 std::vector<Replacement> clock_code(std::uint64_t address);
 inline constexpr int kClockBits = 54;
 
