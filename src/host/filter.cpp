@@ -29,12 +29,15 @@ namespace {
 using Instructions = std::vector<sock_filter>;
 
 constexpr sock_filter kAllow = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+constexpr sock_filter kSkip = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO);
 constexpr sock_filter kKill = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS);
 constexpr sock_filter kTrap = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF);
 
 sock_filter load_word(std::size_t offset) {
   return BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<std::uint32_t>(offset));
 }
+
+sock_filter load_argument(std::size_t which) { return load_word(offsetof(seccomp_data, args) + 8 * which); }
 
 sock_filter jump_if(std::uint16_t test, std::uint32_t value, std::size_t if_so, std::size_t if_not) {
   return BPF_JUMP(BPF_JMP | test | BPF_K, value, static_cast<std::uint8_t>(if_so),
@@ -43,10 +46,14 @@ sock_filter jump_if(std::uint16_t test, std::uint32_t value, std::size_t if_so, 
 
 /// Decides about a call that has the number of this row.
 Instructions decide_call(const TrappedCall& call) {
-  if (call.handle == nullptr) return {BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO)};
+  if (call.handle == nullptr) return {kSkip};
+  Instructions code;
+  for (std::size_t left = call.is_skipped_if.size(); const auto& [argument, value] : call.is_skipped_if)
+    code.insert(code.end(), {load_argument(argument), jump_if(BPF_JEQ, value, 0, 2 * --left + 1)});
+  if (!code.empty()) code.push_back(kSkip);
   const Condition& when = call.when;
-  if (when.values.empty()) return {kTrap};
-  Instructions code = {load_word(offsetof(seccomp_data, args) + 8 * when.argument)};
+  code.push_back(when.values.empty() ? kTrap : load_argument(when.argument));
+  if (when.values.empty()) return code;
   for (std::size_t i = 0; i < when.values.size(); ++i)
     code.push_back(jump_if(BPF_JEQ, when.values[i], when.values.size() - i, 0));
   code.push_back(when.unless ? kTrap : kAllow);

@@ -89,6 +89,10 @@ bool oversleeps(const Thread& thread) {
 
 }  // namespace
 
+int processors_of_go(const Machine& machine) {
+  return machine.holds_signals && machine.network == nullptr ? 3 : 1;
+}
+
 bool prepare_go(Process& process, std::uint64_t entry) {
   const GoProgram program = go_program_of(process.id());
   if (program.cycles == 0) return program.is_go;
@@ -101,13 +105,13 @@ bool prepare_go(Process& process, std::uint64_t entry) {
 
 void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Wait& wait) {
   constexpr Nanos kFirstSleep = 20'000;  // no other thread of the runtime sleeps this long
-  constexpr Nanos kLongSleep = 250 * kNanosInMillisecond;
+  const Nanos long_sleep = processors_of_go(machine) == 1 ? kNanosInSecond : 250 * kNanosInMillisecond;
   thread.is_sysmon |= thread.process->is_go && span == kFirstSleep;
   if (!thread.is_sysmon) return;
   wait.has_no_work = true;
   if (thread.process->needs_sysmon || !machine.holds_signals) return;
   wait.asked_until = wait.until;
-  wait.until = later(wait.until, kLongSleep);
+  wait.until = later(wait.until, long_sleep);
 }
 
 /// In a container, Go may use only two processors.
@@ -118,12 +122,13 @@ void wake_needed_sysmons(Machine& machine) {
       return thread->process == sysmon->process &&
              !(thread->state == Thread::State::waiting && thread->wait.has_no_work);
     };
-    if (std::ranges::count_if(machine.threads, keeps_processor) >= 2)
+    if (std::ranges::count_if(machine.threads, keeps_processor) >= std::min(processors_of_go(machine), 2))
       sysmon->wait.until = std::max(sysmon->wait.asked_until, machine.now + 1);
   }
 }
 
 Process* overslept(const Machine& machine) {
+  if (processors_of_go(machine) == 1) return nullptr;  // it cannot have fewer
   for (const auto& thread : machine.threads)
     if (oversleeps(*thread) && thread->wait.until <= machine.now) return thread->process;
   return nullptr;

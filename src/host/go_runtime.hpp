@@ -15,7 +15,14 @@ namespace hearsay::host {
 
 struct Machine;
 
-inline constexpr int kProcessorsOfGo = 3;
+/// A server gets only one: it seldom blocks in a call, and runs half again as fast without idle threads.
+int processors_of_go(const Machine& machine);
+
+/// Before each wait, the runtime asks its epoll file for events without waiting. That is half of a server's
+/// calls, and the wait that follows shows the same events. So on a network that file gets this descriptor, by
+/// which the filter knows such a call, and skips it.
+inline constexpr int kEpollOfGo = 1'023;
+inline constexpr int kEventsOfGo = 128;
 
 /// Call this when a process begins a program, which starts at the address `entry`. Returns whether that
 /// program is written in Go. Go before 1.22 seeds its maps with the processor's cycle counter; such a program

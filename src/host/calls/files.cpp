@@ -17,6 +17,7 @@
 #include "host/calls/identity.hpp"
 #include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
+#include "host/go_runtime.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -60,7 +61,11 @@ Answer on_epoll_create(Call& call) {
   const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
   File epoll = {
       .kind = File::Kind::pollable, .ours = Descriptor(epoll_create1(flags | O_CLOEXEC)), .is_epoll = true};
-  return Answer::give(call.add_file(std::make_shared<File>(std::move(epoll)), flags));
+  const auto file = std::make_shared<File>(std::move(epoll));
+  if (call.process.is_go && call.machine.network != nullptr && !is_open(call.process.id(), kEpollOfGo) &&
+      call.add_file(file, flags, kEpollOfGo) >= 0)
+    return Answer::give(kEpollOfGo);
+  return Answer::give(call.add_file(file, flags));
 }
 
 Answer on_eventfd(Call& call) {

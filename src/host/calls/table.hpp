@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "host/calls/call.hpp"
@@ -25,6 +26,9 @@ struct TrappedCall {
   Answer (*handle)(Call& call);  ///< null: the call does nothing, and returns 0 without being trapped
   Condition when = {};
   bool is_write = false;  ///< without a network, it is trapped only in nodes that ask for that
+
+  /// If each of these arguments has its value, the call returns 0 without being trapped.
+  std::vector<std::pair<std::size_t, std::uint32_t>> is_skipped_if = {};
 };
 
 /// The number and the name of a call, for its row.

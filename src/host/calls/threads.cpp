@@ -64,7 +64,7 @@ Answer on_wait(Call& asked) {
 
 /// All machines look alike. With one processor, runtimes do not start more threads than can run.
 Answer on_sched_getaffinity(Call& call) {
-  const int count = call.process.is_go && call.machine.holds_signals ? kProcessorsOfGo : 1;
+  const int count = call.process.is_go ? processors_of_go(call.machine) : 1;
   const std::uint64_t processors = (std::uint64_t{1} << count) - 1;
   if (call.argument(1) < sizeof processors) return Answer::go_on();
   call.put(2, processors);

@@ -6,6 +6,7 @@
 #include <sys/utsname.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstring>
 #include <string>
 
@@ -40,6 +41,15 @@ std::string hosts_of(const net::Stack& stack) {
   return text;
 }
 
+/// /proc/self/stat of a process that has used no time, and always the same memory.
+std::string stat_of(const Call& call) {
+  constexpr std::uint64_t kBytes = 16 << 20;
+  std::string text = fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}",
+                                 call.process.shown_id, kBytes, kBytes / 4'096);
+  for (int field = 25; field <= 52; ++field) text += " 0";
+  return text + '\n';
+}
+
 }  // namespace
 
 /// Nobody answers at the name server's address. So a query fails at once, and the stack notes its name.
@@ -49,6 +59,9 @@ std::optional<std::string> text_of_machine(const Call& call, const std::string& 
   if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: files dns\n";
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
+  if (path == "/proc/self/stat" ||
+      (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.shown_id)))
+    return stat_of(call);
   if (path != "/proc/stat") return {};
   return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0", kDateOfBoot / kNanosInSecond);
 }

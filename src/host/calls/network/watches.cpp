@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "host/calls/network/network.hpp"
+#include "host/go_runtime.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -92,6 +93,13 @@ std::optional<Answer> give_virtual_events(Call& call, File& epoll) {
       call.process.write_before(call.machine.now, call.argument(1), bytes) ? std::ssize(events) : -EFAULT);
 }
 
-Family network_watch_calls() { return {{HEARSAY_CALL(epoll_ctl), on_epoll_ctl}}; }
+Family network_watch_calls() {
+  return {{HEARSAY_CALL(epoll_ctl), on_epoll_ctl},
+          {HEARSAY_CALL(epoll_pwait),
+           handle_without_network,
+           {},
+           false,
+           {{0, kEpollOfGo}, {2, kEventsOfGo}, {3, 0}}}};
+}
 
 }  // namespace hearsay::host
