@@ -90,6 +90,13 @@ TEST_F(MaelstromCommand, DemandsAvailabilityOnlyIfAsked) {
   EXPECT_THAT(ended.out, HasSubstr("1 of 26 operations did not succeed"));
 }
 
+TEST_F(MaelstromCommand, GivesUpOnNodesThatNeverRest) {
+  write_node(R"(if kind == "tell": say(got["src"], {"type": "tell", "pad": "x" * 99000}))");
+  const Ended ended = test("--node-count 2 --time-limit 1 --rate 5");
+  EXPECT_EQ(ended.exit_code, 2) << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("unknown: the nodes work more than Hearsay can follow"));
+}
+
 TEST_F(MaelstromCommand, RefusesTheAnswersThatMaelstromRefuses) {
   write_node(R"(if kind == "broadcast": answer["message"] = 1)");
   EXPECT_EQ(test("--node-count 1 --time-limit 2").exit_code, 1);

@@ -74,7 +74,9 @@ std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
 }
 
 void Stack::note_outside(std::string what) {
-  if (outside_.size() < kMostOutside && !what.empty()) outside_.insert(std::move(what));
+  const bool is_machine =
+      std::ranges::count(names_, what) > 0;  // some resolvers ask DNS for its IPv6 address
+  if (outside_.size() < kMostOutside && !what.empty() && !is_machine) outside_.insert(std::move(what));
 }
 
 /// So a connection that localhost refused before was not meant for a server outside.
