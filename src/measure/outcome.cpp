@@ -85,7 +85,7 @@ void merge(MaelstromFigures& into, const MaelstromFigures& next) {
     into.*time = std::max(into.*time, next.*time);
 }
 
-void merge(Waits& into, const Waits& next) {
+void add_waits(Waits& into, const Waits& next) {
   into.count += next.count;
   into.least = std::min(into.least, next.least);
   into.longest = std::max(into.longest, next.longest);
@@ -93,12 +93,14 @@ void merge(Waits& into, const Waits& next) {
   into.longest_broken_off = std::max(into.longest_broken_off, next.longest_broken_off);
 }
 
-void merge(std::optional<Membership>& into, const std::optional<Membership>& next) {
-  if (!into || !next) return;
-  merge(into->detection, next->detection);
-  merge(into->merge, next->merge);
-  into->false_deaths += next->false_deaths;
-  into->watched += next->watched;
+void merge_members(Programs& into, const Programs& next) {
+  if (into.members && next.members) {
+    *into.members += *next.members;
+    into.members_by_run.push_back(*next.members);
+  } else {
+    into.members.reset();
+    into.members_by_run.clear();
+  }
 }
 
 void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::uint32_t run) {
@@ -111,7 +113,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->service_messages += next->service_messages;
   into->precision = std::max(into->precision, next->precision);
   merge(into->maelstrom, next->maelstrom);
-  merge(into->members, next->members);
+  merge_members(*into, *next);
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);
   for (const auto findings : {&Programs::gone, &Programs::missing, &Programs::crashes, &Programs::warnings,
                               &Programs::mistaken, &Programs::cases})
@@ -128,9 +130,17 @@ void append(std::vector<VersionRecord>& into, std::vector<VersionRecord>&& next,
 
 }  // namespace
 
-void Waits::add(Duration wait) { merge(*this, {.count = 1, .least = wait, .longest = wait}); }
+void Waits::add(Duration wait) { add_waits(*this, {.count = 1, .least = wait, .longest = wait}); }
 
-void Waits::break_off(Duration after) { merge(*this, {.broken_off = 1, .longest_broken_off = after}); }
+void Waits::break_off(Duration after) { add_waits(*this, {.broken_off = 1, .longest_broken_off = after}); }
+
+Membership& Membership::operator+=(const Membership& other) {
+  add_waits(detection, other.detection);
+  add_waits(merge, other.merge);
+  false_deaths += other.false_deaths;
+  watched += other.watched;
+  return *this;
+}
 
 double share_holding(const VersionRecord& version) {
   if (version.coverage) return *version.coverage;

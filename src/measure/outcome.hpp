@@ -216,6 +216,8 @@ struct Membership {
   Waits merge = {};                ///< from a healing or a restart until all nodes that are up see each other
   std::uint64_t false_deaths = 0;  ///< how often a node declared one dead that was up and reachable
   Duration watched = 0;            ///< how long faults could act, summed over the runs
+
+  Membership& operator+=(const Membership& other);
 };
 
 /// What a run showed of the user's own program, if nodes run it.
@@ -237,7 +239,8 @@ struct Programs {
   MaelstromFigures maelstrom = {};
 
   // Only for servers with `members`:
-  std::optional<Membership> members = {};
+  std::optional<Membership> members = {};  ///< of all runs; nothing if one did not come to its end
+  std::vector<Membership> members_by_run = {};
   std::vector<Finding> mistaken = {};  ///< nodes about which others are still wrong in the end
   std::vector<Finding> cases = {};     ///< of each run: the longest detection and merge, and the first false
                                        ///< death. Their kinds are "detection", "merge" and "false_deaths"
