@@ -185,6 +185,29 @@ bool Layer::cuts(NodeId from, NodeId to, Tick at) {
   });
 }
 
+std::pair<Tick, Tick> Layer::last_cut(NodeId one, NodeId other, Tick at) {
+  std::pair<Tick, Tick> last = {kNever, kNever};
+  for (MessageRule& rule : message_rules_) {
+    if (!rule.fault().cuts_links() || rule.limited()) continue;
+    const Window& window = rule.window();
+    const std::uint64_t begun = window.first_from(at + 1);
+    if (begun == 0) continue;
+    const Tick begin = window.begin(begun - 1);
+    const Tick end = window.change_after(begin);
+    const auto is_cut = [&](NodeId from, NodeId to) {
+      probe_.start(0, 0, 0, 1, from, 0, begin);
+      probe_.to()[0] = to;
+      return rule.matches(probe_, begun - 1, effects_);
+    };
+    if (!is_cut(one, other) && !is_cut(other, one)) continue;
+    if (last.first == kNever || begin > last.second)
+      last = {begin, end};
+    else if (end >= last.first)  // they overlap
+      last = {std::min(begin, last.first), std::max(end, last.second)};
+  }
+  return last;
+}
+
 bool Layer::remembers(Tick at) {
   find_open(at);
   return std::ranges::any_of(open_, [](const Open& open) { return open.rule->remembers(); });

@@ -32,6 +32,10 @@ class Layer {
   /// Whether a fault cuts the link from one node to another. The evidence does not count this.
   bool cuts(NodeId from, NodeId to, Tick at);
 
+  /// When the last cut between two nodes, in either direction, began and ends. It began at `at` or before.
+  /// Both are kNever if there was none. Faults with a limit do not count.
+  std::pair<Tick, Tick> last_cut(NodeId one, NodeId other, Tick at);
+
   /// Returns the next batch of copies that faults made, or null if none is left. The later faults have
   /// already judged the copies. Valid until the next call.
   Batch* next_copies();

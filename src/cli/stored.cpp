@@ -13,6 +13,7 @@
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/exit_code.hpp"
+#include "questions/earlier_presets.hpp"
 #include "runner/at_once.hpp"
 
 namespace hearsay::cli {
@@ -46,6 +47,20 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
       lines.back() += " Its coverage, and its figures of programs, may have another meaning than today.";
   }
   return lines;
+}
+
+std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<Variant>& rows) {
+  if (plan.scenario.starts_with(kMarkOfPresets)) return {};
+  std::optional<std::string> told;
+  for (Variant& row : rows) {
+    if (!questions::uses_preset(row.scenario)) continue;
+    questions::use_earlier_preset(row.scenario);
+    told =
+        "This store began without today's model of Serf and Consul. So `like` means the simpler protocol "
+        "swim in "
+        "all rows. For today's model, sweep with another --store.";
+  }
+  return told;
 }
 
 namespace {

@@ -2,7 +2,9 @@
 
 // Shows the results in a store.
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/rows.hpp"
@@ -29,5 +31,11 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
 /// gives the same text. Returns the exit code. Throws InputError if results are damaged.
 int show(store::Store& store, const std::vector<Variant>& rows, std::size_t reference,
          const RowOptions& options);
+
+/// The first line of a stored scenario if a row uses a preset. Stores of the earlier presets lack it.
+inline constexpr std::string_view kMarkOfPresets = "# presets have the protocol memberlist\n";
+
+/// If the store began with the earlier presets, gives them to `rows`, and returns a sentence that says so.
+std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<Variant>& rows);
 
 }  // namespace hearsay::cli

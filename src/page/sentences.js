@@ -77,6 +77,9 @@ const GOSSIP = {
   swim(_, others, every) {
     return `${every}, each node tells ${others} all that is new to it.`;
   },
+  memberlist(_, others, every) {
+    return `${every}, each node tells ${others} as much of its news as fits into a packet.`;
+  },
   'anti-entropy'({ direction }, others, every) {
     const takes = { push: 'sends what they lack', pull: 'takes what it lacks itself' }[String(direction)];
     const does = takes ?? 'both send what the other lacks';

@@ -21,6 +21,13 @@ inline const Parameter kTiming =
     Parameter::choice("timing", {"staggered", "aligned"},
                       "each node has rounds of its own, or all act at once, at multiples of the interval");
 
+// Parameters of `swim` and `memberlist`.
+inline const Parameter kRetransmit =
+    Parameter::count("retransmit", "4", {1, 1'000'000},
+                     "a node sends a version this many times for each digit of the number of nodes");
+inline const Parameter kExchangeInterval = Parameter::duration(
+    "exchange", "30s", {0}, "time between comparisons with a random node, longer above 32 nodes; 0s: never");
+
 struct Contacts {
   std::uint64_t fanout = 1;
   Duration interval = kSecond;

@@ -74,13 +74,7 @@ Kind swim() {
            .summary = "a node sends its news in one message, each version a limited number of times, and now "
                       "and then compares all it holds with another node",
            .parameters =
-               {kFanout, kInterval,
-                Parameter::count(
-                    "retransmit", "4", {1, 1'000'000},
-                    "a node sends a version this many times for each digit of the number of nodes"),
-                Parameter::duration(
-                    "exchange", "30s", {0},
-                    "time between comparisons with a random node, longer above 32 nodes; 0s: never"),
+               {kFanout, kInterval, kRetransmit, kExchangeInterval,
                 Parameter::choice(
                     "carrier", {"gossip", "pings"},
                     "gossip: nodes send only news; pings: all ping every round, and answers carry news, too, "

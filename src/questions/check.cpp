@@ -10,6 +10,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "questions/earlier_presets.hpp"
 #include "report/result_tables.hpp"
 #include "runner/runs_at_once.hpp"
 #include "verdict/change.hpp"
@@ -105,7 +106,16 @@ std::vector<std::string> failing(const verdict::Judgement& judgement) {
 void attach(Block before, const CheckTerms& terms, Comparison& work) {
   const bool is_first = before.method == measure::Method::first;
   if (is_first && work.keys.contains("publish.retry")) before.keys["publish.retry"] = "false";
+  const bool has_earlier_preset =
+      before.keys.contains("gossip.like") && !before.keys.contains("gossip.protocol");
+  if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see block_of
   tell_changes(before, terms.program, work);
+  if (has_earlier_preset && uses_preset(work.scenario)) {
+    work.set = use_earlier_preset(work.scenario);
+    work.told.push_back(fmt::format(
+        "that release had a simpler model of {}, so this check runs with that model, the protocol swim{}",
+        work.keys.at("gossip.like"), work.against ? "" : "; --update moves the baseline to today's model"));
+  }
   if (is_first && set_retry_as_at_first(work.scenario)) {
     work.set.emplace_back("publish.retry=false");
     work.told.emplace_back(
@@ -139,11 +149,14 @@ void need_same_time(const std::string& before, const std::string& now) {
       now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
 }
 
+/// The keys of a preset also name its protocol, which tells them from those of the earlier presets.
 baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome, const CheckTerms& terms) {
+  Keys keys = work.keys;
+  if (keys.contains("gossip.like")) keys["gossip.protocol"] = work.scenario.gossip.protocol;
   return {.program = terms.program,
           .world = work.scenario.world,
           .commit = commit_rule(work.scenario),
-          .keys = work.keys,
+          .keys = std::move(keys),
           .figures = verdict::figures_of(work.scenario, outcome),
           .time = time_of(outcome)};
 }

@@ -21,6 +21,7 @@
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/stretches.hpp"
+#include "verdict/unchecked.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -449,6 +450,8 @@ report::Limit search_limit(runner::Runner& runner, const std::string& key, const
   limit.interrupted = !search.run();
   limit.rows = search.rows();
   limit.coupled = search.ignores_coupling();
+  if (!limit.interrupted)
+    limit.unchecked = verdict::unchecked(rows[search.holds_at().value_or(0)].scenario).text();
   if (options.next_fanout && !limit.interrupted)
     limit.next = next_fanout(search, with_next_fanout(key, rows));
   return limit;

@@ -38,7 +38,7 @@ struct Changed {
 bool goes_on(const Scenario& scenario) {
   const auto protocol = std::ranges::find(protocol::protocols(), scenario.gossip.protocol,
                                           [](const protocol::Kind& kind) { return kind.declaration.name; });
-  return scenario.programs.command.empty() && protocol->delivers;
+  return scenario.programs.command.empty() && (protocol->delivers || scenario.gossip.has("exchange"));
 }
 
 bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {

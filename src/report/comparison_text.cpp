@@ -8,6 +8,7 @@
 #include "report/comparison_cells.hpp"
 #include "report/table.hpp"
 #include "verdict/rates.hpp"
+#include "verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -73,7 +74,10 @@ std::string with_plot(const Comparison& comparison, const TextStyle& style, std:
 std::string to_text(const Comparison& comparison, const TextStyle& style) {
   const std::string text = with_plot(comparison, style, kPlotSteps);
   const bool plot_fits = text.find("●") != std::string::npos;
-  return plot_fits ? text : with_plot(comparison, style, kPlotSteps / 2);
+  verdict::Unchecked unchecked;
+  for (const Row& row : comparison.rows) unchecked.add(row.result.scenario);
+  const std::string note = unchecked.reasons.empty() ? "" : wrapped(unchecked.text(), 0, style.width) + '\n';
+  return (plot_fits ? text : with_plot(comparison, style, kPlotSteps / 2)) + note;
 }
 
 }  // namespace hearsay::report

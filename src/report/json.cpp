@@ -4,6 +4,7 @@
 #include "report/report.hpp"
 #include "report/result_object.hpp"
 #include "verdict/rates.hpp"
+#include "verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -226,7 +227,8 @@ Json result_object(const Result& result) {
           {"programs", programs_object(outcome.programs)},
           {"reasons", result.judgement.reasons},
           {"bugs", result.judgement.bugs},
-          {"lost_versions", lost_version_objects(outcome)}};
+          {"lost_versions", lost_version_objects(outcome)},
+          {"unchecked", verdict::unchecked(result.scenario).reasons}};
 }
 
 std::string json_text(const Json& json) {

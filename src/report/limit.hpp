@@ -44,7 +44,8 @@ struct Limit {
   std::vector<LimitRow> rows = {};       ///< in the order of their values
   std::optional<NextFanout> next = {};
   bool interrupted = false;
-  bool coupled = false;  ///< versions share messages, but the search counted them as independent
+  bool coupled = false;        ///< versions share messages, but the search counted them as independent
+  std::string unchecked = {};  ///< why the answer of a model may not hold for the real program
 };
 
 verdict::Stretches stretches(const std::vector<LimitRow>& rows);

@@ -174,7 +174,8 @@ std::string to_text(const Limit& limit, const TextStyle& style) {
                                                   0, style.width) +
                                                   "\n"
                                             : "";
-  return table.text("", style.width) + caution + "\n" + wrapped(answer(limit), 0, style.width) + "\n" + next;
+  return table.text("", style.width) + caution + "\n" + wrapped(answer(limit), 0, style.width) + "\n" + next +
+         (limit.unchecked.empty() ? "" : wrapped(limit.unchecked, 0, style.width) + "\n");
 }
 
 }  // namespace hearsay::report

@@ -4,6 +4,7 @@
 #include "base/unicode.hpp"
 #include "report/markdown.hpp"
 #include "report/result_tables.hpp"
+#include "verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -34,6 +35,8 @@ std::string section(const Result& result) {
   std::string text = heading(result.scenario, verdict::to_string(judgement.verdict));
   if (!judgement.expectations.empty()) text += '\n' + expectations_of(judgement, {}).markdown();
   if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
+  if (const std::string note = verdict::unchecked(result.scenario).text(); !note.empty())
+    text += list({note});
   return text + list(judgement.reasons) + list(bugs(judgement)) + list(lost_versions(result.outcome)) +
          how_to_repeat(result.command);
 }

@@ -12,6 +12,7 @@
 #include "report/report.hpp"
 #include "report/result_tables.hpp"
 #include "verdict/rates.hpp"
+#include "verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -235,6 +236,11 @@ std::string warnings(const Outcome& outcome, const TextStyle& style) {
   return text.empty() ? "" : '\n' + text;
 }
 
+std::string outside_of_checks(const scenario::Scenario& scenario, const TextStyle& style) {
+  const std::string text = verdict::unchecked(scenario).text();
+  return text.empty() ? "" : fmt::format("\n  !  {}\n", wrapped(text, 5, style.width));
+}
+
 std::string expectations(const verdict::Judgement& judgement, const TextStyle& style) {
   return judgement.expectations.empty() ? ""
                                         : '\n' + expectations_of(judgement, style).text("  ", style.width);
@@ -258,7 +264,8 @@ std::string to_text(const Result& result, const TextStyle& style) {
   const bool expects_nothing = verdict == verdict::Verdict::pass && result.judgement.expectations.empty();
   return heading(result, style) + figures(result, style) + faults(result, style) +
          lost(result.outcome, style) + expectations(result.judgement, style) +
-         warnings(result.outcome, style) + repeats(result.outcome, style) + reasons(result.judgement, style) +
+         warnings(result.outcome, style) + outside_of_checks(result.scenario, style) +
+         repeats(result.outcome, style) + reasons(result.judgement, style) +
          fmt::format("\n  verdict: {}{}\n", coloured(verdict, verdict::to_string(verdict), style),
                      expects_nothing ? "; the scenario has no expectations" : "");
 }

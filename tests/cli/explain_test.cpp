@@ -93,7 +93,8 @@ publish.deadline = "1500ms"
 
 TEST_F(Explain, TriesTheParametersOfSwim) {
   const std::string serf =
-      "cluster.nodes = 10\npublish.versions = 5\ngossip.like = \"serf-lan\"\npublish.deadline = \"5s\"\n";
+      "cluster.nodes = 10\npublish.versions = 5\ngossip = { protocol = \"swim\", interval = \"200ms\" "
+      "}\npublish.deadline = \"5s\"\n";
   EXPECT_THAT(explain({"--loss", "50%", "--seed", "2"}, serf),
               AllOf(ContainsRegex("retransmit 8 +all"), HasSubstr("exchange 15s")));
 }

@@ -117,6 +117,42 @@ TEST_F(OldFiles, ABaselineInRealTimeNeedsNoWorldOnTheCommandLine) {
             64);
 }
 
+// serf-3.json and serf-5.db are of the time when presets had the protocol swim.
+TEST_F(OldFiles, ABaselineOfAnEarlierPresetIsCheckedWithItsModel) {
+  const std::vector<std::string> check = {"check",    "serf.toml", "--loss",     "30%",
+                                          "--repeat", "40",        "--baseline", "serf-3.json"};
+  const auto with = [&](const std::string& word) {
+    std::vector<std::string> words = check;
+    words.push_back(word);
+    return here(words);
+  };
+  const Json old = json_of(check)[0];
+  EXPECT_EQ(old["check"]["verdict"], "pass") << old["check"];
+  EXPECT_THAT(old["check"]["told"].dump(), HasSubstr("simpler model of serf-lan"));
+  EXPECT_EQ(old["messages"], json_of({"run", "serf.toml", "--loss", "30%", "--repeat", "40", "--set",
+                                      "gossip.protocol=swim", "--set", "gossip.interval=200ms"})["messages"]);
+  EXPECT_THAT(with("--set=gossip.size=400").err, HasSubstr("has no gossip.size"));
+
+  ASSERT_EQ(with("--update").exit_code, 0);
+  const Json renewed = json_of(check)[0];
+  EXPECT_EQ(renewed["check"]["verdict"], "pass");
+  EXPECT_THAT(renewed["check"]["told"].dump(), AllOf(Not(HasSubstr("simpler")), Not(HasSubstr("gossip."))));
+  EXPECT_NE(renewed["messages"], old["messages"]);
+}
+
+TEST_F(OldFiles, AStoreOfAnEarlierPresetGoesOnWithItsModel) {
+  const auto sweep = [&](const std::string& store) {
+    return std::vector<std::string>{"sweep",    "serf.toml", "--loss",  "0,30%,30.0%",
+                                    "--repeat", "3",         "--store", store};
+  };
+  const Json rows = json_of(sweep("serf-5.db"));
+  EXPECT_EQ(rows[2]["messages"], rows[1]["messages"]) << "the new row repeats a stored one";
+  EXPECT_THAT(here({"report", "serf-5.db"}).out, HasSubstr("the simpler protocol swim"));
+  EXPECT_NE(json_of(sweep("new.db"))[1]["messages"], rows[1]["messages"]);
+  EXPECT_THAT(here(sweep("new.db")).out,
+              AllOf(HasSubstr("3 of 3 rows were measured"), Not(HasSubstr("simpler"))));
+}
+
 // Each file store-N.json is what the release reported of its store.
 TEST_F(OldFiles, ReportShowsTheRowsOfEveryStoreAndLeavesItAsItIs) {
   for (const std::string name : {"store-1", "store-4", "store-5"}) {

@@ -233,6 +233,22 @@ TEST_F(RunCommand, ATimeoutEndsItWithPartialResults) {
   EXPECT_GT(json["versions"]["open"], 0);
 }
 
+TEST_F(RunCommand, AModelSaysWhereItWasNotChecked) {
+  const Folder folder;
+  const std::string file = folder.write(
+      "it.toml", "world = 'sim'\ncluster.nodes = 5\ngossip.like = 'serf-lan'\npublish.versions = 2\n");
+  const auto output = [&](const std::string& command, const std::string& option) {
+    return hearsay({command, file, option, "--repeat", "2"}, {.environment = {"COLUMNS=400"}}).out;
+  };
+  EXPECT_THAT(output("run", "--loss=45%"), ::testing::Not(HasSubstr("not checked")));
+  EXPECT_THAT(output("run", "--set=gossip.protocol=swim"), ::testing::Not(HasSubstr("not checked")));
+  EXPECT_THAT(output("run", "--loss=50%"),
+              HasSubstr("declare each other dead. To test the real one: hearsay try serf"));
+  EXPECT_THAT(output("compare", "--loss=0,50%"), HasSubstr("declare each other dead"));
+  EXPECT_THAT(output("run", "--set=gossip.fanout=2"), HasSubstr("your own gossip.fanout"));
+  EXPECT_THAT(output("run", "--set=gossip.like=consul"), HasSubstr("hearsay try consul"));
+}
+
 // A parameter of the old protocol would be unknown to the new one.
 TEST_F(RunCommand, AFileMayChangeTheProtocolOfTheOneItExtends) {
   const Folder folder;

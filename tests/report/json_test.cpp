@@ -27,7 +27,7 @@ TEST(JsonReport, HasTheKeysOfTheSchemaInTheirOrder) {
                                       "duration_ms", "interrupted", "unit", "interval", "versions",
                                       "commit_rate", "commit_latency_ms", "coverage", "messages", "faults",
                                       "expectations", "verdict", "trace_digest", "learned_digest", "lag_ms",
-                                      "served", "programs", "reasons", "bugs", "lost_versions"));
+                                      "served", "programs", "reasons", "bugs", "lost_versions", "unchecked"));
   EXPECT_THAT(keys(json["versions"]),
               ElementsAre("published", "committed", "lost", "never_entered", "open", "overtaken", "foreign"));
   EXPECT_THAT(keys(json["commit_rate"]), ElementsAre("value", "low", "high", "confidence"));

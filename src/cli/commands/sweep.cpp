@@ -24,6 +24,7 @@
 #include "cli/stored.hpp"
 #include "cli/variants.hpp"
 #include "questions/changes.hpp"
+#include "questions/earlier_presets.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
@@ -87,13 +88,25 @@ std::string unknown_program(const std::vector<Variant>& rows, const SweepOptions
   return fmt::format("; if the program has changed since, remove {} and start again", options.store);
 }
 
+/// Whether a sweep marks its store with kMarkOfPresets. A store that began without the mark goes on without.
+bool marks_presets(const SweepOptions& options, const std::vector<Variant>& rows) {
+  if (std::ranges::none_of(rows, questions::uses_preset, &Variant::scenario)) return false;
+  try {
+    return !std::filesystem::exists(options.store) ||
+           store::Store(options.store).plan().scenario.starts_with(kMarkOfPresets);
+  } catch (const InputError&) {
+    return true;  // the file is empty, or the sweep reports what is wrong with it
+  }
+}
+
 store::Plan plan_of(const SweepOptions& options, const std::string& program,
                     const std::vector<Variant>& rows) {
   store::Plan plan{
       .program = program,
       .command = command_of(options),
       .file = options.path,
-      .scenario = checksum_of_programs(rows) +
+      .scenario = std::string(marks_presets(options, rows) ? kMarkOfPresets : "") +
+                  checksum_of_programs(rows) +
                   scenario::text_in_force(options.path, runner::known(), options.overrides.settings()),
       .repeat = options.repeat.value_or(1),
       .rows = {}};
@@ -230,6 +243,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
     options.rows.outputs.say(fmt::format("{} of {} rows were measured before{}\n", store.finished(),
                                          rows.size(), unknown_program(rows, options)));
   for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
+  if (const auto told = keep_presets_of(store.plan(), rows)) options.rows.outputs.say_line(*told);
   if (has_rows_of_the_first_release(store))
     for (Variant& row : rows) questions::set_retry_as_at_first(row.scenario);
   const int filled = Sweep(options, rows, store, program).fill();
