@@ -69,7 +69,7 @@ Kind drop() {
                                                     "request",
                                                     "drops the message, or its response (it arrives, but the "
                                                     "sender does not know), or each by this chance; "
-                                                    "programs allow only \"request\"",
+                                                    "of programs, only servers of HTTP have responses",
                                                     {"request", "response", "both"}}},
                                     .worlds = "sim, live, programs"},
                     .on_messages = true,

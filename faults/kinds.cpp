@@ -3,6 +3,7 @@
 #include "base/check.hpp"
 #include "base/random_duration.hpp"
 #include "base/units.hpp"
+#include "faults/aim.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -82,7 +83,8 @@ void check_programs(const scenario::Scenario& scenario, std::vector<Problem>& pr
     if (fault.kind == "skew" && scenario.programs.time == "real")
       problems.push_back({fault.where, "fault \"" + fault.name +
                                            "\" needs virtual time: remove time = \"real\" from [nodes]"});
-    const bool of_responses = fault.kind == "drop" && !fault.is("what", "request");
+    const bool of_responses =
+        fault.kind == "drop" && !fault.is("what", "request") && !scenario.programs.server;
     const bool works = kind_of(fault).known.declaration.worlds.find("programs") != std::string_view::npos;
     if (works && !of_responses) continue;
     problems.push_back({fault.where, "fault \"" + fault.name + "\" does not work with programs in [nodes]" +
@@ -118,6 +120,7 @@ std::vector<Problem> problems(const scenario::Scenario& scenario) {
   check_delays(scenario, problems);
   check_every(scenario, problems);
   check_programs(scenario, problems);
+  check_aims(scenario, problems);
   return problems;
 }
 

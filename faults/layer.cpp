@@ -129,6 +129,7 @@ void Layer::retire(const MessageRule& rule) {
   measure::Evidence& evidence = evidence_[rule.index()];
   evidence.eligible += rule.eligible();
   evidence.hit += rule.hit();
+  evidence.units += rule.units();
   evidence.expected_hits += expected_hits(rule);
 }
 
@@ -146,7 +147,9 @@ bool Layer::judge(Batch& batch, std::size_t first_place) {
   for (const auto [rule, opening] : open_) {
     if (rule->place() < first_place) continue;
     const std::uint64_t hits = rule->judge(batch, opening, effects_);
-    delayed |= hits > 0 && rule->fault().delays();
+    if (hits == 0) continue;
+    delayed |= rule->fault().delays();
+    last_to_hit_ = rule->index();
     hits_ += hits;
   }
   return delayed;
@@ -179,6 +182,7 @@ bool Layer::cuts(NodeId from, NodeId to, Tick at) {
   find_open(at);
   return std::ranges::any_of(open_, [&](const Open& open) {
     if (!open.rule->fault().cuts_links() || open.rule->hit() >= open.rule->limit()) return false;
+    if (open.rule->aim().is_narrow()) return false;
     probe_.start(0, 0, 0, 1, from, 0, at);
     probe_.to()[0] = to;
     return open.rule->matches(probe_, open.opening, effects_);
@@ -284,6 +288,7 @@ std::vector<measure::Evidence> Layer::evidence(Tick end) const {
     measure::Evidence& evidence = all[rule.index()];
     evidence.eligible += rule.eligible();
     evidence.hit += rule.hit();
+    evidence.units += rule.units();
     evidence.expected_hits += expected_hits(rule);
     if (rule.limited()) continue;  // with a limit, the hits do not depend on chance alone
     evidence.chance = rule.fault().chance();

@@ -29,7 +29,8 @@ class Layer {
   /// hit any message.
   bool judge(Batch& batch) { return judge(batch, 0); }
 
-  /// Whether a fault cuts the link from one node to another. The evidence does not count this.
+  /// Whether a fault cuts the link from one node to another. The evidence does not count this. A fault that
+  /// aims at a protocol or a port leaves the link open.
   bool cuts(NodeId from, NodeId to, Tick at);
 
   /// When the last cut between two nodes, in either direction, began and ends. It began at `at` or before.
@@ -65,6 +66,9 @@ class Layer {
 
   /// How often faults hit messages so far.
   std::uint64_t hits() const { return hits_; }
+
+  /// The index in the evidence of the last fault that hit a message.
+  std::size_t last_to_hit() const { return last_to_hit_; }
 
   /// The next instant at which a fault acts on nodes; kNever: none does any more.
   Tick next_action() const;
@@ -152,6 +156,7 @@ class Layer {
   Tick open_until_ = 0;
   std::vector<Open> open_;
   std::uint64_t hits_ = 0;
+  std::size_t last_to_hit_ = 0;
   Effects effects_;
   Batch probe_;
 };

@@ -20,19 +20,33 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
       window_(context.rule.window),
       from_(context.rule.from, context, "from"),
       to_(context.rule.to, context, "to"),
+      aim_(context.rule),
       narrows_(fault_->narrows()),
       limit_(context.rule.limit.value_or(kNoLimit)) {}
 
 bool MessageRule::shared() const { return fault_->shared() || remembers(); }
 
 std::uint64_t MessageRule::judge(Batch& batch, std::uint64_t opening, Effects& effects) {
+  const bool is_of_servers = batch.traffic().unit != Traffic::Unit::message;
+  if (is_of_servers && !aim_.takes(batch)) return 0;
   const std::uint64_t eligible = mark(batch, opening, effects);
   if (eligible == 0) return 0;
   effects.at(place_ + 1);
   const std::uint64_t hits = hit(batch, eligible, effects);
   eligible_count_ += eligible;
   hits_ += hits;
+  if (is_of_servers) count_units(batch, hits);
   return hits;
+}
+
+/// A batch of servers has one message. If a request was hit and goes on, its response was dropped.
+void MessageRule::count_units(const Batch& batch, std::uint64_t hits) {
+  if (batch.traffic().unit == Traffic::Unit::datagram)
+    units_.datagrams += hits;
+  else if (batch.traffic().unit != Traffic::Unit::request)
+    units_.packets += hits;
+  else
+    (batch.fate()[0] == kGoesOn ? units_.responses : units_.requests) += hits;
 }
 
 std::uint64_t MessageRule::mark(const Batch& batch, std::uint64_t opening, const Effects& effects) {

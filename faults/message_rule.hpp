@@ -6,10 +6,12 @@
 #include <vector>
 
 #include "base/batch.hpp"
+#include "faults/aim.hpp"
 #include "faults/effects.hpp"
 #include "faults/fault.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::faults {
 
@@ -34,6 +36,7 @@ class MessageRule {
   void stand_at(std::size_t place) { place_ = place; }
   std::size_t place() const { return place_; }
   const Window& window() const { return window_; }
+  const Aim& aim() const { return aim_; }
   const MessageFault& fault() const { return *fault_; }
 
   /// Whether the decision on a message depends on earlier messages.
@@ -47,6 +50,7 @@ class MessageRule {
 
   std::uint64_t eligible() const { return eligible_count_; }
   std::uint64_t hit() const { return hits_; }
+  const measure::HitUnits& units() const { return units_; }
 
   /// How many messages the rule may hit in all.
   std::uint64_t limit() const { return limit_; }
@@ -57,6 +61,7 @@ class MessageRule {
   std::uint64_t mark(const Batch& batch, std::uint64_t opening, const Effects& effects);
   std::uint64_t hit(Batch& batch, std::uint64_t eligible, Effects& effects);
   std::uint64_t hit_one_by_one(Batch& batch, Effects& effects);
+  void count_units(const Batch& batch, std::uint64_t hits);
   Fate fate() const { return static_cast<Fate>(index_ + 1); }
 
   std::unique_ptr<MessageFault> fault_;
@@ -65,10 +70,12 @@ class MessageRule {
   Window window_;
   Selection from_;
   Selection to_;
+  Aim aim_;
   bool narrows_;
   std::uint64_t limit_;
   std::uint64_t eligible_count_ = 0;
   std::uint64_t hits_ = 0;
+  measure::HitUnits units_;
   std::vector<std::uint8_t> eligible_;  // marks for the messages of a batch
   std::vector<std::uint8_t> one_;       // marks that pick a single message
 };

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <span>
+#include <string>
+#include <utility>
+#include <vector>
 
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -35,9 +38,19 @@ std::string times(const Evidence& fault, std::uint32_t runs) {
   return text;
 }
 
+/// What the fault hit, if nodes are servers.
+std::string units_hit(const measure::HitUnits& units) {
+  std::vector<std::string> parts;
+  for (const auto& [count, unit] :
+       {std::pair(units.datagrams, "datagram"), std::pair(units.packets, "TCP packet"),
+        std::pair(units.requests, "HTTP request"), std::pair(units.responses, "HTTP response")})
+    if (count != 0) parts.push_back(plural(count, unit));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
 std::string remark(const Evidence& fault, std::uint32_t runs) {
   if (fault.off) return "off";
-  return fault.opened ? times(fault, runs) : "never opened";
+  return fault.opened ? times(fault, runs) + units_hit(fault.units) : "never opened";
 }
 
 }  // namespace

@@ -72,20 +72,27 @@ Json times(const measure::Evidence& fault) {
 
 Json fault_object(const measure::Evidence& fault) {
   const auto interval = hit_interval(fault);
-  return {{"name", fault.name},
-          {"kind", fault.kind},
-          {"eligible", fault.eligible},
-          {"hit", fault.hit},
-          {"off", fault.off},
-          {"opened", fault.opened},
-          {"expected_hits", fault.expected_hits},
-          {"observed", or_null(hit_rate(fault))},
-          {"low", interval ? Json(interval->low) : Json()},
-          {"high", interval ? Json(interval->high) : Json()},
-          {"confidence", kConfidence},
-          {"expected", or_null(fault.chance)},
-          {"instants", fault.on_nodes ? Json(fault.instants) : Json()},
-          {"times_ms", times(fault)}};
+  Json object = {{"name", fault.name},
+                 {"kind", fault.kind},
+                 {"eligible", fault.eligible},
+                 {"hit", fault.hit},
+                 {"off", fault.off},
+                 {"opened", fault.opened},
+                 {"expected_hits", fault.expected_hits},
+                 {"observed", or_null(hit_rate(fault))},
+                 {"low", interval ? Json(interval->low) : Json()},
+                 {"high", interval ? Json(interval->high) : Json()},
+                 {"confidence", kConfidence},
+                 {"expected", or_null(fault.chance)},
+                 {"instants", fault.on_nodes ? Json(fault.instants) : Json()},
+                 {"times_ms", times(fault)}};
+  const measure::HitUnits& units = fault.units;
+  if (units.datagrams + units.packets + units.requests + units.responses != 0)
+    object["hit_units"] = {{"datagrams", units.datagrams},
+                           {"packets", units.packets},
+                           {"requests", units.requests},
+                           {"responses", units.responses}};
+  return object;
 }
 
 Json fault_objects(const Outcome& outcome) {

@@ -48,6 +48,11 @@ Network::Network(const scenario::Scenario& scenario, const World& world)
 
 void Network::judge(Batch& batch) { leave(batch, faults_.judge(batch)); }
 
+void Network::judge_apart(Batch& batch) {
+  faults_.judge(batch);
+  if (batch.fate()[0] != kGoesOn) count_by_phase(batch);
+}
+
 Batch* Network::next_copies() {
   Batch* const copies = faults_.next_copies();
   if (copies != nullptr) leave(*copies, true);

@@ -37,6 +37,13 @@ class Network {
   /// Sets the fate of each addressed message, and the delay of each message that is not dropped.
   void judge(Batch& batch);
 
+  /// Lets faults judge a single message that travels inside of others, like a request in its packets. It gets
+  /// no latency, and counts only if it is dropped.
+  void judge_apart(Batch& batch);
+
+  /// Adds the latency of its link to each message. No fault sees them.
+  void add_latency(Batch& batch);
+
   /// Returns the next batch of copies that faults made in the last `judge`, or null if none is left. The
   /// copies are already judged. Valid until the next call.
   Batch* next_copies();
@@ -82,7 +89,6 @@ class Network {
 
   void leave(Batch& batch, bool delayed);
   void count_by_phase(const Batch& batch);
-  void add_latency(Batch& batch);
   const RandomDuration& latency_between(NodeId from, NodeId to);
 
   std::vector<Group> groups_;

@@ -58,6 +58,7 @@ class FaultReader {
       find_ramp(*kind);
       read_parameters(kind->declaration);
       read_selectors(*kind);
+      read_aim(*kind);
       read_window(kind->lasting);
       for (const std::string_view end : {"for", "until"})
         if (!kind->lasting) refuse_key(end, fault_.kind + " acts at one moment", "\"at\" and \"every\"");
@@ -118,6 +119,16 @@ class FaultReader {
       refuse_key("from", why, allowed);
       refuse_key("to", why, allowed);
     }
+  }
+
+  void read_aim(const FaultKind& kind) {
+    if (!kind.on_messages) {
+      for (const std::string_view key : {"protocol", "port"})
+        refuse_key(key, fault_.kind + " acts on nodes, not on messages", "\"nodes\"");
+      return;
+    }
+    fields_.read("protocol", choice({"udp", "tcp", "http"}), fault_.protocol);
+    fields_.read("port", whole_number(1, 65'535, 7946), fault_.port);
   }
 
   void read_window(bool lasting) { fault_.window = scenario::read_window(fields_, lasting, context_.course); }

@@ -1,0 +1,104 @@
+#include "faults/aim.hpp"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <string_view>
+
+#include "base/text.hpp"
+#include "faults/kinds.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+bool drops_responses(const scenario::Fault& rule) { return rule.has("what") && !rule.is("what", "request"); }
+
+/// Reports the problems of one fault.
+struct Refusals {
+  const scenario::Fault& fault;
+  std::vector<Problem>& problems;
+
+  void whole(std::string_view why) const {
+    problems.push_back({fault.where, fmt::format("fault {} {}", quote(fault.name), why)});
+  }
+
+  /// Does nothing if the key is not written.
+  void key(std::string_view key, std::string_view why) const {
+    if (const scenario::Member* member = fault.written.find(key))
+      problems.push_back(
+          {member->node.where, fmt::format("{} in fault {} {}", quote(key), quote(fault.name), why)});
+  }
+};
+
+void check_protocol(const Refusals& refuse) {
+  const scenario::Fault& fault = refuse.fault;
+  const Target target = kind_of(fault).target;
+  if (fault.protocol.empty()) return;
+  if (target == Target::datagrams && fault.protocol != "udp")
+    refuse.key("protocol", fmt::format("must be \"udp\": TCP would hide {} from the program", fault.kind));
+  if (target == Target::connections && fault.protocol == "udp")
+    refuse.key("protocol", "must be \"tcp\" or \"http\": UDP has no connections to cut");
+  if (drops_responses(fault) && fault.protocol != "http")
+    refuse.key("protocol", "must be \"http\": only HTTP has responses to drop");
+}
+
+void check_one_process(const Refusals& refuse) {
+  const scenario::Fault& fault = refuse.fault;
+  constexpr std::string_view kUnknown =
+      "does not work with one_process, where the sender of a packet is unknown";
+  if (fault.kind == "partition")
+    refuse.whole(fmt::format("{}; to cut off a receiver, use kind = \"drop\" with \"to\"", kUnknown));
+  else if (kind_of(fault).on_nodes != nullptr && fault.kind != "slow")
+    refuse.whole(fmt::format("does not work with one_process: {} would hit all nodes at once", fault.kind));
+  else if (fault.from.kind != scenario::Selector::Kind::all)
+    refuse.key("from", kUnknown);
+}
+
+}  // namespace
+
+Aim::Aim(const scenario::Fault& rule)
+    : is_narrow_(!rule.protocol.empty() || rule.port != 0), port_(rule.port) {
+  const Target target = kind_of(rule).target;
+  const bool any = rule.protocol.empty();
+  const bool tcp = rule.protocol == "tcp";
+  const bool http = any || rule.protocol == "http";
+  if (drops_responses(rule)) {
+    requests_ = true;
+    return;
+  }
+  datagrams_ = (any || rule.protocol == "udp") && target != Target::connections;
+  if (target == Target::datagrams) return;
+  packets_ = any || tcp;
+  http_packets_ = tcp || (http && target == Target::packets);
+  requests_ = http && target != Target::packets;
+  needs_bytes_ = target == Target::connections;
+}
+
+bool Aim::takes(const Batch& batch) const {
+  const Traffic& traffic = batch.traffic();
+  if (port_ != 0 && traffic.from_port != port_ && traffic.to_port != port_) return false;
+  if (traffic.unit == Traffic::Unit::datagram) return datagrams_;
+  if (traffic.unit == Traffic::Unit::request) return requests_;
+  if (needs_bytes_ && batch.bytes() == 0) return false;
+  return traffic.unit == Traffic::Unit::packet ? packets_ : http_packets_;
+}
+
+void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
+  const auto& server = scenario.programs.server;
+  for (const scenario::Fault& fault : scenario.faults) {
+    const Refusals refuse = {fault, problems};
+    if (!server) {
+      for (const std::string_view key : {"protocol", "port"})
+        refuse.key(key, "needs servers: [nodes] with a \"port\"");
+      continue;
+    }
+    check_protocol(refuse);
+    if (server->one_process) check_one_process(refuse);
+  }
+  if (server && server->one_process && !scenario.network.groups.empty())
+    problems.push_back(
+        {scenario.network.where,
+         "[[network.group]] does not work with one_process, where the sender of a packet is unknown"});
+}
+
+}  // namespace hearsay::faults

@@ -1,0 +1,37 @@
+#pragma once
+
+// Which traffic of servers a fault on messages hits: that follows from its kind, `protocol` and `port`.
+
+#include <cstdint>
+#include <vector>
+
+#include "base/batch.hpp"
+#include "base/errors.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::faults {
+
+class Aim {
+ public:
+  explicit Aim(const scenario::Fault& rule);
+
+  /// Only for batches of servers.
+  bool takes(const Batch& batch) const;
+
+  /// Whether the rule has `protocol` or `port`.
+  bool is_narrow() const { return is_narrow_; }
+
+ private:
+  bool datagrams_ = false;
+  bool packets_ = false;
+  bool http_packets_ = false;
+  bool requests_ = false;
+  bool needs_bytes_ = false;
+  bool is_narrow_;
+  std::uint16_t port_;
+};
+
+/// Adds the faults that cannot apply to servers, or to one process, and those that need servers.
+void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& problems);
+
+}  // namespace hearsay::faults

@@ -1,0 +1,134 @@
+#pragma once
+
+// Carries packets between the machines of servers, through the network's faults. The ledger counts each
+// datagram and each packet of TCP as a message, and also each HTTP request that a fault takes.
+//
+// All times are those of the machines' clock, which starts before the run's time 0. At each instant, call
+// `advance`, let faults act, call `deliver`, let nodes and clients work, and call `collect`.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/batch.hpp"
+#include "base/digest.hpp"
+#include "base/kept.hpp"
+#include "faults/node_control.hpp"
+#include "host/net/stack.hpp"
+#include "measure/ledger.hpp"
+#include "programs/event_log.hpp"
+#include "programs/servers/streams.hpp"
+#include "run/inbox.hpp"
+#include "run/network.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::programs {
+
+class Wires {
+ public:
+  /// Each may be empty. With `one_process`, the port tells the node `to`, and `from` is kInitiator.
+  struct Hooks {
+    /// A packet for a node that is down counts as failed. Its machine takes it all the same.
+    std::function<bool(NodeId node)> is_up = {};
+
+    /// From time 0 on: a packet arrived at a node that is up.
+    std::function<void(NodeId from, NodeId to)> arrived = {};
+
+    /// A fault took a packet, a request or a response. `fault` is an index into the evidence.
+    std::function<void(NodeId from, NodeId to, std::size_t fault)> lost = {};
+
+    /// A datagram, or the body of a whole HTTP request, has reached the machine of a node that is up. Of a
+    /// body, this gets at most Streams::kMostBody bytes.
+    std::function<void(NodeId to, std::string_view bytes)> payload = {};
+  };
+
+  /// `machines` has one stack for each node. With `one_process` it has one in all, which loops out. They and
+  /// all other arguments must outlive this object.
+  Wires(const scenario::Scenario& scenario, std::vector<host::net::Stack*> machines, run::Network& network,
+        measure::Ledger& ledger, EventLog& events, Hooks hooks);
+
+  /// This instant is the run's time 0. Until then, packets have latency, but no fault or count sees them.
+  void begin(Tick now) { began_ = now; }
+
+  /// When a packet or a timer of a machine is next due, at the earliest; kNever: nothing is.
+  Tick next() const;
+
+  /// Moves the clocks of all machines.
+  void advance(Tick now);
+
+  /// Gives the machines all packets that are due, and sends their answers. A paused node's machine takes
+  /// packets, too.
+  void deliver(Tick now);
+
+  /// Sends the packets that have left the machines.
+  void collect(Tick now);
+
+  /// The machine of a slow node takes one packet at a time.
+  void slow(NodeId node, faults::Slowness& by, Tick now);
+  void unslow(NodeId node, faults::Slowness& by, Tick now);
+
+  /// Of all packets so far, also those before time 0: their addresses, bytes and times, and their number.
+  const Digest& digest() const { return digest_; }
+  std::uint64_t packets() const { return packets_; }
+
+ private:
+  using Packet = host::net::Packet;
+  using Way = std::pair<host::net::Address, host::net::Address>;  // from, to
+
+  struct Link {
+    NodeId from;
+    NodeId to;
+
+    Link back() const { return from == kInitiator ? *this : Link{to, from}; }
+  };
+  struct Carried {
+    Packet packet;
+    Link link;
+  };
+  struct Arrival {
+    Content what;
+    bool is_counted;
+    bool is_garbled;
+  };
+
+  /// Each has its own numbers on a link, so that the draws of one do not depend on the others.
+  enum class Series : std::uint8_t { unjudged, datagrams, packets, requests };
+
+  std::optional<Link> link_of(const Packet& packet) const;
+  void send(Packet packet, Tick now);
+  Streams::Verdict judge_request(Traffic traffic, const Link& link, Tick now);
+  void address(Content what, const Link& link, Series series, Tick now);
+  void send_unjudged(Packet packet, const Link& link, Tick now);
+  void cut(const Packet& packet, const Link& link, Tick now);
+  void note_sent(const Batch& batch);
+  void leave(const Batch& batch, Tick now);
+  void leave_late(const Batch& held, Tick now);
+  void enqueue(const Arrival& arrival, Tick at);
+  void take_in(const Arrival& arrival, Tick now);
+  Packet garbled(Packet packet, Tick now) const;
+  bool is_up(NodeId node) const { return !hooks_.is_up || hooks_.is_up(node); }
+
+  const scenario::Scenario& scenario_;
+  std::vector<host::net::Stack*> machines_;
+  run::Network& network_;
+  measure::Ledger& ledger_;
+  EventLog& events_;
+  Hooks hooks_;
+  Tick began_ = kNever;
+  Streams streams_;
+  Kept<Carried> carried_;
+  std::multimap<Tick, Arrival> under_way_;  // those of one instant in the order in which they left
+  std::map<Way, Tick> last_arrival_;        // of the packets of TCP that are under way
+  run::Nodes slow_;
+  run::Inbox<Arrival> inbox_;
+  std::vector<Round> sent_;  // how many, by link and series
+  Batch batch_;
+  Digest digest_;
+  std::uint64_t packets_ = 0;
+};
+
+}  // namespace hearsay::programs
