@@ -92,6 +92,16 @@ void check_programs(const scenario::Scenario& scenario, std::vector<Problem>& pr
   }
 }
 
+void check_models(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
+  if (!scenario.programs.command.empty()) return;
+  for (const scenario::Fault& fault : scenario.faults)
+    if (kind_of(fault).known.declaration.worlds == "programs")
+      problems.push_back(
+          {fault.where,
+           "fault \"" + fault.name +
+               "\" needs programs in [nodes]; to restart the nodes of a model, use kind = \"kill\""});
+}
+
 }  // namespace
 
 const std::vector<Kind>& kinds() {
@@ -101,10 +111,10 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(burst), ROW(churn),     ROW(corrupt), ROW(delay),
-                                          ROW(drop),  ROW(duplicate), ROW(kill),    ROW(partition),
-                                          ROW(pause), ROW(reorder),   ROW(reset),   ROW(skew),
-                                          ROW(slow),  ROW(stale),     ROW(throttle)};
+  static const std::vector<Kind> table = {ROW(burst), ROW(churn),     ROW(corrupt),  ROW(delay),
+                                          ROW(drop),  ROW(duplicate), ROW(kill),     ROW(partition),
+                                          ROW(pause), ROW(reorder),   ROW(reset),    ROW(skew),
+                                          ROW(slow),  ROW(stale),     ROW(throttle), ROW(upgrade)};
 #undef ROW
   return table;
 }
@@ -120,6 +130,7 @@ std::vector<Problem> problems(const scenario::Scenario& scenario) {
   check_delays(scenario, problems);
   check_every(scenario, problems);
   check_programs(scenario, problems);
+  check_models(scenario, problems);
   check_aims(scenario, problems);
   return problems;
 }

@@ -111,6 +111,9 @@ std::vector<Explained> explained_keys() {
        "how long a node may run on after its input has ended or SIGTERM, before it is killed",
        format_duration(programs.stop_within)},
 
+      {"nodes.group", "nodes", "which nodes run another command; the first group that has a node counts", ""},
+      {"nodes.group", "command", "the shell command that starts their program", ""},
+
       {"clients", "count", "how many clients a program has; each asks one node, and has one open request",
        "one for each node"},
       {"clients", "reads", "how often clients read among the writes", "once for each version, at most 1000"},

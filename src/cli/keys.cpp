@@ -27,6 +27,7 @@ std::string text_with(const Place& place, const std::string& line) {
   std::string text = place.table.empty() ? line + '\n' : "";
   if (place.table != "cluster" && !text.starts_with("cluster")) text += "cluster.nodes = 3\n";
   if (place.table.empty()) return text;
+  if (place.table == "nodes.group") text += "nodes.command = \"true\"\n";
   text += heading(place.table, place.repeats) + '\n';
   for (const std::string& other : place.lines)
     if (!other.starts_with(key)) text += other + '\n';
@@ -77,6 +78,7 @@ std::vector<Place> places() {
                             {"publish"},
                             {"run"},
                             {"nodes", false, {"command = \"true\""}},
+                            {"nodes.group", true, {"nodes = \"*\"", "command = \"true\""}},
                             {"clients"}};
   all.push_back({"gossip"});
   for (const Declaration& protocol : runner::known().protocols)

@@ -52,8 +52,8 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
   const auto load_one = [&](const fs::path& file) {
     scenarios.push_back(scenario::read(file, runner::known(), settings));
     runner::validate(scenarios.back());
-    scenario::Programs& programs = scenarios.back().programs;
-    if (!programs.command.empty()) programs.command = checked_command(programs.command, programs.folder);
+    for (std::string* command : scenario::commands_in(scenarios.back()))
+      *command = checked_command(*command, scenarios.back().programs.folder);
   };
   for (const std::string& path : paths)
     collect(problems, [&] {

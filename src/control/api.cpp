@@ -183,6 +183,7 @@ Response Api::status() {
 Response Api::kinds() const {
   Json all = Json::array();
   for (const scenario::FaultKind& kind : known_.faults) {
+    if (kind.declaration.worlds == "programs") continue;
     std::vector<Parameter> parameters = kind.declaration.parameters;
     if (kind.on_messages && kind.on_links) parameters.insert(parameters.end(), {kFrom, kTo});
     if (kind.lasting) parameters.push_back(kFor);

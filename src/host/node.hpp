@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/random.hpp"
 #include "base/time.hpp"
@@ -56,6 +57,9 @@ class Node {
   /// Throws CannotRun if no process can be started. In virtual time, the program starts at `now`, and this
   /// does what `run` does.
   void start(Tick now = 0);
+
+  /// The shell command of the next `start`.
+  void set_command(std::string line) { setup_.command.line = std::move(line); }
 
   /// Lets the program run at `now` until it rests. Throws NotVirtual, NeverPauses or Abandoned; then the node
   /// can only be killed. In real time, only moves the bytes that wait in `standard()`.

@@ -65,6 +65,10 @@ void Processes::start(NodeId node, Duration after) {
   if (faults_.is_paused(node)) all_[node].program->pause();
 }
 
+void Processes::set_command(NodeId node, std::string_view command) {
+  all_[node].program->set_command(scenario::filled_command(command, {programs_.values}));
+}
+
 void Processes::kill(NodeId node, bool wipe) {
   all_[node].program->kill();
   all_[node].state = State::down;

@@ -39,6 +39,9 @@ class Processes {
   void start(NodeId node, Duration after = 0);
   void ready(NodeId node) { all_[node].state = State::up; }
 
+  /// The command with which the node starts the next time. It may have the placeholders of values.
+  void set_command(NodeId node, std::string_view command);
+
   /// Ends the program. `wipe`: its folder is empty when it starts again.
   void kill(NodeId node, bool wipe);
 

@@ -8,6 +8,7 @@
 
 #include "base/errors.hpp"
 #include "faults/kinds.hpp"
+#include "programs/commands.hpp"
 #include "programs/learnings.hpp"
 #include "run/finish.hpp"
 #include "workload/flaws.hpp"
@@ -55,8 +56,10 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
 /// Nodes that start together would tick together, and every seed would show the same phase of their timers.
 void ProgramWorld::start_all() {
   const Key offsets(scenario_.seed, "starts");
-  for (NodeId node = 0; node < processes_.count(); ++node)
+  for (NodeId node = 0; node < processes_.count(); ++node) {
+    processes_.set_command(node, first_command(scenario_, node));
     start(node, static_cast<Duration>(scaled(kStartsWithin, offsets.block(node, 0, 0, 0)[0])));
+  }
 }
 
 void ProgramWorld::start(NodeId node, Duration after) {
@@ -246,6 +249,10 @@ bool ProgramWorld::restart(NodeId node) {
   if (!processes_.is_down(node)) return false;
   start(node, 0);
   return true;
+}
+
+void ProgramWorld::set_command(NodeId node, const std::string& command) {
+  processes_.set_command(node, next_command(scenario_, node, command));
 }
 
 void ProgramWorld::pause(NodeId node) {

@@ -106,6 +106,7 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   bool kill(NodeId node, bool wipe) override;
   bool kill_busy(NodeId node, bool wipe) override;
   bool restart(NodeId node) override;
+  void set_command(NodeId node, const std::string& command) override;
   void pause(NodeId node) override;
   void resume(NodeId node) override;
   void slow(NodeId node, faults::Slowness& by) override;

@@ -33,6 +33,20 @@ void read_environment(Fields& fields, std::vector<std::string>& environment) {
     environment.push_back(variable.key + "=" + variable.node.as<Text>()->text);
 }
 
+void read_command_groups(Fields& nodes, const Members& members, Programs& programs,
+                         std::vector<Problem>& problems) {
+  for (Node& node : nodes.tables("group", "nodes.group")) {
+    Fields fields(std::get<Table>(node.value), node.where, " in [[nodes.group]]", problems);
+    CommandGroup& group = programs.groups.emplace_back();
+    fields.require("nodes", selector(Selects::nodes, members), group.nodes);
+    fields.require("command", plain_text("./my-old-node"), group.command);
+    fields.finish();
+  }
+  if (!programs.groups.empty() && programs.server && programs.server->one_process)
+    nodes.refuse(*nodes.find("group"),
+                 "cannot be combined with \"one_process\": all nodes share one command");
+}
+
 /// Reports keys that only simulated nodes can follow.
 void refuse_what_is_simulated(Fields& top) {
   const Member* world = top.find("world");
@@ -56,7 +70,8 @@ void refuse_what_is_maelstroms(const Programs& programs, Fields& fields) {
 
 }  // namespace
 
-Programs read_programs(Fields fields, Fields& top, const Known& known, std::vector<Problem>& problems) {
+Programs read_programs(Fields fields, Fields& top, const Known& known, const Members& members,
+                       std::vector<Problem>& problems) {
   Programs programs;
   const Member* nodes = top.find("nodes");
   if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return programs;
@@ -82,7 +97,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, std::vect
     programs.start_within = kServersStartWithin;
     refuse_what_is_maelstroms(programs, fields);
   }
-  check_placeholders(programs, fields, problems);
+  read_command_groups(fields, members, programs, problems);
+  check_placeholders(programs, fields, top, problems);
   fields.read("start_within", duration(1, "10s"), programs.start_within);
   fields.read("stop_within", duration(0, "1s"), programs.stop_within);
   fields.finish();

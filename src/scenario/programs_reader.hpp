@@ -11,7 +11,8 @@
 namespace hearsay::scenario {
 
 /// Reads [nodes]. `top`: the whole file. Reports keys in it that cannot be used with [nodes].
-Programs read_programs(Fields fields, Fields& top, const Known& known, std::vector<Problem>& problems);
+Programs read_programs(Fields fields, Fields& top, const Known& known, const Members& members,
+                       std::vector<Problem>& problems);
 
 /// Reads [clients]. `scenario` has its programs and its versions.
 Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const Known& known);

@@ -47,7 +47,7 @@ class ScenarioReader {
     top_.read("world", choice(known_.worlds), scenario_.world);
     scenario_.cluster = read_cluster(section("cluster"), members_, problems_, has_servers_);
     scenario_.network = read_network(section("network"), members_, problems_);
-    scenario_.programs = read_programs(section("nodes"), top_, known_, problems_);
+    scenario_.programs = read_programs(section("nodes"), top_, known_, members_, problems_);
     if (scenario_.programs.server) take_defaults_of_servers();
     const Member* nodes = top_.find("nodes");
     const bool has_programs = nodes != nullptr && nodes->node.as<Table>() != nullptr;

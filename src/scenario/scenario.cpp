@@ -40,6 +40,16 @@ void set_seed(Scenario& scenario, std::uint64_t seed) {
   }
 }
 
+std::vector<std::string*> commands_in(Scenario& scenario) {
+  if (scenario.programs.command.empty()) return {};
+  std::vector<std::string*> all = {&scenario.programs.command};
+  for (CommandGroup& group : scenario.programs.groups) all.push_back(&group.command);
+  for (Fault& fault : scenario.faults)
+    if (const auto command = fault.parameters.find("command"); command != fault.parameters.end())
+      all.push_back(&std::get<std::string>(command->second));
+  return all;
+}
+
 std::vector<std::string> names(const std::vector<Fault>& faults) {
   std::vector<std::string> all;
   all.reserve(faults.size());

@@ -240,6 +240,9 @@ struct Scenario {
 /// Sets the seed, and draws the times of faults that vary with it.
 void set_seed(Scenario& scenario, std::uint64_t seed);
 
+/// The commands of [nodes], of its groups and of upgrades. A scenario of a model has none.
+std::vector<std::string*> commands_in(Scenario& scenario);
+
 /// The names of all faults, in their order.
 std::vector<std::string> names(const std::vector<Fault>& faults);
 

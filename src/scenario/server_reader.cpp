@@ -223,6 +223,16 @@ class PlaceholderCheck {
     look_at(ask->body, key, ask->where, false);
   }
 
+  /// Looks at the key "command" of each of these tables.
+  void look_at_commands(const Member* tables) {
+    const Array* all = tables == nullptr ? nullptr : tables->node.as<Array>();
+    if (all == nullptr) return;
+    for (const Node& each : *all)
+      if (const Table* table = each.as<Table>())
+        if (const Text* command = table->find_text("command"))
+          look_at(command->text, "command", command->first, true);
+  }
+
   bool is_used(std::string_view name) const { return used_.contains(name); }
 
  private:
@@ -296,13 +306,16 @@ Values read_values(Fields& nodes, std::vector<Problem>& problems) {
   return values;
 }
 
-void check_placeholders(const Programs& programs, Fields& nodes, std::vector<Problem>& problems) {
+void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
+                        std::vector<Problem>& problems) {
   const auto place = [&](std::string_view key) {
     const Member* member = nodes.find(key);
     return member == nullptr ? nodes.where() : member->node.where;
   };
   PlaceholderCheck check(programs, problems);
   check.look_at(programs.command, "command", place("command"), true);
+  check.look_at_commands(nodes.find("group"));
+  check.look_at_commands(top.find("fault"));
   for (const std::string& variable : programs.environment)
     check.look_at(variable, "env", place("env"), false);
   if (const std::optional<Server>& server = programs.server) {

@@ -20,6 +20,6 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
 Values read_values(Fields& nodes, std::vector<Problem>& problems);
 
 /// Reports placeholders that are misspelled or out of place, and values that no text uses.
-void check_placeholders(const Programs& programs, Fields& nodes, std::vector<Problem>& problems);
+void check_placeholders(const Programs& programs, Fields& nodes, Fields& top, std::vector<Problem>& problems);
 
 }  // namespace hearsay::scenario

@@ -60,8 +60,10 @@ TEST(List, HasASchemaThatKnowsEveryKeyOfTheScenarios) {
   const nlohmann::json schema = nlohmann::json::parse(hearsay({"list", "schema"}).out);
   EXPECT_EQ(schema["properties"]["world"]["enum"], nlohmann::json({"live", "sim"}));
   EXPECT_TRUE(schema["properties"]["fault"]["items"]["properties"].contains("restart_after"));
-  for (const auto& file : std::filesystem::directory_iterator(HEARSAY_SCENARIOS))
+  for (const auto& file : std::filesystem::recursive_directory_iterator(HEARSAY_SCENARIOS)) {
+    if (file.is_directory()) continue;
     EXPECT_THAT(unknown_to(schema, scenario::load(file.path()).tree), IsEmpty()) << file.path();
+  }
 }
 
 TEST(List, HasEveryKeyWithWhatItTakes) {

@@ -62,6 +62,7 @@ TEST(ListedFaults, NameExactlyTheWorldsThatTakeThem) {
       worlds += takes_fault(fault.name, "nodes = { command = 'true', time = 'real' }")
                     ? ", programs"
                     : ", programs in virtual time";
+    if (worlds.starts_with(", ")) worlds.erase(0, 2);
     EXPECT_THAT(printed, HasSubstr(fmt::format("{}: {} (worlds: {})", fault.name, fault.summary, worlds)));
   }
 }

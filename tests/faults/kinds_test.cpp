@@ -86,6 +86,7 @@ const std::map<std::string, std::function<bool(const Nodes&)>, std::less<>> kNod
      [](const Nodes& nodes) {
        return nodes.slowness.size() == kNodes && nodes.slowness.at(3)->takes(3, 0) == kSecond;
      }},
+    {"upgrade", [](const Nodes& nodes) { return nodes.down.size() == 1; }},
 };
 
 TEST(Kinds, AtFullStrengthDoWhatTheirNamesSayToEveryNode) {
@@ -97,7 +98,7 @@ TEST(Kinds, AtFullStrengthDoWhatTheirNamesSayToEveryNode) {
     Nodes nodes;
     layer.act(layer.next_action(), nodes, true);
     EXPECT_TRUE(effect->second(nodes)) << effect->first;
-    EXPECT_EQ(layer.evidence(0)[0].hit, effect->first == "churn" ? 1 : kNodes);
+    EXPECT_EQ(layer.evidence(0)[0].hit, effect->first == "churn" || effect->first == "upgrade" ? 1 : kNodes);
   }
 }
 

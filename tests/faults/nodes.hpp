@@ -30,6 +30,10 @@ class Nodes final : public NodeControl {
     return true;
   }
 
+  void set_command(NodeId node, const std::string& command) override {
+    did("give \"" + command + "\" to", node);
+  }
+
   void pause(NodeId node) override {
     ++pauses[node];
     did("pause", node);

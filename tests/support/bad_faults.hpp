@@ -33,6 +33,7 @@ inline const std::map<std::string_view, Lines>& needed_lines() {
       {"slow", {{"nodes", "1"}, {"delay", "'1ms'"}}},
       {"stale", {{"probability", "0.1"}}},
       {"throttle", {{"rate", "10"}}},
+      {"upgrade", {}},
   };
   return needed;
 }

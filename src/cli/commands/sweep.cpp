@@ -64,13 +64,15 @@ bool is_interpreter(std::string_view name) {
 std::string checksum_of_programs(const std::vector<Variant>& rows) {
   std::set<std::string> files;
   for (const Variant& row : rows) {
-    const scenario::Programs& program = row.scenario.programs;
-    std::filesystem::path found;
-    for (const std::filesystem::path& path : files_in(program.command, program.folder)) {
-      found = path;
-      if (!is_interpreter(path.filename().string())) break;  // others may be logs or data, which change
+    scenario::Scenario scenario = row.scenario;
+    for (const std::string* command : scenario::commands_in(scenario)) {
+      std::filesystem::path found;
+      for (const std::filesystem::path& path : files_in(*command, scenario.programs.folder)) {
+        found = path;
+        if (!is_interpreter(path.filename().string())) break;  // others may be logs or data, which change
+      }
+      if (!found.empty()) files.insert(found);
     }
-    if (!found.empty()) files.insert(found);
   }
   if (files.empty()) return "";
   store::Checksum checksum;
