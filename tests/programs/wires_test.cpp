@@ -305,7 +305,7 @@ TEST(Wires, ASlowMachineTakesOnePacketAtATime) {
 
 TEST(Wires, InOneProcessThePortTellsTheReceiver) {
   TwoMachines two("kind = 'drop'\nprobability = 1\nto = 0", true);
-  for (const std::uint16_t port : {8000, 8001, 8002}) {
+  for (std::uint16_t port = 8000; port <= 8002; ++port) {
     const SocketPointer listener = two.bound(0, Protocol::tcp, port);
     const auto [client, server] = two.connect(listener);
     client->send(kPut);
