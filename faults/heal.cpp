@@ -90,4 +90,8 @@ std::optional<Outage> outage(const scenario::Scenario& scenario) {
   return outage;
 }
 
+bool has_no_end(const scenario::Fault& fault) {
+  return kind_of(fault).known.lasting && (fault.window.length == kNever || fault.window.every != 0);
+}
+
 }  // namespace hearsay::faults

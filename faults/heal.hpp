@@ -16,4 +16,7 @@ struct Outage {
 /// open to the end, repeats, or never restarts its nodes does not heal. Returns nothing if no fault heals.
 std::optional<Outage> outage(const scenario::Scenario& scenario);
 
+/// Whether a fault that lasts stays open to the end, or opens again and again.
+bool has_no_end(const scenario::Fault& fault);
+
 }  // namespace hearsay::faults

@@ -2,9 +2,14 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
+
+#include "run/finish.hpp"
 
 namespace hearsay::programs {
+namespace {
 
+/// The faults healed at `healed`; kNever: not needed. The run ends at `end`.
 void tell_learnings(const workload::Spread& spread, Tick healed, Tick end, measure::Ledger& ledger,
                     run::Observer& observer, EventLog& events) {
   using Kind = measure::Event::Kind;
@@ -32,6 +37,9 @@ void tell_learnings(const workload::Spread& spread, Tick healed, Tick end, measu
   if (healed <= end) ledger.healed(healed, before_heal);
 }
 
+/// A read shows only that a node learned a version some time since its last read. So this gives each version
+/// the earliest time at which it may have committed within `deadline`. Returns the most by which a latency
+/// may be too long.
 Duration add_doubt(const workload::Spread& spread, Duration deadline,
                    std::vector<measure::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
@@ -46,6 +54,27 @@ Duration add_doubt(const workload::Spread& spread, Duration deadline,
     precision = std::max(precision, version.last_learned - least);
   }
   return precision;
+}
+
+}  // namespace
+
+measure::Outcome outcome_of(const scenario::Scenario& scenario, const workload::Spread& spread,
+                            const Books& books, Tick end, bool interrupted, measure::Programs found) {
+  tell_learnings(spread, run::heal_of(scenario), end, books.ledger, books.observer, books.events);
+  measure::Outcome outcome = run::finish(scenario, books.network, books.ledger, end, interrupted);
+  std::erase_if(outcome.versions, [&](const measure::VersionRecord& version) {
+    return found.cut_short || !spread.acknowledged[static_cast<Slot>(version.version - 1)];
+  });
+  found.precision = add_doubt(spread, scenario.publish.deadline, outcome.versions);
+  if (outcome.recovery) outcome.recovery->late = found.precision;
+  if (spread.share_fate) outcome.unit = measure::Unit::run;
+  for (measure::VersionRecord& version : outcome.versions) {
+    if (version.never_entered()) version.learnings = 1;  // the node that acknowledged it has lost it
+    version.unsure |= found.busy;
+  }
+  outcome.programs = std::move(found);
+  books.events.tell();
+  return outcome;
 }
 
 }  // namespace hearsay::programs

@@ -15,7 +15,6 @@
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "faults/heal.hpp"
-#include "faults/kinds.hpp"
 #include "programs/patience.hpp"
 #include "programs/world.hpp"
 #include "run/finish.hpp"
@@ -29,10 +28,6 @@ namespace {
 constexpr int kLastReads = 3;        // how often a node gets the last read
 constexpr Duration kBusy = kSecond;  // a node that needs longer to answer has too many messages to read
 
-bool has_no_end(const scenario::Fault& fault) {
-  return faults::kind_of(fault).known.lasting && (fault.window.length == kNever || fault.window.every != 0);
-}
-
 class OneRun {
  public:
   OneRun(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript, Tick open_until)
@@ -43,7 +38,8 @@ class OneRun {
         world_(scenario, observer, transcript),
         processes_(world_.processes()) {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario)) heals_ = outage->heals;
-    if (!is_timed_ && std::ranges::any_of(scenario.faults, has_no_end)) heals_ = std::max(heals_, open_until);
+    if (!is_timed_ && std::ranges::any_of(scenario.faults, faults::has_no_end))
+      heals_ = std::max(heals_, open_until);
   }
 
   measure::Outcome run() {

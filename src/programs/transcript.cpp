@@ -20,7 +20,7 @@ std::string told(const Transcript& run, Transcript::const_iterator written) {
 
 std::string how_it_repeats(const Transcript& first, const Transcript& second) {
   const auto [one, other] = std::ranges::mismatch(first, second);
-  if (one == first.end() && other == second.end()) return "repeats exactly under this seed";
+  if (one == first.end() && other == second.end()) return std::string(kRepeats);
   return fmt::format("does not repeat exactly: first {}, then, in a second run, {}", told(first, one),
                      told(second, other));
 }

@@ -288,22 +288,10 @@ measure::Outcome ProgramWorld::finish(bool interrupted, bool judge) {
   found_.maelstrom = workload_->figures();
   found_.maelstrom.messages = counted_;
   if (!interrupted && !found_.cut_short) processes_.finish(scenario_.programs.stop_within);
-  tell_learnings(spread, run::heal_of(scenario_), end, ledger_, observer_, events_);
-  measure::Outcome outcome = run::finish(scenario_, network_, ledger_, end, interrupted);
-  std::erase_if(outcome.versions, [&](const measure::VersionRecord& version) {
-    return found_.cut_short || !spread.acknowledged[static_cast<Slot>(version.version - 1)];
-  });
-  found_.precision = add_doubt(spread, scenario_.publish.deadline, outcome.versions);
-  if (outcome.recovery) outcome.recovery->late = found_.precision;
+  measure::Outcome outcome = outcome_of(scenario_, spread, {network_, ledger_, observer_, events_}, end,
+                                        interrupted, std::move(found_));
   outcome.world = transcript_ == nullptr ? "processes" : "processes in virtual time";
   if (transcript_ == nullptr) outcome.lag = links_.lag();
-  if (spread.share_fate) outcome.unit = measure::Unit::run;
-  for (measure::VersionRecord& version : outcome.versions) {
-    if (version.never_entered()) version.learnings = 1;  // the node that acknowledged it has lost it
-    version.unsure |= found_.busy;
-  }
-  outcome.programs = std::move(found_);
-  events_.tell();
   return outcome;
 }
 
