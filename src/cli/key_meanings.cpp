@@ -75,7 +75,7 @@ std::vector<Explained> explained_keys() {
 
       {"run", "length",
        "for servers: faults act at least this long, even if the last version is written earlier",
-       "none; 1m without versions"},
+       "1m with \"members\", else none"},
 
       {"nodes", "command", "the shell command that starts your program, once for each node", ""},
       {"nodes", "speaks", "the protocol of the program on standard input and output", "maelstrom"},

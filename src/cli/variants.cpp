@@ -89,7 +89,7 @@ std::vector<Variant> variants(const std::vector<std::string>& paths, const Overr
     for (Variant& variant : read_rows(read, rows)) all.push_back(std::move(variant));
   }
   for (Variant& variant : all)
-    if (!varies_seed(variant.settings)) variant.scenario.seed = all.front().scenario.seed;
+    if (!varies_seed(variant.settings)) scenario::set_seed(variant.scenario, all.front().scenario.seed);
   return all;
 }
 

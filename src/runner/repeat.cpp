@@ -64,7 +64,7 @@ class Repeater {
 
   End attempt(std::uint32_t index) {
     scenario::Scenario scenario = scenario_;
-    scenario.seed += index;
+    scenario::set_seed(scenario, scenario.seed + index);
     // A run that no longer counts is cut short.
     Share share([this, index] { return index >= limit_ || watch_.interrupted(); });
     run::Observer& observer = jobs_ == 1 ? static_cast<run::Observer&>(watch_) : share;

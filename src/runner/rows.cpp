@@ -82,7 +82,7 @@ class RowRunner {
 
   void attempt(const Task& task) {
     scenario::Scenario scenario = *rows_[task.row];
-    scenario.seed += task.run;
+    scenario::set_seed(scenario, scenario.seed + task.run);
     Share share([this] { return stopped_ || watch_.interrupted(); });
     measure::Outcome outcome = run_(scenario, share);
     if (outcome.interrupted) return stop(task.row, nullptr);

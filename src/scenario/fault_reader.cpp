@@ -131,7 +131,11 @@ class FaultReader {
     fields_.read("port", whole_number(1, 65'535, 7946), fault_.port);
   }
 
-  void read_window(bool lasting) { fault_.window = scenario::read_window(fields_, lasting, context_.course); }
+  void read_window(bool lasting) {
+    const Spread spread = scenario::read_window(fields_, lasting, context_.course);
+    fault_.window = spread.earliest;
+    if (spread.at > 0 || spread.length > 0) fault_.spread = spread;
+  }
 
   void read_limit() {
     std::uint64_t limit = 0;

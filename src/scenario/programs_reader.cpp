@@ -151,7 +151,8 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
   const Table* table = publish == nullptr ? nullptr : publish->node.as<Table>();
   if (table == nullptr) return;
   for (const char* key : {"versions", "interval"})
-    if (const Member* member = table->find(key); member != nullptr && server && !server->write)
+    if (const Member* member = table->find(key); member != nullptr && server && !server->write &&
+                                                 (scenario.publish.versions > 0 || member->key != "versions"))
       problems.push_back(
           {member->node.where, fmt::format("\"{}\" in [publish] needs \"write\" and \"read\" in "
                                            "[nodes]; \"length\" in [run] makes a run longer",
@@ -164,7 +165,10 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
 }
 
 void expect_of_programs(Scenario& scenario, const Location& where) {
-  for (const std::string_view fact : {"gone", "missing", "crashes"}) {
+  std::vector<std::string_view> facts = {"crashes"};
+  if (scenario.publish.versions > 0) facts.insert(facts.begin(), {"gone", "missing"});
+  if (scenario.programs.server && scenario.programs.server->members) facts.emplace_back("mistaken");
+  for (const std::string_view fact : facts) {
     const auto is_of_it = [fact](const Expectation& each) { return each.that.starts_with(fact); };
     if (std::ranges::any_of(scenario.expectations, is_of_it)) continue;
     scenario.expectations.push_back({.that = fmt::format("{} == 0", fact), .where = where});

@@ -65,6 +65,7 @@ class ScenarioReader {
       scenario_.expectations.push_back(read_expectation(node, names_of_phases(), problems_));
     if (has_programs) expect_of_programs(scenario_, top_.find("nodes")->node.where);
     top_.finish();
+    set_seed(scenario_, scenario_.seed);
     return std::move(scenario_);
   }
 
@@ -86,9 +87,9 @@ class ScenarioReader {
   void take_defaults_of_servers() {
     if (!scenario_.network.latency)
       scenario_.network.latency = {.low = kMillisecond, .high = 5 * kMillisecond};
-    if (scenario_.programs.server->write) return;
-    scenario_.publish.versions = 0;
-    scenario_.run.length = 60 * kSecond;
+    const std::optional<Server>& server = scenario_.programs.server;
+    if (server && !server->write) scenario_.publish.versions = 0;
+    if (server && server->members) scenario_.run.length = 60 * kSecond;
   }
 
   void read_run(Fields fields) {
@@ -115,7 +116,9 @@ class ScenarioReader {
   void read_publish(Fields fields) {
     Publish& publish = scenario_.publish;
     const std::size_t before = problems_.size();
-    fields.read("versions", whole_number(1, kMaxVersions, 20), publish.versions);
+    const std::optional<Server>& server = scenario_.programs.server;
+    fields.read("versions", whole_number(server && server->members ? 0 : 1, kMaxVersions, 20),
+                publish.versions);
     fields.read("interval", duration(known_.endless ? 1 : 0, "1s"), publish.interval);
     fields.read("deadline", duration(1, "30s"), publish.deadline);
     fields.read("retry", yes_or_no(), publish.retry);
@@ -239,7 +242,10 @@ std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Kno
   const Course course = course_of(scenario);
   std::vector<Fault> faults = read_faults(rules, FaultContext{known.faults, members, course}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
-  return faults;
+  Scenario with_them;
+  with_them.faults = std::move(faults);
+  set_seed(with_them, scenario.seed);
+  return std::move(with_them.faults);
 }
 
 }  // namespace hearsay::scenario

@@ -16,6 +16,20 @@ bool asks(const Scenario& scenario, std::string_view word) {
   });
 }
 
+/// When the first window of a fault closes at the latest, or when it opens if it never closes. Then its nodes
+/// may still have to restart.
+Tick first_end_of(const Fault& fault) {
+  const Spread spread = fault.spread.value_or(Spread{fault.window});
+  const Window& window = spread.earliest;
+  Tick end = window.at + (spread.keeps_end ? 0 : spread.at) +
+             (window.length == kNever ? 0 : window.length + spread.length);
+  if (const auto restart = fault.parameters.find("restart_after"); restart != fault.parameters.end()) {
+    if (const auto* after = std::get_if<Duration>(&restart->second)) end += *after;
+    if (const auto* drawn = std::get_if<DurationModel>(&restart->second)) end += std::min(drawn->high, kHour);
+  }
+  return end;
+}
+
 }  // namespace
 
 bool asks_recovery(const Scenario& scenario) { return asks(scenario, "recovery"); }
@@ -60,8 +74,10 @@ std::vector<std::string> names(const std::vector<Fault>& faults) {
 Tick last_deadline(const Scenario& scenario) {
   const Publish& publish = scenario.publish;
   if (publish.versions == kEndless) return kNever;
-  return std::max(static_cast<Tick>(publish.versions) * publish.interval, scenario.run.length) +
-         publish.deadline;
+  Tick last = static_cast<Tick>(publish.versions) * publish.interval;
+  if (scenario.programs.server)
+    for (const Fault& fault : scenario.faults) last = std::max(last, first_end_of(fault));
+  return std::max(last + publish.deadline, scenario.run.length);
 }
 
 Tick settles_from(const Scenario& scenario) {

@@ -189,7 +189,7 @@ void add_default_asks(Server& server, const Location& where) {
   if (!server.read)
     server.read = {.form = Ask::Form::http,
                    .text = "GET /versions",
-                   .match = R"(\d+)",
+                   .match = R"("[^"]*"\s*:\s*-?[\d.]+|(\d+))",  // not the 3 of {"node": 3}
                    .every = 100 * kMillisecond,
                    .where = where};
 }

@@ -2,12 +2,38 @@
 
 #include <fmt/format.h>
 
+#include <string>
+#include <string_view>
+#include <utility>
+
 #include "base/units.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
 constexpr const char* kEither = "one of \"for\" and \"until\"";
+
+struct Times {
+  Duration least;
+  Duration most;
+};
+
+/// A duration, or a range from which the seed draws one.
+ValueType<Times> times(Duration least, std::string_view example) {
+  ValueType<Duration> one = duration(least, example);
+  const std::string allowed = one.allowed + ", or a range from which the seed draws, such as \"10s..40s\"";
+  return {allowed, [allowed, least, read = std::move(one.read)](const Node& node) -> Reading<Times> {
+            const Text* text = node.as<Text>();
+            if (text == nullptr || text->text.find("..") == std::string::npos) {
+              Reading<Duration> reading = read(node);
+              if (!reading.value) return {{}, std::move(reading.why)};
+              return {Times{*reading.value, *reading.value}};
+            }
+            const std::optional<DurationModel> range = duration_model().read(node).value;
+            if (!range || range->low < least) return {{}, mismatch(allowed, node)};
+            return {Times{range->low, range->high}};
+          }};
+}
 
 class WindowReader {
  public:
@@ -16,35 +42,47 @@ class WindowReader {
     window_.at = course.opens;
   }
 
-  Window read() {
-    fields_.read("at", duration(0, "5s"), window_.at);
+  Spread read() {
+    read_times("at", times(0, "5s"), window_.at, spread_.at);
     if (lasting_) read_end();
     read_every();
     const auto& last = course_.last_deadline;
-    if (const Member* at = fields_.find("at"); at != nullptr && last && window_.at > *last)
+    if (const Member* at = fields_.find("at"); at != nullptr && last && latest_at() > *last)
       fields_.refuse(
           *at,
           fmt::format("is after the last deadline, {}: the fault would never open", format_duration(*last)),
           "at most " + format_duration(*last));
-    return window_;
+    spread_.earliest = window_;
+    return spread_;
   }
 
  private:
+  Tick latest_at() const { return window_.at + spread_.at; }
+
+  bool read_times(std::string_view key, const ValueType<Times>& type, Duration& least, Duration& more) {
+    Times written = {};
+    if (!fields_.read(key, type, written)) return false;
+    least = written.least;
+    more = written.most - written.least;
+    return true;
+  }
+
   void read_end() {
     Tick until = kNever;
-    fields_.read("for", duration(1, "10s"), window_.length);
-    const bool ends = fields_.read("until", duration(1, "30s"), until);
+    read_times("for", times(1, "10s"), window_.length, spread_.length);
+    const bool ends = read_times("until", times(1, "30s"), until, spread_.length);
     const Member* end = fields_.find("until");
     if (fields_.find("for") != nullptr) {
       if (end != nullptr)
         fields_.refuse(*end, "cannot be combined with \"for\": remove one of them", kEither);
-    } else if (ends && until <= window_.at) {
+    } else if (ends && until <= latest_at()) {
       fields_.refuse(*end,
-                     fmt::format("must be after the fault opens, at {}, not {}", format_duration(window_.at),
+                     fmt::format("must be after the fault opens, at {}, not {}", format_duration(latest_at()),
                                  format_duration(until)),
-                     "after " + format_duration(window_.at));
+                     "after " + format_duration(latest_at()));
     } else if (ends) {
       window_.length = until - window_.at;
+      spread_.keeps_end = true;
     } else if (end == nullptr && course_.closes != kNever) {
       end_before_settling();
     }
@@ -52,13 +90,14 @@ class WindowReader {
 
   void end_before_settling() {
     const Member* at = fields_.find("at");
-    if (window_.at < course_.closes)
+    spread_.keeps_end = true;
+    if (latest_at() < course_.closes)
       window_.length = course_.closes - window_.at;
     else if (at != nullptr)
       fields_.refuse(
           *at,
           fmt::format("must be before {}, when the settle phase begins, not {}; or add \"for\" or \"until\"",
-                      format_duration(course_.closes), format_duration(window_.at)),
+                      format_duration(course_.closes), format_duration(latest_at())),
           "before " + format_duration(course_.closes));
   }
 
@@ -69,18 +108,19 @@ class WindowReader {
     const bool until = fields_.find("until") != nullptr;
     if (!until && fields_.find("for") == nullptr)
       fields_.refuse(*every, "needs a \"for\": without one, the first window lasts to the end", kEither);
-    else if (window_.length != kNever && window_.every < window_.length)
+    else if (window_.length != kNever && window_.every < window_.length + spread_.length)
       fields_.refuse(
           *every,
           fmt::format("must be at least {}, {}, not {}", until ? "the length of the first window" : "\"for\"",
-                      format_duration(window_.length), format_duration(window_.every)),
-          "at least " + format_duration(window_.length));
+                      format_duration(window_.length + spread_.length), format_duration(window_.every)),
+          "at least " + format_duration(window_.length + spread_.length));
   }
 
   Fields& fields_;
   bool lasting_;
   const Course& course_;
-  Window window_;
+  Window window_;  // with the least of each time
+  Spread spread_;
 };
 
 }  // namespace
@@ -89,12 +129,12 @@ Course course_of(const Scenario& scenario) {
   const Tick last = last_deadline(scenario);
   Course course{.opens = scenario.run.warmup};
   if (last == kNever) return course;
-  course.last_deadline = last;
+  if (!scenario.programs.server) course.last_deadline = last;  // a run of servers waits for its faults
   if (scenario.run.settle > 0) course.closes = settles_from(scenario);
   return course;
 }
 
-Window read_window(Fields& fields, bool lasting, const Course& course) {
+Spread read_window(Fields& fields, bool lasting, const Course& course) {
   return WindowReader(fields, lasting, course).read();
 }
 

@@ -20,6 +20,7 @@ struct Course {
 Course course_of(const Scenario& scenario);
 
 /// Reads the window in `fields`. `lasting`: the kind of the fault takes `for` and `until`.
-Window read_window(Fields& fields, bool lasting, const Course& course);
+/// Its times may be ranges.
+Spread read_window(Fields& fields, bool lasting, const Course& course);
 
 }  // namespace hearsay::scenario
