@@ -56,7 +56,16 @@ inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
 inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
 
+// Of membership.
+inline const measure::Flaw kNeverSeenDead = {"never-seen-dead",
+                                             "a node should declare a peer dead that no longer answers"};
+inline const measure::Flaw kStaysDead = {
+    "stays-dead", "a node should refute a suspicion, and the others should take it back"};
+inline const measure::Flaw kNeverMerges = {"never-merges", "a node should try a lost peer again"};
+
 // These only warn.
+inline const measure::Flaw kUnseen = {"unseen", "a read should show all that a node has"};
+inline const measure::Flaw kOutside = {"outside", "a node should need nothing outside of its cluster"};
 inline const measure::Flaw kReadsGoBack = {"reads-go-back",
                                            "a read should show all that an earlier read of that node showed"};
 inline const measure::Flaw kSumOvershoots = {"sum-overshoots",
