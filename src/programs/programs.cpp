@@ -8,6 +8,7 @@
 #include "host/guard.hpp"
 #include "programs/one_seed.hpp"
 #include "programs/programs.hpp"
+#include "programs/servers/servers.hpp"
 #include "programs/time_modes.hpp"
 
 namespace hearsay::programs {
@@ -18,11 +19,12 @@ measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer
   static std::shared_mutex machine;
   std::shared_lock beside_others(machine, std::defer_lock);
   std::unique_lock alone(machine, std::defer_lock);
-  if (time_modes().is_virtual(scenario.programs))
+  if (scenario.programs.server || time_modes().is_virtual(scenario.programs))
     beside_others.lock();
   else
     alone.lock();
   std::signal(SIGPIPE, SIG_IGN);
+  if (scenario.programs.server) return run_servers(scenario, observer);
   if (time_modes().may_be_virtual(scenario)) try {
       measure::Outcome outcome =
           run_seed(scenario, observer, {.is_virtual = true, .is_alone = alone.owns_lock()});

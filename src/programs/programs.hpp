@@ -10,7 +10,8 @@
 
 namespace hearsay::programs {
 
-/// Runs a scenario that has [nodes]. Throws CannotRun if a program does not answer "init".
+/// Runs a scenario that has [nodes]. Throws CannotRun if a program does not answer "init". Servers have a
+/// world of their own: see servers/servers.hpp.
 measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer);
 
 }  // namespace hearsay::programs

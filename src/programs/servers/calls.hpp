@@ -1,0 +1,95 @@
+#pragma once
+
+// The clients of servers. A call runs a command, makes a request of HTTP, or sends bytes over TCP. It acts
+// inside the machine of its node, so no fault on messages hits it.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "programs/servers/http_client.hpp"
+#include "programs/servers/machines.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::programs {
+
+class Calls {
+ public:
+  /// How long a client waits for an answer.
+  static constexpr Duration kPatience = 5 * kSecond;
+  static constexpr std::size_t kMostLine = std::size_t{16} << 20;  ///< a longer line fails the call
+
+  /// `machines` must outlive this object.
+  explicit Calls(Machines& machines) : machines_(machines) {}
+
+  /// `failure` is empty if the call succeeded. Else it says why not, for the words "… failed: ". `Done` is
+  /// called once, in `work`, unless the call is cancelled. It may make new calls.
+  using Done = std::function<void(const std::string& failure)>;
+  using Line = std::function<void(std::string_view line)>;
+
+  /// A call that must be acknowledged. A command must exit with 0, and HTTP must answer 2xx. If there is a
+  /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
+  /// must close the connection. The ask must outlive the call. `key` names it in errors.
+  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, Version version, Duration patience,
+            Done done);
+
+  /// A call whose answer is wanted, line by line. `patience` may be kNever.
+  void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration patience, Line line,
+              Done done);
+
+  /// Ends the calls to a node. Do not call this from `Done` or `Line`.
+  void cancel(NodeId node);
+
+  /// When `work` is next needed, besides after each work of a server.
+  Tick next() const;
+
+  /// Lets the calls go on. Returns the steps of work. Throws CannotRun if a command does not exist.
+  std::uint64_t work();
+
+ private:
+  struct Call {
+    std::string_view key;
+    const scenario::Ask* ask;
+    NodeId node;
+    Version version;
+    Duration patience;
+    Done done;
+    Line line = {};
+    const scenario::Pattern* must_fit = nullptr;
+
+    Tick began = kNever;
+    std::unique_ptr<host::Node> command = {};
+    std::shared_ptr<host::net::Socket> socket = {};
+    std::unique_ptr<HttpAnswer> http = {};
+    std::string unsent = {};
+    std::string partial = {};  // the last line of the answer, without its end
+    std::string said = {};     // the last line that had any text, for errors
+    bool fits = false;
+    bool is_over = false;
+    std::string failure = {};
+
+    Tick gives_up() const { return patience == kNever ? kNever : began + patience; }
+  };
+
+  void begin(Call& call);
+  void connect(Call& call);
+  void work_on_command(Call& call, bool has_run);
+  void work_on_socket(Call& call);
+  static void take(Call& call, std::string_view bytes);
+  static void take_http(Call& call, std::string_view bytes);
+  static void hear(Call& call, std::string_view line);
+  static void end(Call& call, const std::string& failure);
+  static void give_up(Call& call);
+
+  Machines& machines_;
+  std::list<Call> calls_;
+  std::map<std::string, scenario::Pattern> patterns_;
+  std::uint64_t steps_ = 0;
+};
+
+}  // namespace hearsay::programs

@@ -1,0 +1,68 @@
+#include "programs/servers/http_client.hpp"
+
+#include <fmt/format.h>
+#include <http_parser.h>
+
+#include <utility>
+
+#include "base/text.hpp"
+
+namespace hearsay::programs {
+
+std::string http_request(std::string_view line, std::string_view host, std::string_view body) {
+  std::string text = fmt::format("{} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n", line, host);
+  if (!body.empty()) {
+    const bool is_json = trimmed(body).starts_with('{') || trimmed(body).starts_with('[');
+    text += fmt::format("Content-Type: {}\r\n", is_json ? "application/json" : "text/plain");
+  }
+  if (!body.empty() || !line.starts_with("GET ")) text += fmt::format("Content-Length: {}\r\n", body.size());
+  return text.append("\r\n").append(body);
+}
+
+struct HttpAnswer::Parser {
+  http_parser state = {};
+  http_parser_settings settings = {};
+  bool is_to_head = false;
+  bool is_whole = false;
+  unsigned status = 0;
+  std::string body;
+
+  static Parser& of(http_parser* state) { return *static_cast<Parser*>(state->data); }
+};
+
+HttpAnswer::HttpAnswer(bool is_to_head) : parser_(std::make_unique<Parser>()) {
+  constexpr unsigned kFirstFinal = 200;  // a lower status only announces the answer
+  http_parser_init(&parser_->state, HTTP_RESPONSE);
+  parser_->state.data = parser_.get();
+  parser_->is_to_head = is_to_head;
+  parser_->settings.on_headers_complete = [](http_parser* state) {
+    if (state->status_code >= kFirstFinal) Parser::of(state).status = state->status_code;
+    return Parser::of(state).is_to_head ? 1 : 0;
+  };
+  parser_->settings.on_body = [](http_parser* state, const char* bytes, std::size_t size) {
+    Parser::of(state).body.append(bytes, size);
+    return 0;
+  };
+  parser_->settings.on_message_complete = [](http_parser* state) {
+    Parser::of(state).is_whole = Parser::of(state).status != 0;
+    return Parser::of(state).is_whole ? 1 : 0;  // what follows is not read
+  };
+}
+
+HttpAnswer::~HttpAnswer() = default;
+
+std::string HttpAnswer::take(std::string_view bytes) {
+  http_parser_execute(&parser_->state, &parser_->settings, bytes.data(), bytes.size());
+  return std::exchange(parser_->body, {});
+}
+
+bool HttpAnswer::is_whole() const { return parser_->is_whole; }
+
+unsigned HttpAnswer::status() const { return parser_->status; }
+
+std::string HttpAnswer::mistake() const {
+  const auto error = static_cast<http_errno>(parser_->state.http_errno);
+  return error == HPE_OK || is_whole() ? "" : http_errno_description(error);
+}
+
+}  // namespace hearsay::programs

@@ -1,0 +1,38 @@
+#pragma once
+
+// HTTP/1 for the clients of servers: the text of a request, and a reader of the answer.
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace hearsay::programs {
+
+/// `line` is a method and a path. The request asks the server to close the connection after its answer.
+std::string http_request(std::string_view line, std::string_view host, std::string_view body);
+
+class HttpAnswer {
+ public:
+  /// The answer to a request HEAD has no body.
+  explicit HttpAnswer(bool is_to_head);
+  ~HttpAnswer();
+  HttpAnswer(const HttpAnswer&) = delete;
+  HttpAnswer& operator=(const HttpAnswer&) = delete;
+
+  /// Takes the next bytes of the connection; none: it has ended. Returns the bytes of the body among them.
+  std::string take(std::string_view bytes);
+
+  bool is_whole() const;
+
+  /// 0: the head has not come yet.
+  unsigned status() const;
+
+  /// Why the bytes are no answer of HTTP/1; empty: so far they are.
+  std::string mistake() const;
+
+ private:
+  struct Parser;
+  std::unique_ptr<Parser> parser_;
+};
+
+}  // namespace hearsay::programs
