@@ -17,9 +17,10 @@ void add_all(Checksum& checksum, const std::vector<Record>& records, More... mor
   for (const Record& record : records) each_column(record, checksum, more...);
 }
 
-void add_findings(Checksum& checksum, const measure::Outcome& outcome) {
+void add_findings(Checksum& checksum, const measure::Outcome& outcome, Schema schema) {
   if (outcome.programs)
-    for (const auto& [name, list] : kFindingLists) add_all(checksum, *outcome.programs.*list);
+    for (const auto& [name, list] : finding_lists(schema)) add_all(checksum, *outcome.programs.*list);
+  if (outcome.programs && schema == Schema::present) add_all(checksum, outcome.programs->members_by_run);
   if (!outcome.served) return;
   add_all(checksum, outcome.served->apart);
   for (const measure::Apart& apart : outcome.served->apart) {
@@ -63,12 +64,12 @@ std::string checksum_of(const Totals& totals, const measure::Outcome& outcome, S
   each_column(totals, checksum, schema);
   add_all(checksum, outcome.versions, schema);
   for (const measure::VersionRecord& version : outcome.versions) add_all(checksum, version.taken);
-  add_all(checksum, outcome.faults);
+  add_all(checksum, outcome.faults, schema);
   for (const measure::Evidence& fault : outcome.faults)
     for (const Tick at : fault.times) checksum(at);
   add_all(checksum, outcome.phases);
   if (schema >= Schema::second) add_all(checksum, outcome.facts);
-  if (schema == Schema::present) add_findings(checksum, outcome);
+  if (schema >= Schema::third) add_findings(checksum, outcome, schema);
   return checksum.text();
 }
 

@@ -6,6 +6,7 @@
 #include <concepts>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -17,7 +18,7 @@
 namespace hearsay::store {
 
 /// The released schemas, by their `user_version`. Hearsay reads all of them, and writes the present one.
-enum class Schema { first = 1, second = 4, present = 5 };
+enum class Schema { first = 1, second = 4, third = 5, present = 6 };
 
 /// What measured a row.
 struct Origin {
@@ -83,7 +84,7 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
     for_all(each, totals.serves, OrNever{stale.p50}, OrNever{stale.p99}, OrNever{stale.max},
             totals.served.beaten);
   for_all(each, totals.trace_digest, totals.learned_digest);
-  if (schema != Schema::present) return;
+  if (schema < Schema::third) return;
   auto& programs = totals.programs;
   for_all(each, totals.program, totals.method, totals.has_programs, programs.unanswered, programs.busy,
           programs.repeats, programs.lacking, programs.cut_short, programs.work, programs.service_messages,
@@ -100,7 +101,7 @@ void each_column(Record& version, Each&& each, Schema schema = Schema::present) 
           version.holding, version.learnings, version.sent, OrNever{version.last_learned}, version.refused);
   if (schema == Schema::first) return;
   for_all(each, version.down, OrNever{version.earliest}, version.latest, version.unsure, version.overtaken);
-  if (schema == Schema::present) each(version.coverage);
+  if (schema >= Schema::third) each(version.coverage);
 }
 
 /// How many messages a fault took: a record of `taken`.
@@ -111,9 +112,11 @@ void each_column(Record& taken, Each&& each) {
 
 /// A record of `faults`.
 template <Of<measure::Evidence> Record, typename Each>
-void each_column(Record& fault, Each&& each) {
+void each_column(Record& fault, Each&& each, Schema schema = Schema::present) {
   for_all(each, fault.name, fault.kind, fault.eligible, fault.hit, fault.on_nodes, fault.off, fault.opened,
           fault.shared, fault.expected_hits, fault.chance, fault.independent, fault.instants);
+  if (schema == Schema::present)
+    for_all(each, fault.units.datagrams, fault.units.packets, fault.units.requests, fault.units.responses);
 }
 
 /// A record of `facts`.
@@ -130,10 +133,24 @@ void each_column(Record& phase, Each&& each) {
 
 /// The lists of findings, by their names in the column `list`.
 inline constexpr std::pair<const char*, std::vector<measure::Finding> measure::Programs::*> kFindingLists[] =
-    {{"gone", &measure::Programs::gone},
-     {"missing", &measure::Programs::missing},
-     {"crashes", &measure::Programs::crashes},
-     {"warnings", &measure::Programs::warnings}};
+    {{"gone", &measure::Programs::gone},         {"missing", &measure::Programs::missing},
+     {"crashes", &measure::Programs::crashes},   {"warnings", &measure::Programs::warnings},
+     {"mistaken", &measure::Programs::mistaken}, {"cases", &measure::Programs::cases}};
+
+/// The lists that a schema has.
+inline auto finding_lists(Schema schema) {
+  constexpr std::size_t kOfThird = 4;
+  return std::span(kFindingLists).first(schema == Schema::present ? std::size(kFindingLists) : kOfThird);
+}
+
+/// A record of `members`.
+template <Of<measure::Membership> Record, typename Each>
+void each_column(Record& members, Each&& each) {
+  for (auto* waits : {&members.detection, &members.merge})
+    for_all(each, waits->count, OrNever{waits->least}, OrNever{waits->longest}, waits->broken_off,
+            waits->longest_broken_off);
+  for_all(each, members.false_deaths, members.watched);
+}
 
 /// A record of `findings`.
 template <Of<measure::Finding> Record, typename Each>

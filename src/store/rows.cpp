@@ -156,6 +156,12 @@ void write_findings(Database& database, std::int64_t row, const measure::Program
       findings.write((programs.*list)[i], row, name, i);
 }
 
+void write_members(Database& database, std::int64_t row, const measure::Programs& programs) {
+  Writer<measure::Membership, std::int64_t, std::size_t> members(database, "members");
+  for (std::size_t run = 0; run < programs.members_by_run.size(); ++run)
+    members.write(programs.members_by_run[run], row, run);
+}
+
 void write_apart(Database& database, std::int64_t row, const measure::Served& served) {
   Writer<measure::Apart, std::int64_t, std::size_t> keys(database, "apart");
   Statement behind = insertion(database, "behind", 4);
@@ -210,9 +216,9 @@ void read_taken(Database& database, std::int64_t row, Outcome& outcome) {
   }
 }
 
-void read_faults(Database& database, std::int64_t row, Outcome& outcome) {
+void read_faults(Database& database, std::int64_t row, Schema schema, Outcome& outcome) {
   Statement records = records_of(database, "faults", row, "fault");
-  while (records.next()) outcome.faults.push_back(record_at<Evidence>(records, 2));
+  while (records.next()) outcome.faults.push_back(record_at<Evidence>(records, 2, schema));
   Statement times = records_of(database, "fault_times", row, "fault, place");
   while (times.next()) {
     times.skip();
@@ -240,6 +246,14 @@ void read_findings(Database& database, std::int64_t row, measure::Programs& prog
     for (const auto& [name, list] : kFindingLists)
       if (its_list == name) (programs.*list).push_back(record_at<measure::Finding>(records, 1));
   }
+}
+
+void read_members(Database& database, std::int64_t row, measure::Programs& programs) {
+  Statement records = records_of(database, "members", row, "run");
+  measure::Membership all;
+  while (records.next())
+    all += programs.members_by_run.emplace_back(record_at<measure::Membership>(records, 2));
+  if (!programs.members_by_run.empty()) programs.members = all;
 }
 
 void read_apart(Database& database, std::int64_t row, measure::Served& served) {
@@ -278,11 +292,12 @@ void write_row(Database& database, std::int64_t row, const Measured& measured) {
   write_phases(database, row, outcome);
   write_facts(database, row, outcome);
   if (outcome.programs) write_findings(database, row, *outcome.programs);
+  if (outcome.programs) write_members(database, row, *outcome.programs);
   if (outcome.served) write_apart(database, row, *outcome.served);
 }
 
 Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
-  if (schema != Schema::present)
+  if (schema < Schema::third)
     return {started_by, schema == Schema::first ? measure::Method::first : measure::Method::second};
   Statement found = database.prepare("SELECT program, method FROM results WHERE cell = ?");
   found.bind(row);
@@ -301,12 +316,13 @@ Measured read_row(Database& database, std::int64_t row, Schema schema, const std
   measured.origin = read_origin(database, row, schema, started_by);
   read_versions(database, row, schema, measured.outcome);
   read_taken(database, row, measured.outcome);
-  read_faults(database, row, measured.outcome);
+  read_faults(database, row, schema, measured.outcome);
   read_phases(database, row, measured.outcome);
   if (schema >= Schema::second) read_facts(database, row, measured.outcome);
   if (measured.outcome.programs) read_findings(database, row, *measured.outcome.programs);
-  if (measured.outcome.served && schema == Schema::present)
-    read_apart(database, row, *measured.outcome.served);
+  if (measured.outcome.programs && schema == Schema::present)
+    read_members(database, row, *measured.outcome.programs);
+  if (measured.outcome.served && schema >= Schema::third) read_apart(database, row, *measured.outcome.served);
   if (checksum_of(totals, measured.outcome, schema) != checksum || !is_whole(measured.outcome))
     throw InputError(
         fmt::format("{}: is damaged: the results of row {} are not what was measured", database.path(), row));

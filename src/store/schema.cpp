@@ -138,6 +138,10 @@ constexpr std::string_view kTables[] = {
   chance REAL CHECK (chance BETWEEN 0 AND 1),
   independent INTEGER NOT NULL CHECK (independent IN (0, 1)),
   instants INTEGER NOT NULL CHECK (instants >= 0),
+  datagrams INTEGER NOT NULL CHECK (datagrams >= 0),
+  packets INTEGER NOT NULL CHECK (packets >= 0),
+  requests INTEGER NOT NULL CHECK (requests >= 0),
+  responses INTEGER NOT NULL CHECK (responses >= 0),
   PRIMARY KEY (cell, fault)
 ) STRICT, WITHOUT ROWID)",
     R"(CREATE TABLE fault_times (
@@ -168,7 +172,7 @@ constexpr std::string_view kTables[] = {
 ) STRICT, WITHOUT ROWID)",
     R"(CREATE TABLE findings (
   cell INTEGER NOT NULL REFERENCES results,
-  list TEXT NOT NULL CHECK (list IN ('gone', 'missing', 'crashes', 'warnings')),
+  list TEXT NOT NULL CHECK (list IN ('gone', 'missing', 'crashes', 'warnings', 'mistaken', 'cases')),
   place INTEGER NOT NULL CHECK (place >= 0),
   run INTEGER NOT NULL CHECK (run >= 0),
   kind TEXT NOT NULL,
@@ -196,6 +200,23 @@ constexpr std::string_view kTables[] = {
   PRIMARY KEY (cell, apart, place),
   FOREIGN KEY (cell, apart) REFERENCES apart
 ) STRICT, WITHOUT ROWID)",
+    R"(CREATE TABLE members (
+  cell INTEGER NOT NULL REFERENCES results,
+  run INTEGER NOT NULL CHECK (run >= 0),
+  detections INTEGER NOT NULL CHECK (detections >= 0),
+  detection_least_us INTEGER CHECK (detection_least_us >= 0),
+  detection_longest_us INTEGER CHECK (detection_longest_us >= 0),
+  detections_broken_off INTEGER NOT NULL CHECK (detections_broken_off >= 0),
+  detection_broken_off_us INTEGER NOT NULL CHECK (detection_broken_off_us >= 0),
+  merges INTEGER NOT NULL CHECK (merges >= 0),
+  merge_least_us INTEGER CHECK (merge_least_us >= 0),
+  merge_longest_us INTEGER CHECK (merge_longest_us >= 0),
+  merges_broken_off INTEGER NOT NULL CHECK (merges_broken_off >= 0),
+  merge_broken_off_us INTEGER NOT NULL CHECK (merge_broken_off_us >= 0),
+  false_deaths INTEGER NOT NULL CHECK (false_deaths >= 0),
+  watched_us INTEGER NOT NULL CHECK (watched_us >= 0),
+  PRIMARY KEY (cell, run)
+) STRICT, WITHOUT ROWID)",
 };
 
 /// The names of the tables of an earlier schema. The checksums of its rows vouch for the columns.
@@ -203,6 +224,7 @@ std::vector<std::string> earlier_tables(Schema schema) {
   std::vector<std::string> names = {"sweep", "cells",  "settings",    "results", "versions",
                                     "taken", "faults", "fault_times", "facts",   "phases"};
   if (schema == Schema::first) std::erase(names, "facts");
+  if (schema == Schema::third) names.insert(names.end(), {"findings", "apart", "behind"});
   return names;
 }
 
@@ -218,7 +240,7 @@ std::vector<std::string> tables_in(Database& database, std::string_view column) 
 
 Schema schema_of(Database& database) {
   const std::int64_t version = database.number("PRAGMA user_version");
-  for (const Schema schema : {Schema::first, Schema::second, Schema::present})
+  for (const Schema schema : {Schema::first, Schema::second, Schema::third, Schema::present})
     if (version == static_cast<std::int64_t>(schema)) return schema;
   if (version > kSchemaVersion)
     database.refuse(

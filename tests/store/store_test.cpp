@@ -154,13 +154,13 @@ TEST_F(Stores, OfOtherProgramsAreRefused) {
 
 TEST_F(Stores, OfAnotherSchemaAreRefused) {
   fill();
-  change("PRAGMA user_version = 6");
-  EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of a newer release of Hearsay: its schema is 6"));
+  change("PRAGMA user_version = 7");
+  EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of a newer release of Hearsay: its schema is 7"));
   change("PRAGMA user_version = 2");
   EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of schema 2, which no release of Hearsay wrote"));
   change("PRAGMA user_version = 4");
   EXPECT_THAT(refusal_to_read(), HasSubstr("its tables are not those of a store"));
-  change("PRAGMA user_version = 5; CREATE VIEW more AS SELECT 1");
+  change("PRAGMA user_version = 6; CREATE VIEW more AS SELECT 1");
   EXPECT_THAT(refusal_to_read(), HasSubstr("its tables are not those of a store"));
 }
 
