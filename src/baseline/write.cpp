@@ -3,6 +3,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -49,6 +50,7 @@ Json object(const Block& block) {
               {"sum", sum_of(figures)}};
   if (!block.time.empty()) all["time"] = block.time;
   if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
+  for (const auto& [name, row] : figures.members) all["members"][name] = coded(row);
   return all;
 }
 
@@ -75,7 +77,9 @@ class FolderLock {
 std::string to_text(const Baseline& baseline) {
   Json scenarios = Json::object();
   for (const auto& [name, block] : baseline) scenarios[name] = object(block);
-  const Json all = {{"schema", kSchema}, {"scenarios", scenarios}};
+  const bool has_members =
+      std::ranges::any_of(baseline, [](const auto& each) { return !each.second.figures.members.empty(); });
+  const Json all = {{"schema", has_members ? kSchemaWithMembers : kSchema}, {"scenarios", scenarios}};
   try {
     return all.dump(1) + '\n';
   } catch (const Json::type_error&) {

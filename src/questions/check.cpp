@@ -169,7 +169,8 @@ std::vector<std::string> unsound(const Scenario& scenario, const measure::Outcom
   if (const std::string outsiders = verdict::interference(outcome); !outsiders.empty())
     why.push_back(outsiders);
   const auto learned = [](const measure::VersionRecord& version) { return version.learnings > 0; };
-  if (std::ranges::none_of(outcome.versions, learned)) why.emplace_back("no node learned anything");
+  if (scenario.publish.versions > 0 && std::ranges::none_of(outcome.versions, learned))
+    why.emplace_back("no node learned anything");
   return why;
 }
 
@@ -180,7 +181,8 @@ std::optional<std::array<measure::Outcome, 2>> run_in_turns(runner::Runner& runn
                                                             runner::Listener& listener) {
   std::vector<Scenario> scenarios;
   for (std::uint32_t run = 0; run < newer.runs; ++run)
-    for (const Comparison* side : {&older, &newer}) scenarios.emplace_back(side->scenario).seed += run;
+    for (const Comparison* side : {&older, &newer})
+      scenario::set_seed(scenarios.emplace_back(side->scenario), side->scenario.seed + run);
   std::array<std::optional<measure::Outcome>, 2> merged;
   const auto take = [&](std::size_t i, runner::Runs run) {
     if (run.thrown && !runner.interrupted()) std::rethrow_exception(run.thrown);
@@ -307,7 +309,7 @@ std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Compar
   if (!outcome) return {};
   NewBaseline measured = {block_of(work, *outcome, terms), unsound(work.scenario, *outcome),
                           failing(verdict::judge(work.scenario, *outcome))};
-  if (measured.block.figures.pace.empty())
+  if (measured.block.figures.pace.empty() && work.scenario.publish.versions > 0)
     measured.notes.emplace_back(
         "at least half of the versions are lost, so hearsay check will not compare the latency");
   return measured;

@@ -6,6 +6,7 @@
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/check.hpp"
+#include "report/comparison_cells.hpp"
 #include "report/markdown.hpp"
 #include "report/table.hpp"
 
@@ -20,8 +21,11 @@ std::string shown_value(const Change& change, double value) {
       return rounded_share(value);
     case Change::Of::latency:
       return value >= static_cast<double>(kNever) ? "lost" : format_duration(static_cast<Duration>(value));
+    case Change::Of::wait:
+      return value >= static_cast<double>(kNever) ? "never" : format_duration(static_cast<Duration>(value));
     case Change::Of::expectation:
       return "-";
+    case Change::Of::count:
     case Change::Of::messages:
       break;
   }
@@ -53,6 +57,12 @@ constexpr std::string_view kLegend =
     "A change counts as worse if it is sure (one false alarm in 10,000 commands)\n"
     "and large enough: 0.1 points of commit rate or nodes reached, 10 % of\n"
     "latency, or 1 % more messages for no gain.\n";
+
+std::string legend_of(const Checks& checks) {
+  const bool has_servers = std::ranges::any_of(
+      checks.all, [](const Check& check) { return check.result.scenario.programs.server.has_value(); });
+  return std::string(kLegend) + std::string(has_servers ? kLegendOfServers : "");
+}
 
 std::vector<std::string> notes(const Checks& checks) {
   std::vector<std::string> all;
@@ -93,6 +103,7 @@ std::string name(const Change& change) {
   if (change.subject == "commit_rate") return "commit rate";
   if (change.subject == "coverage") return "nodes reached";
   if (change.of == Change::Of::messages) return "messages a run";
+  if (change.subject == "false_deaths") return "false deaths a run";
   if (change.of == Change::Of::latency)
     return change.subject.substr(change.subject.find('.') + 1) + " latency";
   return change.subject;
@@ -109,14 +120,14 @@ std::string to_text(const Checks& checks, const TextStyle& style) {
   for (const std::string& note : notes(checks)) text += wrapped(note, 2, style.width) + '\n';
   if (checks.all.empty()) return text;
   if (!text.empty()) text += '\n';
-  text += table_of(checks.all, style).text("", style.width) + "\n" + std::string(kLegend);
+  text += table_of(checks.all, style).text("", style.width) + "\n" + legend_of(checks);
   for (const std::string& line : to_see(checks)) text += "to see it: " + line + '\n';
   return text;
 }
 
 std::string to_markdown(const Checks& checks) {
   std::string text;
-  if (!checks.all.empty()) text = table_of(checks.all, {}).markdown() + '\n' + std::string(kLegend);
+  if (!checks.all.empty()) text = table_of(checks.all, {}).markdown() + '\n' + legend_of(checks);
   const std::vector<std::string> told = notes(checks);
   if (!text.empty() && !told.empty()) text += '\n';
   for (const std::string& note : told) text += "- " + markdown_text(note) + '\n';

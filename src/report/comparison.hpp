@@ -43,7 +43,7 @@ struct Comparison {
 };
 
 /// The limits of the difference between the commit rates of a row and the reference. The row must have a
-/// standing. If the pairs of runs give no limits, they come from the limits of the two rates.
+/// standing, and versions. If the pairs of runs give no limits, they come from the limits of the two rates.
 verdict::Interval difference_limits(const Comparison& comparison, const Row& row);
 
 /// One sentence for each reason why a row fails the gate.
@@ -59,7 +59,8 @@ std::string to_json(const Comparison& comparison);
 
 /// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
 /// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,
-/// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner.
+/// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. If a row
+/// has members: detection_ms, merge_ms (inf: never) and false_deaths.
 std::string to_csv(const Comparison& comparison);
 
 /// A table as GitHub and GitLab show it.

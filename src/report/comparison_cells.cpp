@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -27,8 +28,8 @@ std::string points(double difference) {
 
 std::string difference_cell(const Row& row) {
   if (row.reference) return "reference";
-  if (!row.standing) return "-";
-  const verdict::Change& commits = row.standing->changes.front();
+  if (commits_of(row) == nullptr) return "-";
+  const verdict::Change& commits = *commits_of(row);
   std::string text = points(commits.now - commits.before);
   if (commits.interval)
     text += fmt::format(" ({}..{})", points(commits.interval->low), points(commits.interval->high));
@@ -54,7 +55,51 @@ bool any_never_entered(const Comparison& comparison) {
   });
 }
 
+/// The longest wait of all runs.
+std::string wait_cell(const measure::Waits& waits) {
+  if (waits.longest_broken_off > waits.longest) return "> " + format_duration(waits.longest_broken_off);
+  if (waits.count == 0) return "-";
+  return waits.longest == kNever ? "never" : format_duration(waits.longest);
+}
+
+std::vector<std::string> cells_of_members(const Row& row) {
+  const measure::Membership* members = members_of(row);
+  if (members == nullptr) return {"-", "-", "-"};
+  return {wait_cell(members->detection), wait_cell(members->merge), fmt::to_string(members->false_deaths)};
+}
+
+std::vector<std::string> cells_of_versions(const Row& row) {
+  const measure::Summary summary = measure::summarize(row.result.outcome);
+  const verdict::CommitRate rate(row.result.outcome);
+  std::vector<std::string> all = {share_or_dash(rate.value()), rate.value() ? outline(rate.interval()) : "-",
+                                  fmt::to_string(summary.never_entered), share_or_dash(row.theory)};
+  for (const double share : {0.5, 0.9, 0.99}) all.push_back(latency_cell(summary, share));
+  all.push_back(summary.latencies.empty() ? "-" : rounded_share(summary.coverage));
+  all.push_back(fmt::format("{:.6g}", summary.per_version));
+  all.push_back(difference_cell(row));
+  return all;
+}
+
 }  // namespace
+
+const measure::Membership* members_of(const Row& row) {
+  const std::optional<measure::Programs>& programs = row.result.outcome.programs;
+  return programs && programs->members ? &*programs->members : nullptr;
+}
+
+bool has_members(const Comparison& comparison) { return std::ranges::any_of(comparison.rows, members_of); }
+
+bool has_versions(const Comparison& comparison) {
+  return !has_members(comparison) || std::ranges::any_of(comparison.rows, [](const Row& row) {
+    return row.result.scenario.publish.versions > 0;
+  });
+}
+
+const verdict::Change* commits_of(const Row& row) {
+  const bool is_compared = row.standing && !row.standing->changes.empty() &&
+                           row.standing->changes.front().subject == "commit_rate";
+  return is_compared ? &row.standing->changes.front() : nullptr;
+}
 
 std::string_view to_string(Standing::Is is) {
   switch (is) {
@@ -98,6 +143,8 @@ std::optional<double> number_of(const std::string& value) {
 std::string short_key(const std::string& key) {
   constexpr std::string_view kFault = "fault.";
   constexpr std::string_view kProbability = ".probability";
+  constexpr std::string_view kValue = "nodes.values.";
+  if (key.starts_with(kValue)) return printable(key.substr(kValue.size()));
   std::string name = key.starts_with(kFault) ? key.substr(kFault.size()) : key;
   if (name.ends_with(kProbability)) name.resize(name.size() - kProbability.size());
   return printable(name);
@@ -117,35 +164,30 @@ std::vector<Table::Column> columns(const Comparison& comparison) {
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings)
       all.push_back({short_key(setting.key), Align::right});
-  all.insert(all.end(), {{"rate", Align::right},
-                         {"interval", Align::right, 7},
-                         {"never entered", Align::right, any_never_entered(comparison) ? 0 : 9},
-                         {"theory", Align::right, 6},
-                         {"p50", Align::right, 4},
-                         {"p90", Align::right, 8},
-                         {"p99", Align::right, 1},
-                         {"coverage", Align::right, 8},
-                         {"per version", Align::right, 2},
-                         {"difference", Align::right, 5},
-                         {"", Align::left}});
+  if (has_versions(comparison))
+    all.insert(all.end(), {{"rate", Align::right},
+                           {"interval", Align::right, 7},
+                           {"never entered", Align::right, any_never_entered(comparison) ? 0 : 9},
+                           {"theory", Align::right, 6},
+                           {"p50", Align::right, 4},
+                           {"p90", Align::right, 8},
+                           {"p99", Align::right, 1},
+                           {"coverage", Align::right, 8},
+                           {"per version", Align::right, 2},
+                           {"difference", Align::right, 5}});
+  if (has_members(comparison))
+    all.insert(all.end(),
+               {{"detection", Align::right}, {"merge", Align::right}, {"false deaths", Align::right}});
+  all.push_back({"", Align::left});
   return all;
 }
 
 std::vector<std::string> cells(const Comparison& comparison, const Row& row) {
-  const measure::Outcome& outcome = row.result.outcome;
-  const measure::Summary summary = measure::summarize(outcome);
-  const verdict::CommitRate rate(outcome);
   std::vector<std::string> all;
   if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
   for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
-  all.push_back(share_or_dash(rate.value()));
-  all.push_back(rate.value() ? outline(rate.interval()) : "-");
-  all.push_back(fmt::to_string(summary.never_entered));
-  all.push_back(share_or_dash(row.theory));
-  for (const double share : {0.5, 0.9, 0.99}) all.push_back(latency_cell(summary, share));
-  all.push_back(summary.latencies.empty() ? "-" : rounded_share(summary.coverage));
-  all.push_back(fmt::format("{:.6g}", summary.per_version));
-  all.push_back(difference_cell(row));
+  if (has_versions(comparison)) std::ranges::move(cells_of_versions(row), std::back_inserter(all));
+  if (has_members(comparison)) std::ranges::move(cells_of_members(row), std::back_inserter(all));
   all.push_back(remark(row));
   return all;
 }

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "report/comparison.hpp"
@@ -29,5 +30,19 @@ std::vector<std::string> cells(const Comparison& comparison, const Row& row);
 
 /// Explains the columns that need it, one sentence per line.
 std::string legend(bool intervals = true);
+
+/// What the legend of a comparison or a check adds for servers.
+inline constexpr std::string_view kLegendOfServers =
+    "For servers, 10 % of detection, merge or false deaths count, and messages do not.\n";
+
+/// Whether any row has versions, or members.
+bool has_versions(const Comparison& comparison);
+bool has_members(const Comparison& comparison);
+
+/// The membership of a row; null: it has none.
+const measure::Membership* members_of(const Row& row);
+
+/// How the commit rate of a row differs from that of the reference; null: that is not known.
+const verdict::Change* commits_of(const Row& row);
 
 }  // namespace hearsay::report

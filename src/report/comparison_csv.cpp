@@ -30,12 +30,16 @@ std::vector<std::string> header(const Comparison& comparison) {
   names.insert(names.end(), {"world", "runs", "versions", "commit_rate", "low", "high", "p50_ms", "p90_ms",
                              "p99_ms", "coverage", "per_version", "theory", "difference", "difference_low",
                              "difference_high", "p_value", "adjusted_p_value", "standing", "winner"});
+  if (has_members(comparison)) names.insert(names.end(), {"detection_ms", "merge_ms", "false_deaths"});
   return names;
 }
 
 void add_standing(const Comparison& comparison, const Row& row, std::vector<std::string>& values) {
-  if (!row.standing) {
-    values.insert(values.end(), {"", "", "", "", "", row.reference ? "reference" : ""});
+  if (commits_of(row) == nullptr) {
+    values.insert(values.end(), {"", "", "", "", "",
+                                 row.reference  ? "reference"
+                                 : row.standing ? std::string(to_string(row.standing->is))
+                                                : ""});
     return;
   }
   const verdict::Change& commits = row.standing->changes.front();
@@ -43,6 +47,17 @@ void add_standing(const Comparison& comparison, const Row& row, std::vector<std:
   const verdict::Interval limits = difference_limits(comparison, row);
   values.insert(values.end(), {fmt::format("{}", limits.low), fmt::format("{}", limits.high)});
   values.insert(values.end(), {"", "", std::string(to_string(row.standing->is))});
+}
+
+void add_membership(const measure::Membership* members, std::vector<std::string>& values) {
+  const auto longest = [](const measure::Waits& waits) -> std::string {
+    return waits.count == 0 ? "" : waits.longest == kNever ? "inf" : in_ms(waits.longest);
+  };
+  if (members == nullptr)
+    values.insert(values.end(), {"", "", ""});
+  else
+    values.insert(values.end(), {longest(members->detection), longest(members->merge),
+                                 fmt::to_string(members->false_deaths)});
 }
 
 std::vector<std::string> values(const Comparison& comparison, const Row& row) {
@@ -61,6 +76,7 @@ std::vector<std::string> values(const Comparison& comparison, const Row& row) {
   all.push_back(or_empty(row.theory));
   add_standing(comparison, row, all);
   all.emplace_back(row.winner ? "yes" : "no");
+  if (has_members(comparison)) add_membership(members_of(row), all);
   return all;
 }
 

@@ -1,6 +1,7 @@
 #include <nlohmann/json.hpp>
 
 #include "report/comparison.hpp"
+#include "report/comparison_cells.hpp"
 #include "report/figures.hpp"
 #include "report/result_object.hpp"
 
@@ -15,16 +16,20 @@ Json settings(const Row& row) {
   return all;
 }
 
+Json commit_difference(const Comparison& comparison, const Row& row) {
+  const verdict::Change* commits = commits_of(row);
+  if (commits == nullptr) return nullptr;
+  const verdict::Interval limits = difference_limits(comparison, row);
+  return {{"difference", commits->now - commits->before},
+          {"low", limits.low},
+          {"high", limits.high},
+          {"confidence", kConfidence}};
+}
+
 Json versus_reference(const Comparison& comparison, const Row& row) {
   const std::optional<Standing>& standing = row.standing;
   if (!standing) return nullptr;
-  const verdict::Change& commits = standing->changes.front();
-  const verdict::Interval limits = difference_limits(comparison, row);
-  return {{"commit_rate",
-           {{"difference", commits.now - commits.before},
-            {"low", limits.low},
-            {"high", limits.high},
-            {"confidence", kConfidence}}},
+  return {{"commit_rate", commit_difference(comparison, row)},
           {"p_value", nullptr},
           {"adjusted_p_value", nullptr},
           {"standing", to_string(standing->is)}};

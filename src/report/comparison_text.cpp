@@ -53,20 +53,25 @@ std::string with_plot(const Comparison& comparison, const TextStyle& style, std:
   const bool any_bad = std::ranges::any_of(
       comparison.rows, [](const Row& row) { return good_runs(row.result) < row.result.outcome.runs; });
   if (any_bad) all.insert(all.end() - 1, {"good runs", Align::right});
-  all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, 3});
+  if (has_versions(comparison))
+    all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, 3});
   Table table(all);
   for (const Row& row : comparison.rows) {
     std::vector<std::string> line = cells(comparison, row);
     line.back() = in_colour(row, line.back(), style);
     if (any_bad)
       line.insert(line.end() - 1, fmt::format("{}/{}", good_runs(row.result), row.result.outcome.runs));
-    line.insert(line.end() - 1, plot(row, steps));
+    if (has_versions(comparison)) line.insert(line.end() - 1, plot(row, steps));
     table.add(std::move(line));
   }
   const std::string text = table.text("", style.width);
   return text + "\n" +
          (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
-         legend(text.find("  interval") != std::string::npos);
+         legend(text.find("  interval") != std::string::npos) +
+         (has_members(comparison)
+              ? std::string(kLegendOfServers) +
+                    "Detection and merge are the longest of all runs, false deaths their sum.\n"
+              : "");
 }
 
 }  // namespace

@@ -1,3 +1,4 @@
+#include <array>
 #include <nlohmann/json.hpp>
 
 #include "report/figures.hpp"
@@ -166,7 +167,37 @@ Json maelstrom_object(const measure::MaelstromFigures& figures) {
           {"stable_latency_ms", figures.stable == 0 ? Json() : latencies}};
 }
 
-Json programs_object(const std::optional<measure::Programs>& programs) {
+/// A wait that never ended has no time.
+Json waits_object(const measure::Waits& waits) {
+  const auto time = [&](Duration wait) {
+    return waits.count == 0 || wait == kNever ? Json() : Json(milliseconds(wait));
+  };
+  return {{"count", waits.count},
+          {"least_ms", time(waits.least)},
+          {"longest_ms", time(waits.longest)},
+          {"never", waits.longest == kNever},
+          {"broken_off", waits.broken_off},
+          {"longest_broken_off_ms",
+           waits.broken_off == 0 ? Json() : Json(milliseconds(waits.longest_broken_off))}};
+}
+
+Json members_object(const measure::Programs& programs) {
+  if (!programs.members) return nullptr;
+  return {{"detection", waits_object(programs.members->detection)},
+          {"merge", waits_object(programs.members->merge)},
+          {"false_deaths", programs.members->false_deaths},
+          {"watched_ms", milliseconds(programs.members->watched)},
+          {"mistaken", findings(programs.mistaken)},
+          {"cases", findings(programs.cases)}};
+}
+
+/// How a server is read.
+Json read_form(const std::optional<scenario::Server>& server) {
+  constexpr std::array<const char*, 5> kForms = {"run", "http", "send", "log", "wire"};
+  return server && server->read ? Json(kForms.at(static_cast<std::size_t>(server->read->form))) : Json();
+}
+
+Json programs_object(const std::optional<measure::Programs>& programs, const scenario::Scenario& scenario) {
   if (!programs) return nullptr;
   return {{"gone", findings(programs->gone)},
           {"missing", findings(programs->missing)},
@@ -177,7 +208,9 @@ Json programs_object(const std::optional<measure::Programs>& programs) {
           {"work", programs->work},
           {"service_messages", programs->service_messages},
           {"precision_ms", milliseconds(programs->precision)},
-          {"maelstrom", maelstrom_object(programs->maelstrom)}};
+          {"maelstrom", maelstrom_object(programs->maelstrom)},
+          {"read", read_form(scenario.programs.server)},
+          {"members", members_object(*programs)}};
 }
 
 Json taken(const Outcome& outcome, const measure::VersionRecord& version) {
@@ -231,7 +264,7 @@ Json result_object(const Result& result) {
           {"learned_digest", to_string(outcome.learned_digest)},
           {"lag_ms", lag_object(outcome.lag)},
           {"served", served_object(outcome.served)},
-          {"programs", programs_object(outcome.programs)},
+          {"programs", programs_object(outcome.programs, result.scenario)},
           {"reasons", result.judgement.reasons},
           {"bugs", result.judgement.bugs},
           {"lost_versions", lost_version_objects(outcome)},

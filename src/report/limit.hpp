@@ -23,6 +23,10 @@ struct LimitRow {
   verdict::Verdict verdict = verdict::Verdict::inconclusive;  ///< pass: the condition holds there
   std::uint64_t never_entered = 0;                            ///< versions that no node learned
   bool sure = true;                                           ///< false: the verdict is only likely
+
+  // Only if the condition is about single runs:
+  std::uint64_t held = 0;  ///< in how many of them
+  Duration watched = 0;    ///< how long faults could act in all of them
 };
 
 /// The same search with a greater fanout.
@@ -46,6 +50,7 @@ struct Limit {
   bool interrupted = false;
   bool coupled = false;        ///< versions share messages, but the search counted them as independent
   std::string unchecked = {};  ///< why the answer of a model may not hold for the real program
+  bool of_runs = false;        ///< the condition is about single runs: it holds at a value if it held in each
 };
 
 verdict::Stretches stretches(const std::vector<LimitRow>& rows);
@@ -71,7 +76,8 @@ std::string to_text(const Limit& limit, const TextStyle& style);
 /// One object: schema "hearsay/limit/1", scenario, file, world, seed, key, until, confidence, at, holds,
 /// fails (null: there is no single breaking point; at is the same as holds), steady, interrupted,
 /// next_fanout, and "places", the rows, with value, runs, versions, committed, verdict and sure
-/// (false: the verdict is only likely).
+/// (false: the verdict is only likely). For a condition on single runs, confidence is null, and rows have
+/// held and watched_ms.
 std::string to_json(const Limit& limit);
 
 /// A format that `hearsay limit --NAME FILE` writes.

@@ -18,7 +18,9 @@ Json limit_rows(const Limit& limit) {
                    {"committed", row.committed},
                    {"never_entered", row.never_entered},
                    {"verdict", verdict::to_string(row.verdict)},
-                   {"sure", row.sure}});
+                   {"sure", row.sure},
+                   {"held", limit.of_runs ? Json(row.held) : Json()},
+                   {"watched_ms", limit.of_runs ? Json(milliseconds(row.watched)) : Json()}});
   return all;
 }
 
@@ -42,7 +44,7 @@ std::string to_json(const Limit& limit) {
                     {"seed", limit.seed},
                     {"key", limit.key},
                     {"until", limit.until},
-                    {"confidence", kConfidence},
+                    {"confidence", limit.of_runs ? Json() : Json(kConfidence)},
                     {"at", holds},
                     {"holds", holds},
                     {"fails", found ? Json(found->fails) : Json()},

@@ -78,8 +78,34 @@ std::string circumstances(const Limit& limit) {
   return text;
 }
 
+/// No number of runs shows that something never happens. So this says how long nothing did.
+std::string remarks_on_runs(const Limit& limit) {
+  std::string text = stretches(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
+  const LimitRow* best = nullptr;
+  for (const LimitRow& row : limit.rows)
+    if (row.verdict == verdict::Verdict::pass && (best == nullptr || row.runs > best->runs)) best = &row;
+  if (const std::optional<Breaking> found = breaking(limit.rows))
+    best = &*std::ranges::find(limit.rows, found->holds, &LimitRow::value);
+  if (best == nullptr) return text;
+  return text + fmt::format(" At {} it held in {}, over {} in all; a longer time may show more.", best->value,
+                            plural(best->held, "run"), format_duration(best->watched));
+}
+
+std::string table_of_runs(const Limit& limit, const TextStyle& style) {
+  Table table({{short_key(limit.key), Align::right},
+               {"runs", Align::right},
+               {"held in", Align::right},
+               {"time", Align::right},
+               {"", Align::left}});
+  for (const LimitRow& row : limit.rows)
+    table.add({row.value, fmt::to_string(row.runs), fmt::to_string(row.held), format_duration(row.watched),
+               coloured(row.verdict, std::string(finding(row.verdict)), style)});
+  return table.text("", style.width);
+}
+
 /// What else a reader must know about the table.
 std::string remarks(const Limit& limit) {
+  if (limit.of_runs) return remarks_on_runs(limit);
   const auto [all, unknown] = stretches(limit.rows);
   std::string text;
   if (all.size() > 2) text += " There is no single breaking point: the rate does not fall or rise steadily.";
@@ -151,6 +177,8 @@ std::optional<Breaking> breaking(const std::vector<LimitRow>& rows) {
 }
 
 std::string to_text(const Limit& limit, const TextStyle& style) {
+  if (limit.of_runs)
+    return table_of_runs(limit, style) + "\n" + wrapped(answer(limit), 0, style.width) + "\n";
   const bool all_entered =
       std::ranges::all_of(limit.rows, [](const LimitRow& row) { return row.never_entered == 0; });
   std::vector<Table::Column> columns = {{short_key(limit.key), Align::right},

@@ -109,11 +109,13 @@ std::string without_breaking(const Limit& limit) {
 
 std::vector<Slide::Point> points_of(const std::vector<LimitRow>& rows, const Axis& axis) {
   std::vector<Slide::Point> points;
-  for (const LimitRow& row : rows)
-    if (row.versions > 0)
-      points.push_back({axis.position(row.value),
-                        static_cast<double>(row.committed) / static_cast<double>(row.versions),
-                        verdict::two_sided(row.committed, row.versions, 0.95)});
+  for (const LimitRow& row : rows) {
+    const auto [good, all] =
+        row.watched > 0 ? std::pair(row.held, row.runs) : std::pair(row.committed, row.versions);
+    if (all > 0)
+      points.push_back({axis.position(row.value), static_cast<double>(good) / static_cast<double>(all),
+                        verdict::two_sided(good, all, 0.95)});
+  }
   return points;
 }
 
@@ -156,6 +158,7 @@ Slide slide_of(const Comparison& comparison) {
 Slide slide_of(const Limit& limit) {
   Slide slide{
       .headline = {}, .below = answer(limit) + " " + next_answer(limit), .axis = axis_name(limit.key)};
+  if (limit.of_runs) slide.measures = "runs in which it holds";
   std::vector<std::string> values;
   values.reserve(limit.rows.size());
   for (const LimitRow& row : limit.rows) values.push_back(row.value);

@@ -39,6 +39,7 @@ struct Slide {
   std::vector<Line> lines = {};
   std::vector<Tick> ticks = {};
   std::optional<Break> breaking = {};
+  std::string measures = "versions that commit";
 };
 
 Slide slide_of(const Comparison& comparison);

@@ -116,7 +116,7 @@ std::string frame(const Slide& slide, const Scale& scale) {
     last = x;
   }
   svg += text_at(kRight, kBottom + 78, "end", slide.axis);
-  return svg + text_at(kLeft, kTop - 26, "start", "versions that commit");
+  return svg + text_at(kLeft, kTop - 26, "start", slide.measures);
 }
 
 std::string line_of(const Slide::Line& line, const Scale& scale, bool first) {

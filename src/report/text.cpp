@@ -114,6 +114,11 @@ std::string balance(const measure::Messages& messages) {
 
 std::string further_messages(const Outcome& outcome, const Summary& summary) {
   const measure::Messages& messages = outcome.messages;
+  if (summary.published == 0 && outcome.programs && outcome.programs->members) {
+    const double seconds = static_cast<double>(outcome.duration) / kSecond;
+    return fmt::format("{:.3g} a second for each node",
+                       static_cast<double>(messages.sent) / seconds / outcome.nodes);
+  }
   std::string text = fmt::format("{:.6g} a version", summary.per_version);
   // Nobody knows for sure which versions the message of a program tells.
   if (!outcome.programs) text += fmt::format(", redundancy {:.4g}", summary.redundancy);
@@ -165,15 +170,53 @@ std::string precision(const Outcome& outcome) {
   return fmt::format("; each may be up to {} too long", format_duration(rounded_up));
 }
 
+/// "5.1s..7.5s after 20 kills".
+std::string waits(const measure::Waits& all, std::string_view after, const scenario::Ask& ask) {
+  const auto shown = [](Duration wait) {
+    return wait == kNever ? std::string("never") : format_duration(wait);
+  };
+  std::vector<std::string> parts;
+  if (all.count > 0)
+    parts.push_back(fmt::format("{}{} after {}", shown(all.least),
+                                all.least == all.longest ? "" : ".." + shown(all.longest),
+                                plural(all.count, after)));
+  if (all.least != kNever && ask.every > 0)
+    parts.push_back(fmt::format("may be up to {} too long", format_duration(ask.every)));
+  if (all.broken_off > 0)
+    parts.push_back(fmt::format("{} broken off, the longest after {}", plural(all.broken_off, "wait"),
+                                shown(all.longest_broken_off)));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+void add_servers(const Result& result, Table& table) {
+  const std::optional<scenario::Server>& server = result.scenario.programs.server;
+  const std::optional<measure::Programs>& programs = result.outcome.programs;
+  if (server && server->read && server->read->form == scenario::Ask::Form::wire)
+    table.add({"read",
+               "by \"wire\": a node counts as having each version that the network delivered to it; nobody "
+               "asked the node"});
+  if (!server || !server->members || !programs || !programs->members) return;
+  const measure::Membership& members = *programs->members;
+  if (const std::string text = waits(members.detection, "kill", *server->members); !text.empty())
+    table.add({"detection", text});
+  if (const std::string text = waits(members.merge, "healing", *server->members); !text.empty())
+    table.add({"merge", text});
+  table.add(
+      {"false deaths", fmt::format("{} in {}", members.false_deaths, format_duration(members.watched))});
+}
+
 std::string figures(const Result& result, const TextStyle& style) {
   const Outcome& outcome = result.outcome;
   const Summary summary = measure::summarize(outcome);
   Table table({{"", Align::left}, {"", Align::left}});
-  table.add({"versions", versions(outcome, summary)});
-  table.add({"commit rate", commit_rate(outcome)});
-  table.add({"latency", latencies(summary) + precision(outcome)});
-  if (!result.spread.empty()) table.add({"spread", curve(result.spread)});
-  table.add({"coverage", coverage(summary)});
+  if (result.scenario.publish.versions > 0) {
+    table.add({"versions", versions(outcome, summary)});
+    table.add({"commit rate", commit_rate(outcome)});
+    table.add({"latency", latencies(summary) + precision(outcome)});
+    if (!result.spread.empty()) table.add({"spread", curve(result.spread)});
+    table.add({"coverage", coverage(summary)});
+  }
+  add_servers(result, table);
   table.add({"messages", balance(outcome.messages)});
   table.add({"", further_messages(outcome, summary)});
   if (outcome.served) table.add({"staleness", staleness(*outcome.served)});

@@ -51,6 +51,10 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
     problems.push_back(
         {expectation.where,
          "no version has a value to serve; set \"entries\" in [publish], such as entries = 1"});
+  if (condition.is_of_members() && !(scenario.programs.server && scenario.programs.server->members))
+    problems.push_back(
+        {expectation.where,
+         "nobody tells whom nodes believe alive; this needs a server with \"members\" in [nodes]"});
   if (condition.metric != verdict::Metric::recovery) return;
   if (const auto why = unseen_recovery(scenario)) problems.push_back({expectation.where, *why});
 }

@@ -78,6 +78,18 @@ Row sent_by_run(const measure::Outcome& outcome) {
   return row;
 }
 
+void add_members(const std::vector<measure::Membership>& runs, Figures& figures) {
+  const auto longest = [](const measure::Waits& waits) { return static_cast<std::uint64_t>(waits.longest); };
+  for (const measure::Membership& run : runs) {
+    figures.members["detection"].push_back(longest(run.detection));
+    figures.members["merge"].push_back(longest(run.merge));
+    figures.members["false_deaths"].push_back(run.false_deaths);
+  }
+  std::erase_if(figures.members, [](const auto& figure) {
+    return figure.first != "false_deaths" && std::ranges::max(figure.second) == 0;
+  });
+}
+
 /// `held`: the least verdict that counts as an expectation that holds.
 Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome& outcome,
                      Verdict held = Verdict::pass) {
@@ -90,6 +102,7 @@ Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
   figures.learned = count_by_run(outcome, [](const auto& version) { return version.learnings; });
   figures.sent = sent_by_run(outcome);
   if (outcome.programs) figures.acknowledged = count_by_run(outcome, [](const auto&) { return 1; });
+  if (outcome.programs) add_members(outcome.programs->members_by_run, figures);
   for (const Duration bound : judged_bounds(scenario))
     figures.within[bound] = committed_by(scenario, outcome, bound);
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
@@ -158,6 +171,32 @@ class Comparing {
     add(change, [&](std::size_t run) { return may_be_worse ? fewer(run) : 0.0; });
     all_.back().interval.reset();
     if (change.now <= kMessagesThatMatter * change.before) acquit();
+  }
+
+  /// Compares a figure of membership: is it a tenth more in more pairs of runs than it is a tenth less?
+  void of_members(const std::string& subject, const Row& before, const Row& now) {
+    const bool is_count = subject == "false_deaths";
+    const auto typical = [is_count](Row row) {
+      if (is_count) return sum(row) / static_cast<double>(row.size());
+      std::ranges::sort(row);
+      return static_cast<double>(row[row.size() / 2]);
+    };
+    const auto is_more = [](std::uint64_t one, std::uint64_t other) {
+      return static_cast<double>(one) > kLatencyThatMatters * static_cast<double>(other);
+    };
+    add({.subject = subject,
+         .of = is_count ? Change::Of::count : Change::Of::wait,
+         .before = typical(before),
+         .now = typical(now)},
+        [&](std::size_t run) {
+          return is_more(now[run], before[run]) ? -1.0 : is_more(before[run], now[run]) ? 1.0 : 0.0;
+        });
+    all_.back().interval.reset();
+    const auto nevers = [](const Row& row) {
+      return std::ranges::count(row, static_cast<std::uint64_t>(kNever));
+    };
+    if (all_.back().now <= kLatencyThatMatters * all_.back().before && nevers(now) <= nevers(before))
+      acquit();
   }
 
   std::vector<Change> all() && { return std::move(all_); }
@@ -269,7 +308,7 @@ bool same_expectation(const std::string& one, const std::string& other) {
 std::uint64_t least_runs(double error) { return Differences::least_count(error); }
 
 std::size_t count_changes(const Figures& before) {
-  std::size_t count = before.pace.size() + before.within.size() + before.facts.size();
+  std::size_t count = before.pace.size() + before.within.size() + before.facts.size() + before.members.size();
   for (const Row* row : {&before.committed, &before.reached, &before.acknowledged, &before.sent})
     if (!row->empty()) ++count;
   return count;
@@ -281,15 +320,21 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
   Comparing comparing(before, now, error);
   const auto versions_before = static_cast<double>(before.versions);
   const auto versions_now = static_cast<double>(now.versions);
-  comparing.share("commit_rate", before.committed, now.committed, versions_before, versions_now);
-  if (!before.reached.empty())
+  const bool has_versions = before.versions > 0 && now.versions > 0;
+  if (has_versions)
+    comparing.share("commit_rate", before.committed, now.committed, versions_before, versions_now);
+  if (has_versions && !before.reached.empty())
     comparing.share("coverage", before.reached, now.reached, versions_before * before.nodes,
                     versions_now * now.nodes);
-  if (!before.acknowledged.empty() && !now.acknowledged.empty())
+  if (has_versions && !before.acknowledged.empty() && !now.acknowledged.empty())
     comparing.share("acknowledged", before.acknowledged, now.acknowledged, versions_before, versions_now);
-  for (const auto& [name, pace] : before.pace) comparing.latency(name, pace, now.pace.at(name));
+  for (const auto& [name, pace] : before.pace)
+    if (has_versions) comparing.latency(name, pace, now.pace.at(name));
+  for (const auto& [name, row] : before.members)
+    if (const auto found = now.members.find(name); found != now.members.end())
+      comparing.of_members(name, row, found->second);
   for (const auto& [time, row] : before.within)
-    if (const auto found = now.within.find(time); found != now.within.end())
+    if (const auto found = now.within.find(time); has_versions && found != now.within.end())
       comparing.share(fmt::format("commit_rate(within = \"{}\")", format_duration(time)), row, found->second,
                       versions_before, versions_now);
   for (const auto& [that, row] : before.facts)
@@ -305,7 +350,8 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
 std::vector<Change> changes(const Figures& before, const scenario::Scenario& scenario,
                             const measure::Outcome& now, double error, bool judge_messages) {
   const auto compare = [&](const measure::Outcome& outcome, Verdict held) {
-    return changes(before, figures_after(before, scenario, outcome, held), error, judge_messages);
+    return changes(before, figures_after(before, scenario, outcome, held), error,
+                   judge_messages && !scenario.programs.server);
   };
   std::vector<Change> all = compare(now, Verdict::pass);
   if (!in_doubt(now)) return all;

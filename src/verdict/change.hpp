@@ -7,6 +7,9 @@
 // nodes reached and expectations that hold, 10 % for latency, and 1 % for messages. More messages are worse
 // unless they bring a gain that is itself significant and large enough to matter. A difference that matters
 // but is not significant is `unsure`: then nobody can say that nothing got worse.
+//
+// For servers, 10 % matter of detection, merge and false deaths. Their messages are not judged: the number of
+// a single run is not known, and depends on how soon the run could end.
 
 #include <map>
 #include <optional>
@@ -45,6 +48,11 @@ struct Figures {
   std::map<std::string, Pace> pace = {};  ///< "p50", "p90" and "p99", unless they fall on a lost version
   std::map<Duration, Row> within = {};    ///< versions committed by the times that expectations judge
   std::map<std::string, Row> facts = {};  ///< by `text_of` the expectation: 1 if it held
+
+  /// For servers with members. "detection" and "merge": the longest in microseconds, 0 if the run has none,
+  /// and kNever for never. "false_deaths": how many.
+  std::map<std::string, Row> members = {};
+
   bool paired = true;  ///< a seed gives the same faults and choices today as it did for these runs
 
   std::size_t runs() const { return committed.size(); }
@@ -59,6 +67,8 @@ struct Change {
     share,
     latency,
     messages,
+    wait,         ///< of membership: the median over the runs, in microseconds
+    count,        ///< of membership: the mean over the runs
     expectation,  ///< a new expectation that does not hold; `before` and `now` are unused
   };
 

@@ -65,7 +65,7 @@ struct MetricName {
   std::string_view example = {};  // the name with a field; empty: the metric has no fields
 };
 
-constexpr std::array<MetricName, 12> kMetrics = {
+constexpr std::array<MetricName, 16> kMetrics = {
     {{"commit_rate", Metric::commit_rate},
      {"commit_latency", Metric::commit_latency, "commit_latency.p99"},
      {"lost", Metric::lost},
@@ -77,7 +77,11 @@ constexpr std::array<MetricName, 12> kMetrics = {
      {"staleness", Metric::staleness, "staleness.p99"},
      {"gone", Metric::gone},
      {"missing", Metric::missing},
-     {"crashes", Metric::crashes}}};
+     {"crashes", Metric::crashes},
+     {"detection", Metric::detection},
+     {"merge", Metric::merge},
+     {"false_deaths", Metric::false_deaths},
+     {"mistaken", Metric::mistaken}}};
 
 template <typename Named>
 Words names(const Named& table) {

@@ -30,6 +30,8 @@ bool counts_messages(const Condition& condition) {
 }
 
 std::optional<std::string> not_of_a_phase(const Condition& condition) {
+  if (condition.is_of_members())
+    return "\"during\" does not work with membership: it is measured over the whole run";
   switch (condition.metric) {
     case Metric::fault:
       return "\"during\" does not work with faults: they count only while their own windows are open";
@@ -54,10 +56,17 @@ std::optional<std::string> not_of_a_phase(const Condition& condition) {
 }
 
 Part part_during(const std::string& name, const scenario::Scenario& scenario, const Outcome& outcome) {
-  const scenario::Window window = named(scenario::phases(scenario), name).window;
+  std::vector<scenario::Window> windows;  // by run
+  scenario::Scenario of_run = scenario;
+  for (std::uint32_t run = 0; run < outcome.runs; ++run) {
+    scenario::set_seed(of_run, outcome.seed + run);
+    windows.push_back(named(scenario::phases(of_run), name).window);
+  }
   const measure::PhaseMessages& messages = named(outcome.phases, name);
   Outcome part = outcome;
-  std::erase_if(part.versions, [&](const VersionRecord& version) { return !window.open(version.published); });
+  std::erase_if(part.versions, [&](const VersionRecord& version) {
+    return !windows.at(version.run).open(version.published);
+  });
   part.messages = {};
   for (const VersionRecord& version : part.versions) part.messages.sent += version.sent;
   const measure::Summary summary = measure::summarize(part);

@@ -48,6 +48,21 @@ std::optional<double> observed_recovery(const Outcome& outcome) {
   return or_infinite(outcome.recovery->longest);
 }
 
+/// A wait that was broken off shows only that the cluster needs longer. So it can fail a bound, but not pass
+/// one.
+std::optional<double> observed_wait(const Condition& condition, const measure::Waits& waits) {
+  const double longest = or_infinite(std::max(waits.longest, waits.longest_broken_off));
+  return waits.count > 0 || longest > condition.bound ? std::optional(longest) : std::nullopt;
+}
+
+std::optional<double> observed_of_members(const Condition& condition, const Outcome& outcome) {
+  if (!outcome.programs || !outcome.programs->members) return {};
+  const measure::Membership& members = *outcome.programs->members;
+  if (condition.metric == Metric::mistaken) return static_cast<double>(outcome.programs->mistaken.size());
+  if (condition.metric == Metric::false_deaths) return static_cast<double>(members.false_deaths);
+  return observed_wait(condition, condition.metric == Metric::merge ? members.merge : members.detection);
+}
+
 const Evidence& evidence(const Outcome& outcome, const std::string& name) {
   const auto found = std::find_if(outcome.faults.begin(), outcome.faults.end(),
                                   [&](const Evidence& fault) { return fault.name == name; });
@@ -88,6 +103,7 @@ const std::vector<FaultField>& fault_fields() {
 
 const std::vector<measure::Finding>& findings(Metric metric, const measure::Programs& programs) {
   if (metric == Metric::crashes) return programs.crashes;
+  if (metric == Metric::mistaken) return programs.mistaken;
   return metric == Metric::gone ? programs.gone : programs.missing;
 }
 
@@ -114,6 +130,10 @@ Course course_of(const Condition& condition) {
     case Metric::gone:
     case Metric::missing:
     case Metric::crashes:
+    case Metric::detection:
+    case Metric::merge:
+    case Metric::false_deaths:
+    case Metric::mistaken:
       break;
   }
   return Course::free;
@@ -151,6 +171,11 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
     case Metric::staleness:
       if (!outcome.served) return {};
       return or_infinite(outcome.served->staleness.*field(staleness_fields(), condition.field).value);
+    case Metric::detection:
+    case Metric::merge:
+    case Metric::false_deaths:
+    case Metric::mistaken:
+      return observed_of_members(condition, outcome);
     case Metric::commit_rate:
       break;
   }

@@ -112,7 +112,8 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.expectations.push_back(judge_one(scenario, i, expected[i], outcome, rates));
   if (outcome.interrupted)
     judgement.reasons.push_back(interruption(measure::summarize(outcome)));
-  else if (outcome.versions.empty())
+  else if (outcome.versions.empty() &&
+           (scenario.publish.versions > 0 || !outcome.programs || outcome.programs->cut_short))
     judgement.reasons.push_back("nothing was judged: " + why_no_version(outcome));
   for (std::string& reason : faults_without_hit(scenario, outcome))
     judgement.reasons.push_back(std::move(reason));

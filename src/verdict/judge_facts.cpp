@@ -53,6 +53,7 @@ std::string_view why_infinite(const Condition& condition) {
 }
 
 std::string in_words(const Condition& condition, double observed) {
+  if (std::isinf(observed) && condition.is_of_members()) return "infinite";
   if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition));
   if (condition.is_time()) return format_duration(static_cast<Duration>(observed));
   if (condition.metric == Metric::coverage) return rounded_share(observed);
@@ -67,7 +68,24 @@ bool may_turn(const Condition& condition, double observed) {
   return too_low == (course == Course::rising);
 }
 
+std::string why_no_wait(const Condition& condition, const Outcome& outcome) {
+  if (!outcome.programs || !outcome.programs->members)
+    return outcome.programs && outcome.programs->cut_short ? why_no_version(outcome)
+                                                           : "the run did not come to its end";
+  const measure::Membership& members = *outcome.programs->members;
+  const std::string_view when = outcome.runs > 1 ? "in some runs, " : "";
+  if (condition.metric == Metric::detection)
+    return fmt::format("{}{}", when,
+                       members.detection.broken_off > 0
+                           ? "each killed node restarted before all had seen it dead"
+                           : "no node was killed");
+  return fmt::format("{}{}", when,
+                     members.merge.broken_off > 0 ? "the next fault came before all nodes saw each other"
+                                                  : "no partition healed, and no node came back");
+}
+
 std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
+  if (condition.is_of_members()) return why_no_wait(condition, outcome);
   if (condition.metric == Metric::messages) return "no node learned anything";
   if (condition.metric == Metric::converged || condition.metric == Metric::staleness)
     return "no node wrote anything";
@@ -161,7 +179,9 @@ std::optional<double> observed(const Scenario& scenario, const Expectation& expe
                                const Condition& condition, const Outcome& outcome) {
   const bool wants_few =
       condition.comparison == Comparison::at_most || condition.comparison == Comparison::below;
-  if (condition.metric == Metric::messages && wants_few && !anything_learned(outcome)) return {};
+  if (condition.metric == Metric::messages && wants_few && scenario.publish.versions > 0 &&
+      !anything_learned(outcome))
+    return {};
   if (expectation.during.empty()) return observed_fact(condition, outcome, measure::summarize(outcome));
   const Part part = part_during(expectation.during, scenario, outcome);
   if (part.outcome.versions.empty() && !counts_messages(condition)) return {};
@@ -194,8 +214,15 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
 
 /// The first thing that programs did wrong, for a condition on programs.
 std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
-  const bool is_of_programs = condition.metric == Metric::gone || condition.metric == Metric::missing ||
-                              condition.metric == Metric::crashes;
+  if (condition.is_of_members() && condition.metric != Metric::mistaken && outcome.programs) {
+    const std::string_view kind = condition.metric == Metric::detection ? "detection"
+                                  : condition.metric == Metric::merge   ? "merge"
+                                                                        : "false_deaths";
+    for (const measure::Finding& finding : outcome.programs->cases)
+      if (finding.run == run && finding.flaw.kind == kind) return ": " + finding.text;
+  }
+  const bool is_of_programs = condition.metric == Metric::mistaken || condition.metric == Metric::gone ||
+                              condition.metric == Metric::missing || condition.metric == Metric::crashes;
   if (!is_of_programs || !outcome.programs) return "";  // early stores did not keep them
   for (const measure::Finding& finding : findings(condition.metric, *outcome.programs))
     if (finding.run == run) return ": " + finding.text;
@@ -233,6 +260,10 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
 
 std::string why_no_version(const Outcome& outcome) {
   if (outcome.programs && outcome.programs->cut_short) return "\"budget\" in [clients] cut a run short";
+  if (outcome.programs && std::ranges::any_of(outcome.programs->warnings, [](const measure::Finding& each) {
+        return each.flaw.kind == "unseen";
+      }))
+    return "the read cannot show the versions of a node that restarted";
   if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
   return outcome.versions.empty() ? "no node acknowledged a version"
                                   : "in some runs, no node acknowledged a version";

@@ -36,6 +36,12 @@ enum class Metric {
   missing,    ///< for programs: versions that some nodes lack in the end
   crashes,    ///< for programs: nodes that ended, hung, or wrote something that is not a message
   staleness,  ///< how long nodes went on serving values after newer ones were written: p50, p99 or max
+
+  // For servers with `members`:
+  detection,     ///< from a kill until all nodes that are up see it; the longest
+  merge,         ///< from a healing or a restart until all nodes that are up see each other; the longest
+  false_deaths,  ///< how often a node declared one dead that was up and reachable
+  mistaken,      ///< nodes about which others are still wrong in the end
 };
 
 enum class Comparison { at_least, at_most, above, below, equal };
@@ -52,8 +58,10 @@ struct Condition {
 
   /// Whether the figure is a duration.
   bool is_time() const {
-    return metric == Metric::commit_latency || metric == Metric::recovery || metric == Metric::staleness;
+    return metric == Metric::commit_latency || metric == Metric::recovery || metric == Metric::staleness ||
+           metric == Metric::detection || metric == Metric::merge;
   }
+  bool is_of_members() const { return metric >= Metric::detection; }
   /// Whether it is judged statistically, as a rate. All other conditions are judged as observed.
   bool is_rate() const { return metric == Metric::commit_rate || quantile > 0; }
 };
