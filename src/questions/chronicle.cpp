@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <cstdlib>
@@ -18,6 +19,7 @@
 #include "base/units.hpp"
 #include "report/characters.hpp"
 #include "report/table.hpp"
+#include "workload/flaws.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::questions {
@@ -27,6 +29,9 @@ using measure::Event;
 
 bool is_write(const Event& event) { return event.kind == Event::Kind::learn && event.from == kInitiator; }
 bool is_send(const Event& event) { return event.kind == Event::Kind::send; }
+bool is_belief(const Event& event) {
+  return event.kind == Event::Kind::believes_alive || event.kind == Event::Kind::believes_dead;
+}
 bool is_window(const Event& event) {
   return event.kind == Event::Kind::open || event.kind == Event::Kind::close;
 }
@@ -61,11 +66,16 @@ struct Passage {
   bool has_same_versions = true;
 };
 
+/// These last to the end of a run.
+const std::array kOfMembers = {&workload::kNeverSeenDead, &workload::kStaysDead, &workload::kNeverMerges};
+
 class Story {
  public:
   Story(const scenario::Scenario& scenario, const std::vector<Event>& events, const measure::Finding& flaw)
       : scenario_(scenario), events_(events), version_(flaw.version), node_(flaw.node) {
-    if (version_ == 0) end_ = flaw.at;
+    const bool is_of_members = std::ranges::count(kOfMembers, flaw.flaw.kind,
+                                                  [](const measure::Flaw* each) { return each->kind; }) > 0;
+    if (version_ == 0 && !is_of_members) end_ = flaw.at;
     if (scenario.programs.command.empty()) find_who_lacks();
     for (const Event& event : events) {
       if (event.kind == Event::Kind::down || event.kind == Event::Kind::up)
@@ -142,6 +152,7 @@ class Story {
   Weight weight_of(const Event& event, bool is_hit) const {
     if (is_write(event)) return tells(event) ? Weight::essential : Weight::cause;
     if (is_window(event)) return Weight::cause;
+    if (is_belief(event)) return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
     if (!is_send(event)) return event.to == node_ || event.to == writer_ ? Weight::essential : Weight::cause;
     if (event.to == node_ && tells(event)) return Weight::essential;
     const bool is_since = event.at >= written_;
@@ -253,6 +264,9 @@ class Story {
     const Event& event = *passage.first;
     if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
     if (event.kind == Event::Kind::up) return fmt::format("node {} is up again", event.to);
+    if (is_belief(event))
+      return fmt::format("node {} believes node {} {}", event.from, event.to,
+                         event.kind == Event::Kind::believes_alive ? "alive" : "dead");
     if (is_window(event))
       return fmt::format("{} {}", quote(scenario_.faults.at(event.fate - 1U).name),
                          event.kind == Event::Kind::open ? "begins" : "ends");
@@ -327,7 +341,7 @@ void Chronicle::happened(const Event& event) {
   constexpr std::size_t kMost = 200'000;
   const bool is_needed = is_send(event)
                              ? event.from != kInitiator
-                             : is_window(event) || event.kind == Event::Kind::learn ||
+                             : is_window(event) || is_belief(event) || event.kind == Event::Kind::learn ||
                                    event.kind == Event::Kind::down || event.kind == Event::Kind::up;
   if (!is_needed) return;
   is_whole_ = events_.size() < kMost;

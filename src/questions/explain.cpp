@@ -97,6 +97,9 @@ OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
   const auto outcome = runner::run_merged(runner, scenario, kSeeds);
   if (!outcome) return {};
   const auto lost = std::ranges::find(outcome->versions, measure::End::lost, &measure::VersionRecord::end);
+  if (const std::optional<measure::Finding> flaw = flaw_of(*outcome);
+      flaw && scenario.programs.server && lost == outcome->versions.end())
+    return {flaw->run, scenario.seed + flaw->run};
   if (lost == outcome->versions.end()) return {kSeeds};
   return {lost->run, scenario.seed + lost->run};
 }
@@ -127,8 +130,9 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
   if (runner.interrupted()) return {};
   if (found.lost.empty())
     look_further(runner, scenario, before, found);
-  else if (before.programs && !before.programs->crashes.empty())
-    found.crash = before.programs->crashes.front().text;
+  else if (const auto flaw = flaw_of(before);
+           flaw && before.programs && (scenario.programs.server || !before.programs->crashes.empty()))
+    found.crash = flaw->text;
   if (version) found.followed = follow(runner, scenario, *version);
   if (!found.lost.empty()) found.remedies = remedies(runner, scenario, before, listener);
   if (!found.remedies.empty()) found.usual = usual_rate(runner, scenario);

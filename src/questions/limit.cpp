@@ -14,8 +14,10 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "questions/limit_of_runs.hpp"
 #include "questions/remedies.hpp"
 #include "report/comparison_cells.hpp"
+#include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "runner/runner.hpp"
 #include "verdict/beta.hpp"
@@ -50,7 +52,10 @@ struct Interruption {};
 
 verdict::Condition condition_of(const std::string& until, const scenario::Scenario& scenario) {
   verdict::Condition condition = verdict::parse_condition(until, {"--until", 1, 1}, names(scenario.faults));
-  if (!condition.is_rate())
+  if (condition.is_rate() && scenario.publish.versions == 0)
+    throw InputError(
+        "the scenario has no versions; give --until a condition on its members, such as 'false_deaths == 0'");
+  if (!condition.is_rate() && !scenario.programs.server)
     throw InputError(
         "--until takes a condition on a rate or a latency, such as 'commit_rate >= 99%' or "
         "'commit_latency.p99 <= 8s'");
@@ -446,6 +451,10 @@ report::Limit search_limit(runner::Runner& runner, const std::string& key, const
                          .until = options.until};
   for (const scenario::Fault& fault : scenario.faults)
     if (!key.starts_with("fault." + fault.name + ".")) limit.beside.push_back(shown(fault));
+  if (!condition_of(options.until, scenario).is_rate()) {
+    search_runs(runner, rows, options, listener, limit);
+    return limit;
+  }
   LimitSearch search(runner, listener, rows, options, kNear);
   limit.interrupted = !search.run();
   limit.rows = search.rows();
@@ -458,7 +467,8 @@ report::Limit search_limit(runner::Runner& runner, const std::string& key, const
 }
 
 void validate_search(const std::vector<Variant>& rows, const SearchOptions& options) {
-  condition_of(options.until, rows.front().scenario);
+  if (!condition_of(options.until, rows.front().scenario).is_rate())
+    runner::validate(expecting_only(options.until, rows.front().scenario));
 }
 
 }  // namespace hearsay::questions

@@ -14,7 +14,7 @@
 namespace hearsay::questions {
 
 struct SearchOptions {
-  std::string until = "commit_rate >= 99%";  ///< a condition on a rate
+  std::string until = "commit_rate >= 99%";  ///< a condition on a rate; for servers, any
   bool next_fanout = true;                   ///< whether to search again with a greater fanout
   bool few_runs = false;  ///< runs are expensive: use at most kRunsOfASearch, for a less exact answer
   std::uint32_t max_runs = std::numeric_limits<std::uint32_t>::max();  ///< of each row
@@ -28,7 +28,7 @@ inline constexpr std::uint32_t kRunsOfASearch = 200;
 report::Limit search_limit(runner::Runner& runner, const std::string& key, const std::vector<Variant>& rows,
                            const SearchOptions& options, runner::Listener& listener = runner::nobody());
 
-/// Throws InputError if the condition is invalid or not on a rate.
+/// Throws InputError if the condition is invalid, or not on a rate though the nodes are no servers.
 void validate_search(const std::vector<Variant>& rows, const SearchOptions& options);
 
 }  // namespace hearsay::questions

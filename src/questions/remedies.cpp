@@ -85,7 +85,7 @@ void half_of(const char* parameter, const Scenario& scenario, std::vector<Change
 /// Programs have no protocol parameters that we know. But a broadcast program may use the topology that it is
 /// told.
 void more_neighbours(const Scenario& scenario, std::vector<Changed>& all) {
-  if (!workload::kind_named(scenario.programs.workload).words.topology ||
+  if (scenario.programs.server || !workload::kind_named(scenario.programs.workload).words.topology ||
       scenario.programs.topology == "total")
     return;
   all.push_back({"nodes.topology = \"total\"", scenario});
@@ -100,7 +100,7 @@ void surer_protocol(const Scenario& scenario, std::vector<Changed>& all) {
     std::get<scenario::Table>(gossip->node.value).erase("first");  // only `push` has it
   Scenario changed =
       runner::load_text(scenario::to_toml(written), scenario.file, {"gossip.protocol=push-pull"});
-  changed.seed = scenario.seed;
+  scenario::set_seed(changed, scenario.seed);
   changed.expectations.clear();
   all.push_back({std::string(kPushPull), std::move(changed)});
 }

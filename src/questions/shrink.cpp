@@ -36,12 +36,17 @@ class Shrinking {
       : runner_(runner),
         file_(scenario.file),
         command_(scenario.programs.command),
+        has_servers_(scenario.programs.server.has_value()),
         tree_(*scenario.written),
         progress_(listener),
         limit_(most) {
     put(tree_, "seed", static_cast<std::int64_t>(scenario.seed));
     tree_.erase("world");
     tree_.erase("expect");  // an expectation may name a fault that is left out
+    if (has_servers_) {
+      put(section_of(tree_, "cluster"), "nodes", std::int64_t{scenario.cluster.nodes});
+      put(publish_of(tree_), "versions", static_cast<std::int64_t>(scenario.publish.versions));
+    }
     if (!scenario.programs.command.empty()) return;
     put(tree_, "world", scenario::Text{"sim", {}});
     Table nothing_lost;
@@ -59,6 +64,10 @@ class Shrinking {
     while (!is_over() && before != scenario::to_toml(tree_)) {
       before = scenario::to_toml(tree_);
       leave_out_faults();
+      if (has_servers_) {
+        shrink_servers();
+        continue;
+      }
       hit_less();
       make_less("publish", "versions");
       publish_less_often();
@@ -92,11 +101,13 @@ class Shrinking {
     return member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
   }
 
-  /// The table [publish], which a scenario may lack.
-  static Table& publish_of(Table& tree) {
-    if (table_of(tree, "publish") == nullptr) put(tree, "publish", Table{});
-    return *table_of(tree, "publish");
+  /// A table that a scenario may lack.
+  static Table& section_of(Table& tree, const std::string& name) {
+    if (table_of(tree, name) == nullptr) put(tree, name, Table{});
+    return *table_of(tree, name);
   }
+
+  static Table& publish_of(Table& tree) { return section_of(tree, "publish"); }
 
   static scenario::Array* faults_of(Table& tree) {
     scenario::Member* member = tree.find("fault");
@@ -258,6 +269,61 @@ class Shrinking {
     take_first(std::move(smaller));
   }
 
+  // ---- Servers. Their runs are dear, and a few of their packets tell nothing, so they get other steps.
+
+  void shrink_servers() {
+    use_fewer_servers();
+    write_less();
+    publish_less_often();
+    for (std::size_t i = 0; i < count_faults(); ++i)
+      for (const char* key : {"for", "restart_after"})
+        while (halve(i, key)) continue;
+  }
+
+  /// A fault that names a node which is gone hits the last node instead, and a partition cuts that one off.
+  void use_fewer_servers() {
+    std::vector<Table> smaller;
+    for (std::int64_t nodes = 2; nodes < loaded(tree_).cluster.nodes; nodes += (nodes + 1) / 2) {
+      Table& tree = smaller.emplace_back(tree_);
+      put(section_of(tree, "cluster"), "nodes", nodes);
+      for (std::size_t i = 0; i < count_faults() && !scenario_of(tree); ++i) {
+        Table& fault = fault_of(tree, i);
+        if (fault.find("between") != nullptr)
+          put(fault, "between", scenario::Array{{{}, nodes - 1}, {{}, scenario::Text{"*", {}}}});
+        for (const char* key : {"nodes", "from", "to"})
+          if (const scenario::Text* text = fault.find_text(key);
+              fault.find(key) != nullptr && (text == nullptr || text->text != "*"))
+            put(fault, key, nodes - 1);
+      }
+    }
+    take_first(std::move(smaller));
+  }
+
+  /// Finds the least number of versions, which often is the size of some buffer in the server.
+  void write_less() {
+    constexpr std::int64_t kFew = 3;
+    const auto versions = [this] { return static_cast<std::int64_t>(loaded(tree_).publish.versions); };
+    while (!is_over() && passing_versions_ + 1 < versions()) {
+      const std::int64_t less =
+          passing_versions_ < kFew ? passing_versions_ + 1 : (passing_versions_ + versions()) / 2;
+      std::vector<Table> smaller = {tree_};
+      put(publish_of(smaller[0]), "versions", less);
+      if (less == 0) publish_of(smaller[0]).erase("interval");
+      if (take_first(std::move(smaller)) > 0) passing_versions_ = less;
+    }
+  }
+
+  /// Halves a time of a fault, to whole seconds. Returns whether the failure remains.
+  bool halve(std::size_t fault, const std::string& key) {
+    const scenario::Text* text = fault_of(tree_, fault).find_text(key);
+    const Duration half =
+        (text == nullptr ? 0 : parse_duration(text->text).value_or(0)) / 2 / kSecond * kSecond;
+    if (half == 0) return false;
+    std::vector<Table> smaller = {tree_};
+    put(fault_of(smaller[0], fault), key, scenario::Text{format_duration(half), {}});
+    return take_first(std::move(smaller)) == 0;
+  }
+
   std::optional<Smallest> conclude() {
     Chronicle chronicle;
     const auto flaw = run_it(chronicle);
@@ -274,6 +340,8 @@ class Shrinking {
   runner::Runner& runner_;
   std::string file_;
   std::string command_;  // of the program, as the shell gets it
+  bool has_servers_;
+  std::int64_t passing_versions_ = -1;  // of servers: with so few, the failure was gone
   Table tree_;
   std::string kind_;     // of the flaw that must remain
   Version version_ = 0;  // the lost version; 0: the failure is another one

@@ -142,6 +142,22 @@ void say_live(const Scenario& scenario, const std::vector<Version>& live, const 
                         scenario.world, some_versions(live)));
 }
 
+/// For a scenario that has only members.
+void say_membership(const questions::Explanation& found, const ExplainOptions& options) {
+  if (found.flaw) options.outputs.say_line(found.flaw->text);
+  for (const verdict::Judged& judged : found.failing)
+    options.outputs.say_line(fmt::format("{} fails: {}", judged.that, judged.why));
+  if (!found.other_seeds) return;
+  Overrides with_seed = options.overrides;
+  with_seed.seed = found.other_seeds->loses;
+  options.outputs.say(
+      with_seed.seed
+          ? fmt::format("nothing goes wrong, but with seed {}: {} explain {}{}\n", *with_seed.seed,
+                        program_name(), shell_file(options.path), with_seed.options())
+          : fmt::format("nothing goes wrong; in the next {} seeds, too, all beliefs are right in the end\n",
+                        found.other_seeds->seeds));
+}
+
 void say_losses(const questions::Explanation& found, const ExplainOptions& options) {
   const Outputs& outputs = options.outputs;
   if (!found.lost.empty())
@@ -175,7 +191,7 @@ int explain(const ExplainOptions& options) {
   const auto found = questions::explain(local, scenario, options.version, progress_line());
   if (!found) return kInterrupted;
   if (found->lost_live) say_live(scenario, *found->lost_live, found->lost, options.outputs);
-  say_losses(*found, options);
+  scenario.publish.versions == 0 ? say_membership(*found, options) : say_losses(*found, options);
   if (found->followed) say_followed(scenario, *found->followed, options);
   say_remedies(*found, options);
   return runner::interrupted() ? kInterrupted : kPass;

@@ -54,7 +54,7 @@ std::string what_would_help(const report::Limit& limit, const LimitOptions& opti
   const auto lost = [](const report::LimitRow& row) { return row.versions - row.committed; };
   const bool is_of_latency = limit.until.find("latency") != std::string::npos;
   const bool is_late = is_of_latency || limit.until.find("within") != std::string::npos;
-  if (limit.interrupted || is_late || std::ranges::any_of(limit.rows, holds)) return "";
+  if (limit.interrupted || limit.of_runs || is_late || std::ranges::any_of(limit.rows, holds)) return "";
   const report::LimitRow& best = *std::ranges::min_element(limit.rows, {}, [&](const report::LimitRow& row) {
     return static_cast<double>(lost(row)) / static_cast<double>(std::max<std::uint64_t>(row.versions, 1));
   });
@@ -101,7 +101,8 @@ int search(const LimitOptions& options) {
   const report::Limit limit =
       questions::search_limit(local, axis.key, rows, search, progress_line(options.quiet));
   options.outputs.say(report::to_text(limit, options.outputs.style()));
-  if (!limit.interrupted) suggest_searches(rows.front().scenario, axis.key, options.outputs);
+  if (!limit.interrupted && !limit.of_runs)
+    suggest_searches(rows.front().scenario, axis.key, options.outputs);
   options.outputs.say(what_would_help(limit, options));
   const int exit_code =
       options.outputs.write([&](std::size_t format) { return report::limit_formats()[format].write(limit); });
@@ -127,7 +128,8 @@ void add_limit(CLI::App& app, int& exit_code) {
       ->type_name("RANGE");
   command
       .add_option("--until", options->search.until,
-                  "The condition, on a rate or a latency; default: 'commit_rate >= 99%'")
+                  "The condition, on a rate or a latency; for servers also one like 'false_deaths == 0'; "
+                  "default: 'commit_rate >= 99%'")
       ->type_name("CONDITION");
   options->overrides.add_simulated_to(command);
   add_jobs(command, options->jobs);
