@@ -1,0 +1,120 @@
+// The membership of servers, in each command.
+
+#include <gmock/gmock.h>
+
+#include <string>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::ContainsRegex;
+using ::testing::Ge;
+using ::testing::HasSubstr;
+using ::testing::Le;
+using ::testing::Not;
+
+class Membership : public WithServers {
+ protected:
+  /// The server has a timeout of 3 s, and looks twice a second.
+  static std::string members(const std::string& quirks, const std::string& more) {
+    return "run.length = '10s'\npublish.deadline = '5s'\n" +
+           server(quirks, kMembers + ("env.TIMEOUT = '{timeout}'\nvalues.timeout = 3\n" + more));
+  }
+  static std::string kill() { return fault("crash", "kill", "nodes = 2\nat = '1s..2s'"); }
+  static std::string split() {
+    return fault("split", "partition", "between = [2, '*']\nat = '1s'\nfor = '8s'");
+  }
+};
+
+TEST_F(Membership, DetectionLastsFromAKillUntilAllSeeIt) {
+  const nlohmann::json result =
+      result_of(members("", kill() + expect("detection <= 2s")), {"--repeat", "2", "--trace", "trace.jsonl"});
+  const nlohmann::json& detection = result["programs"]["members"]["detection"];
+  EXPECT_EQ(detection["count"], 2);
+  EXPECT_THAT(detection["least_ms"].get<double>(), Ge(2'500));
+  EXPECT_THAT(detection["longest_ms"].get<double>(), Le(3'510));
+  EXPECT_EQ(result["verdict"], "fail");
+  EXPECT_THAT(result["expectations"][0]["why"].get<std::string>(),
+              ContainsRegex("\"crash\" killed node 2 at 1.*, and node . saw that last"));
+  EXPECT_NE(result["faults"][0]["times_ms"][0], result["faults"][0]["times_ms"][1]);
+  EXPECT_THAT(text_of(folder_.path("trace.jsonl")),
+              HasSubstr(R"("event":"believes_dead","node":0,"about":2})"));
+}
+
+TEST_F(Membership, APartitionCausesNoFalseDeathAndHeals) {
+  const Ended ended = command(
+      "run", server("", "members = { send = \"MEMBERS\\n\", match = '^\\S+', every = '1s' }\n" + split() +
+                            expect("merge <= 2s") + expect("merge > 0s") + expect("false_deaths == 0")));
+  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("false deaths 0 in 1m"), HasSubstr("may be up to 1s too long"),
+                               Not(HasSubstr("commit rate"))));
+}
+
+TEST_F(Membership, AFigureThatNoRunShowsIsInconclusive) {
+  const Ended ended =
+      command("run", members("", fault("blink", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'") +
+                                     expect("detection <= 5s")));
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, HasSubstr("each killed node restarted before all had seen it dead"));
+}
+
+TEST_F(Membership, FindingsNameWhatIsWrong) {
+  const auto finding = [this](const std::string& quirk, const std::string& faults) {
+    const nlohmann::json result = result_of(members(quirk, faults));
+    EXPECT_EQ(result["verdict"], "fail");
+    return result["programs"]["members"]["mistaken"].back().dump();
+  };
+  EXPECT_THAT(
+      finding("trusts", kill()),
+      AllOf(HasSubstr("never-seen-dead"), HasSubstr("node 0 still believes it alive; so does 1 other node")));
+  EXPECT_THAT(finding("resents", split()),
+              AllOf(HasSubstr("stays-dead"), HasSubstr("node 0 declared node 2 dead at ")));
+  EXPECT_THAT(finding("shuns", split()),
+              AllOf(HasSubstr("never-merges"), HasSubstr("split"), HasSubstr("no packet has passed")));
+  EXPECT_THAT(command("shrink", members("shuns", split())).out,
+              AllOf(HasSubstr("for = \"4s\""), HasSubstr("believes node 1 dead"),
+                    HasSubstr("A node should try a lost peer again.")));
+}
+
+TEST_F(Membership, ASweepShowsWhatAValueBuysAndKeepsIt) {
+  const nlohmann::json rows =
+      result_of(members("", kill()),
+                {"--vary", "nodes.values.timeout=1,4", "--repeat", "2", "--store", "it.db"}, "sweep");
+  EXPECT_THAT(rows[0]["programs"]["members"]["detection"]["longest_ms"].get<double>(), Le(1'510));
+  EXPECT_THAT(rows[1]["programs"]["members"]["detection"]["least_ms"].get<double>(), Ge(3'500));
+  const std::string store = folder_.path("it.db");
+  EXPECT_EQ(nlohmann::json::parse(hearsay({"report", store, "--json", "-"}).out)[1]["programs"],
+            rows[1]["programs"]);
+  EXPECT_THAT(hearsay({"report", store}).out, ContainsRegex("timeout +detection +merge +false deaths"));
+}
+
+TEST_F(Membership, CheckFindsThatDetectionGotSlower) {
+  const std::string scenario = members("", fault("crash", "kill", "nodes = 1\nat = '1s..2s'"));
+  const auto check = [&](std::vector<std::string> options) {
+    options.insert(options.end(), {"--baseline", "it.json", "--set", "cluster.nodes=2"});
+    return command("check", scenario, options);
+  };
+  ASSERT_EQ(check({"--update", "--repeat", "24"}).exit_code, 0);
+  EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/4"));
+  const Ended slower = check({"--set", "nodes.values.timeout=5"});
+  EXPECT_EQ(slower.exit_code, 1) << slower.err;
+  EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, now is 5"),
+                                ContainsRegex("detection [23]\\.[0-9]+s [45]\\.[0-9]+s worse")));
+}
+
+TEST_F(Membership, LimitSaysHowMuchLossOverWhichTime) {
+  const Ended ended =
+      command("limit", members("", ""),
+              {"--until", "false_deaths == 0", "--loss", "10%,90%", "--set", "cluster.nodes=2"});
+  EXPECT_THAT(ended.out, HasSubstr("false_deaths == 0 holds up to a loss of 10%, and fails from 90% on. At "
+                                   "10% it held in 20 runs, over 3m20s in all"));
+  EXPECT_THAT(command("limit", members("", "")).err, HasSubstr("such as 'false_deaths == 0'"));
+  EXPECT_THAT(command("run", server("", expect("merge <= 1s"))).err,
+              HasSubstr("needs a server with \"members\""));
+}
+
+}  // namespace
+}  // namespace hearsay::cli

@@ -1,0 +1,109 @@
+"""A small server for tests: server.py ADDRESS PEER,PEER [QUIRK...]
+
+Twice a second it sends all its versions to each peer, by UDP. A peer that is silent for `TIMEOUT` seconds is dead.
+Clients speak HTTP, or lines over TCP, on port 8000.
+"""
+import os
+import select
+import signal
+import socket
+import sys
+import time
+
+address, peers, quirks = sys.argv[1], sys.argv[2].split(","), sys.argv[3:]
+timeout = float(os.environ.get("TIMEOUT", 3))
+versions, heard, alive, subscribers, buffer = set(), {}, set(), [], []
+
+
+def log(line):
+    if "buffers" in quirks:
+        buffer.append(line)
+    else:
+        print(line)
+
+
+def stop(*_):
+    print("\n".join(buffer + ["goodbye"]))
+    sys.exit(0)
+
+
+def tell(told):
+    for peer in peers:
+        if "shuns" not in quirks or peer in alive or peer not in heard:
+            udp.sendto(" ".join(map(str, told)).encode(), (peer, 8000))
+
+
+def learn(version):
+    if version == 3 and "crashes" in quirks:
+        raise ValueError("three is too many")
+    if version not in versions:
+        versions.add(version)
+        log(f"got version {version}")
+        for subscriber in subscribers:
+            subscriber.send(b"news %d\r\n" % version)
+
+
+def write(version):
+    learn(version)
+    tell([version])
+
+
+def answer(client, text):
+    """Returns whether the connection is done."""
+    words = text.split()
+    if "HTTP/1.1" in words:
+        head, _, body = text.partition("\r\n\r\n")
+        if head.startswith("PUT /gossip "):
+            write(int(body))
+            client.send(b"HTTP/1.1 204 No Content\r\n\r\n")
+        elif head.startswith("GET /versions "):
+            whole = b'{"node": 2, "versions": %s}' % str(sorted(versions)).encode()
+            chunks = b"".join(b"1\r\n%c\r\n" % byte for byte in whole)
+            client.send(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks + b"0\r\n\r\n")
+        else:
+            client.send(b"HTTP/1.1 404 Not Found\r\nContent-Length: 12\r\n\r\nno such path")
+    elif words[0] == "SET":
+        write(int(words[1]))
+        client.send(b"OK")
+        return False
+    elif words[0] == "SUBSCRIBE":
+        subscribers.append(client)
+        return False
+    elif words[0] == "MEMBERS":
+        client.send("".join(f"{peer}:8000 alive\n" for peer in sorted(alive)).encode())
+    return True
+
+
+signal.signal(signal.SIGTERM, stop)
+udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+udp.bind((address, 8000))
+listener = socket.create_server((address, 8000))
+clients = []
+if "phones" in quirks:
+    socket.socket().connect_ex(("127.0.9.9", 443))
+log("listening")
+due = time.monotonic()
+while True:
+    for ready in select.select([udp, listener] + clients, [], [], max(due - time.monotonic(), 0))[0]:
+        if ready is udp:
+            data, (peer, _) = udp.recvfrom(65000)
+            if peer not in alive and not ("resents" in quirks and peer in heard):
+                alive.add(peer)
+                log(f"{peer} is alive")
+            heard[peer] = time.monotonic()
+            for word in data.split():
+                learn(int(word))
+        elif ready is listener:
+            clients.append(listener.accept()[0])
+        else:
+            data = ready.recv(65000)
+            if not data or answer(ready, data.decode()):
+                clients.remove(ready)
+                ready.close()
+    if time.monotonic() >= due:
+        due = time.monotonic() + 0.5
+        tell([] if "once" in quirks else sorted(versions))
+        for peer in sorted(alive):
+            if time.monotonic() - heard[peer] > timeout and "trusts" not in quirks:
+                alive.remove(peer)
+                log(f"{peer} is dead")

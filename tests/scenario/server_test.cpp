@@ -1,0 +1,135 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdio>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
+#include "scenario/written.hpp"
+#include "tests/scenario/known.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+std::string described(const std::string& more, const std::string& command = "node") {
+  return "[nodes]\nport = 80\ncommand = '" + command + "'\n" + more;
+}
+
+Scenario with_server(const std::string& more, const std::vector<std::string>& settings = {}) {
+  return read_text(described(more), "t.toml", known(), settings);
+}
+
+TEST(Server, NeedsOnlyACommandAndAPort) {
+  const Scenario scenario = with_server("");
+  EXPECT_EQ(scenario.cluster.nodes, 5U);
+  EXPECT_EQ(scenario.network.latency, (DurationModel{.low = kMillisecond, .high = 5 * kMillisecond}));
+  EXPECT_EQ(scenario.programs.server.value().write.value().text, "PUT /gossip");
+  EXPECT_THAT(
+      Pattern(scenario.programs.server.value().read.value().match).all_in(R"({"node":3,"versions":[1,20]})"),
+      ElementsAre("1", "20"));
+}
+
+TEST(Server, WithOnlyMembersHasNoVersions) {
+  const Scenario scenario = with_server("members = { log = 'a', gone = 'b' }");
+  EXPECT_EQ(scenario.publish.versions, 0U);
+  EXPECT_EQ(last_deadline(scenario), 60 * kSecond);
+}
+
+TEST(Server, WaitsForItsFaults) {
+  EXPECT_EQ(last_deadline(with_server(fault_x("kind = 'drop'\nprobability = 1\nat = '1m..2m'\nfor = '3m'"))),
+            330 * kSecond);
+}
+
+TEST(Server, KeepsItsTextsWhenItIsWrittenAgain) {
+  const Scenario first = with_server(R"(write = { send = "SET \"{version}\"\r\n", match = '\+OK' })");
+  const Ask again =
+      read_text(to_toml(*first.written), "t.toml", known()).programs.server.value().write.value();
+  EXPECT_EQ(again.text, "SET \"{version}\"\r\n");
+  EXPECT_EQ(again.match, "\\+OK");
+}
+
+TEST(Server, ErrorsSayWhatIsAllowed) {
+  for (const auto& [more, said] : std::vector<std::pair<std::string, std::string>>{
+           {"read = { log = 'v(' }", "no regular expression of RE2: missing )"},
+           {"read = { log = 'v{version}' }", "cannot have the placeholder {version}"},
+           {"read = { log = 'v', http = 'GET /' }", "must have only one of"},
+           {"read = {}", R"(must have one of "run", "http", "send", "log" and "wire")"},
+           {"read = 'GET /'", "must be a table"},
+           {"read = { http = '/versions' }", "a method and a path"},
+           {"read = { log = 'v', every = '1s' }", "followed all the time"},
+           {"read = { run = 'get {version}' }", "only \"write\" has a version"},
+           {"write = { log = 'v' }", "unknown key \"log\""},
+           {"write = { run = 'put' }", "must have the placeholder {version}"},
+           {"write = { run = 'put {verison}' }", "did you mean {version}?"},
+           {"members = { log = 'a' }", "needs \"gone\""},
+           {"members = { run = 'who', every = '1s' }", "needs \"match\""},
+           {"one_process = true\nread = { log = 'v' }", "all nodes share one log"},
+           {"files = { '../up' = 'x' }", "must have a name of"},
+           {"values = { timeout = 1 }", "no text in [nodes] uses the value \"timeout\""},
+           {"values = { port = 1 }", "has the name of a placeholder"},
+           {"workload = 'broadcast'", "only for programs that speak Maelstrom's protocol"},
+           {"time = 'real'", "would open real ports"},
+           {"[clients]\nreads = 3", "is not for servers"}})
+    EXPECT_THAT(errors(described(more)), HasSubstr(said)) << more;
+  EXPECT_THAT(errors(described("", "node {adress}")), HasSubstr("did you mean {address}?"));
+  EXPECT_THAT(errors("[nodes]\ncommand = 'node'\nready = { log = 'up' }"), HasSubstr("missing key \"port\""));
+  EXPECT_EQ(errors(described("", R"(node ${adress} {{ GetPrivateIP }} {print} {"a": {id}})")), "");
+}
+
+TEST(Server, ASettingChangesAValue) {
+  const std::string more = "env.T = '{timeout}'\nvalues.timeout = '1s'";
+  EXPECT_EQ(with_server(more, {"nodes.values.timeout=2m"}).programs.values.at("timeout"), "2m");
+  EXPECT_THAT(errors(described(more), {"nodes.values.timout=2m"}), HasSubstr("uses the value \"timout\""));
+}
+
+TEST(Placeholders, ListPeersAndNodes) {
+  const Server server = {.port = 80};
+  const Values none;
+  const Filling with = {none, &server, 3, 1, "/d", 7};
+  EXPECT_EQ(filled("{id} {name} {address}:{port} {dir} {count} {last} {first} v{version} {other}", with),
+            "1 n1 127.0.1.2:80 /d 3 2 127.0.1.1 v7 {other}");
+  EXPECT_EQ(filled("{peers} {nodes:{name}=http://{address}}", with),
+            "127.0.1.1,127.0.1.3 n0=http://127.0.1.1,n1=http://127.0.1.2,n2=http://127.0.1.3");
+  EXPECT_EQ(filled(R"([{peers:{"id":{id}}}])", with), R"([{"id":0},{"id":2}])");
+  EXPECT_EQ(filled_command("sh -c 'a -j={peer}'; b \"{peer}\"; ${id}", with),
+            "sh -c 'a -j=127.0.1.1 -j=127.0.1.3'; b \"127.0.1.1\" \"127.0.1.3\"; ${id}");
+}
+
+TEST(Placeholders, AShellTakesAValueForText) {
+  const std::string text = R"(a  b; echo $(echo no) `echo no` "c" 'd' \ * {v})";
+  const Values values = {{"v", text}};
+  for (const std::string word :
+       {"{v}", "'{v}'", "\"{v}\"", "\"$(printf %s {v})\"", "\"$(printf %s \"{v}\")\"", "''\"\"{v}"}) {
+    const std::string command = filled_command("printf %s " + word, {values});
+    const std::unique_ptr<FILE, int (*)(FILE*)> shell(popen(command.c_str(), "r"), pclose);
+    std::string printed(200, '\0');
+    printed.resize(std::fread(printed.data(), 1, printed.size(), shell.get()));
+    EXPECT_EQ(printed, text) << command;
+  }
+}
+
+TEST(Window, TheSeedDrawsItsTimesFromRanges) {
+  Scenario scenario = good(fault_x("kind = 'drop'\nprobability = 1\nat = '1s..3s'\nuntil = '5s..6s'"));
+  std::set<Tick> begins;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    set_seed(scenario, seed);
+    const Window& window = scenario.faults[0].window;
+    begins.insert(window.at);
+    EXPECT_THAT(window.at + window.length,
+                ::testing::AllOf(::testing::Ge(5 * kSecond), ::testing::Le(6 * kSecond)));
+  }
+  EXPECT_GT(begins.size(), 90U);
+  EXPECT_GE(*begins.begin(), kSecond);
+  EXPECT_LE(*begins.rbegin(), 3 * kSecond);
+  EXPECT_THAT(fault_refusal("kind = 'drop'\nprobability = 1\nat = '1s..6s'\nuntil = '5s'"),
+              HasSubstr("must be after the fault opens, at 6s"));
+}
+
+}  // namespace
+}  // namespace hearsay::scenario

@@ -1,0 +1,108 @@
+#include "workload/beliefs.hpp"
+
+#include <gtest/gtest.h>
+
+namespace hearsay::workload {
+namespace {
+
+/// Three nodes that see each other at time 0. Times are in seconds.
+class BeliefsOfThree : public ::testing::Test {
+ protected:
+  BeliefsOfThree() {
+    for (NodeId node = 0; node < 3; ++node) {
+      beliefs_.ready(node, 0);
+      for (NodeId about = 0; about < 3; ++about) beliefs_.believes(node, about, true, 0);
+    }
+    beliefs_.look(0);
+    beliefs_.begin();
+  }
+
+  void believes(NodeId node, NodeId about, bool is_alive, Tick at) {
+    beliefs_.believes(node, about, is_alive, at * kSecond);
+    beliefs_.look(at * kSecond);
+  }
+
+  void cut_off(NodeId node, bool is_cut, Tick at) {
+    for (NodeId other = 0; other < 3; ++other)
+      if (other != node) beliefs_.set_cut(node, other, is_cut, at * kSecond);
+    beliefs_.look(at * kSecond);
+  }
+
+  measure::Membership figures() {
+    found_ = {};
+    beliefs_.conclude(Troubles(3), {}, 500 * kSecond, found_);
+    return found_.members.value_or(measure::Membership());
+  }
+
+  Beliefs beliefs_{3};
+  measure::Programs found_;
+};
+
+TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
+  beliefs_.went_down(2, 10 * kSecond);
+  believes(0, 2, false, 12);
+  EXPECT_EQ(figures().detection.longest, kNever);
+  EXPECT_EQ(found_.mistaken.size(), 1U);
+  believes(1, 2, false, 17);
+  EXPECT_EQ(figures().detection.longest, 7 * kSecond);
+  EXPECT_EQ(figures().false_deaths, 0U);
+  EXPECT_FALSE(found_.fails());
+}
+
+TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {
+  beliefs_.went_down(2, 10 * kSecond);
+  beliefs_.restarted(2, 13 * kSecond);
+  beliefs_.ready(2, 14 * kSecond);
+  believes(2, 0, true, 15);
+  believes(2, 1, true, 18);
+  EXPECT_EQ(figures().detection.count, 0U);
+  EXPECT_EQ(figures().detection.longest_broken_off, 3 * kSecond);
+  EXPECT_EQ(figures().merge.longest, 5 * kSecond);
+}
+
+TEST_F(BeliefsOfThree, AnOldSuspicionIsNoFalseDeathButDelaysTheMerge) {
+  cut_off(2, true, 10);
+  cut_off(2, false, 14);
+  EXPECT_EQ(figures().merge.longest, 0);
+  EXPECT_EQ(beliefs_.settles(), 44 * kSecond);
+  believes(0, 2, false, 16);
+  EXPECT_EQ(figures().merge.longest, kNever);
+  believes(0, 2, true, 20);
+  EXPECT_EQ(figures().false_deaths, 0U);
+  believes(0, 2, false, 44);
+  believes(0, 2, true, 50);
+  EXPECT_EQ(figures().false_deaths, 1U);
+  EXPECT_EQ(figures().merge.longest, 6 * kSecond);
+  EXPECT_EQ(figures().merge.count, 1U);
+}
+
+TEST_F(BeliefsOfThree, APartitionExcusesOnlyTheNodesThatItSeparates) {
+  cut_off(2, true, 10);
+  believes(0, 2, false, 15);
+  believes(2, 1, false, 15);
+  EXPECT_EQ(figures().false_deaths, 0U);
+  believes(0, 1, false, 16);
+  EXPECT_EQ(figures().false_deaths, 1U);
+}
+
+TEST_F(BeliefsOfThree, APausedNodeIsNeitherReachableNorAwaited) {
+  beliefs_.set_paused(1, true, 5 * kSecond);
+  believes(0, 1, false, 8);
+  beliefs_.went_down(2, 10 * kSecond);
+  believes(0, 2, false, 12);
+  EXPECT_EQ(figures().false_deaths, 0U);
+  EXPECT_EQ(figures().detection.longest, 2 * kSecond);
+}
+
+TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
+  cut_off(2, true, 10);
+  believes(0, 2, false, 15);
+  cut_off(2, false, 20);
+  cut_off(1, true, 24);
+  EXPECT_EQ(figures().merge.count, 0U);
+  EXPECT_EQ(figures().merge.broken_off, 1U);
+  EXPECT_EQ(figures().merge.longest_broken_off, 4 * kSecond);
+}
+
+}  // namespace
+}  // namespace hearsay::workload
