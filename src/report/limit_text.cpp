@@ -10,6 +10,7 @@
 #include "report/comparison_cells.hpp"
 #include "report/figures.hpp"
 #include "report/limit.hpp"
+#include "report/result_tables.hpp"
 #include "report/table.hpp"
 
 namespace hearsay::report {

@@ -18,7 +18,7 @@ bool asks(const Scenario& scenario, std::string_view word) {
 
 /// When the first window of a fault closes at the latest, or when it opens if it never closes. Then its nodes
 /// may still have to restart.
-Tick first_end_of(const Fault& fault) {
+Tick first_end_of(const Fault& fault, NodeId nodes) {
   const Spread spread = fault.spread.value_or(Spread{fault.window});
   const Window& window = spread.earliest;
   Tick end = window.at + (spread.keeps_end ? 0 : spread.at) +
@@ -27,6 +27,8 @@ Tick first_end_of(const Fault& fault) {
     if (const auto* after = std::get_if<Duration>(&restart->second)) end += *after;
     if (const auto* drawn = std::get_if<DurationModel>(&restart->second)) end += std::min(drawn->high, kHour);
   }
+  if (fault.kind == "upgrade" && fault.has("gap") && fault.has("restart_after"))  // one node after the other
+    end += (nodes - Tick{1}) * (fault.get<Duration>("restart_after") + fault.get<Duration>("gap"));
   return end;
 }
 
@@ -76,7 +78,8 @@ Tick last_deadline(const Scenario& scenario) {
   if (publish.versions == kEndless) return kNever;
   Tick last = static_cast<Tick>(publish.versions) * publish.interval;
   if (scenario.programs.server)
-    for (const Fault& fault : scenario.faults) last = std::max(last, first_end_of(fault));
+    for (const Fault& fault : scenario.faults)
+      last = std::max(last, first_end_of(fault, scenario.cluster.nodes));
   return std::max(last + publish.deadline, scenario.run.length);
 }
 

@@ -16,8 +16,8 @@ using scenario::Selector;
 
 /// Whether the fault is open whenever a version is on its way.
 bool always(const Fault& fault, const Scenario& scenario) {
-  return fault.window.at <= scenario.publish.interval && fault.window.length == kNever && !fault.limit &&
-         !fault.ramp;
+  return !fault.spread && fault.window.at <= scenario.publish.interval && fault.window.length == kNever &&
+         !fault.limit && !fault.ramp;
 }
 
 bool among_all(const Fault& fault) {

@@ -98,6 +98,14 @@ void Lookout::ended(NodeId node, const std::string& failure) {
     hooks_.saw(watched.answer);
 }
 
+std::string Lookout::doubt_of_gone() const {
+  if (!gone_ || saw_gone_) return "";
+  const std::string best = lines_.best_for(ask_.gone);
+  return fmt::format("the pattern \"gone\" in [nodes], '{}', has fit no line, so it may be wrong{}",
+                     shortened(ask_.gone),
+                     best.empty() ? "" : "; this line came closest: " + workload::shown(best));
+}
+
 std::string Lookout::why_nothing(std::string_view wanted) const {
   const std::string pattern =
       fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(ask_.match));

@@ -60,9 +60,9 @@ class Lookout {
   /// The sentence of an error which says why it has found nothing useful, with lines that came close.
   std::string why_nothing(std::string_view wanted) const;
 
-  /// Whether `gone` has found anything, and the lines that came closest to it.
-  bool saw_gone() const { return saw_gone_; }
-  std::string closest_to_gone() const { return lines_.closest_to(ask_.gone); }
+  /// A sentence which says that `gone` has never found anything. Empty if it has, or if there is no such
+  /// pattern.
+  std::string doubt_of_gone() const;
 
  private:
   struct Watched {

@@ -13,6 +13,7 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "programs/commands.hpp"
 #include "programs/processes.hpp"
 
 namespace hearsay::programs {
@@ -88,8 +89,8 @@ void Machines::start(NodeId node, Duration after) {
     if (!(file << scenario::filled(text, filling(node)) << std::flush))
       throw CannotRun(fmt::format("the file {} of node {} cannot be written", quote(name), node));
   }
-  machine.program = std::make_unique<host::Node>(
-      setup_of(node, machine.command.empty() ? scenario_.programs.command : machine.command, 0, false));
+  machine.program =
+      std::make_unique<host::Node>(setup_of(node, next_command(scenario_, node, machine.command), 0, false));
   machine.starts = now_ + after;
 }
 

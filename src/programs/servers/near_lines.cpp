@@ -49,11 +49,9 @@ void NearLines::add(std::string_view line) {
   last_.emplace_back(line.substr(0, kKeptOfLine));
 }
 
-std::string NearLines::closest_to(std::string_view pattern) const {
-  constexpr std::size_t kShown = 3;
-  if (empty()) return "";
+NearLines::Scored NearLines::ranked(std::string_view pattern) const {
   const std::set<std::string> triples = triples_in(pattern);
-  std::vector<std::pair<std::ptrdiff_t, const std::string*>> scored;  // the latest first
+  Scored scored;  // the latest first
   const auto score = [&](const std::string& line) {
     const std::string small = lower_case(line);
     const auto is_in_line = [&](const std::string& triple) {
@@ -64,6 +62,18 @@ std::string NearLines::closest_to(std::string_view pattern) const {
   std::for_each(last_.rbegin(), last_.rend(), score);
   std::for_each(first_.rbegin(), first_.rend(), score);
   std::ranges::stable_sort(scored, [](const auto& a, const auto& b) { return a.first > b.first; });
+  return scored;
+}
+
+std::string NearLines::best_for(std::string_view pattern) const {
+  const Scored scored = ranked(pattern);
+  return scored.empty() || scored.front().first == 0 ? "" : *scored.front().second;
+}
+
+std::string NearLines::closest_to(std::string_view pattern) const {
+  constexpr std::size_t kShown = 3;
+  if (empty()) return "";
+  const Scored scored = ranked(pattern);
   const std::ptrdiff_t best = scored.front().first;
   std::string text = best > 0 ? "; these lines came closest:" : "; the last lines were:";
   std::set<std::string> shown;

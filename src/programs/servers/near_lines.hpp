@@ -4,6 +4,7 @@
 #include <deque>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace hearsay::programs {
@@ -19,8 +20,14 @@ class NearLines {
   /// error.
   std::string closest_to(std::string_view pattern) const;
 
+  /// The one that shares most; empty: none shares anything.
+  std::string best_for(std::string_view pattern) const;
+
  private:
   static constexpr std::size_t kKept = 500;  // of the first lines, and of the last
+
+  using Scored = std::vector<std::pair<std::ptrdiff_t, const std::string*>>;
+  Scored ranked(std::string_view pattern) const;
 
   std::vector<std::string> first_;
   std::deque<std::string> last_;

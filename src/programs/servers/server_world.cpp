@@ -79,7 +79,8 @@ void ServerWorld::step(Tick until) {
       std::min({machines_.began() + until, wires_.next(), calls_.next(), start_.next(),
                 versions_ ? versions_->next() : kNever, members_ ? members_->lookout().next() : kNever}));
   wires_.advance(machines_.now());
-  while (has_begun && faults.next_action() <= now()) faults.act(faults.next_action(), *this, true);
+  for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
+    faults.act(faults.next_action(), *this, true);
   if (next_cuts_ <= now()) note_cuts();
   wires_.deliver(machines_.now());
   found_.work += machines_.run([this](NodeId node, std::string_view line) { hear(node, line); },
@@ -216,10 +217,17 @@ void ServerWorld::conclude(Tick calm_since) {
   troubles_.name_faults(network_.faults().evidence(now()));
   if (versions_) {
     found_.unanswered = scenario_.publish.versions - versions_->sightings().acknowledged();
-    versions_->sightings().conclude(versions_->witnesses(), troubles_, now() - calm_since, found_);
+    versions_->sightings().conclude(versions_->witnesses(), troubles_,
+                                    now() - std::max(calm_since, last_acted_), found_);
   }
   if (!members_) return;
   members_->beliefs().conclude(troubles_, members_->mute(), now(), found_);
+  const auto is_never_seen = [](const measure::Finding& each) {
+    return each.flaw.kind == workload::kNeverSeenDead.kind;
+  };
+  if (const std::string doubt = members_->lookout().doubt_of_gone();
+      !doubt.empty() && std::ranges::any_of(found_.mistaken, is_never_seen))
+    found_.warnings.push_back({.text = doubt, .flaw = workload::kUnseenDeath});
   if (!found_.members) return;
   found_.members->watched = std::min(now(), scenario::last_deadline(scenario_));
   found_.members_by_run = {*found_.members};

@@ -97,6 +97,7 @@ class ServerWorld final : private faults::NodeControl {
   workload::Troubles troubles_;
   Wires wires_;
   Tick next_cuts_ = kNever;  // when partitions may next change
+  Tick last_acted_ = 0;      // a fault on nodes
   bool has_faults_ = true;
   measure::Programs found_;
 };
