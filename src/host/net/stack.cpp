@@ -53,7 +53,7 @@ std::shared_ptr<Socket> Stack::open(Protocol protocol, bool is_v6, bool is_of_cl
 }
 
 std::optional<Address> Stack::listener_at(std::uint16_t port) const {
-  for (const Address& usual : {Address::of_machine(machine_, port), Address::localhost(port)})
+  for (const Address& usual : {Address::localhost(port), Address::of_machine(machine_, port)})
     if (find(Protocol::tcp, usual, {}) != nullptr) return usual;
   for (auto [each, end] = bound_.equal_range(port); each != end; ++each) {
     Address address = each->second->local();
