@@ -138,6 +138,12 @@ std::string checked_command(const std::string& command, const std::string& folde
   return checked;
 }
 
+ProgramInCommand program_in(const std::string& command) {
+  const std::vector<ShellWord> words = words_of_command(command);
+  if (words.empty()) return {command, "", ""};
+  return {command.substr(0, words[0].begin), words[0].text, command.substr(words[0].end)};
+}
+
 /// A word that is no file may be a command itself, as after `sh -c`.
 std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
   std::vector<fs::path> files;

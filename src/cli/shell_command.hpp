@@ -20,6 +20,14 @@ std::string shell_command(const std::string& command, const std::string& folder 
 /// ends.
 std::string checked_command(const std::string& command, const std::string& folder = "");
 
+/// A command, cut at its program.
+struct ProgramInCommand {
+  std::string before;   ///< variables that it sets
+  std::string program;  ///< without its quotes
+  std::string after;
+};
+ProgramInCommand program_in(const std::string& command);
+
 /// The files that `command` names, in its order. `folder` is where it starts.
 std::vector<std::filesystem::path> files_in(const std::string& command, const std::string& folder);
 

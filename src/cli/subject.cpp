@@ -2,7 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "base/errors.hpp"
+#include "base/text.hpp"
+#include "cli/described.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 #include "programs/probe.hpp"
@@ -15,34 +19,94 @@ std::vector<CLI::Option*> SubjectOptions::add_to(CLI::App& command) {
   constexpr NodeId kMostNodes = 100;
   std::vector<std::string> names;
   for (const workload::Kind& kind : workload::kinds()) names.emplace_back(kind.name);
-  return {
-      command
-          .add_option(
-              "--workload", workload,
-              fmt::format("What the program solves: {}; default: Hearsay asks it", fmt::join(names, ", ")))
-          ->type_name("NAME")
-          ->transform(CLI::IsMember(names, CLI::ignore_case).description("")),
-      command.add_option("--nodes", nodes, "Always this many nodes; default: 5, and 2 to 25 in the search")
-          ->type_name("N")
-          ->check(CLI::Range(NodeId{1}, kMostNodes).description(""))};
+  return {command
+              .add_option("--workload", workload,
+                          fmt::format("What the program solves: {}; default: Hearsay asks it",
+                                      fmt::join(names, ", ")))
+              ->type_name("NAME")
+              ->transform(CLI::IsMember(names, CLI::ignore_case).description("")),
+          command
+              .add_option("--nodes", nodes,
+                          "Always this many nodes; default: 5, and 2 to 25 in the search, or 3 to 9 servers")
+              ->type_name("N")
+              ->check(CLI::Range(NodeId{1}, kMostNodes).description("")),
+          command
+              .add_option("--from", from,
+                          "The old release of the program: test clusters of both, and rolling upgrades")
+              ->type_name("OLD")};
 }
 
 std::string SubjectOptions::options() const {
   return (workload.empty() ? "" : " --workload " + workload) +
-         (nodes ? fmt::format(" --nodes {}", *nodes) : "");
+         (nodes ? fmt::format(" --nodes {}", *nodes) : "") +
+         (from.empty() ? "" : " --from " + shell_word(from));
 }
 
-std::optional<Probed> probe_subject(const std::string& command, const SubjectOptions& options) {
+UnknownServer::UnknownServer(const std::string& command, programs::Listening its_ports)
+    : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
+
+void refuse_server(const std::string& command) {
   host::be_guarded();
   runner::catch_interrupts();
+  if (programs::Listening ports = programs::first_look(command, runner::interrupted); ports.any())
+    throw UnknownServer(command, std::move(ports));
+}
+
+namespace {
+
+std::optional<Probed> probe_unknown(const std::string& command, const SubjectOptions& options) {
+  refuse_server(command);
   const programs::Found found = programs::probe({.command = command,
                                                  .nodes = options.nodes.value_or(questions::kUsualNodes),
                                                  .workload = options.workload,
                                                  .is_interrupted = runner::interrupted});
   if (found.interrupted) return {};
   if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
-  return Probed{{command, found.workloads.front(), options.nodes, options.crash},
-                {found.workloads.begin() + 1, found.workloads.end()}};
+  return Probed{{command, found.workloads.front()}, {found.workloads.begin() + 1, found.workloads.end()}};
+}
+
+/// The old release has the description of the new one. Only its command differs. Returns false if
+/// interrupted.
+bool add_old_release(questions::Subject& subject, bool is_described, const SubjectOptions& options) {
+  if (subject.keys.find("group") != nullptr)
+    throw InputError("--from cannot be combined with [[nodes.group]]: it chooses the old nodes itself");
+  if (subject.server && subject.server->one_process)
+    throw InputError("--from cannot be combined with one_process: all nodes share one command");
+  const std::string command = checked_command(options.from);
+  const std::optional<questions::Subject> old = described_subject(command);
+  if (old && old->server.has_value() != subject.server.has_value())
+    throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
+  if (old) {
+    subject.from = old->command;
+  } else if (is_described && trimmed(program_in(command).after).empty()) {  // only the program differs
+    const ProgramInCommand now = program_in(subject.command);
+    subject.from = now.before + command + now.after;
+  } else {
+    subject.from = command;
+  }
+  SubjectOptions as_new = options;
+  as_new.workload = subject.workload;
+  return is_described || old || probe_unknown(command, as_new);
+}
+
+}  // namespace
+
+std::optional<Probed> probe_subject(const std::string& command, const SubjectOptions& options) {
+  host::be_guarded();
+  runner::catch_interrupts();
+  const std::optional<questions::Subject> described = described_subject(command);
+  std::optional<Probed> probed = described ? Probed{*described, {}} : probe_unknown(command, options);
+  if (!probed) return {};
+  questions::Subject& subject = probed->subject;
+  if (subject.server && !options.workload.empty())
+    throw InputError("--workload is for programs that speak Maelstrom's protocol, not for a server");
+  if (subject.server && subject.server->one_process && options.crash)
+    throw InputError("--crash cannot be combined with one_process: no node can fail alone");
+  if (!options.workload.empty()) subject.workload = options.workload;
+  if (options.nodes) subject.nodes = options.nodes;
+  subject.crash = options.crash;
+  if (!options.from.empty() && !add_old_release(subject, described.has_value(), options)) return {};
+  return probed;
 }
 
 }  // namespace hearsay::cli

@@ -40,11 +40,10 @@ Silence explain_silence(std::string_view program, const Symptoms& seen) {
   const std::string request = quote(seen.request);
   const std::string log = seen.log.empty() ? "" : fmt::format("; it says: \"{}\"", printable(seen.log));
   if (seen.port != 0)
-    return {
-        fmt::format("{} listens on port {}: it is an HTTP or TCP server; Hearsay tests only programs that "
-                    "speak Maelstrom's protocol",
-                    program, seen.port),
-        true};
+    return {fmt::format("{} listens on port {}: it is an HTTP or TCP server; Hearsay tests a server only in "
+                        "virtual time, and only with a description in [nodes]",
+                        program, seen.port),
+            true};
   if (!seen.refusal.empty())
     return {fmt::format("{} answered {} with the error {}", program, request, shortened(seen.refusal)), true};
   const std::string mistake = mistake_in_output(seen);

@@ -65,12 +65,16 @@ bool is_tables(const Node& node) {
 }
 
 std::string section(const std::string& heading, const Table& table) {
-  std::string text = "\n" + heading + "\n";
-  for (const Member& member : table.members) text += written(member) + "\n";
-  return text;
+  return "\n" + heading + "\n" + toml_lines(table);
 }
 
 }  // namespace
+
+std::string toml_lines(const Table& table) {
+  std::string text;
+  for (const Member& member : table.members) text += written(member) + "\n";
+  return text;
+}
 
 std::string to_toml(const Table& tree) {
   std::string values;

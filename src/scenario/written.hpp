@@ -11,6 +11,9 @@ namespace hearsay::scenario {
 /// Equal trees give equal texts. The tree must not have dates: no scenario has any.
 std::string to_toml(const Table& tree);
 
+/// The keys of one table, a line for each.
+std::string toml_lines(const Table& table);
+
 /// A string as TOML has it, in double quotes.
 std::string toml_string(std::string_view text);
 

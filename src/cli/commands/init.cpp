@@ -14,6 +14,7 @@
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/described.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/subject.hpp"
@@ -113,17 +114,25 @@ struct InitOptions {
   std::string name = kFile;
   std::string like;
   std::string node;
-  std::string rung = "loss";
+  std::string rung;  // empty: "loss"
   SubjectOptions subject;
   std::uint64_t seed = 1;
 };
 
-/// The scenario in which `hearsay try` tries a program.
+/// The scenario in which `hearsay try` tries a program. For an unknown server, a description to start from.
 std::string text_for_program(const InitOptions& options) {
-  const std::optional<Probed> probed = probe_subject(checked_command(options.node), options.subject);
-  if (!probed) throw runner::Interrupted();
-  return questions::toml_of(questions::attempt_named(options.rung, probed->subject, options.seed),
-                            probed->subject);
+  const std::string command = checked_command(options.node);
+  const std::string file = options.name == "-" ? kFile : options.name;
+  try {
+    if (options.rung.empty() && is_plain_node(command)) refuse_server(command);
+    const std::optional<Probed> probed = probe_subject(command, options.subject);
+    if (!probed) throw runner::Interrupted();
+    const std::string rung = options.rung.empty() ? "loss" : options.rung;
+    return questions::toml_of(questions::attempt_named(rung, probed->subject, options.seed), probed->subject);
+  } catch (const UnknownServer& server) {
+    if (!options.rung.empty() || !options.subject.from.empty()) throw;
+    return description_to_edit(command, server.ports, file);
+  }
 }
 
 void init(const InitOptions& options) {
@@ -152,9 +161,11 @@ void add_init(CLI::App& app, int&) {
   auto options = std::make_shared<InitOptions>();
   CLI::App& command = *app.add_subcommand("init", "Write a commented scenario to start from");
   command.add_option("file", options->name, "The file to write; - for stdout")->capture_default_str();
-  CLI::Option* const node =
-      command.add_option("--node", options->node, "Write a scenario that runs this program, as `try` does")
-          ->type_name("COMMAND");
+  CLI::Option* const node = command
+                                .add_option("--node", options->node,
+                                            "Write a scenario that runs this program, as `try` does; for an "
+                                            "unknown server, a description to edit")
+                                ->type_name("COMMAND");
   std::vector<std::string> presets;
   for (const Preset& preset : protocol::presets()) presets.emplace_back(preset.name);
   command

@@ -15,12 +15,14 @@
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/described.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/subject.hpp"
 #include "questions/try/draws.hpp"
 #include "questions/try/ladder.hpp"
+#include "questions/try/servers.hpp"
 #include "questions/try/try.hpp"
 #include "report/table.hpp"
 #include "runner/local.hpp"
@@ -41,6 +43,19 @@ std::string command_of(const std::vector<std::string>& words) {
   if (words[0].starts_with('-'))
     throw InputError(fmt::format("try: there is no option {}; --help lists all options", quote(words[0])));
   return checked_command(joined_command(words));
+}
+
+/// Words after the program are its own. `NEW --from OLD` is the one exception, if OLD names a program or a
+/// file.
+void take_old_release(TryOptions& options) {
+  std::vector<std::string> words = options.command;
+  if (words.size() == 2 && words[1].starts_with("--from="))
+    words = {words[0], "--from", words[1].substr(words[1].find('=') + 1)};
+  if (words.size() != 3 || words[1] != "--from" || !options.subject.from.empty() ||
+      !names_a_program(words[2]))
+    return;
+  options.subject.from = words[2];
+  options.command.resize(1);
 }
 
 /// The options that the user gave, as text.
@@ -104,7 +119,7 @@ std::string command_to_repeat(const questions::Attempt& failed, const questions:
   if (quiet != written.clients.quiet.value_or(questions::kUsualQuiet))
     settings += " --set clients.quiet=" + format_duration(quiet);
   return fmt::format("{0} init --node {1} --with {2} - > try.toml && {0} run try.toml{3}", program_name(),
-                     shell_word(subject.command), with, settings);
+                     shell_word(command_of(options.command)), with, settings);
 }
 
 void print_blame(const questions::Blame& blame) {
@@ -124,6 +139,31 @@ void print_blame(const questions::Blame& blame) {
   for (const std::string& line : blame.smallest->story) print("  " + line + '\n');
 }
 
+void print_loss(const questions::Blame& loss, const std::string& to_repeat) {
+  print("\n" +
+        report::wrapped(fmt::format("The program does not promise that versions arrive, so a loss is no "
+                                    "failure. How much it takes to lose some, as in \"{}\":",
+                                    loss.attempt.name),
+                        0, columns_of(1)) +
+        '\n');
+  for (const std::string& line : loss.thresholds)
+    print("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
+  print("to repeat: " + to_repeat + '\n');
+}
+
+std::string heading_of(const std::string& command, const Probed& probed) {
+  const questions::Subject& subject = probed.subject;
+  std::string heading = fmt::format("{}: a program for Maelstrom's \"{}\"", command, subject.workload);
+  if (const auto& server = subject.server)
+    heading = fmt::format("{}: a server with {}, on a virtual network", command,
+                          !server->has_members   ? "versions"
+                          : server->has_versions ? "versions and members"
+                                                 : "members");
+  for (const std::string& other : probed.other_workloads)
+    heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
+  return heading;
+}
+
 int conclude_without_blame(const questions::Trial& trial, bool advises_crash) {
   const std::string runs = trial.has_virtual_time ? fmt::format(" in {} runs", trial.runs) : "";
   const std::string untested =
@@ -140,18 +180,21 @@ int try_program(const TryOptions& options, const CLI::App& app) {
   const std::optional<Probed> probed = probe_subject(command, options.subject);
   if (!probed) return kInterrupted;
   const questions::Subject& subject = probed->subject;
-  std::string heading = fmt::format("{}: a program for Maelstrom's \"{}\"", command, subject.workload);
-  for (const std::string& other : probed->other_workloads)
-    heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
+  std::string heading = heading_of(command, *probed);
+  if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
   print(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
   questions::TryPlan plan = {subject, options.seed};
   plan.time = options.time.value_or(plan.time);
-  if (!options.time) plan.least_rounds = questions::kRoundsOfALap;
+  if (!options.time)
+    plan.least_rounds = subject.server ? questions::kLeastRoundsOfServers : questions::kRoundsOfALap;
   runner::LocalRunner local;
   TryPrinter printer;
   const questions::Trial trial = questions::try_program(local, plan, printer);
   if (local.interrupted()) return kInterrupted;
-  if (!trial.blame) return conclude_without_blame(trial, !subject.crash && !has_late_options);
+  if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->attempt, subject, options));
+  const bool may_crash = !subject.server || (subject.server->has_versions && !subject.server->has_members &&
+                                             !subject.server->one_process);
+  if (!trial.blame) return conclude_without_blame(trial, may_crash && !subject.crash && !has_late_options);
   print_blame(*trial.blame);
   print("\nto repeat: " + command_to_repeat(trial.blame->attempt, subject, options) + "\n");
   return kFailed;
@@ -169,16 +212,19 @@ void add_try(CLI::App& app, int& exit_code) {
       ->capture_default_str();
   add_duration(command, "--for", options->time,
                "Search for this long; a longer search also draws longer faults and more writes; default: "
-               "10s, and at least 11 runs");
+               "10s, and at least 11 runs, or 2 of a server");
   options->subject.add_to(command);
   command.footer(
-      "Write the program and its arguments after the options: hearsay try ./my-node. The program must speak "
-      "Maelstrom's protocol, which is JSON lines on standard input and output. After the last fault, all "
-      "nodes "
-      "must get all versions. In virtual time, they may take five minutes for that.");
+      "Write the program and its arguments after the options: hearsay try ./my-node. The program speaks "
+      "Maelstrom's protocol, which is JSON lines on standard input and output. Or it is a known server: "
+      "serf, consul or "
+      "redis-server. Or it is a scenario file, whose [nodes] describes the program. After the last fault, "
+      "all nodes "
+      "must get all versions, and know who is alive. In virtual time, they may take five minutes for that.");
   command.prefix_command();  // the words after the program are its own arguments
   command.callback([options, &command, &exit_code] {
     options->command = command.remaining();
+    take_old_release(*options);
     exit_code = try_program(*options, command);
   });
 }

@@ -4,173 +4,16 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
-#include <initializer_list>
-#include <numeric>
 #include <string>
 #include <utility>
 
 #include "base/random.hpp"
-#include "base/units.hpp"
+#include "questions/try/ingredients.hpp"
+#include "questions/try/releases.hpp"
+#include "questions/try/servers.hpp"
 
 namespace hearsay::questions {
 namespace {
-
-/// Each draw has a name, so that adding a draw does not change the others.
-class Draw {
- public:
-  explicit Draw(const hearsay::Key& key) : key_(key) {}
-
-  Draw of(std::string_view name) const { return Draw(key_.with(name)); }
-
-  std::uint64_t number(std::string_view name, std::uint64_t least, std::uint64_t most) const {
-    return least + scaled(most - least + 1, key_.with(name).block(0, 0, 0, 0)[0]);
-  }
-
-  bool one_in(std::uint64_t all, std::string_view name) const { return number(name, 1, all) == 1; }
-
-  template <typename T>
-  T one_of(std::string_view name, std::initializer_list<T> all) const {
-    return *(all.begin() + number(name, 0, all.size() - 1));
-  }
-
-  /// Whole milliseconds.
-  Duration time(std::string_view name, Duration least, Duration most) const {
-    const auto drawn = number(name, static_cast<std::uint64_t>(least / kMillisecond),
-                              static_cast<std::uint64_t>(most / kMillisecond));
-    return static_cast<Duration>(drawn) * kMillisecond;
-  }
-
-  /// From a millisecond to `most`. Each order of magnitude is equally likely.
-  Duration any_time(std::string_view name, Duration most) const {
-    const auto halvings =
-        static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(most / kMillisecond)));
-    const Duration top = most >> of(name).number("halvings", 0, halvings - 1);
-    return time(name, std::max(top / 2, kMillisecond), top);
-  }
-
-  std::string probability(std::uint64_t least, std::uint64_t most) const {
-    return fmt::format("probability = \"{}%\"", 5 * number("share", least / 5, most / 5));
-  }
-
-  /// All nodes, in a random order.
-  std::vector<NodeId> shuffled(NodeId nodes) const {
-    std::vector<NodeId> all(nodes);
-    std::iota(all.begin(), all.end(), NodeId{0});
-    std::ranges::sort(all, {}, [this](NodeId node) { return key_.with("order").block(node, 0, 0, 0); });
-    return all;
-  }
-
-  /// One node, or two, but never all of several.
-  std::string few_nodes(NodeId nodes) const {
-    return fmt::format("nodes = {{ count = {} }}", nodes > 2 && one_in(3, "two") ? 2 : 1);
-  }
-
- private:
-  hearsay::Key key_;
-};
-
-/// The key "between": the first `first` nodes against the others, except the last `neither`.
-std::string sides_of(const Draw& draw, NodeId nodes, std::uint64_t first, std::ptrdiff_t neither = 0) {
-  std::vector<NodeId> all = draw.shuffled(nodes);
-  const auto middle = all.begin() + static_cast<std::ptrdiff_t>(first);
-  const auto end = all.end() - neither;
-  std::sort(all.begin(), middle);
-  std::sort(middle, end);
-  return fmt::format("between = [[[{}], [{}]]]", fmt::join(all.begin(), middle, ", "),
-                     fmt::join(middle, end, ", "));
-}
-
-struct Ingredient {
-  std::string_view name;
-  std::string_view kind;
-  std::string_view noun;
-  std::string (*keys)(const Draw& draw, NodeId nodes, Duration length);
-  NodeId least_nodes = 2;
-  bool maelstrom_has_it = false;
-};
-
-constexpr std::array kIngredients = {
-    Ingredient{"loss", "drop", "loss",
-               [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 70); }},
-    Ingredient{"bursts", "burst", "bursts of loss",
-               [](const Draw& draw, NodeId, Duration) {
-                 return fmt::format("{}\nburst_length = {}", draw.probability(15, 50),
-                                    draw.number("length", 2, 10));
-               }},
-    Ingredient{"split", "partition", "a partition",
-               [](const Draw& draw, NodeId nodes, Duration) { return sides_of(draw, nodes, nodes / 2); }, 2,
-               true},
-    Ingredient{"alone", "partition", "a partition",
-               [](const Draw& draw, NodeId nodes, Duration) { return sides_of(draw, nodes, 1); }, 2, true},
-    Ingredient{"bridge", "partition", "a partition with a bridge",
-               [](const Draw& draw, NodeId nodes, Duration) {
-                 return sides_of(draw, nodes, draw.number("first", 1, nodes - 2), 1);
-               },
-               3, true},
-    Ingredient{"one way", "partition", "a one-way partition",
-               [](const Draw& draw, NodeId nodes, Duration) {
-                 return sides_of(draw, nodes, draw.number("first", 1, nodes - 1)) +
-                        "\ndirection = \"one-way\"";
-               }},
-    Ingredient{"copies", "duplicate", "copies",
-               [](const Draw& draw, NodeId, Duration) {
-                 return fmt::format("{}\ncopies = {}", draw.probability(30, 100),
-                                    draw.number("copies", 1, 2));
-               }},
-    Ingredient{"late", "reorder", "late messages",
-               [](const Draw& draw, NodeId, Duration length) {
-                 return fmt::format("{}\ndelay = \"0s..{}\"", draw.probability(20, 50),
-                                    format_duration(length));
-               }},
-    Ingredient{"delays", "delay", "delays",
-               [](const Draw& draw, NodeId, Duration) {
-                 const std::uint64_t least = 50 * draw.number("least", 0, 10);
-                 return fmt::format("delay = \"{}ms..{}ms\"", least, least + 50 * draw.number("more", 1, 20));
-               }},
-    Ingredient{"disorder", "reorder", "reordering",
-               [](const Draw& draw, NodeId, Duration) {
-                 return fmt::format("{}\nbehind = {}", draw.probability(10, 50),
-                                    draw.number("behind", 1, 10));
-               }},
-    Ingredient{"freeze", "pause", "a pause",
-               [](const Draw& draw, NodeId nodes, Duration) { return draw.few_nodes(nodes); }, 1},
-    Ingredient{"clock", "skew", "a wrong clock",
-               [](const Draw& draw, NodeId nodes, Duration) {
-                 return fmt::format("{}\nfactor = {}", draw.few_nodes(nodes),
-                                    draw.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
-               },
-               1},
-    Ingredient{"crash", "kill", "a downtime",
-               [](const Draw& draw, NodeId nodes, Duration) {
-                 return fmt::format("state = \"keep\"\nmoment = \"{}\"\nnodes = {{ count = {} }}",
-                                    draw.one_in(4, "exact") ? "exact" : "busy",
-                                    draw.one_in(2, "one") ? 1 : draw.number("nodes", 1, nodes));
-               },
-               1},
-};
-
-PlannedFault planned(std::string_view name, const Draw& draw, Duration at, Duration length) {
-  const Ingredient& each = *std::ranges::find(kIngredients, name, &Ingredient::name);
-  const auto keys = [&each, own = draw.of(name)](NodeId nodes, Duration its_length) {
-    return each.keys(own, nodes, its_length);
-  };
-  return {std::string(name), std::string(each.kind), std::string(each.noun), keys, at, length,
-          each.least_nodes,  each.maelstrom_has_it};
-}
-
-/// `count` ingredients that work in real time, and that `faults` does not have.
-std::vector<std::string_view> other_ingredients(const Draw& draw, std::size_t count,
-                                                const std::vector<PlannedFault>& faults) {
-  std::vector<std::string_view> names;
-  for (const NodeId index : draw.of("others").shuffled(kIngredients.size())) {
-    const Ingredient& each = kIngredients.at(index);
-    const bool is_there = std::ranges::count(faults, each.name, &PlannedFault::name) > 0;
-    if (names.size() < count && each.kind != "skew" && each.kind != "kill" && !is_there)
-      names.push_back(each.name);
-  }
-  return names;
-}
 
 /// The main faults of the runs of a lap. The first run has none.
 constexpr std::array<std::array<std::string_view, 2>, kRoundsOfALap> kMainFaults = {{{},
@@ -347,7 +190,13 @@ std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round) {
   return seed % kSeedsOfSearches * kRounds + round;
 }
 
-Attempt drawn_attempt(const Subject& subject, std::uint64_t seed) { return Round(seed).draw(subject); }
+std::uint64_t round_of_seed(std::uint64_t seed) { return seed % kRounds; }
+
+Attempt drawn_attempt(const Subject& subject, std::uint64_t seed) {
+  Attempt attempt = subject.server ? drawn_for_servers(subject, seed) : Round(seed).draw(subject);
+  if (!subject.from.empty()) mix_releases(attempt, subject);
+  return attempt;
+}
 
 std::uint64_t budget_of_round(std::uint64_t seed) { return width_of(seed).budget; }
 

@@ -21,6 +21,7 @@ std::vector<PlannedFault> mixture(std::uint64_t seed, bool crash);
 /// The seed of a run of the search. `round` counts the runs from 0. The last six digits of the result say how
 /// far the search has come, so the seed alone describes the run.
 std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round);
+std::uint64_t round_of_seed(std::uint64_t seed);
 
 /// The run of the search with this seed. The search goes in laps. Each lap has one run for each main fault,
 /// and draws from wider ranges than the lap before it.

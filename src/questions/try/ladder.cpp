@@ -5,7 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/errors.hpp"
+#include "base/text.hpp"
 #include "questions/try/draws.hpp"
+#include "questions/try/releases.hpp"
+#include "questions/try/servers.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::questions {
@@ -39,9 +43,7 @@ PlannedFault three_kills() {
           200 * kMillisecond};
 }
 
-}  // namespace
-
-std::vector<Attempt> ladder(const Subject& subject, std::uint64_t seed) {
+std::vector<Attempt> ladder_of_maelstrom(const Subject& subject, std::uint64_t seed) {
   std::vector<Attempt> rungs;
   const auto add = [&](std::string_view name, const char* about, std::vector<PlannedFault> faults = {}) {
     rungs.push_back(
@@ -70,10 +72,22 @@ std::vector<Attempt> ladder(const Subject& subject, std::uint64_t seed) {
   return rungs;
 }
 
+}  // namespace
+
+std::vector<Attempt> ladder(const Subject& subject, std::uint64_t seed) {
+  std::vector<Attempt> rungs =
+      subject.server ? ladder_of_servers(subject, seed) : ladder_of_maelstrom(subject, seed);
+  return subject.from.empty() ? rungs : with_both_releases(std::move(rungs), subject);
+}
+
 std::vector<std::string> attempt_names() {
   std::vector<std::string> names;
-  const Subject any = {.command = "", .workload = std::string(workload::kinds().front().name), .crash = true};
+  Subject any = {
+      .command = "", .workload = std::string(workload::kinds().front().name), .crash = true, .from = "old"};
   for (const Attempt& rung : ladder(any, 1)) names.push_back(rung.name);
+  any.server = {.has_members = true};
+  for (const Attempt& rung : ladder(any, 1))
+    if (std::ranges::count(names, rung.name) == 0) names.push_back(rung.name);
   names.emplace_back(kSearch);
   return names;
 }
@@ -82,7 +96,13 @@ Attempt attempt_named(std::string_view name, Subject subject, std::uint64_t seed
   if (name == kSearch) return drawn_attempt(subject, seed);
   subject.crash |= name == "crash";
   const std::vector<Attempt> rungs = ladder(subject, seed);
-  return *std::ranges::find(rungs, name, &Attempt::name);
+  const auto found = std::ranges::find(rungs, name, &Attempt::name);
+  if (found != rungs.end()) return *found;
+  std::vector<std::string_view> names;
+  names.reserve(rungs.size());
+  for (const Attempt& rung : rungs) names.emplace_back(rung.name);
+  throw InputError(fmt::format("there is no test {} for this program and these options; there are {}",
+                               quote(name), listed(names, "and")));
 }
 
 }  // namespace hearsay::questions

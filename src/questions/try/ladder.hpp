@@ -19,7 +19,8 @@ std::vector<Attempt> ladder(const Subject& subject, std::uint64_t seed);
 /// The names of all rungs, and that of the search.
 std::vector<std::string> attempt_names();
 
-/// The rung of this name, or the run of the search with this seed. `name` must be one of `attempt_names`.
+/// The rung of this name, or the run of the search with this seed. Throws InputError if the subject has no
+/// such rung.
 Attempt attempt_named(std::string_view name, Subject subject, std::uint64_t seed);
 
 }  // namespace hearsay::questions

@@ -28,18 +28,18 @@ class Waiting {
   }
 
   Waited run() {
-    if (!last().crashes.empty() || last().lacking == 0) return std::move(waited_);
+    if (!last().crashes.empty() || lacking() == 0) return std::move(waited_);
     bool is_progressing = false;
     while (const std::optional<Duration> quiet = next_quiet(is_progressing)) {
       std::optional<measure::Outcome> outcome = run_with(*quiet);
       if (!outcome) break;
-      is_progressing = outcome->programs->lacking < last().lacking;
+      is_progressing = lacking_in(subject_, *outcome) < lacking();
       waited_.has_progress |= is_progressing;
       waited_.outcome = *std::move(outcome);
       waited_.quiet = *quiet;
-      if (!last().fails()) return agreed();
+      if (!fails(subject_, waited_.outcome)) return agreed();
       waited_.too_short = *quiet;
-      if (!last().crashes.empty() || last().lacking == 0) return std::move(waited_);
+      if (!last().crashes.empty() || lacking() == 0) return std::move(waited_);
     }
     if (is_progressing || waited_.quiet == first_ || runner_.interrupted())
       waited_.end = Waited::End::unknown;
@@ -48,6 +48,7 @@ class Waiting {
 
  private:
   const measure::Programs& last() const { return waited_.outcome.programs.value(); }
+  std::uint64_t lacking() const { return lacking_in(subject_, waited_.outcome); }
 
   /// The quiet time that `work` steps pay for, at the pace of the last run.
   Duration paid_by(std::uint64_t work) const {
@@ -91,7 +92,7 @@ class Waiting {
       const Duration quiet = 2 * waited_.too_short;
       const std::optional<measure::Outcome> outcome = run_with(quiet);
       if (!outcome) break;
-      (outcome->programs.value().fails() ? waited_.too_short : waited_.quiet) = quiet;
+      (fails(subject_, *outcome) ? waited_.too_short : waited_.quiet) = quiet;
     }
     return std::move(waited_);
   }

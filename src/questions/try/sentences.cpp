@@ -3,21 +3,61 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <string_view>
 #include <vector>
 
 #include "base/units.hpp"
+#include "report/result_tables.hpp"
 
 namespace hearsay::questions {
 
-std::string what_held(const Attempt& attempt, const measure::Outcome& outcome) {
+namespace {
+
+/// Rounds up.
+std::string about(Duration time) {
+  const Duration unit = time < kSecond ? kMillisecond : time < 10 * kSecond ? 100 * kMillisecond : kSecond;
+  return format_duration(std::max((time + unit - 1) / unit, Duration{1}) * unit);
+}
+
+std::string of_versions(const Attempt& attempt, const measure::Outcome& outcome) {
+  const measure::Programs& programs = outcome.programs.value();
   const measure::Summary summary = measure::summarize(outcome);
+  if (loses_versions(outcome))
+    return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
+                       programs.lacking, summary.published,
+                       about(attempt.deadline + attempt.clients.quiet.value_or(kUsualQuiet)),
+                       attempt.faults.empty() ? "last write" : "faults");
   std::string text = fmt::format("all {} versions on all nodes", summary.published);
   const auto median = measure::latency(summary, 0.5);
   if (!attempt.clients.timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
-  return text + ", half of them within " + format_duration(rounded);
+  return text + ", half of them within " + (attempt.length > 0 ? about(*median) : format_duration(rounded));
+}
+
+void add_beliefs(const measure::Membership& members, std::vector<std::string>& parts) {
+  const auto add = [&](const measure::Waits& waits, std::string_view what) {
+    if (waits.count > 0 && waits.longest > 0 && waits.longest != kNever)
+      parts.push_back(fmt::format("{} after {}", what, about(waits.longest)));
+  };
+  add(members.detection, "all see the kill");
+  add(members.merge, "all see all again");
+  parts.push_back(members.false_deaths == 0 ? "no false death"
+                                            : report::plural(members.false_deaths, "false death"));
+}
+
+}  // namespace
+
+bool loses_versions(const measure::Outcome& outcome) {
+  return !outcome.programs.value().gone.empty() || !outcome.programs.value().missing.empty();
+}
+
+std::string what_held(const Attempt& attempt, const measure::Outcome& outcome) {
+  std::vector<std::string> parts;
+  if (!outcome.versions.empty()) parts.push_back(of_versions(attempt, outcome));
+  if (const auto& members = outcome.programs.value().members) add_beliefs(*members, parts);
+  return fmt::format("{}", fmt::join(parts, "; "));
 }
 
 std::string how_late(const Waited& waited) {
@@ -25,14 +65,19 @@ std::string how_late(const Waited& waited) {
                      format_duration(waited.quiet));
 }
 
-std::string what_failed(const measure::Programs& programs) {
-  for (const auto* findings : {&programs.crashes, &programs.gone, &programs.missing}) {
-    if (findings->empty()) continue;
+std::string what_failed(const Subject& subject, const measure::Programs& programs) {
+  for (const auto* findings : {&programs.crashes, &programs.mistaken, &programs.gone, &programs.missing}) {
+    const bool is_of_versions = findings == &programs.gone || findings == &programs.missing;
+    if (findings->empty() || (is_of_versions && subject.is_best_effort)) continue;
     std::set<std::string_view> different;
     for (const measure::Finding& finding : *findings) different.insert(finding.text);
     const std::size_t more = different.size() - 1;
-    return findings->front().text + (more == 0 ? "" : fmt::format("; {} more like this", more));
+    const measure::Finding& first = findings->front();
+    return first.text + (more == 0 ? "" : fmt::format("; {} more like this", more)) +
+           (findings == &programs.mistaken ? "; " + first.flaw.should : "");
   }
+  for (const measure::Finding& each : programs.cases)
+    if (each.flaw.kind == "false_deaths") return "without any fault, " + each.text;
   return "";
 }
 
@@ -40,6 +85,12 @@ std::string why_untested(const verdict::Judgement& judgement) {
   for (const verdict::Judged& judged : judgement.expectations)
     if (judged.verdict != verdict::Verdict::pass) return judged.why;
   return judgement.reasons.empty() ? "" : judgement.reasons.front();
+}
+
+std::string traffic_lacked_by(const measure::Outcome& outcome) {
+  if (outcome.faults.size() != 1 || outcome.faults[0].eligible > 0) return "";
+  const std::string& kind = outcome.faults[0].kind;
+  return kind == "duplicate" ? "no datagrams" : kind == "reset" ? "nothing over TCP" : "";
 }
 
 std::string waste_in(const Attempt& calm, const measure::Outcome& outcome) {
@@ -52,8 +103,10 @@ std::string waste_in(const Attempt& calm, const measure::Outcome& outcome) {
 }
 
 std::string in_short(const Attempt& attempt) {
-  const std::string size =
-      fmt::format("{} node{}, {} writes", attempt.nodes, attempt.nodes == 1 ? "" : "s", attempt.versions);
+  constexpr std::array kOld = {"", " (one old)", " (half old)", " (all but one old)", ""};
+  const std::string size = report::plural(attempt.nodes, "node") +
+                           kOld.at(static_cast<std::size_t>(attempt.old)) +
+                           (attempt.versions == 0 ? "" : fmt::format(", {} writes", attempt.versions));
   std::vector<std::string_view> parts = {size};
   for (const PlannedFault& fault : attempt.faults)
     if (attempt.nodes >= fault.least_nodes && parts.back() != fault.noun) parts.emplace_back(fault.noun);
@@ -64,6 +117,9 @@ void Reach::add(const Attempt& attempt, const measure::Outcome& outcome) {
   least_nodes_ = ++runs_ == 1 ? attempt.nodes : std::min(least_nodes_, attempt.nodes);
   most_nodes_ = std::max(most_nodes_, attempt.nodes);
   writes_ = std::max<std::uint64_t>(writes_, outcome.versions.size());
+  lossy_ += loses_versions(outcome) ? 1 : 0;
+  if (const auto& members = outcome.programs.value().members; members && members->merge.longest != kNever)
+    merge_ = std::max(merge_, members->merge.longest);
   for (const measure::Evidence& evidence : outcome.faults) {
     const auto fault = std::ranges::find(attempt.faults, evidence.name, &PlannedFault::name);
     if (evidence.hit > 0 && fault != attempt.faults.end())
@@ -78,8 +134,12 @@ std::string Reach::text() const {
   const std::string faults =
       fault_ < kSecond ? ""
                        : fmt::format(", faults of up to {}", format_duration(fault_ / kSecond * kSecond));
-  return fmt::format("{} run{} with {}{} node{}, up to {} writes{}{}", runs_, runs_ == 1 ? "" : "s", nodes,
-                     most_nodes_, most_nodes_ == 1 ? "" : "s", writes_, faults, cut);
+  const std::string writes = writes_ == 0 ? "" : fmt::format(", up to {} writes", writes_);
+  const std::string merge = merge_ == 0 ? "" : "; all see all again after at most " + about(merge_);
+  const std::string lossy =
+      lossy_ == 0 ? "" : fmt::format("; {} lost versions", report::plural(lossy_, "run"));
+  return fmt::format("{} run{} with {}{} node{}{}{}{}{}{}", runs_, runs_ == 1 ? "" : "s", nodes, most_nodes_,
+                     most_nodes_ == 1 ? "" : "s", writes, faults, merge, lossy, cut);
 }
 
 }  // namespace hearsay::questions

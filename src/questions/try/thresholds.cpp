@@ -11,6 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "questions/try/servers.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::questions {
@@ -42,10 +43,11 @@ class Easing {
   Thresholds run() {
     progress_.say("finding out how much it takes");
     leave_out_faults();
+    if (subject_.server) return ease_servers();
     begin_at_once();
     speed_up_links();
     take_fewer_nodes();
-    for (std::size_t i = 0; i < now().faults.size(); ++i) shorten_fault(i);
+    shorten_faults();
     write_less();
     wait_less();
     make_deltas_distinct();
@@ -54,6 +56,15 @@ class Easing {
 
  private:
   const Attempt& now() const { return found_.mildest; }
+
+  /// Their runs are dear. So what makes the next ones cheaper comes first.
+  Thresholds ease_servers() {
+    write_less();
+    shorten_faults();
+    speed_up_links();
+    take_fewer_nodes();
+    return std::move(found_);
+  }
 
   /// Goes on with the first of these attempts that fails. Returns, for it and those before it, whether it
   /// failed; nothing for a run that judged nothing.
@@ -64,9 +75,9 @@ class Easing {
     std::vector<std::optional<bool>> failed;
     const auto take = [&](std::size_t i, const runner::Runs& run) {
       const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
-      const bool fails = outcome != nullptr && outcome->programs.value().fails();
-      const bool is_judged = fails || (outcome != nullptr && !outcome->versions.empty());
-      failed.push_back(is_judged ? std::optional(fails) : std::nullopt);
+      const bool fails = outcome != nullptr && questions::fails(subject_, *outcome);
+      const bool has_verdict = fails || (outcome != nullptr && is_judged(*outcome));
+      failed.push_back(has_verdict ? std::optional(fails) : std::nullopt);
       if (fails) found_.mildest = milder[i];
       return !fails;
     };
@@ -114,7 +125,9 @@ class Easing {
 
   /// A fault that is open before the first write that it hits would seem to need more time than it does.
   void begin_at_once() {
-    if (now().faults.size() != 1 || !now().faults[0].length || now().faults[0].kind == "kill") return;
+    if (now().faults.size() != 1 || !now().faults[0].length || now().faults[0].kind == "kill" ||
+        now().faults[0].kind == "upgrade")
+      return;
     Attempt sooner = now();
     sooner.faults[0].at = 0;
     sooner.interval = std::min(sooner.interval, kMillisecond);
@@ -132,7 +145,7 @@ class Easing {
 
   void take_fewer_nodes() {
     if (subject_.nodes) return;
-    NodeId least = 2;
+    NodeId least = subject_.server ? kLeastServers : 2;
     for (const PlannedFault& fault : now().faults) least = std::max(least, fault.least_nodes);
     std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
     std::erase_if(values, [least](std::int64_t nodes) { return nodes < least; });
@@ -146,12 +159,22 @@ class Easing {
           fmt::format("survives {} nodes, fails from {} nodes on", *bounds.survives, bounds.fails));
   }
 
+  /// A faster upgrade is not a milder one.
+  void shorten_faults() {
+    for (std::size_t i = 0; i < now().faults.size(); ++i)
+      if (now().faults[i].kind != "upgrade") shorten_fault(i);
+  }
+
   void shorten_fault(std::size_t index) {
     const std::optional<Duration> length = now().faults[index].length;
     if (!length) return;
-    const Bounds bounds = find_bounds(
-        *length, {10 * kMillisecond, 300 * kMillisecond, 2 * kSecond, 8 * kSecond, 30 * kSecond},
-        kMillisecond, [index](Attempt& attempt, Duration less) { attempt.faults[index].length = less; });
+    std::vector<Duration> values = {10 * kMillisecond, 300 * kMillisecond, 2 * kSecond, 8 * kSecond,
+                                    30 * kSecond};
+    const Duration unit = subject_.server ? kSecond : kMillisecond;
+    std::erase_if(values, [unit](Duration value) { return value < unit; });
+    const Bounds bounds = find_bounds(*length, values, unit, [index](Attempt& attempt, Duration less) {
+      attempt.faults[index].length = less;
+    });
     const std::string& noun = now().faults[index].noun;
     const std::string what = noun + (noun.starts_with("a ") ? " of" : " for");
     found_.lines.push_back(bounds.survives

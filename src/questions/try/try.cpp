@@ -16,6 +16,7 @@
 #include "questions/try/draws.hpp"
 #include "questions/try/ladder.hpp"
 #include "questions/try/patience.hpp"
+#include "questions/try/releases.hpp"
 #include "questions/try/sentences.hpp"
 #include "questions/try/thresholds.hpp"
 #include "verdict/verdict.hpp"
@@ -28,6 +29,7 @@ using measure::Outcome;
 
 constexpr Duration kToExamine = 14 * kSecond;   // at most half of it for the thresholds, the rest to shrink
 constexpr std::uint64_t kWorkOfRung = 100'000;  // steps for each node, in a fixed scenario
+constexpr std::uint64_t kWorkOfWrite = 100;     // steps for each version and server
 constexpr std::uint64_t kWorkToWait = 80'000;   // steps: some seconds of a Python program
 constexpr std::uint64_t kWorkToWaitAgain = 8'000;  // once the program has failed
 
@@ -56,6 +58,8 @@ class ProgramTrial {
     climb();
     if (trial_.has_virtual_time && !trial_.blame && !has_given_up_) search();
     if (trial_.has_virtual_time && trial_.blame && !runner_.interrupted()) examine(*trial_.blame);
+    if (trial_.blame) trial_.loss.reset();
+    if (trial_.has_virtual_time && trial_.loss && !runner_.interrupted()) examine_loss(*trial_.loss);
     for (const Attempt& rung : undecided_) {
       const auto has_hit = [this](const PlannedFault& fault) { return survived_.contains(fault.kind); };
       if (rung.faults.empty() || !std::ranges::all_of(rung.faults, has_hit))
@@ -89,17 +93,21 @@ class ProgramTrial {
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
     trial_.has_virtual_time = !calm.lag;
     calm_work_ = calm.programs.value().work;
-    if (calm.programs->cut_short && !calm.programs->fails()) return give_up(rungs.front(), calm);
+    if (subject_.server)
+      work_of_second_ = calm_work_ / static_cast<std::uint64_t>(calm.duration / kSecond + 1);
+    if (calm.programs->cut_short && !fails(subject_, calm)) return give_up(rungs.front(), calm);
     judge_rung(rungs.front(), calm);
     if (trial_.blame) return;
-    if (const std::string waste = waste_in(rungs.front(), calm); !waste.empty())
+    if (const std::string waste = waste_in(rungs.front(), calm); !waste.empty() && !subject_.server)
       tell(TryLine::Kind::warning, "", waste);
     rungs.erase(rungs.begin());
     tell_time(took.count(), rungs.size());
     if (trial_.has_virtual_time && warned_.contains(workload::kSlow.kind)) quiet_ = 2 * kUsualDeadline;
     for (Attempt& rung : rungs) {
       rung.clients.budget = budget + 10 * calm_work_;
-      if (trial_.has_virtual_time) {
+      if (subject_.server) {
+        rung.clients.budget = budget_of_servers(rung);
+      } else if (trial_.has_virtual_time) {
         rung.clients.quiet = quiet_;
         rung.clients.timed = rung.latency != kFastLinks;  // timing takes a second run
       } else {
@@ -107,6 +115,13 @@ class ProgramTrial {
       }
     }
     climb_on(rungs, line);
+  }
+
+  /// Servers never rest, so their work grows with time. Only a storm takes ten times as much as calm.
+  std::uint64_t budget_of_servers(const Attempt& attempt) const {
+    const Duration time = busy_until(attempt) + attempt.deadline + attempt.clients.quiet.value_or(0);
+    return kWorkOfRung + 10 * work_of_second_ * static_cast<std::uint64_t>(time / kSecond) +
+           attempt.versions * attempt.nodes * kWorkOfWrite;
   }
 
   /// Nodes that work without end even without faults would use up the budget of every run.
@@ -135,7 +150,7 @@ class ProgramTrial {
     const auto take = [&](std::size_t i, runner::Runs run) {
       if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
       if (!run.outcome || run.outcome->interrupted) return false;
-      if (trial_.has_virtual_time && (!waiting.empty() || run.outcome->programs.value().fails()))
+      if (trial_.has_virtual_time && (!waiting.empty() || fails(subject_, *run.outcome)))
         waiting.emplace_back(&rungs[i], *std::move(run.outcome));
       else
         judge_rung(rungs[i], *run.outcome);
@@ -154,18 +169,24 @@ class ProgramTrial {
     const verdict::Judgement judgement = verdict::judge(scenario_of(rung, subject_), outcome);
     const measure::Programs& programs = outcome.programs.value();
     const auto has_hit = [](const measure::Evidence& fault) { return fault.hit > 0; };
-    const bool is_judged = !outcome.versions.empty() && !programs.fails();
-    if (programs.fails() && trial_.has_virtual_time) {
+    const bool has_failed = fails(subject_, outcome);
+    const bool has_held = is_judged(outcome) && !has_failed;
+    if (has_failed && trial_.has_virtual_time) {
       judge_failed_rung(rung, outcome);
     } else if (judgement.verdict == verdict::Verdict::fail) {
-      tell(TryLine::Kind::failed, rung.name,
-           programs.fails() ? what_failed(programs) : why_untested(judgement));
+      tell_failure(rung, has_failed ? what_failed(subject_, programs) : why_untested(judgement));
       if (!trial_.blame) trial_.blame = Blame{rung};
-    } else if (is_judged && !rung.faults.empty() && outcome.messages.sent == 0 &&
+    } else if (has_held && subject_.server && !traffic_lacked_by(outcome).empty()) {
+      tell(TryLine::Kind::untested, rung.name,
+           "nothing to break: nodes sent each other " + traffic_lacked_by(outcome));
+    } else if (has_held && loses_versions(outcome)) {
+      tell(TryLine::Kind::warning, rung.name, what_held(rung, outcome));
+      note_loss(rung, outcome);
+    } else if (has_held && !rung.faults.empty() && outcome.messages.sent == 0 &&
                std::ranges::none_of(outcome.faults, has_hit)) {
       tell(TryLine::Kind::untested, rung.name, "nothing to break: nodes sent each other no messages");
     } else if (judgement.verdict == verdict::Verdict::pass ||
-               (is_judged && rung.name == kMixed && std::ranges::any_of(outcome.faults, has_hit))) {
+               (has_held && rung.name == kMixed && std::ranges::any_of(outcome.faults, has_hit))) {
       tell(TryLine::Kind::passed, rung.name, what_held(rung, outcome));
     } else {
       tell(TryLine::Kind::untested, rung.name, "not tested: " + why_untested(judgement));
@@ -174,11 +195,27 @@ class ProgramTrial {
     warn(rung, programs);
   }
 
+  /// With two releases, the first failure says how each does alone.
+  void tell_failure(const Attempt& attempt, const std::string& text) {
+    const bool compares = !subject_.from.empty() && !trial_.blame;
+    tell(TryLine::Kind::failed, attempt.name,
+         compares ? text + "; " + how_each_does_alone(runner_, subject_, attempt) : text);
+  }
+
+  void note_loss(const Attempt& attempt, const Outcome& outcome) {
+    if (!trial_.loss && loses_versions(outcome)) trial_.loss = Blame{attempt};
+  }
+
   void judge_failed_rung(const Attempt& rung, const Outcome& outcome) {
     const Waited waited = wait_for(rung, outcome);
-    const std::string failed = what_failed(waited.outcome.programs.value());
+    const std::string failed = what_failed(subject_, waited.outcome.programs.value());
     if (waited.end == Waited::End::agrees) {
-      tell(TryLine::Kind::passed, rung.name, "all versions on all nodes, but only " + how_late(waited));
+      Attempt longer = rung;
+      longer.clients.quiet = waited.quiet;
+      tell(loses_versions(waited.outcome) ? TryLine::Kind::warning : TryLine::Kind::passed, rung.name,
+           subject_.server ? what_held(longer, waited.outcome) + "; all was well only " + how_late(waited)
+                           : "all versions on all nodes, but only " + how_late(waited));
+      note_loss(longer, waited.outcome);
       note_hits(waited.outcome);
       const auto has_missed = [](const measure::Evidence& fault) { return fault.hit == 0; };
       if (rung.name != kMixed && std::ranges::any_of(waited.outcome.faults, has_missed) &&
@@ -190,7 +227,7 @@ class ProgramTrial {
                        format_duration(waited.quiet)));
       undecided_.push_back(rung);
     } else {
-      tell(TryLine::Kind::failed, rung.name, failed);
+      tell_failure(rung, failed);
       blame(rung, waited);
     }
   }
@@ -219,7 +256,8 @@ class ProgramTrial {
       if (failed) judge_failed_search(failed->first, failed->second);
     }
     if (trial_.blame || reach_.runs() + reach_.unjudged() == 0) return;
-    tell(reach_.runs() > 0 ? TryLine::Kind::passed : TryLine::Kind::untested, kSearch,
+    const TryLine::Kind held = reach_.lossy() > 0 ? TryLine::Kind::warning : TryLine::Kind::passed;
+    tell(reach_.runs() > 0 ? held : TryLine::Kind::untested, kSearch,
          reach_.text() + (slowest_.empty() ? "" : "; in the slowest, nodes agreed " + slowest_));
   }
 
@@ -227,7 +265,8 @@ class ProgramTrial {
   Attempt attempt_of(std::uint64_t round) const {
     Attempt attempt = drawn_attempt(subject_, seed_of_round(plan_.seed, round));
     attempt.clients.quiet = std::max(attempt.clients.quiet.value_or(0), quiet_);
-    attempt.clients.budget = budget_of_round(attempt.seed) + 2 * calm_work_;
+    attempt.clients.budget =
+        subject_.server ? budget_of_servers(attempt) : budget_of_round(attempt.seed) + 2 * calm_work_;
     return attempt;
   }
 
@@ -242,9 +281,8 @@ class ProgramTrial {
       reach_.add_unjudged();
     }
     if (!run.outcome || run.outcome->interrupted) return false;
-    const measure::Programs& programs = run.outcome->programs.value();
-    if (programs.fails()) return true;
-    if (run.outcome->versions.empty())
+    if (fails(subject_, *run.outcome)) return true;
+    if (!is_judged(*run.outcome))
       reach_.add_unjudged();
     else
       note_pass(attempt, *run.outcome);
@@ -255,6 +293,7 @@ class ProgramTrial {
     ++trial_.runs;
     reach_.add(attempt, outcome);
     note_hits(outcome);
+    note_loss(attempt, outcome);
     warn(attempt, outcome.programs.value());
   }
 
@@ -272,8 +311,8 @@ class ProgramTrial {
       slowest_ = how_late(waited);
       return note_pass(attempt, waited.outcome);
     }
-    tell(TryLine::Kind::failed, kSearch,
-         fmt::format("with {}: {}", in_short(attempt), what_failed(waited.outcome.programs.value())));
+    tell_failure(attempt, fmt::format("with {}: {}", in_short(attempt),
+                                      what_failed(subject_, waited.outcome.programs.value())));
     blame(attempt, waited);
   }
 
@@ -301,7 +340,7 @@ class ProgramTrial {
     attempt.clients.budget.reset();
     failed_work_ = waited.outcome.programs.value().work;
     trial_.blame = Blame{std::move(attempt)};
-    if (waited.runs > 0 && waited.outcome.programs.value().lacking > 0) trial_.blame->waited = waited.quiet;
+    if (waited.runs > 0 && lacking_in(subject_, waited.outcome) > 0) trial_.blame->waited = waited.quiet;
   }
 
   void examine(Blame& blame) {
@@ -312,9 +351,17 @@ class ProgramTrial {
     const auto begin = std::chrono::steady_clock::now();
     Thresholds found = find_thresholds(runner_, subject_, failing, kToExamine / 2, listener_);
     blame.thresholds = std::move(found.lines);
-    blame.beyond = beyond_maelstrom(found.mildest);
+    if (!subject_.server && subject_.from.empty()) blame.beyond = beyond_maelstrom(found.mildest);
     const Duration used = (std::chrono::steady_clock::now() - begin) / std::chrono::microseconds(1);
     blame.smallest = shrink(runner_, scenario_of(found.mildest, subject_), listener_, kToExamine - used);
+  }
+
+  /// Finds the thresholds as if the program had promised that versions arrive.
+  void examine_loss(Blame& loss) {
+    Subject promising = subject_;
+    promising.is_best_effort = false;
+    loss.thresholds = find_thresholds(runner_, promising, loss.attempt, kToExamine / 2, listener_).lines;
+    loss.attempt.clients.budget.reset();
   }
 
   /// Tells each kind of warning once.
@@ -336,6 +383,7 @@ class ProgramTrial {
   std::string slowest_;           // the same in words, if a run of the search needed it
   bool has_given_up_ = false;
   std::uint64_t calm_work_ = 0;
+  std::uint64_t work_of_second_ = 0;  // of servers, in a calm run
   std::uint64_t failed_work_ = 0;
   std::vector<Attempt> undecided_;  // rungs
   std::set<std::string> survived_;  // the kinds of faults that hit in a run that passed

@@ -56,6 +56,9 @@ struct Trial {
   std::vector<std::string> untested =
       {};  ///< rungs without a verdict, whose faults the search did not test either
   std::optional<Blame> blame = {};
+
+  /// Without a blame: the first run in which a program that does not promise delivery lost versions.
+  std::optional<Blame> loss = {};
 };
 
 /// Runs the program on each rung of the ladder. Then searches until a run fails, or the time is over. After

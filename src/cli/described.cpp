@@ -1,0 +1,212 @@
+#include "cli/described.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "cli/examples.hpp"
+#include "cli/load.hpp"
+#include "cli/print.hpp"
+#include "cli/shell_command.hpp"
+#include "runner/load.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+struct KnownServer {
+  std::string_view program;
+  std::string_view verb;  // its first argument, which users may leave out
+  std::string_view install;
+};
+
+constexpr std::array kKnownServers = {
+    KnownServer{"serf", "agent", "on Debian and Ubuntu: apt install serf"},
+    KnownServer{"consul", "agent", "HashiCorp and conda-forge have builds"},
+    KnownServer{"redis-server", "", "on Debian and Ubuntu: apt install redis-server"}};
+
+constexpr std::string_view kDescription =
+    R"(# A server, for Hearsay. Alone on a virtual machine, it listened on {0}.
+# Edit this file, then run it without faults, and then under many:
+#     {1} run {2}
+#     {1} try {2}
+
+[nodes]
+# Each node is a machine of its own. The command must tell the server where it
+# is, and who the others are: {{address}}, {{port}}, {{name}}, and its folder {{dir}}.
+# A word with {{peer}} is repeated for each other node: --join={{peer}}:{{port}}.
+# {{peers}} has their addresses, joined by commas.{5}
+command = {3}
+port = {4}                    # where it takes requests of clients
+
+# How to give a node a version, and how to see which versions it has.
+write = {{ http = "PUT /gossip", body = "{{version}}" }}
+read = {{ http = "GET /versions", match = '\d+', every = "500ms" }}
+# write = {{ run = "my-client put v{{version}}" }}
+# write = {{ send = "PUT v{{version}}\r\n", match = '^OK' }}
+# read = {{ log = 'received v(\d+)' }}
+
+# Whom a node believes alive. With this, "write" and "read" may be left out.
+# members = {{ http = "GET /members", match = '(n\d+) alive', every = "1s" }}
+# members = {{ log = 'joined: (\S+)', gone = 'failed: (\S+)' }}
+
+# ready = {{ log = 'is ready' }}           # default: it listens on its port
+# setup = {{ run = "my-client join {{first}}" }}   # when all nodes are ready
+# logs = "logs"                          # keeps what each node writes
+
+# [nodes.files]                          # each node finds these in {{dir}}
+# "node.conf" = "listen {{address}}:{{port}}"
+
+# [[fault]]                              # `try` draws its own faults
+# name = "loss"
+# kind = "drop"
+# probability = "20%"
+)";
+
+std::string ports_in_words(const programs::Listening& seen) {
+  std::vector<std::string> parts;
+  for (const auto& [protocol, ports] : {std::pair("TCP", seen.tcp), std::pair("UDP", seen.udp)})
+    if (!ports.empty())
+      parts.push_back(
+          fmt::format("{} port{} {}", protocol, ports.size() > 1 ? "s" : "", fmt::join(ports, ", ")));
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+bool is_installed(const std::string& program) {
+  const auto runs = [](const std::filesystem::path& path) {
+    std::error_code error;
+    return std::filesystem::is_regular_file(path, error) && access(path.c_str(), X_OK) == 0;
+  };
+  if (program.find('/') != std::string::npos) return runs(program);
+  const char* const path = std::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
+  for (std::string folder; std::getline(folders, folder, ':');)
+    if (runs(std::filesystem::path(folder) / program)) return true;
+  return false;
+}
+
+const scenario::Table* table_in(const scenario::Table& table, std::string_view key) {
+  const scenario::Member* member = table.find(key);
+  return member == nullptr ? nullptr : member->node.as<scenario::Table>();
+}
+
+questions::Subject subject_in(const scenario::Scenario& scenario) {
+  const scenario::Programs& programs = scenario.programs;
+  questions::Subject subject = {programs.command, programs.workload};
+  if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) subject.keys = *nodes;
+  for (const std::string_view key : {"command", "speaks", "workload", "logs"}) subject.keys.erase(key);
+  if (const scenario::Table* cluster = table_in(*scenario.written, "cluster")) {
+    if (cluster->find("nodes") != nullptr) subject.nodes = scenario.cluster.nodes;
+    if (const scenario::Table* groups = table_in(*cluster, "groups")) subject.groups = *groups;
+  }
+  if (!programs.groups.empty() || !subject.groups.members.empty()) subject.nodes = scenario.cluster.nodes;
+  subject.is_best_effort = std::ranges::any_of(scenario.expectations, [](const scenario::Expectation& each) {
+    return each.that.starts_with("missing") && each.severity == scenario::Severity::warn;
+  });
+  if (const auto& server = programs.server)
+    subject.server = {scenario.publish.versions > 0, server->members.has_value(), server->one_process};
+  return subject;
+}
+
+questions::Subject subject_of_file(const std::string& path) {
+  const scenario::Scenario scenario = load({own_or_example(path)}, {}).front();
+  if (scenario.programs.command.empty())
+    throw InputError(
+        fmt::format("{0} has no [nodes], so there is no program to try; to run its model: {1} run {0}",
+                    shell_word(path), program_name()));
+  return subject_in(scenario);
+}
+
+questions::Subject shipped_subject(std::string_view name) {
+  return subject_in(runner::load_text(std::string(shipped_description(name)), std::string(name), {}));
+}
+
+/// The user's path takes the place of the program's name, also where the program is its own client.
+questions::Subject subject_of_known(const KnownServer& known, const ProgramInCommand& written) {
+  if (!is_installed(written.program))
+    throw CannotRun(
+        written.program == known.program
+            ? fmt::format("{0} is not installed, or not on PATH; {1}; or give its path: {2} try ./{0}",
+                          known.program, known.install, program_name())
+            : fmt::format("{}: there is no such program", printable(written.program)));
+  questions::Subject subject = shipped_subject(known.program);
+  const std::string word = shell_word(written.program);
+  subject.command.replace(0, known.program.size(), written.before + word);
+  for (scenario::Member& key : subject.keys.members) {
+    auto* const ask = std::get_if<scenario::Table>(&key.node.value);
+    scenario::Member* const run = ask == nullptr ? nullptr : ask->find("run");
+    if (run == nullptr) continue;
+    std::string& line = std::get<scenario::Text>(run->node.value).text;
+    if (line.starts_with(fmt::format("{} ", known.program))) line.replace(0, known.program.size(), word);
+  }
+  return subject;
+}
+
+}  // namespace
+
+bool names_a_program(const std::string& command) {
+  const std::string program = program_in(shell_command(command)).program;
+  return is_installed(program) || lower_case(program).ends_with(".toml");
+}
+
+bool is_plain_node(const std::string& command) {
+  return command.find("{port}") != std::string::npos && command.find("{peer") != std::string::npos;
+}
+
+std::optional<questions::Subject> described_subject(const std::string& command) {
+  const ProgramInCommand written = program_in(command);
+  const std::string name = std::filesystem::path(written.program).filename();
+  const auto* const known = std::ranges::find(kKnownServers, name, &KnownServer::program);
+  std::string_view arguments = trimmed(written.after);
+  questions::Subject subject;
+  if (lower_case(name).ends_with(".toml")) {
+    subject = subject_of_file(written.program);
+    subject.command.insert(0, written.before);
+  } else if (known != kKnownServers.end()) {
+    subject = subject_of_known(*known, written);
+    if (arguments.substr(0, arguments.find(' ')) == known->verb)
+      arguments = trimmed(arguments.substr(known->verb.size()));
+  } else if (is_plain_node(command)) {
+    subject = shipped_subject("http");
+    subject.command = command;
+    return subject;
+  } else {
+    return {};
+  }
+  if (!arguments.empty()) subject.command += fmt::format(" {}", arguments);
+  return subject;
+}
+
+std::string why_undescribed(const std::string& command, const programs::Listening& seen) {
+  std::vector<std::string_view> names;
+  names.reserve(kKnownServers.size());
+  for (const KnownServer& known : kKnownServers) names.push_back(known.program);
+  return fmt::format(
+      "{0} listens on {1}: it is a server. Hearsay knows {2}. Any other one needs a short description of how "
+      "to "
+      "start and ask it. This writes one to edit:\n  {3} init --node {4} server.toml",
+      command, ports_in_words(seen), listed(names, "and"), program_name(), shell_word(command));
+}
+
+std::string description_to_edit(const std::string& command, const programs::Listening& seen,
+                                const std::string& file) {
+  const std::vector<std::uint16_t>& ports = seen.tcp.empty() ? seen.udp : seen.tcp;
+  const bool took_port = command.find("{port}") != std::string::npos;
+  return fmt::format(kDescription, ports_in_words(seen), program_name(), printable(shell_file(file)),
+                     scenario::toml_string(command), took_port ? programs::kPortOfFirstLook : ports.front(),
+                     seen.only_localhost
+                         ? "\n# So far it listens only on localhost, where no other node can reach it."
+                         : "");
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,186 @@
+// `hearsay try` on servers, and on two releases, that a script stands for.
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "questions/try/draws.hpp"
+#include "questions/try/ladder.hpp"
+#include "questions/try/try.hpp"
+#include "runner/load.hpp"
+#include "tests/questions/scripted_runner.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using measure::Outcome;
+using scenario::Scenario;
+using ::testing::Contains;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::StartsWith;
+
+constexpr const char* kMembersByLog = "members = { log = 'up (.+)', gone = 'down (.+)' }\n";
+constexpr const char* kVersionsByLog = "write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n";
+
+Subject server_with(const std::string& keys) {
+  const Scenario read = runner::load_text("[nodes]\ncommand = 'new'\nport = 80\n" + keys, "server", {});
+  const scenario::Server server = read.programs.server.value_or(scenario::Server());
+  Subject subject = {.command = "new",
+                     .workload = "broadcast",
+                     .server = Subject::Server{server.write.has_value(), server.members.has_value(), server.one_process},
+                     .keys = *read.written->find("nodes")->node.as<scenario::Table>()};
+  subject.keys.erase("command");
+  return subject;
+}
+
+Duration longest_of(const Scenario& scenario, const std::string& kind) {
+  Duration most = 0;
+  for (const scenario::Fault& fault : scenario.faults)
+    if (fault.kind == kind) most = std::max(most, fault.window.length);
+  return most;
+}
+
+/// All see a kill after 6.15 s, and merge 12 s after a partition.
+Outcome server_outcome(const Scenario& scenario, std::uint64_t lost = 0) {
+  Outcome outcome = outcome_with(scenario, lost);
+  outcome.messages.sent = outcome.messages.delivered = 100;
+  measure::Membership& members = outcome.programs.value().members.emplace();
+  if (longest_of(scenario, "kill") > 0) members.detection.add(6'150 * kMillisecond);
+  if (longest_of(scenario, "partition") > 0) members.merge.add(12 * kSecond);
+  return outcome;
+}
+
+class TryServers : public ::testing::Test, protected TryListener {
+ protected:
+  Trial tried(ScriptedRunner::Script script) {
+    ScriptedRunner runner(std::move(script));
+    return try_program(runner, plan_, *this);
+  }
+
+  void found(const TryLine& line) override {
+    lines_.push_back(fmt::format("{} {}: {}", "+x-!"[static_cast<int>(line.kind)], line.name, line.text));
+  }
+
+  TryPlan plan_ = {.subject = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
+  std::vector<std::string> lines_;
+};
+
+TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
+  for (Subject subject : {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
+    for (const int variant : {0, 1, 2, 3}) {
+      const bool is_one = subject.server.value().one_process;
+      subject.crash = variant % 2 == 1 && !is_one;
+      subject.from = variant > 1 && !is_one ? "old" : "";
+      subject.nodes = variant == 3 ? std::optional<NodeId>(1) : std::nullopt;
+      std::vector<Attempt> all = ladder(subject, 7);
+      for (std::uint64_t round = 0; round < 40; ++round) all.push_back(drawn_attempt(subject, seed_of_round(7, round)));
+      for (const Attempt& attempt : all) {
+        EXPECT_NO_THROW(scenario_of(attempt, subject)) << toml_of(attempt, subject);
+        EXPECT_THAT(toml_of(attempt, subject), Not(HasSubstr("maelstrom")));
+        const bool kills = std::ranges::count(attempt.faults, "kill", &PlannedFault::kind) > 0;
+        EXPECT_FALSE(kills && attempt.versions > 0 && !subject.crash) << "only --crash says that versions are stored";
+      }
+    }
+}
+
+TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    outcome.programs.value().members.value().false_deaths = longest_of(scenario, "drop") > 0 ? 2 : 0;
+    if (scenario.name == "copies") outcome.faults[0].eligible = outcome.faults[0].hit = 0;
+    return outcome;
+  });
+  EXPECT_FALSE(trial.blame);
+  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(lines_, Contains("+ dead node: all see the kill after 6.2s; no false death"));
+  EXPECT_THAT(lines_, Contains("+ loss: all 20 versions on all nodes, half of them within 5ms; 2 false deaths"));
+  EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"), HasSubstr("all see all again after 12s"))));
+  EXPECT_THAT(lines_, Contains("- copies: nothing to break: nodes sent each other no datagrams"));
+}
+
+TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    outcome.programs.value().members.value().false_deaths = 1;
+    outcome.programs.value().cases.push_back({.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
+    return outcome;
+  });
+  EXPECT_TRUE(trial.blame);
+  EXPECT_THAT(lines_, ::testing::ElementsAre("x calm: without any fault, node 1 declared node 2 dead"));
+}
+
+TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
+  const auto loses = [](const Scenario& scenario) {
+    return server_outcome(scenario, longest_of(scenario, "partition") > 15 * kSecond ? 3 : 0);
+  };
+  const Trial promised = tried(loses);
+  ASSERT_TRUE(promised.blame);
+  EXPECT_FALSE(promised.blame->beyond);
+  plan_.subject.is_best_effort = true;
+  const Trial trial = tried(loses);
+  EXPECT_FALSE(trial.blame);
+  EXPECT_THAT(lines_, Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
+  ASSERT_TRUE(trial.loss);
+  EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of 1")));
+}
+
+TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
+  for (const Duration needed : {200 * kSecond, kNever}) {
+    const Trial trial = tried([needed](const Scenario& scenario) {
+      Outcome outcome = server_outcome(scenario);
+      if (longest_of(scenario, "partition") > 0 && scenario.clients.quiet < needed)
+        outcome.programs.value().mistaken.push_back({.text = "they stay apart", .flaw = {"never-merges", "try again"}});
+      return outcome;
+    });
+    EXPECT_EQ(trial.blame.has_value(), needed == kNever);
+  }
+  EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
+  EXPECT_THAT(lines_, Contains("x partition: they stay apart; try again"));
+}
+
+std::set<std::string> releases_in(Scenario scenario) {
+  std::set<std::string> all;
+  for (const std::string* command : scenario::commands_in(scenario)) all.insert(*command);
+  return all;
+}
+
+TEST_F(TryServers, AFailureOfTwoReleasesSaysHowEachDoesAlone) {
+  plan_.subject = {.command = "new", .workload = "broadcast", .from = "old"};
+  const auto first_failure = [&](auto loses) {
+    lines_.clear();
+    tried([&](const Scenario& scenario) { return outcome_with(scenario, loses(scenario) ? 1 : 0); });
+    const auto failed = std::ranges::find_if(lines_, [](const std::string& line) { return line.starts_with('x'); });
+    return failed == lines_.end() ? "" : *failed;
+  };
+  EXPECT_EQ(first_failure([](const Scenario&) { return false; }), "");
+  EXPECT_EQ(first_failure([](const Scenario& run) { return releases_in(run).size() == 2; }),
+            "x old and new: node 0 lacks a version; each release passes alone");
+  EXPECT_EQ(first_failure([](const Scenario& run) { return releases_in(run).contains("old") && run.name == "loss"; }),
+            "x loss: node 0 lacks a version; alone, the old release fails, and the new one passes");
+  EXPECT_EQ(first_failure([](const Scenario& run) { return longest_of(run, "upgrade") > 0; }),
+            "x upgrade: node 0 lacks a version; each release fails alone, with the same restarts");
+}
+
+TEST_F(TryServers, TheSearchOfTwoReleasesMixesUpgradesAndGoesBack) {
+  const Subject subject = {.command = "new", .workload = "broadcast", .from = "old"};
+  std::set<std::string> seen;
+  for (std::uint64_t round = 0; round < 33; ++round) {
+    const Scenario run = scenario_of(drawn_attempt(subject, seed_of_round(1, round)), subject);
+    EXPECT_EQ(releases_in(run).size(), 2);
+    const auto roll = std::ranges::find(run.faults, "upgrade", &scenario::Fault::kind);
+    seen.insert(roll == run.faults.end() ? "stays" : "to " + roll->get<std::string>("command"));
+  }
+  EXPECT_THAT(seen, ::testing::ElementsAre("stays", "to new", "to old"));
+  EXPECT_THROW(attempt_named("upgrade", {"new", "broadcast"}, 1), InputError);
+}
+
+}  // namespace
+}  // namespace hearsay::questions
