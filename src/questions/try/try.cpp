@@ -29,7 +29,7 @@ using measure::Outcome;
 
 constexpr Duration kToExamine = 14 * kSecond;   // at most half of it for the thresholds, the rest to shrink
 constexpr std::uint64_t kWorkOfRung = 100'000;  // steps for each node, in a fixed scenario
-constexpr std::uint64_t kWorkOfWrite = 100;     // steps for each version and server
+constexpr std::uint64_t kWorkOfWrite = 200;     // steps for each version and server
 constexpr std::uint64_t kWorkToWait = 80'000;   // steps: some seconds of a Python program
 constexpr std::uint64_t kWorkToWaitAgain = 8'000;  // once the program has failed
 
