@@ -9,7 +9,6 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
-#include "programs/commands.hpp"
 #include "programs/learnings.hpp"
 #include "programs/processes.hpp"
 #include "run/finish.hpp"
@@ -54,7 +53,6 @@ Wires::Hooks ServerWorld::hooks() {
 void ServerWorld::start_all() {
   const Key offsets(scenario_.seed, "starts");
   for (NodeId node = 0; node < machines_.nodes(); ++node) {
-    machines_.set_command(node, first_command(scenario_, node));
     machines_.start(node, static_cast<Duration>(scaled(kStartsWithin, offsets.block(node, 0, 0, 0)[0])));
     start_.started(node);
   }
@@ -185,10 +183,6 @@ bool ServerWorld::restart(NodeId node) {
   start_.started(node);
   if (members_) members_->beliefs().restarted(node, now());
   return true;
-}
-
-void ServerWorld::set_command(NodeId node, const std::string& command) {
-  machines_.set_command(node, next_command(scenario_, node, command));
 }
 
 void ServerWorld::pause(NodeId node) {

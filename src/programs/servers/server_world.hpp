@@ -74,7 +74,7 @@ class ServerWorld final : private faults::NodeControl {
   bool is_up(NodeId node) const override { return start_.is_ready(node); }
   bool kill(NodeId node, bool wipe) override;
   bool restart(NodeId node) override;
-  void set_command(NodeId node, const std::string& command) override;
+  void set_command(NodeId node, const std::string& command) override { machines_.set_command(node, command); }
   void pause(NodeId node) override;
   void resume(NodeId node) override;
   void slow(NodeId node, faults::Slowness& by) override { wires_.slow(node, by, machines_.now()); }

@@ -237,12 +237,14 @@ void check_description(scenario::Scenario scenario, run::Observer& observer) {
   run_unobserved(std::move(scenario), observer);
 }
 
-/// The first failure runs again, to tell whether the seed repeats it. That is not worth a long wait.
+/// The first failure runs again, to tell whether the seed repeats it. That is not worth a long wait,
+/// or more work than a budget allows.
 void note_whether_it_repeats(const scenario::Scenario& scenario, run::Observer& observer,
                              measure::Outcome& outcome) {
   constexpr std::uint64_t kMostWork = 50'000;
   if (outcome.interrupted || !outcome.programs || !outcome.programs->fails() ||
-      outcome.programs->work > kMostWork || !time_modes().is_first_failure(scenario))
+      outcome.programs->work > kMostWork || scenario.clients.budget ||
+      !time_modes().is_first_failure(scenario))
     return;
   const measure::Outcome second = run_unobserved(scenario, observer);
   if (second.interrupted) return;

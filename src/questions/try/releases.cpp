@@ -49,7 +49,7 @@ Attempt renamed(Attempt rung, std::string name, std::string about) {
 
 std::vector<Attempt> with_both_releases(std::vector<Attempt> rungs, const Subject& subject) {
   const Attempt calm = rungs.front();
-  const std::array added = {
+  const std::array<Attempt, kRungsOfReleases> added = {
       renamed(calm, "old and new", "Nothing is wrong."),
       renamed(rolling(calm, subject, false), "upgrade", "One node after the other gets the new release."),
       renamed(rolling(calm, subject, true), kRollback,

@@ -2,6 +2,7 @@
 
 // What `hearsay try NEW --from OLD` adds: clusters of both releases, and rolling upgrades.
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,9 @@
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
+
+/// So many rungs follow the first one that have no fault but the two releases.
+inline constexpr std::ptrdiff_t kRungsOfReleases = 3;
 
 /// The ladder for two releases, from that for one. Its first rung has only the new release.
 std::vector<Attempt> with_both_releases(std::vector<Attempt> rungs, const Subject& subject);

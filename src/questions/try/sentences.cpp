@@ -26,7 +26,7 @@ std::string of_versions(const Attempt& attempt, const measure::Outcome& outcome)
   const measure::Summary summary = measure::summarize(outcome);
   if (loses_versions(outcome))
     return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
-                       programs.lacking, summary.published,
+                       programs.gone.size() + programs.missing.size(), summary.published,
                        about(attempt.deadline + attempt.clients.quiet.value_or(kUsualQuiet)),
                        attempt.faults.empty() ? "last write" : "faults");
   std::string text = fmt::format("all {} versions on all nodes", summary.published);

@@ -69,8 +69,8 @@ class ServerLadder {
     add_partition();
     add("copies", "Every datagram arrives twice.", 10 * kSecond,
         with_keys(fault("copies", 10 * kSecond), "probability = \"100%\""));
-    add("resets", "Connections break.", 30 * kSecond,
-        with_keys(fault("resets", 30 * kSecond), "probability = \"20%\""));
+    add("resets", "Connections break.", kMinute,
+        with_keys(fault("resets", kMinute), "probability = \"20%\""));
     if (!server_.one_process) add_faults_on_nodes();
     if (server_.has_versions) add_backlog();
     add_mixture();
@@ -127,7 +127,7 @@ class ServerLadder {
 
   /// What a server keeps for a lost peer has a limit.
   void add_backlog() {
-    const Duration length = about_a_minute();
+    const Duration length = 2 * about_a_minute();
     Attempt& rung = add("backlog", "One node is cut off while clients write a thousand versions.", length,
                         fault(server_.one_process ? "deaf" : "alone", length));
     write_during(rung, subject_, kWritesOfBacklog, length);

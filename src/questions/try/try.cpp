@@ -114,7 +114,9 @@ class ProgramTrial {
         rung.deadline = deadline_for(calm);
       }
     }
-    climb_on(rungs, line);
+    const auto others = rungs.begin() + (subject_.from.empty() ? 0 : kRungsOfReleases);
+    climb_on({rungs.begin(), others}, line);
+    if (!trial_.blame) climb_on({others, rungs.end()}, line);  // else all would fail for the same reason
   }
 
   /// Servers never rest, so their work grows with time. Only a storm takes ten times as much as calm.
@@ -361,6 +363,8 @@ class ProgramTrial {
     Subject promising = subject_;
     promising.is_best_effort = false;
     loss.thresholds = find_thresholds(runner_, promising, loss.attempt, kToExamine / 2, listener_).lines;
+    constexpr std::string_view kVerb = "fails";
+    for (std::string& line : loss.thresholds) line.replace(line.find(kVerb), kVerb.size(), "loses versions");
     loss.attempt.clients.budget.reset();
   }
 
