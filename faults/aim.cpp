@@ -87,6 +87,14 @@ void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& proble
   const auto& server = scenario.programs.server;
   for (const scenario::Fault& fault : scenario.faults) {
     const Refusals refuse = {fault, problems};
+    if (scenario.programs.command.empty() && scenario.gossip.protocol == "memberlist") {
+      refuse.key("port", "needs servers: a model has no ports");
+      if (fault.protocol == "http")
+        refuse.key("protocol", "must be \"udp\" or \"tcp\": the model speaks no HTTP");
+      else
+        check_protocol(refuse);
+      continue;
+    }
     if (!server) {
       for (const std::string_view key : {"protocol", "port"})
         refuse.key(key, "needs servers: [nodes] with a \"port\"");

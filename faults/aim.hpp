@@ -15,7 +15,7 @@ class Aim {
  public:
   explicit Aim(const scenario::Fault& rule);
 
-  /// Only for batches of servers.
+  /// For batches of servers, and of a model if the aim is narrow. Its initiator counts as a client on TCP.
   bool takes(const Batch& batch) const;
 
   /// Whether the rule has `protocol` or `port`.

@@ -27,8 +27,10 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
 bool MessageRule::shared() const { return fault_->shared() || remembers(); }
 
 std::uint64_t MessageRule::judge(Batch& batch, std::uint64_t opening, Effects& effects) {
-  const bool is_of_servers = batch.traffic().unit != Traffic::Unit::message;
-  if (is_of_servers && !aim_.takes(batch)) return 0;
+  // The messages of a model have no ports. A fault hits them all, unless it names a protocol.
+  const Traffic& traffic = batch.traffic();
+  const bool is_of_servers = traffic.from_port != 0 || traffic.to_port != 0;
+  if ((is_of_servers || aim_.is_narrow()) && !aim_.takes(batch)) return 0;
   const std::uint64_t eligible = mark(batch, opening, effects);
   if (eligible == 0) return 0;
   effects.at(place_ + 1);

@@ -138,7 +138,7 @@ std::vector<Explained> explained_keys() {
       {"fault", "from", "a fault on messages hits only those of these senders", "*"},
       {"fault", "to", "a fault on messages hits only those to these receivers", "*"},
       {"fault", "protocol",
-       "a fault on the messages of servers hits only datagrams, packets of TCP, or HTTP/1",
+       "for servers and memberlist: a fault on messages hits only datagrams, packets of TCP, or HTTP/1",
        "all that it can hit"},
       {"fault", "port", "a fault on the messages of servers hits only those from or to this port",
        "any port"},

@@ -67,8 +67,10 @@ void Unchecked::add(const scenario::Scenario& scenario) {
   for (const scenario::Fault& fault : scenario.faults)
     if (fault.kind == "partition")
       because(!splits_cleanly(fault, scenario.cluster.nodes), "a partition that leaves some links open");
+    else if (fault.kind == "kill")
+      because(fault.has("restart_after"), "nodes that start again");
     else
-      because(fault.kind != "drop" && fault.kind != "kill", "faults of kind " + fault.kind);
+      because(fault.kind != "drop", "faults of kind " + fault.kind);
   because(scenario.cluster.nodes > kMostCheckedNodes, fmt::format("more than {} nodes", kMostCheckedNodes));
   because(has_slow_links(scenario.network), "latency above " + format_duration(kMostCheckedLatency));
   because(scenario.gossip.get<std::uint64_t>("size") > kMostCheckedSize,

@@ -76,6 +76,19 @@ TEST(Memberlist, AnExchangeSendsLostSegmentsAgain) {
   EXPECT_GT(measure::summarize(outcome).committed, 90U);
 }
 
+TEST(Memberlist, AFaultCanAimAtGossipOrAtExchanges) {
+  const auto without = [](const std::string& protocol) {
+    return like_serf(
+               5, "", one_writer(1, "1s", "10m"),
+               "[[fault]]\nname = 'loss'\nkind = 'drop'\nprobability = 1\nprotocol = '" + protocol + "'")
+        .versions[0]
+        .latency();
+  };
+  EXPECT_LT(without("tcp"), kSecond);
+  EXPECT_GT(without("udp"), 5 * kSecond);
+  EXPECT_NE(without("udp"), kNever);
+}
+
 TEST(Memberlist, GossipToDeadNodesEnds) {
   const auto refused = [](const std::string& interval) {
     return like_serf(10, "exchange = '0s'", one_writer(1, interval, "5s"),
