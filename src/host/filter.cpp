@@ -144,6 +144,7 @@ bool Filter::install() {
   dup3(theirs_.number(), kSocket, O_CLOEXEC);  // fails if both are the same descriptor
   close_range(kSocket + 1, ~0U, 0);            // files of other nodes, and of other runs
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  if (admits_debuggers_) prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY, 0, 0, 0);
   personality(ADDR_NO_RANDOMIZE);  // if this is refused, runs of some runtimes do not repeat exactly
   const sock_fprog program = {static_cast<unsigned short>(code_.size()),
                               const_cast<sock_filter*>(code_.data())};

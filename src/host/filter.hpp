@@ -24,6 +24,9 @@ class Filter {
   /// Throws NotVirtual if this machine has no virtual time.
   explicit Filter(Traps traps);
 
+  /// Many systems let only its ancestors attach to a process. Call this before `install` to let others, too.
+  void admit_debuggers() { admits_debuggers_ = true; }
+
   /// Call this in the new process, just before exec. It allocates nothing. Returns false if it fails.
   bool install();
 
@@ -38,6 +41,7 @@ class Filter {
   const std::vector<sock_filter>& code_;
   Descriptor ours_;  // of a pair of sockets, which carries the listener
   Descriptor theirs_;
+  bool admits_debuggers_ = false;
   int error_ = 0;  // the new process shares our memory, and sets these two
   bool holds_signals_ = true;
 };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cctype>
+#include <deque>
+#include <optional>
 #include <string_view>
 
 #include "base/text.hpp"
@@ -21,6 +23,23 @@ bool is_of_stack_trace(std::string_view line) {
 }
 
 }  // namespace
+
+/// Go and Rust write the cause first, and then may write more lines than anybody reads.
+std::vector<std::string> end_of(std::istream& log) {
+  constexpr std::size_t kMostLines = 20;
+  constexpr std::size_t kBefore = 3;  // a panic
+  constexpr std::size_t kMostBytes = 300;
+  std::deque<std::string> lines;
+  std::optional<std::size_t> left;  // to take after a panic
+  for (std::string line; std::getline(log, line);) {
+    if (is_panic(line)) left = kMostLines - kBefore;
+    if (trimmed(line).empty() || (left && *left == 0)) continue;
+    if (left) --*left;
+    lines.push_back(line.substr(0, kMostBytes));
+    if (lines.size() > kMostLines) lines.pop_front();
+  }
+  return {lines.begin(), lines.end()};
+}
 
 std::string last_words_in(std::istream& log) {
   constexpr std::size_t kMost = 200;

@@ -110,7 +110,8 @@ void Supervisor::notice_signals() {
   for (const auto& thread : machine_.threads) {
     if (thread->state == Thread::State::running || thread->state == Thread::State::vforked) continue;
     const Status status = await_sleep(*thread);
-    thread->has_signal = status.state == 'D' && (status.pending & ~status.blocked) != 0;
+    thread->has_signal =
+        status.state == 'D' && (status.pending & ~status.blocked & ~signal_bit(SIGSTOP)) != 0;
     if (!status.has_ended()) continue;
     const bool had_rest =
         thread->state == Thread::State::waiting && thread->wait.on_signal != nullptr && !thread->is_sysmon;

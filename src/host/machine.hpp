@@ -49,6 +49,7 @@ struct Machine {
 
   net::Stack* network = nullptr;  ///< see Setup
   bool is_client = false;
+  bool has_debugger = false;
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
   std::vector<std::unique_ptr<Process>> processes = {};

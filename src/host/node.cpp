@@ -113,6 +113,7 @@ void Node::launch(Tick now) {
     filter.emplace(has_network           ? Filter::Traps::network
                    : setup_.traps_writes ? Filter::Traps::output
                                          : Filter::Traps::nothing_more);
+  if (filter && setup_.has_debugger) filter->admit_debuggers();
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
   if (std::error_code error; shortcut && !std::filesystem::is_empty(setup_.folder, error)) shortcut.reset();
@@ -126,10 +127,10 @@ void Node::launch(Tick now) {
   files.set(STDIN_FILENO, std::make_shared<File>(File{File::Kind::input, std::move(their_input)}));
   files.set(STDOUT_FILENO, std::make_shared<File>(File{File::Kind::output, std::move(their_output)}));
   if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
-  supervisor_ =
-      std::make_unique<Supervisor>(Machine{standard_, filter->listener(), setup_.randomness->with(starts_++),
-                                           filter->holds_signals(), setup_.network, setup_.is_client},
-                                   process_, std::move(files), setup_.is_abandoned);
+  supervisor_ = std::make_unique<Supervisor>(
+      Machine{standard_, filter->listener(), setup_.randomness->with(starts_++), filter->holds_signals(),
+              setup_.network, setup_.is_client, setup_.has_debugger},
+      process_, std::move(files), setup_.is_abandoned);
   supervisor_->run(now);
 }
 
@@ -146,6 +147,10 @@ Tick Node::next() const {
 
 void Node::stop_after(std::function<bool(std::string_view)> stops) {
   if (supervisor_) supervisor_->machine().stops_after = std::move(stops);
+}
+
+void Node::serve_debugger() {
+  if (supervisor_) supervisor_->serve_debugger(0);
 }
 
 void Node::terminate() {

@@ -45,6 +45,10 @@ struct Setup {
   /// share a machine, like a server and its commands.
   net::Stack* network = nullptr;
   bool is_client = false;  ///< see net::Packet::is_of_client
+
+  /// In virtual time: any debugger of this user may attach to the program, and stop it for as long as it
+  /// likes.
+  bool has_debugger = false;
 };
 
 class Node {
@@ -96,6 +100,10 @@ class Node {
   void resume() const;
 
   bool runs() const { return process_ > 0; }
+  pid_t process() const { return process_; }
+
+  /// A debugger can attach only while the node runs, or while this is called again and again.
+  void serve_debugger();
 
   /// The processor time of the program and of its child processes that have ended.
   Duration work() const;

@@ -44,7 +44,8 @@ Status status_of(pid_t thread) {
           .name = value_in(text, "Name:"),
           .pending = number("SigPnd:", 16) | number("ShdPnd:", 16),
           .blocked = number("SigBlk:", 16),
-          .process = static_cast<pid_t>(number("Tgid:", 10))};
+          .process = static_cast<pid_t>(number("Tgid:", 10)),
+          .is_traced = number("TracerPid:", 10) != 0};
 }
 
 std::vector<pid_t> children_of(pid_t process) {

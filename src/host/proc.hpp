@@ -28,6 +28,7 @@ struct Status {
   std::uint64_t pending = 0;  ///< signals for the thread or its process
   std::uint64_t blocked = 0;
   pid_t process = 0;
+  bool is_traced = false;  ///< by a debugger
 
   bool has_ended() const { return state == 'X' || state == 'Z'; }
 };

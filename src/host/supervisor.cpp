@@ -64,6 +64,7 @@ bool Supervisor::has_news() const {
 }
 
 void Supervisor::work() {
+  await_debugger();
   while (!machine_.processes.empty() && !machine_.has_stopped) {
     if (is_running())
       hear_call();
@@ -100,12 +101,19 @@ bool Supervisor::is_running(const Thread* except) const {
 }
 
 void Supervisor::hear_call() {
+  if (!early_calls_.empty()) {
+    const seccomp_notif call = early_calls_.back();
+    early_calls_.pop_back();
+    return hear(call);
+  }
   watched_.assign(1, {machine_.listener.number(), POLLIN, 0});
   for (const auto& process : machine_.processes) watched_.push_back({process->handle(), POLLIN, 0});
   if (poll(watched_.data(), watched_.size(), kPatience) == 0) return bear_silence();
   if ((watched_[0].revents & POLLIN) == 0) return forget_ended();
   seccomp_notif call = {};
-  if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) hear(call);
+  if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 &&
+      !(machine_.has_debugger && takes_back(call)))
+    hear(call);
 }
 
 /// While several threads run, the order of their calls is chance. So no handler sees a call until all others
@@ -123,6 +131,7 @@ void Supervisor::hear(const seccomp_notif& call) {
   thread.state = Thread::State::unhandled;
   thread.has_signal = false;
   if (spinner_ == &thread) spinner_ = nullptr;
+  await_debugger();
   if (thread.process->may_be_new()) begin_program(thread);
   if (is_running(spinner_))
     overlapped_ = true;

@@ -56,6 +56,10 @@ class Supervisor {
   /// Whether input, a packet or a signal has come since the node rested.
   bool has_news() const;
 
+  /// Lets a debugger stop the node's threads. Returns whether it has stopped some; then waits at most so long
+  /// for them.
+  bool serve_debugger(int milliseconds);
+
   Machine& machine() { return machine_; }
   const Machine& machine() const { return machine_; }
 
@@ -103,6 +107,11 @@ class Supervisor {
   void mind_caller() const;
   Nanos computed() const;
 
+  // ---- A debugger stops threads (debugger.cpp).
+  void set_calls_aside();
+  bool takes_back(const seccomp_notif& call);
+  void await_debugger();
+
   static constexpr int kPatience = 10;  // milliseconds to wait for a call before we look why none comes
 
   Machine machine_;
@@ -119,6 +128,7 @@ class Supervisor {
   Nanos computed_in_calls_ = 0;               // processor time after the first 10,000 of them
   std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
   Silence silence_;
+  std::vector<seccomp_notif> early_calls_;  // that came while we waited for a debugger
   std::vector<pollfd> watched_;
   std::vector<Thread*> candidates_;
 };

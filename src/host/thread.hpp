@@ -74,6 +74,7 @@ struct Thread {
   std::uint64_t moved = 0;        ///< bytes that its call on a virtual socket has sent or received so far
   int polls = 0;                  ///< how often it had to wait because it polled, since its last real wait
   bool has_signal = false;        ///< a signal handler runs when its call ends
+  bool is_set_aside = false;      ///< see debugger.cpp
   bool is_sysmon = false;         ///< it is Go's monitor thread
   bool asks_for_sender = false;   ///< see calls/identity.cpp
 };

@@ -78,6 +78,9 @@ void Supervisor::bear_silence() {
   machine_.standard.drain();
   if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");
   if (machine_.standard.untaken().size() >= written + kFullPipe) return machine_.standard.widen();
+  const auto is_traced = [](const auto& thread) { return status_of(thread->id).is_traced; };
+  if (machine_.has_debugger && (serve_debugger(0) || std::ranges::any_of(machine_.threads, is_traced)))
+    return;
   if (++silence_.in_a_row == 1) silence_.computed = computed();
   const Nanos computing = computed() - silence_.computed;
   const Thread* asleep = nullptr;
