@@ -16,6 +16,8 @@
 
 namespace hearsay::measure {
 
+struct Journal;
+
 /// How a version ended.
 enum class End {
   committed,
@@ -180,6 +182,7 @@ struct Finding {
   Version version = 0;       ///< the version that a node lacks; 0: none
   NodeId node = kInitiator;  ///< the node that lacks it, or made the mistake; kInitiator: no single one
   Tick at = kNever;          ///< the moment that matters; kNever: there is none
+  std::vector<std::string> log = {};  ///< of a crash: the end of the node's log. Stores do not keep it
 };
 
 /// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
@@ -244,6 +247,7 @@ struct Programs {
   std::vector<Finding> mistaken = {};  ///< nodes about which others are still wrong in the end
   std::vector<Finding> cases = {};     ///< of each run: the longest detection and merge, and the first false
                                        ///< death. Their kinds are "detection", "merge" and "false_deaths"
+  std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
 
   bool fails() const { return !gone.empty() || !missing.empty() || !crashes.empty() || !mistaken.empty(); }
 };

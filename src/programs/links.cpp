@@ -5,19 +5,22 @@
 #include <string_view>
 
 #include "base/digest.hpp"
+#include "workload/maelstrom.hpp"
 
 namespace hearsay::programs {
 
 using workload::Message;
 
 Links::Links(const scenario::Scenario& scenario, Processes& processes, run::Network& network,
-             measure::Ledger& ledger, workload::Workload& workload, EventLog& events, Give give)
+             measure::Ledger& ledger, workload::Workload& workload, EventLog& events, Inspector& inspector,
+             Give give)
     : scenario_(scenario),
       processes_(processes),
       network_(network),
       ledger_(ledger),
       workload_(workload),
       events_(events),
+      inspector_(inspector),
       give_(std::move(give)),
       sent_(std::size_t{processes.count()} * processes.count()),
       inbox_(processes.faults()) {}
@@ -50,6 +53,7 @@ void Links::note_sent(const Batch& batch, Tick now) {
   for (std::size_t i = 0; i < batch.size(); ++i) {
     const Fate fate = batch.fate()[i];
     if (fate != kGoesOn) workload_.dropped(message, fate);
+    if (inspector_.is_on()) add_to_journal(batch, fate, now);
     events_.add_message({.at = now,
                          .kind = measure::Event::Kind::send,
                          .from = message.from,
@@ -62,6 +66,23 @@ void Links::note_sent(const Batch& batch, Tick now) {
                          .type = message.type},
                         message.told);
   }
+}
+
+void Links::add_to_journal(const Batch& batch, Fate fate, Tick now) {
+  const Message& message = messages_[batch.what()];
+  Inspector::Message entry = {
+      .from = workload::name_of(message.from),
+      .to = workload::name_of(message.to),
+      .sent = now,
+      .is_copy = batch.copy() != 0,
+      .type = message.type,
+      .body = workload::open_envelope(message.line, message.from, processes_.count()).body.dump()};
+  for (const Slot slot : message.told) entry.versions.push_back(Version{slot} + 1);
+  const std::uint64_t number = inspector_.add(std::move(entry));
+  if (fate == kGoesOn)
+    numbers_of_held_.emplace(std::pair(batch.what(), batch.copy()), number);
+  else
+    inspector_.ended(number, now, Inspector::Message::End::dropped, fate);
 }
 
 /// Queues each message that is neither dropped nor held.
@@ -79,6 +100,8 @@ void Links::leave(const Batch& batch, Tick now) {
                  .kind = run::Event::Kind::message,
                  .garbled = (marks & kGarbled) != 0,
                  .cut = (marks & kCut) != 0});
+    if (const auto held = numbers_of_held_.extract({batch.what(), batch.copy()}))
+      numbers_[departures_] = held.mapped();
   }
 }
 
@@ -110,6 +133,11 @@ void Links::take_in(const run::Event& event, Tick now, bool is_up) {
   ledger_.arrived({now, message.from, message.to, fails, event.garbled}, message.told);
   const auto end = fails ? measure::Event::Kind::fail : measure::Event::Kind::deliver;
   events_.add_message({.at = now, .kind = end, .from = message.from, .to = message.to}, message.told);
+  if (const auto number = numbers_.extract(event.number))
+    inspector_.ended(
+        number.mapped(), now,
+        fails || event.garbled ? Inspector::Message::End::failed : Inspector::Message::End::delivered,
+        event.cut || event.garbled ? fault_of(event) : kGoesOn);
   if (event.cut || event.garbled) {
     workload_.dropped(message, fault_of(event));
   } else if (fails) {

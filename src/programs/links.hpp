@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "measure/lag_meter.hpp"
 #include "measure/ledger.hpp"
 #include "programs/event_log.hpp"
+#include "programs/inspector.hpp"
 #include "programs/processes.hpp"
 #include "run/inbox.hpp"
 #include "run/network.hpp"
@@ -31,7 +33,8 @@ class Links {
 
   /// All arguments must outlive this object.
   Links(const scenario::Scenario& scenario, Processes& processes, run::Network& network,
-        measure::Ledger& ledger, workload::Workload& workload, EventLog& events, Give give);
+        measure::Ledger& ledger, workload::Workload& workload, EventLog& events, Inspector& inspector,
+        Give give);
 
   void send(workload::Message message, Tick now);
 
@@ -59,6 +62,7 @@ class Links {
  private:
   void address(Content place, Tick now);
   void note_sent(const Batch& batch, Tick now);
+  void add_to_journal(const Batch& batch, Fate fate, Tick now);
   void leave(const Batch& batch, Tick now);
   void leave_late(const Batch& held, Tick now);
   void take_in(const run::Event& event, Tick now, bool is_up);
@@ -70,6 +74,7 @@ class Links {
   measure::Ledger& ledger_;
   workload::Workload& workload_;
   EventLog& events_;
+  Inspector& inspector_;
   Give give_;
   std::vector<Round> sent_;  // how many, by link
   Tick last_arrival_ = 0;
@@ -77,6 +82,10 @@ class Links {
   run::Queue queue_;
   run::Inbox<run::Event> inbox_;
   std::uint32_t departures_ = 0;
+  // The numbers of messages in the journal: until they leave, by their place and copy; then by their
+  // departure.
+  std::multimap<std::pair<Content, std::uint32_t>, std::uint64_t> numbers_of_held_;
+  std::map<std::uint32_t, std::uint64_t> numbers_;
   Batch batch_;
   measure::LagMeter lag_;
 };

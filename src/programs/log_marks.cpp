@@ -16,6 +16,23 @@ void LogMarks::mark(NodeId node, Tick now, bool only_read) {
     marks.push_back({now, status.st_size, only_read});
 }
 
+void LogMarks::begin(Tick now) {
+  for (std::vector<Mark>& marks : marks_)
+    for (Mark& mark : marks) mark.at = std::min<Tick>(mark.at - now, -1);
+}
+
+void LogMarks::for_each_line(NodeId node, Tick end,
+                             const std::function<void(Tick, std::string)>& each) const {
+  std::ifstream file(processes_.log(node));
+  auto mark = marks_[node].begin();
+  std::int64_t place = 0;
+  for (std::string line; std::getline(file, line);) {
+    while (mark != marks_[node].end() && mark->size <= place) ++mark;
+    place += std::ssize(line) + 1;
+    each(mark == marks_[node].end() ? end : mark->at, line);
+  }
+}
+
 std::string LogMarks::line(NodeId node, Tick from, Tick to) const {
   const std::vector<Mark>& marks = marks_[node];
   const auto first = std::ranges::lower_bound(marks, from, {}, &Mark::at);

@@ -4,6 +4,7 @@
 // something went wrong: many programs log every message, and the end of such a log says nothing.
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,12 @@ class LogMarks {
   /// The last line that the node logged from `from` to `to`, unless it is indented as in a stack trace. Empty
   /// if there is none. What it logged about reads counts only if it logged nothing else.
   std::string line(NodeId node, Tick from, Tick to) const;
+
+  /// Calls `each` with every line of the node's log, and its time. What has no mark was logged at `end`.
+  void for_each_line(NodeId node, Tick end, const std::function<void(Tick, std::string)>& each) const;
+
+  /// Time 0 is now. So far, times counted from the start.
+  void begin(Tick now);
 
  private:
   struct Mark {

@@ -7,11 +7,13 @@
 #include <chrono>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
 #include <vector>
 
+#include "base/errors.hpp"
 #include "base/units.hpp"
 #include "programs/one_run.hpp"
 #include "programs/time_modes.hpp"
@@ -47,6 +49,14 @@ class Attempt final : private run::Observer, private measure::EventSink {
     second.start(true);
     if (notes && !second.outcome_.interrupted)
       found().repeats = how_it_repeats(transcript_, second.transcript_);
+  }
+
+  /// Runs it again in virtual time, until the user lets it go on.
+  void repeat_with_stop(run::Observer& observer, const scenario::Stop& stop) {
+    Attempt second(scenario_, observer, nullptr, open_until_);
+    second.scenario_.programs.logs.clear();
+    second.scenario_.programs.stop = stop;
+    second.start(true);
   }
 
   /// Tells the observer what happened.
@@ -112,6 +122,7 @@ class OneSeed {
  public:
   OneSeed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting)
       : scenario_(scenario),
+        stop_(std::exchange(scenario_.programs.stop, {})),
         observer_(observer),
         sink_(observer.events()),
         is_virtual_(setting.is_virtual),
@@ -119,6 +130,8 @@ class OneSeed {
                               std::thread::hardware_concurrency() > 1) {}
 
   measure::Outcome run() {
+    if (stop_ && !is_virtual_)
+      throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
     Attempt reported = workload::is_timed(workload::kind_named(scenario_.programs.workload), scenario_)
                            ? timed_and_quiet()
                            : quiet(scenario_, observer_, kNever);
@@ -126,6 +139,7 @@ class OneSeed {
     const bool is_first = reported.found().fails() && time_modes().is_first_failure(scenario_);
     const std::string logs = reported.has_logs() ? "" : scenario_.programs.logs;
     if (is_first || !logs.empty()) reported.repeat(observer_, logs, is_first);
+    if (stop_) reported.repeat_with_stop(observer_, *stop_);
     return reported.report(observer_);
   }
 
@@ -178,7 +192,8 @@ class OneSeed {
     return second;
   }
 
-  const scenario::Scenario& scenario_;
+  scenario::Scenario scenario_;
+  std::optional<scenario::Stop> stop_;  // only for the run that is reported
   run::Observer& observer_;
   measure::EventSink* sink_;
   bool is_virtual_;

@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 #include <utility>
 
+#include "host/last_words.hpp"
 #include "programs/time_modes.hpp"
 #include "scenario/placeholders.hpp"
 #include "workload/maelstrom.hpp"
@@ -34,7 +36,8 @@ Processes::Processes(const scenario::Programs& programs, NodeId count, const std
         .log = fmt::format("{}/{}.log", logs, workload::name_of(node)),
         .randomness = randomness ? std::optional(randomness->with(node)) : std::nullopt,
         .is_abandoned = is_abandoned,
-        .traps_writes = may_kill_busy || (randomness && randomness->block(node, 0, 0, 0)[0] % kOneIn == 0)};
+        .traps_writes = may_kill_busy || (randomness && randomness->block(node, 0, 0, 0)[0] % kOneIn == 0),
+        .has_debugger = programs.stop.has_value()};
     fs::create_directory(setup.folder, error);
     if (!programs.logs.empty()) fs::remove(setup.log, error);
     all_.push_back(
@@ -186,6 +189,13 @@ void Processes::finish(Duration within) {
     } catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
       for (const Node& node : all_) node.program->kill();
     }
+}
+
+std::vector<std::string> Processes::end_of_log(NodeId node) const {
+  constexpr std::streamoff kMostRead = 1 << 20;
+  std::ifstream file(log(node), std::ios::ate);
+  file.seekg(std::max<std::streamoff>(file.tellg() - kMostRead, 0));
+  return host::end_of(file);
 }
 
 std::string Processes::last_words(NodeId node, std::string_view whose) const {

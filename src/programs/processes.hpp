@@ -87,6 +87,9 @@ class Processes {
   /// Empty if there is no such line.
   std::string last_words(NodeId node, std::string_view whose = "its") const;
 
+  /// The last lines of the node's log, with its stack trace.
+  std::vector<std::string> end_of_log(NodeId node) const;
+
   /// How `run` says that a program hangs.
   static constexpr std::string_view kHangs = "computed for seconds without a pause";
 

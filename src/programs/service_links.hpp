@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -19,9 +20,14 @@ namespace hearsay::programs {
 
 class ServiceLinks {
  public:
-  /// `services` must outlive it.
-  ServiceLinks(const scenario::Scenario& scenario, workload::Services& services)
+  /// Hears each message when it leaves, and how long it will take.
+  using Left = std::function<void(const std::string& from, const std::string& to, const workload::Json& body,
+                                  Duration takes)>;
+
+  /// `services` must outlive it. `left` may be empty.
+  ServiceLinks(const scenario::Scenario& scenario, workload::Services& services, Left left)
       : services_(services),
+        left_(std::move(left)),
         latency_(scenario.network.latency.value_or(DurationModel{})),
         key_(scenario.seed, "latency of services") {}
 
@@ -68,10 +74,14 @@ class ServiceLinks {
     const std::uint32_t drawn = key_.block(static_cast<std::uint32_t>(++sent_), 0, 0, 0)[0];
     Tick& arrival = last_arrivals_[{call.node, call.is_answer}];
     arrival = std::max(arrival, now + latency_.of(drawn));
+    if (const std::string node = left_ ? workload::name_of(call.node) : ""; left_)
+      left_(call.is_answer ? call.service : node, call.is_answer ? node : call.service, call.body,
+            arrival - now);
     under_way_.emplace(arrival, std::move(call));
   }
 
   workload::Services& services_;
+  Left left_;
   RandomDuration latency_;
   Key key_;
   std::multimap<Tick, Call> under_way_;                    // by arrival, then in the order in which they left

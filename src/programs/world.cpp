@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -32,6 +33,13 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
           transcript == nullptr ? std::nullopt : std::optional(Key(scenario.seed, "programs")),
           [&observer] { return observer.interrupted(); },
           std::ranges::any_of(scenario.faults, faults::kills_busy)),
+      inspector_(scenario.programs,
+                 [this] {
+                   std::vector<host::Node*> programs(processes_.count());
+                   for (NodeId node = 0; node < processes_.count(); ++node)
+                     programs[node] = &processes_.host(node);
+                   return programs;
+                 }),
       busy_kills_(scenario.seed, processes_),
       services_(scenario.seed, scenario.cluster.nodes),
       workload_([&] {
@@ -40,14 +48,18 @@ ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, run::Observer& ob
       }()),
       clients_(workload::kind_named(scenario.programs.workload).words, scenario,
                [this](const std::string& client, NodeId node, const workload::Json& body) {
+                 add_to_journal(client, workload::name_of(node), body);
                  give(client, node, body);
                }),
-      links_(scenario, processes_, network_, ledger_, *workload_, events_,
+      links_(scenario, processes_, network_, ledger_, *workload_, events_, inspector_,
              [this](NodeId node, const std::string& line) {
                processes_.send(node, workload::with_id(line, next_id_++));
                workload_->stirred(node);
              }),
-      service_links_(scenario, services_),
+      service_links_(scenario, services_,
+                     inspector_.is_on()
+                         ? ServiceLinks::Left(std::bind_front(&ProgramWorld::add_to_journal, this))
+                         : nullptr),
       log_marks_(processes_),
       mistakes_(scenario.cluster.nodes),
       spoke_(scenario.cluster.nodes),
@@ -70,6 +82,8 @@ void ProgramWorld::start(NodeId node, Duration after) {
 void ProgramWorld::begin() {
   began_ = processes_.now();
   has_begun_ = true;
+  inspector_.begin(began_);
+  log_marks_.begin(began_);
   observer_.ready({});
   for (workload::Message& message : std::exchange(early_, {})) links_.send(std::move(message), now());
   events_.add_windows(network_.faults(), scenario::last_deadline(scenario_));
@@ -94,7 +108,7 @@ void ProgramWorld::flow(Tick until) {
 void ProgramWorld::wait(Tick until) {
   if (const std::optional<Duration> left = busy_kills_.next()) until = std::min(until, now() + *left);
   if (service_links_.next() != kNever) until = std::min(until, service_links_.next() - began_);
-  processes_.wait(std::max<Duration>(std::min(until, links_.next()) - now(), 0));
+  processes_.wait(std::max<Duration>(std::min({until, links_.next(), inspector_.next()}) - now(), 0));
 }
 
 void ProgramWorld::let_nodes_work() {
@@ -104,6 +118,7 @@ void ProgramWorld::let_nodes_work() {
                            give(service, node, body);
                            if (has_begun_) workload_->stirred(node);
                          });
+  inspector_.stop_if_due(now());
   processes_.run([this](NodeId node, std::string line) { hear(node, std::move(line)); },
                  [this](NodeId node, const std::string& how) { crashed(node, how); },
                  [this](NodeId node, std::size_t lines) { worked(node, lines); });
@@ -114,10 +129,23 @@ void ProgramWorld::give(const std::string& from, NodeId node, const workload::Js
   processes_.send(node, workload::line_of(from, workload::name_of(node), body, next_id_++));
 }
 
+void ProgramWorld::add_to_journal(const std::string& from, const std::string& to, const workload::Json& body,
+                                  Duration takes) {
+  if (!inspector_.is_on()) return;
+  const bool has_type = body.contains("type") && body["type"].is_string();
+  inspector_.add({.from = from,
+                  .to = to,
+                  .sent = now(),
+                  .ended = now() + takes,
+                  .end = Inspector::Message::End::delivered,
+                  .type = has_type ? body["type"].get<std::string>() : "",
+                  .body = body.dump()});
+}
+
 void ProgramWorld::worked(NodeId node, std::size_t lines) {
   ++found_.work;
   const bool only_read = std::exchange(reads_[node], 0) == lines && lines > 0;
-  log_marks_.mark(node, has_begun_ ? now() : -1, only_read);
+  log_marks_.mark(node, now(), only_read);
   if (lines == 0 && has_begun_) workload_->stirred(node);
 }
 
@@ -157,6 +185,7 @@ void ProgramWorld::hear(NodeId node, std::string line) {
 
 void ProgramWorld::hear_answer(NodeId node, const std::string& client, workload::Json body) {
   using Heard = workload::Clients::Heard;
+  add_to_journal(workload::name_of(node), client, body);
   const std::string quoted = is_up(node) ? "" : workload::shown(body.dump());
   const Heard heard = clients_.hear(node, client, std::move(body), *workload_);
   if (heard == Heard::refused) {
@@ -182,7 +211,8 @@ void ProgramWorld::crashed(NodeId node, const std::string& how) {
                            workload_->before_crash(node), log),
        .flaw = how == Processes::kHangs ? workload::kHang : workload::kCrash,
        .node = node,
-       .at = now()});
+       .at = now(),
+       .log = processes_.end_of_log(node)});
   note_down(node);
   workload_->went_down(node, Workload::Down::crashed);
 }
@@ -287,6 +317,11 @@ measure::Outcome ProgramWorld::finish(bool interrupted, bool judge) {
   found_.service_messages = service_links_.sent();
   found_.maelstrom = workload_->figures();
   found_.maelstrom.messages = counted_;
+  for (NodeId node = 0; inspector_.is_on() && node < processes_.count(); ++node)
+    log_marks_.for_each_line(node, end, [&](Tick at, std::string text) {
+      inspector_.add({at, node, std::move(text)});
+    });
+  found_.journal = inspector_.finish();
   if (!interrupted && !found_.cut_short) processes_.finish(scenario_.programs.stop_within);
   measure::Outcome outcome = outcome_of(scenario_, spread, {network_, ledger_, observer_, events_}, end,
                                         interrupted, std::move(found_));

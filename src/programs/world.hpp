@@ -15,6 +15,7 @@
 #include "measure/ledger.hpp"
 #include "programs/busy_kills.hpp"
 #include "programs/event_log.hpp"
+#include "programs/inspector.hpp"
 #include "programs/links.hpp"
 #include "programs/log_marks.hpp"
 #include "programs/processes.hpp"
@@ -92,6 +93,8 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   void hear_answer(NodeId node, const std::string& client, workload::Json body);
   void worked(NodeId node, std::size_t lines);
   void give(const std::string& from, NodeId node, const workload::Json& body);
+  void add_to_journal(const std::string& from, const std::string& to, const workload::Json& body,
+                      Duration takes = 0);
   void crashed(NodeId node, const std::string& how);
   void note_down(NodeId node);
 
@@ -121,6 +124,7 @@ class ProgramWorld final : private faults::NodeControl, private workload::Cluste
   run::Network network_;
   measure::Ledger ledger_;
   Processes processes_;
+  Inspector inspector_;
   BusyKills busy_kills_;
   workload::Services services_;
   std::unique_ptr<workload::Workload> workload_;

@@ -93,6 +93,12 @@ struct CommandGroup {
   std::string command;
 };
 
+/// Where a run of programs stops for a debugger.
+struct Stop {
+  Tick at = 0;
+  std::uint64_t message = 0;  ///< if not 0: when the message with this number ends, instead
+};
+
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct Programs {
   std::string command = {};                   ///< for a shell
@@ -107,6 +113,10 @@ struct Programs {
   std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
   Values values = {};                     ///< for placeholders
   std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
+
+  // Commands set these two for one run. No file does, and they change no result.
+  bool keeps_journal = false;
+  std::optional<Stop> stop = {};
 };
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].

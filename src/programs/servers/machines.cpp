@@ -55,6 +55,13 @@ std::vector<host::net::Stack*> Machines::stacks() const {
   return stacks;
 }
 
+std::vector<host::Node*> Machines::programs() const {
+  std::vector<host::Node*> programs;
+  programs.reserve(all_.size());
+  for (const Machine& machine : all_) programs.push_back(machine.program.get());
+  return programs;
+}
+
 scenario::Filling Machines::filling(NodeId node, Version version) const {
   return {scenario_.programs.values, &server_, nodes(), node, of(node).folder, version};
 }
@@ -76,7 +83,8 @@ host::Setup Machines::setup_of(NodeId node, std::string_view line, Version versi
           .is_abandoned = is_abandoned_,
           .traps_writes = false,
           .network = of(node).stack.get(),
-          .is_client = is_client};
+          .is_client = is_client,
+          .has_debugger = !is_client && scenario_.programs.stop.has_value()};
 }
 
 void Machines::start(NodeId node, Duration after) {

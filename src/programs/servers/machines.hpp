@@ -63,6 +63,9 @@ class Machines {
   /// Whether the server runs, or is about to start.
   bool runs(NodeId node) const { return of(node).program != nullptr; }
 
+  /// The server of each machine; null: it is down.
+  std::vector<host::Node*> programs() const;
+
   /// Whether it listens on the port of its node, by TCP or UDP.
   bool listens(NodeId node) const;
 

@@ -51,9 +51,15 @@ void ServerLog::write(Tick at, std::string_view line) {
   file_ << fmt::format("{:12.6f}  {}\n", static_cast<double>(at - began_) / kSecond, line);
 }
 
+std::string ServerLog::kept() const { return fmt::format("{}\n", fmt::join(last_, "\n")); }
+
+std::vector<std::string> ServerLog::end() const {
+  std::istringstream lines(kept());
+  return host::end_of(lines);
+}
+
 std::string ServerLog::last_words() const {
-  std::stringstream lines;
-  for (const std::string& line : last_) lines << line << '\n';
+  std::istringstream lines(kept());
   const std::string words = host::last_words_in(lines);
   return words.empty() ? "" : "; its log ends: " + workload::shown(words);
 }

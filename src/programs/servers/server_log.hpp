@@ -35,11 +35,16 @@ class ServerLog {
   /// The line that may say why the server ended, as the end of a sentence. Empty if there is none.
   std::string last_words() const;
 
+  /// The last lines, with the stack trace of a crash.
+  std::vector<std::string> end() const;
+
   /// The last lines, for an error: each on a new line, and indented.
   std::string tail() const;
 
  private:
   void write(Tick at, std::string_view line);
+
+  std::string kept() const;
 
   std::ofstream file_;
   std::size_t bytes_ = 0;

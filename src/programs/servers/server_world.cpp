@@ -24,6 +24,7 @@ ServerWorld::ServerWorld(const scenario::Scenario& scenario, run::Observer& obse
       network_(scenario, {}),
       ledger_(run::make_ledger(scenario)),
       machines_(scenario, [&observer] { return observer.interrupted(); }),
+      inspector_(scenario.programs, [this] { return machines_.programs(); }),
       calls_(machines_),
       start_(machines_, calls_, [this](NodeId node) { came_up(node); }),
       troubles_(machines_.nodes()),
@@ -38,6 +39,7 @@ Wires::Hooks ServerWorld::hooks() {
   Wires::Hooks hooks = {
       .is_up = [this](NodeId node) { return machines_.runs(node); },
       .lost = [this](NodeId from, NodeId to, std::size_t fault) { troubles_.lost(from, to, fault, now()); }};
+  hooks.inspector = &inspector_;
   hooks.arrived = [this](NodeId from, NodeId to) {
     if (members_) members_->beliefs().passed(from, to, now());
   };
@@ -61,6 +63,7 @@ void ServerWorld::start_all() {
 void ServerWorld::begin() {
   machines_.begin();
   wires_.begin(machines_.now());
+  inspector_.begin(machines_.now());
   observer_.ready({});
   events_.add_windows(network_.faults(), scenario::last_deadline(scenario_));
   if (!members_) return;
@@ -74,7 +77,7 @@ void ServerWorld::begin() {
 void ServerWorld::step(Tick until) {
   faults::Layer& faults = network_.faults();
   const bool has_begun = machines_.has_begun();
-  if (has_begun) until = std::min({until, faults.next_action(), next_cuts_});
+  if (has_begun) until = std::min({until, faults.next_action(), next_cuts_, inspector_.next()});
   machines_.wait(
       std::min({machines_.began() + until, wires_.next(), calls_.next(), start_.next(),
                 versions_ ? versions_->next() : kNever, members_ ? members_->lookout().next() : kNever}));
@@ -83,6 +86,7 @@ void ServerWorld::step(Tick until) {
     faults.act(faults.next_action(), *this, true);
   if (next_cuts_ <= now()) note_cuts();
   wires_.deliver(machines_.now());
+  inspector_.stop_if_due(now());
   found_.work += machines_.run([this](NodeId node, std::string_view line) { hear(node, line); },
                                [this](NodeId node, const std::string& how) { ended(node, how); });
   start_.act();
@@ -112,6 +116,8 @@ void ServerWorld::end_faults() {
 // ---- What nodes and clients do.
 
 void ServerWorld::hear(NodeId node, std::string_view line) {
+  if (inspector_.is_on() && (node == 0 || !machines_.server().one_process))
+    inspector_.add({now(), node, std::string(line)});
   start_.hear(node, line);
   if (versions_) versions_->lookout().hear(scenario::Ask::Form::log, node, line);
   if (members_) members_->lookout().hear(scenario::Ask::Form::log, node, line);
@@ -141,7 +147,8 @@ void ServerWorld::ended(NodeId node, const std::string& how) {
                              machines_.log(node).last_words()),
          .flaw = how == Processes::kHangs ? workload::kHang : workload::kCrash,
          .node = node,
-         .at = now()});
+         .at = now(),
+         .log = machines_.log(node).end()});
   note_down(node, workload::Troubles::Absence::Why::crashed);
 }
 
@@ -268,6 +275,7 @@ measure::Outcome ServerWorld::finish(bool interrupted, bool judge, Tick calm_sin
   if (judge) conclude(calm_since);
   if (const std::string text = outside(); !text.empty())
     found_.warnings.push_back({.text = text.substr(2), .flaw = workload::kOutside});
+  found_.journal = inspector_.finish();
   if (judge) stop_servers();
   measure::Outcome outcome = outcome_of(scenario_, spread, {network_, ledger_, observer_, events_}, end,
                                         interrupted, std::move(found_));

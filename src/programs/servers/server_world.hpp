@@ -10,6 +10,7 @@
 #include "faults/node_control.hpp"
 #include "measure/ledger.hpp"
 #include "programs/event_log.hpp"
+#include "programs/inspector.hpp"
 #include "programs/servers/calls.hpp"
 #include "programs/servers/machines.hpp"
 #include "programs/servers/members.hpp"
@@ -90,6 +91,7 @@ class ServerWorld final : private faults::NodeControl {
   run::Network network_;
   measure::Ledger ledger_;
   Machines machines_;
+  Inspector inspector_;
   Calls calls_;
   Start start_;
   std::optional<VersionClients> versions_;

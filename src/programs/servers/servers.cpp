@@ -223,6 +223,8 @@ class Unobserved final : public run::Observer {
 
 measure::Outcome run_unobserved(scenario::Scenario scenario, run::Observer& observer) {
   scenario.programs.logs.clear();
+  scenario.programs.keeps_journal = false;
+  scenario.programs.stop.reset();
   Unobserved unobserved(observer);
   return ServersRun(scenario, unobserved).run();
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <span>
+#include <string>
 
 namespace hearsay::programs {
 namespace {
@@ -46,6 +47,7 @@ Wires::Wires(const scenario::Scenario& scenario, std::vector<host::net::Stack*> 
       events_(events),
       hooks_(std::move(hooks)),
       streams_(stream_options(scenario, hooks_.payload != nullptr)),
+      journal_(hooks_.inspector),
       slow_(scenario.cluster.nodes),
       inbox_(slow_),
       sent_((std::size_t{scenario.cluster.nodes} + 1) * scenario.cluster.nodes * kSeriesOfLink) {}
@@ -103,12 +105,17 @@ void Wires::send(Packet packet, Tick now) {
   const Link link = between.value_or(Link{kInitiator, 0});
   const bool is_judged = between && now >= began_ && !packet.is_of_client;
   Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
+  if (journal_.is_on()) journal_.capture(packet, now);
   if (packet.protocol == host::net::Protocol::tcp) {
+    const std::string whole = journal_.is_on() ? packet.bytes : "";
     const Streams::Reading reading = streams_.read(
-        packet, [&] { return is_judged ? judge_request(traffic, link, now) : Streams::Verdict::goes_on; });
+        packet, [&] { return is_judged ? judge_request(packet, link, now) : Streams::Verdict::goes_on; });
     const NodeId server = link.back().to;
     for (const std::string& body : reading.bodies)
       if (is_judged && is_up(server)) hooks_.payload(server, body);
+    if (journal_.is_on() && (reading.is_cut || packet.vanished > 0))
+      journal_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
+                         {link.from, link.to, run_time(now)});
     if (reading.is_cut) return cut(packet, link, now);
     traffic.unit = reading.is_http ? Traffic::Unit::http_packet : Traffic::Unit::packet;
   }
@@ -120,6 +127,11 @@ void Wires::send(Packet packet, Tick now) {
   batch_.weigh(carried_[what].packet.bytes.size());
   const auto sent = [&](const Batch& batch) {
     note_sent(batch);
+    if (journal_.is_on()) {
+      const std::uint64_t number = journal_.add(carried_[what].packet, {link.from, link.to, run_time(now)},
+                                                batch.copy() != 0, batch.fate()[0]);
+      if (batch.fate()[0] == kGoesOn) numbers_.emplace(std::pair(what, batch.copy()), number);
+    }
     leave(batch, now);
   };
   network_.send(batch_, sent, [&](const Batch& held) { leave_late(held, now); });
@@ -140,18 +152,19 @@ void Wires::address(Content what, const Link& link, Series series, Tick now) {
 }
 
 /// A request that goes on is not counted, since its packets are.
-Streams::Verdict Wires::judge_request(Traffic traffic, const Link& link, Tick now) {
+Streams::Verdict Wires::judge_request(const Packet& packet, const Link& link, Tick now) {
   address(0, link, Series::requests, now);
-  traffic.unit = Traffic::Unit::request;
-  batch_.carry(traffic);
+  batch_.carry({Traffic::Unit::request, packet.from.port, packet.to.port});
   batch_.weigh(0);
   network_.judge_apart(batch_);
   if (batch_.fate()[0] != kGoesOn) {
     note_sent(batch_);
+    if (journal_.is_on()) journal_.takes(packet, batch_.fate()[0]);
     return (batch_.marks(0) & kCut) != 0 ? Streams::Verdict::is_cut : Streams::Verdict::vanishes;
   }
   if ((batch_.marks(0) & kUnanswered) == 0) return Streams::Verdict::goes_on;
   const Link back = link.back();
+  if (journal_.is_on()) journal_.takes(packet, static_cast<Fate>(network_.faults().last_to_hit() + 1));
   if (hooks_.lost) hooks_.lost(back.from, back.to, network_.faults().last_to_hit());
   return Streams::Verdict::is_unanswered;
 }
@@ -160,7 +173,12 @@ void Wires::send_unjudged(Packet packet, const Link& link, Tick now) {
   const Content what = carried_.keep({std::move(packet), link});
   address(what, link, Series::unjudged, now);
   network_.add_latency(batch_);
-  enqueue({.what = what, .is_counted = false, .is_garbled = false}, now + batch_.delay()[0]);
+  const std::uint64_t number =
+      journal_.is_on()
+          ? journal_.add(carried_[what].packet, {link.from, link.to, run_time(now)}, false, kGoesOn)
+          : 0;
+  enqueue({.what = what, .is_counted = false, .is_garbled = false, .number = number},
+          now + batch_.delay()[0]);
 }
 
 /// In place of the packet, both ends get RST.
@@ -194,7 +212,11 @@ void Wires::leave(const Batch& batch, Tick now) {
   if (batch.fate()[0] != kGoesOn) return;
   carried_.use(batch.what());
   if ((batch.marks(0) & kHeldBack) != 0) return;
-  enqueue({.what = batch.what(), .is_counted = true, .is_garbled = (batch.marks(0) & kGarbled) != 0},
+  const auto number = numbers_.extract({batch.what(), batch.copy()});
+  enqueue({.what = batch.what(),
+           .is_counted = true,
+           .is_garbled = (batch.marks(0) & kGarbled) != 0,
+           .number = number ? number.mapped() : 0},
           now + batch.delay()[0]);
 }
 
@@ -247,6 +269,7 @@ void Wires::take_in(const Arrival& arrival, Tick now) {
     machine.receive(garbled(packet, now));
   else
     machine.receive(packet);
+  if (arrival.number != 0) journal_.arrived(arrival.number, run_time(now), !is_up(link.to));
   if (arrival.is_counted) {
     const bool fails = !is_up(link.to);
     ledger_.arrived({now - began_, link.from, link.to, fails, false}, {});

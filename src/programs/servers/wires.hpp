@@ -21,6 +21,7 @@
 #include "host/net/stack.hpp"
 #include "measure/ledger.hpp"
 #include "programs/event_log.hpp"
+#include "programs/servers/packet_journal.hpp"
 #include "programs/servers/streams.hpp"
 #include "run/inbox.hpp"
 #include "run/network.hpp"
@@ -44,6 +45,9 @@ class Wires {
     /// A datagram, or the body of a whole HTTP request, has reached the machine of a node that is up. Of a
     /// body, this gets at most Streams::kMostBody bytes.
     std::function<void(NodeId to, std::string_view bytes)> payload = {};
+
+    /// Gets all packets, if it keeps a journal.
+    Inspector* inspector = nullptr;
   };
 
   /// `machines` has one stack for each node. With `one_process` it has one in all, which loops out. They and
@@ -93,6 +97,7 @@ class Wires {
     Content what;
     bool is_counted;
     bool is_garbled;
+    std::uint64_t number = 0;  // in the journal
   };
 
   /// Each has its own numbers on a link, so that the draws of one do not depend on the others.
@@ -100,7 +105,7 @@ class Wires {
 
   std::optional<Link> link_of(const Packet& packet) const;
   void send(Packet packet, Tick now);
-  Streams::Verdict judge_request(Traffic traffic, const Link& link, Tick now);
+  Streams::Verdict judge_request(const Packet& packet, const Link& link, Tick now);
   void address(Content what, const Link& link, Series series, Tick now);
   void send_unjudged(Packet packet, const Link& link, Tick now);
   void cut(const Packet& packet, const Link& link, Tick now);
@@ -110,6 +115,7 @@ class Wires {
   void enqueue(const Arrival& arrival, Tick at);
   void take_in(const Arrival& arrival, Tick now);
   Packet garbled(Packet packet, Tick now) const;
+  Tick run_time(Tick now) const { return began_ == kNever ? now : now - began_; }
   bool is_up(NodeId node) const { return !hooks_.is_up || hooks_.is_up(node); }
 
   const scenario::Scenario& scenario_;
@@ -120,6 +126,9 @@ class Wires {
   Hooks hooks_;
   Tick began_ = kNever;
   Streams streams_;
+  PacketJournal journal_;
+  std::multimap<std::pair<Content, std::uint32_t>, std::uint64_t>
+      numbers_;  // there, by place and copy, until they leave
   Kept<Carried> carried_;
   std::multimap<Tick, Arrival> under_way_;  // those of one instant in the order in which they left
   std::map<Way, Tick> last_arrival_;        // of the packets of TCP that are under way

@@ -1,0 +1,47 @@
+#pragma once
+
+// All that the programs of one run said and logged. Times are those of the run; before time 0, nodes start.
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/batch.hpp"
+#include "base/ids.hpp"
+#include "base/time.hpp"
+
+namespace hearsay::measure {
+
+struct Journal {
+  /// A message of Maelstrom's protocol, a datagram, an HTTP request or response, or another packet of TCP
+  /// that has bytes, opens a connection or resets it.
+  struct Message {
+    std::string from;  ///< "n0", the client "c5", or a service such as "lin-kv"
+    std::string to;
+    Tick sent = 0;
+    Tick ended = kNever;
+    enum class End { under_way, delivered, dropped, failed } end = End::under_way;
+    Fate fault = kGoesOn;                ///< that dropped, cut or garbled it
+    bool is_copy = false;                ///< a fault made it
+    std::string type = {};               ///< "gossip", "UDP 7946", "PUT /gossip"
+    std::string body = {};               ///< JSON, or for servers any bytes
+    std::vector<Version> versions = {};  ///< that it seems to tell; only a hint
+  };
+
+  struct Line {
+    Tick at;
+    NodeId node;
+    std::string text;
+  };
+
+  /// Messages, lines and packets each stop when they need more memory than this.
+  static constexpr std::size_t kMostBytes = std::size_t{128} << 20;
+
+  std::vector<Message> messages = {};  ///< in the order in which they left; their numbers count from 1
+  std::vector<Line> lines = {};        ///< in order of time
+  std::string pcap = {};               ///< of servers: all packets between machines, as a file
+  bool is_whole = true;
+};
+
+}  // namespace hearsay::measure

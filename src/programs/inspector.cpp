@@ -1,0 +1,101 @@
+#include "programs/inspector.hpp"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <utility>
+
+#include "workload/shown.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+/// Waits briefly for a letter of standard input. Returns whether its line, or the input, has ended.
+bool user_goes_on() {
+  constexpr int kMilliseconds = 10;
+  pollfd input = {STDIN_FILENO, POLLIN, 0};
+  char letter = 0;
+  return poll(&input, 1, kMilliseconds) > 0 && (read(STDIN_FILENO, &letter, 1) <= 0 || letter == '\n');
+}
+
+}  // namespace
+
+Inspector::Inspector(const scenario::Programs& wanted, std::function<std::vector<host::Node*>()> programs)
+    : programs_(std::move(programs)),
+      stop_(wanted.stop),
+      journal_(wanted.keeps_journal || stop_ ? std::make_shared<measure::Journal>() : nullptr) {}
+
+void Inspector::begin(Tick now) {
+  has_begun_ = true;
+  if (!is_on()) return;
+  for (Message& message : journal_->messages) {
+    message.sent -= now;
+    if (message.ended != kNever) message.ended -= now;
+  }
+  for (measure::Journal::Line& line : journal_->lines) line.at -= now;
+}
+
+bool Inspector::has_room(std::size_t& used, std::size_t more) {
+  if (!is_on()) return false;
+  used += more;
+  journal_->is_whole &= used <= measure::Journal::kMostBytes;
+  return used <= measure::Journal::kMostBytes;
+}
+
+std::uint64_t Inspector::add(Message message) {
+  if (!has_room(bytes_of_messages_,
+                sizeof message + message.body.size() + sizeof(Version) * message.versions.size()))
+    return 0;
+  journal_->messages.push_back(std::move(message));
+  return journal_->messages.size();
+}
+
+void Inspector::ended(std::uint64_t number, Tick now, Message::End end, Fate fault) {
+  if (number == 0) return;
+  Message& message = journal_->messages[number - 1];
+  message.ended = now;
+  message.end = end;
+  message.fault = fault;
+}
+
+void Inspector::add(measure::Journal::Line line) {
+  if (has_room(bytes_of_lines_, sizeof line + line.text.size())) journal_->lines.push_back(std::move(line));
+}
+
+void Inspector::add_to_pcap(const std::string& bytes) {
+  if (std::size_t used = is_on() ? journal_->pcap.size() : 0; has_room(used, bytes.size()))
+    journal_->pcap += bytes;
+}
+
+void Inspector::stop_if_due(Tick now) {
+  if (!stop_) return;
+  const std::vector<Message>& messages = journal_->messages;
+  const std::uint64_t number = stop_->message;
+  if (number == 0 ? now < next() : number > messages.size() || messages[number - 1].ended > now) return;
+  stop_.reset();
+  std::string text = has_begun_ ? "stopped at " + workload::shown_time(now) : "stopped while nodes start";
+  if (number != 0)
+    text += fmt::format(", at message {} from {} to {}", number, messages[number - 1].from,
+                        messages[number - 1].to);
+  text += ". In another terminal, attach a debugger, set breakpoints, and continue there:\n";
+  const std::vector<host::Node*> programs = programs_();
+  for (std::size_t node = 0; node < programs.size(); ++node)
+    if (programs[node] != nullptr && programs[node]->runs())
+      text += fmt::format("  n{}  gdb -p {}\n", node, programs[node]->process());
+  fmt::print(stderr, "{}Then press Enter here to go on.\n", text);
+  while (!user_goes_on())
+    for (host::Node* program : programs)
+      if (program != nullptr) program->serve_debugger();
+}
+
+std::shared_ptr<const measure::Journal> Inspector::finish() {
+  if (stop_)
+    fmt::print(stderr, "the run ended before --stop-at; it had {} messages\n", journal_->messages.size());
+  if (is_on()) std::ranges::stable_sort(journal_->lines, {}, &measure::Journal::Line::at);
+  return std::move(journal_);
+}
+
+}  // namespace hearsay::programs

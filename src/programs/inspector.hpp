@@ -1,0 +1,63 @@
+#pragma once
+
+// Lets the user look into a run, if the scenario asks for that: keeps its journal, and stops it for a
+// debugger.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/batch.hpp"
+#include "base/time.hpp"
+#include "host/node.hpp"
+#include "measure/journal.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::programs {
+
+class Inspector {
+ public:
+  using Message = measure::Journal::Message;
+
+  /// `programs` returns the program of each node; null: the node is down.
+  Inspector(const scenario::Programs& wanted, std::function<std::vector<host::Node*>()> programs);
+
+  /// If not, no other function does anything, and callers need not prepare arguments.
+  bool is_on() const { return journal_ != nullptr; }
+
+  /// Time 0 is now. So far, times counted from the start.
+  void begin(Tick now);
+
+  /// Returns the number of the message; 0 if it is not kept. Call `ended` later, unless it has its end.
+  std::uint64_t add(Message message);
+  void ended(std::uint64_t number, Tick now, Message::End end, Fate fault = kGoesOn);
+
+  void add(measure::Journal::Line line);
+  void add_to_pcap(const std::string& bytes);
+
+  /// Call this before nodes work. If the stop has come, says how to attach a debugger, and waits for the
+  /// user. Throws host::Abandoned if the user interrupts.
+  void stop_if_due(Tick now);
+
+  /// The time of the stop; kNever: it has none, or is over.
+  Tick next() const { return has_begun_ && stop_ && stop_->message == 0 ? stop_->at : kNever; }
+
+  /// Null unless the scenario asks for it.
+  std::shared_ptr<const measure::Journal> finish();
+
+ private:
+  bool has_room(std::size_t& used, std::size_t more);
+
+  std::function<std::vector<host::Node*>()> programs_;
+  std::optional<scenario::Stop> stop_;
+  bool has_begun_ = false;
+  std::shared_ptr<measure::Journal> journal_;
+  std::size_t bytes_of_messages_ = 0;
+  std::size_t bytes_of_lines_ = 0;
+};
+
+}  // namespace hearsay::programs
