@@ -2,7 +2,7 @@ name: Hearsay
 description: Does gossip still reach every node, as fast and as cheaply as before?
 inputs:
   arguments:
-    description: The arguments of hearsay, as in a shell. They begin with check, run or compare
+    description: The arguments of hearsay, as in a shell. They begin with check, run, compare, try or test
     required: true
   inconclusive:
     description: Whether an inconclusive result makes the job "fail" or "pass"
@@ -37,9 +37,10 @@ runs:
       run: |
         eval "arguments=($ARGUMENTS)" || exit 64
         code=0
+        # The options go first, since `try` gives all words after a program to that program.
         rm --force hearsay.xml hearsay.json # of an earlier step
-        "$GITHUB_ACTION_PATH/tools/ci" .hearsay "${arguments[@]}" --junit hearsay.xml --json hearsay.json \
-          --markdown "$GITHUB_STEP_SUMMARY" || code=$?
+        "$GITHUB_ACTION_PATH/tools/ci" .hearsay "${arguments[0]}" --junit hearsay.xml --json hearsay.json \
+          --markdown "$GITHUB_STEP_SUMMARY" "${arguments[@]:1}" || code=$?
         [[ $code == 2 && $INCONCLUSIVE == pass ]] || exit $code
     - if: always()
       continue-on-error: true # only the verdict fails the job
@@ -49,4 +50,5 @@ runs:
         path: |
           hearsay.xml
           hearsay.json
+          hearsay-failure
         if-no-files-found: ignore

@@ -18,10 +18,10 @@ hearsay:
     - git -C "$source" checkout --quiet FETCH_HEAD
     - eval "arguments=($HEARSAY_ARGUMENTS)" || exit 64
     # Without "exit", the runner may report any code as 1. Inconclusive becomes 75, because make and others fail with 2.
-    - bash "$source/tools/ci" .hearsay "${arguments[@]}" --junit hearsay.xml --json hearsay.json || exit $(($?==2?75:$?))
+    - bash "$source/tools/ci" .hearsay "${arguments[0]}" --junit hearsay.xml --json hearsay.json "${arguments[@]:1}" || exit $(($?==2?75:$?))
   artifacts:
     when: always
-    paths: [hearsay.xml, hearsay.json]
+    paths: [hearsay.xml, hearsay.json, hearsay-failure]
     reports:
       junit: hearsay.xml
   allow_failure:

@@ -37,7 +37,9 @@ runner::Run recording(runner::Run run, std::uint64_t seed, Recorded& recorded) {
       [run = std::move(run), seed, &recorded](const scenario::Scenario& scenario, run::Observer& observer) {
         if (scenario.seed != seed) return run(scenario, observer);
         recorded.recorder = std::make_unique<page::Recorder>(observer, scenario.cluster.nodes);
-        recorded.outcome = run(scenario, *recorded.recorder);
+        scenario::Scenario with_journal = scenario;
+        with_journal.programs.keeps_journal = true;
+        recorded.outcome = run(with_journal, *recorded.recorder);
         return *recorded.outcome;
       };
 }

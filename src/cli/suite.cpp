@@ -11,6 +11,7 @@
 #include "base/units.hpp"
 #include "cli/annotate.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/kept_run.hpp"
 #include "cli/print.hpp"
 #include "cli/recorded.hpp"
 #include "cli/spreading.hpp"
@@ -24,6 +25,7 @@
 #include "runner/runner.hpp"
 #include "runner/tracing.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/written.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -53,6 +55,13 @@ bool may_be_luck(const report::Result& result) {
   return result.judgement.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
          runner::world_named(result.scenario.world).deterministic &&
          verdict::count_rates(result.scenario) < result.scenario.expectations.size();
+}
+
+runner::Run stopping(runner::Run run, const scenario::Stop& stop) {
+  return [run = std::move(run), stop](scenario::Scenario scenario, run::Observer& observer) {
+    scenario.programs.stop = stop;
+    return run(scenario, observer);
+  };
 }
 
 class Suite {
@@ -103,8 +112,19 @@ class Suite {
       all_.results.push_back(
           {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
       conclude(all_.results.back());
+      if (!options_.keep.empty() && recorded_.outcome && !recorded_.outcome->interrupted)
+        keep(all_.results.back());
     }
     if (merged.thrown) std::rethrow_exception(merged.thrown);
+  }
+
+  void keep(const report::Result& result) const {
+    const std::string toml = scenario::to_toml(*result.scenario.written);
+    OwnFolder folder(options_.keep);
+    folder.write("scenario.toml", toml);
+    keep_run(folder, result, recorded_);
+    options_.outputs.say_line(
+        fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", options_.keep));
   }
 
   /// Empty if the run threw.
@@ -117,7 +137,8 @@ class Suite {
     const std::uint32_t asked = options_.repeat.value_or(1);
     runner::Run run = options_.page ? runner::noting_facts(run_on_a_page, scenario, asked) : world;
     if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
-    if (options_.wants_page()) run = recording(run, scenario.seed, recorded_);
+    if (options_.stop) run = stopping(run, *options_.stop);
+    if (options_.wants_page() || !options_.keep.empty()) run = recording(run, scenario.seed, recorded_);
     if (options_.outputs.has_trace()) {
       trace_ = options_.outputs.open_trace();
       const auto first_seed = asked > 1 || options_.until_sure ? std::optional(scenario.seed) : std::nullopt;

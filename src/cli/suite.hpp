@@ -29,6 +29,8 @@ struct RunOptions {
   bool page = false;
   std::optional<Duration> timeout;
   Outputs outputs;
+  std::string keep;  ///< a folder; empty: none
+  std::optional<scenario::Stop> stop;
 
   /// In `outputs`, the page comes after all of report::formats().
   bool wants_page() const { return outputs.wants(report::formats().size()); }

@@ -98,7 +98,8 @@ std::vector<std::string> failing(const verdict::Judgement& judgement) {
   std::vector<std::string> all;
   for (const verdict::Judged& judged : judgement.expectations)
     if (judged.verdict == Verdict::fail)
-      all.push_back(judged.that + " does not hold in every run: " + judged.why);
+      all.push_back("warning: the baseline fails its own expectation: " + judged.that +
+                    " does not hold in every run: " + judged.why);
   return all;
 }
 

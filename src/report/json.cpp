@@ -149,22 +149,9 @@ Json served_object(const std::optional<measure::Served>& served) {
 Json findings(const std::vector<measure::Finding>& all) {
   Json texts = Json::array();
   for (const measure::Finding& finding : all)
-    texts.push_back({{"run", finding.run}, {"kind", finding.flaw.kind}, {"text", finding.text}});
+    texts.push_back(
+        {{"run", finding.run}, {"kind", finding.flaw.kind}, {"text", finding.text}, {"log", finding.log}});
   return texts;
-}
-
-Json maelstrom_object(const measure::MaelstromFigures& figures) {
-  const Json latencies = {{"p50", milliseconds(figures.median)},
-                          {"p95", milliseconds(figures.p95)},
-                          {"p99", milliseconds(figures.p99)},
-                          {"max", milliseconds(figures.max)}};
-  return {{"operations", figures.operations},
-          {"answered", figures.answered},
-          {"messages", figures.messages},
-          {"stable", figures.stable},
-          {"stale", figures.stale},
-          {"lost", figures.lost},
-          {"stable_latency_ms", figures.stable == 0 ? Json() : latencies}};
 }
 
 /// A wait that never ended has no time.
@@ -237,6 +224,20 @@ Json lost_version_objects(const Outcome& outcome) {
 }
 
 }  // namespace
+
+Json maelstrom_object(const measure::MaelstromFigures& figures) {
+  const Json latencies = {{"p50", milliseconds(figures.median)},
+                          {"p95", milliseconds(figures.p95)},
+                          {"p99", milliseconds(figures.p99)},
+                          {"max", milliseconds(figures.max)}};
+  return {{"operations", figures.operations},
+          {"answered", figures.answered},
+          {"messages", figures.messages},
+          {"stable", figures.stable},
+          {"stale", figures.stale},
+          {"lost", figures.lost},
+          {"stable_latency_ms", figures.stable == 0 ? Json() : latencies}};
+}
 
 Json result_object(const Result& result) {
   const Outcome& outcome = result.outcome;

@@ -17,10 +17,12 @@ std::string markdown_text(std::string_view text) {
 }
 
 // The fence must be longer than any in the text.
-std::string markdown_code(std::string_view text) {
+std::string markdown_code(std::string_view text) { return markdown_block(printable(text) + '\n'); }
+
+std::string markdown_block(std::string_view lines) {
   std::string fence = "```";
-  while (text.find(fence) != std::string_view::npos) fence += '`';
-  return fmt::format("\n{}\n{}\n{}\n", fence, printable(text), fence);
+  while (lines.find(fence) != std::string_view::npos) fence += '`';
+  return fmt::format("\n{}\n{}{}\n", fence, lines, fence);
 }
 
 std::string markdown_line(const std::vector<std::string>& cells) {

@@ -16,6 +16,9 @@ std::string markdown_text(std::string_view text);
 /// `text` as a block of code of one line, after an empty line.
 std::string markdown_code(std::string_view text);
 
+/// The same for whole lines, which must be printable.
+std::string markdown_block(std::string_view lines);
+
 /// A line of a table; the cells are escaped.
 std::string markdown_line(const std::vector<std::string>& cells);
 

@@ -9,6 +9,8 @@ namespace hearsay::report {
 /// The JSON object of one result, as documented for users.
 nlohmann::ordered_json result_object(const Result& result);
 
+nlohmann::ordered_json maelstrom_object(const measure::MaelstromFigures& figures);
+
 /// The JSON as indented text. File names may have invalid UTF-8, which is replaced: that is better than no
 /// result.
 std::string json_text(const nlohmann::ordered_json& json);

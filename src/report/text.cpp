@@ -265,6 +265,11 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
   return fmt::format("\n  {}\n", wrapped(printable(outcome.programs->repeats), 2, style.width));
 }
 
+std::string first_crash(const Outcome& outcome) {
+  return outcome.programs && !outcome.programs->crashes.empty() ? end_of_log(outcome.programs->crashes[0])
+                                                                : "";
+}
+
 /// The first warning of each kind.
 std::string warnings(const Outcome& outcome, const TextStyle& style) {
   if (!outcome.programs) return "";
@@ -302,11 +307,17 @@ std::string reasons(const verdict::Judgement& judgement, const TextStyle& style)
 
 }  // namespace
 
+std::string end_of_log(const measure::Finding& crash) {
+  std::string text = crash.log.empty() ? "" : fmt::format("\nthe log of node {} ends:\n", crash.node);
+  for (const std::string& line : crash.log) text += "  | " + printable(line, "\t") + '\n';
+  return text;
+}
+
 std::string to_text(const Result& result, const TextStyle& style) {
   const verdict::Verdict verdict = result.judgement.verdict;
   const bool expects_nothing = verdict == verdict::Verdict::pass && result.judgement.expectations.empty();
   return heading(result, style) + figures(result, style) + faults(result, style) +
-         lost(result.outcome, style) + expectations(result.judgement, style) +
+         lost(result.outcome, style) + expectations(result.judgement, style) + first_crash(result.outcome) +
          warnings(result.outcome, style) + outside_of_checks(result.scenario, style) +
          repeats(result.outcome, style) + reasons(result.judgement, style) +
          fmt::format("\n  verdict: {}{}\n", coloured(verdict, verdict::to_string(verdict), style),

@@ -2,12 +2,18 @@
 
 #include <fmt/format.h>
 
+#include <charconv>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/kept_run.hpp"
 #include "cli/recorded.hpp"
 #include "cli/suite.hpp"
 #include "cli/variants.hpp"
@@ -25,6 +31,14 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
     throw InputError(fmt::format("--trace works with one scenario, not with {}", scenarios.size()));
   if (options.wants_page() && scenarios.size() > 1)
     throw InputError(fmt::format("--html works with one scenario, not with {}", scenarios.size()));
+  if (const char* option = options.stop ? "--stop-at" : "--keep"; options.stop || !options.keep.empty()) {
+    if (scenarios.size() > 1 || options.repeat.value_or(1) > 1 || options.until_sure)
+      throw InputError(fmt::format("{} works with one run of one scenario; --seed chooses the run", option));
+    if (scenarios.at(0).programs.command.empty())
+      throw InputError(fmt::format(
+          "{}: {} is for programs, and this scenario has no [nodes]; --trace and --html show a model's run",
+          scenarios[0].file, option));
+  }
   std::vector<std::string> files;
   for (const scenario::Scenario& scenario : scenarios) {
     if (options.check_determinism && !runner::world_named(scenario.world).deterministic)
@@ -40,6 +54,16 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
     files.insert(files.end(), scenario.files.begin(), scenario.files.end());
   }
   options.outputs.check(files);
+}
+
+scenario::Stop stop_of(const std::string& text) {
+  std::uint64_t message = 0;
+  const char* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, message).ptr == end && message > 0) return {.message = message};
+  if (const std::optional<Duration> at = parse_duration(text)) return {.at = *at};
+  throw InputError(
+      "--stop-at takes a time, such as 1.5s, or the number of a message in messages.jsonl; not " +
+      quote(text));
 }
 
 int run(const RunOptions& options) {
@@ -83,6 +107,13 @@ void add_run(CLI::App& app, int& exit_code) {
     options->outputs.add_to(command, format.name, format.summary);
   options->outputs.add_to(command, "html", kPageSummary);
   options->outputs.add_trace_to(command);
+  add_keep(command, options->keep,
+           "Keep the logs, messages and page of a program's run, and the packets of servers");
+  command
+      .add_option_function<std::string>(
+          "--stop-at", [options](const std::string& text) { options->stop = stop_of(text); },
+          "Stop a program's run at this time, or before the message with this number, to attach a debugger")
+      ->type_name("TIME|N");
   add_old_options(command, options->old);
   command.callback([options, &exit_code] { exit_code = run(*options); });
 }

@@ -19,11 +19,13 @@
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/kept_run.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 #include "programs/probe.hpp"
 #include "questions/maelstrom.hpp"
+#include "questions/shrink.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
@@ -48,6 +50,7 @@ struct TestOptions {
   bool log_stderr = false;
   bool log_net = false;
   bool print_scenario = false;
+  TrialOutputs outputs;
 };
 
 std::vector<std::string_view> names_of_workloads() {
@@ -85,8 +88,9 @@ questions::MaelstromTest test_of(const TestOptions& options) {
   check_workload(test.workload);
   if (options.log_net)
     throw InputError(
-        "Hearsay does not log messages, but traces them: add --print-scenario > test.toml, and then run: " +
-        program_name() + " run test.toml --trace -");
+        "a failure leaves its messages in a folder. For those of any run, add --print-scenario > test.toml, "
+        "and then run: " +
+        program_name() + " run test.toml --keep FOLDER");
   std::vector<std::string> words = options.arguments;
   words.insert(words.begin(), options.bin);
   std::error_code error;
@@ -136,86 +140,132 @@ std::string table_of(const questions::MaelstromTest& test, const measure::Maelst
   return table.text("  ", columns_of(1));
 }
 
-void print_marked(std::string_view sign, const std::string& text) {
-  print(fmt::format("  {}  {}\n", sign, report::wrapped(text, 5, columns_of(1))));
-}
+/// The seeds of one command.
+class Tests {
+ public:
+  Tests(const TestOptions& options, const questions::MaelstromTest& test)
+      : options_(options), outputs_(options.outputs), test_(test), tried_{"test", test.command, test.seed} {}
 
-/// Prints the result of one test, and returns its exit code.
-int conclude_test(const questions::MaelstromTest& test, const measure::Outcome& outcome) {
-  const measure::Programs& found = *outcome.programs;
-  if (found.cut_short && !found.fails()) {
-    print(
-        report::wrapped(
-            fmt::format("unknown: the nodes work more than Hearsay can follow, and had sent {} messages when "
-                        "it gave up. Do they answer answers? To go on, add --print-scenario, raise the "
-                        "budget in that scenario, and run it.",
-                        outcome.messages.sent + found.service_messages),
-            2, columns_of(1)) +
-        '\n');
-    return kInconclusive;
+  int run() {
+    for (; tried_.runs < options_.count && tried_.verdict == Verdict::pass; ++tried_.runs) {
+      test_.seed = tried_.seed + tried_.runs;
+      if (tried_.runs > 0) outputs_.say("\n");
+      if (!run_seed()) return kInterrupted;
+    }
+    if (tried_.verdict == Verdict::fail) examine();
+    const std::string nodes =
+        test_.nodes == questions::MaelstromTest().nodes ? "" : fmt::format(" --nodes {}", test_.nodes);
+    if (tried_.verdict != Verdict::inconclusive && !runner::interrupted())
+      outputs_.say(
+          fmt::format("\n{}: {} try --workload {}{} {}\n",
+                      tried_.verdict == Verdict::pass ? "for harder faults" : "for how much it takes to fail",
+                      program_name(), test_.workload, nodes, test_.command));
+    return outputs_.conclude(tried_);
   }
-  print(table_of(test, found.maelstrom) + '\n');
-  const std::vector<measure::Finding> objections = questions::objections(test, found);
-  for (const measure::Finding& warning : found.warnings)
-    if (std::ranges::count(objections, warning.text, &measure::Finding::text) == 0)
-      print_marked("!", warning.text);
-  if (!objections.empty()) {
-    const std::string more = objections.size() == 1 ? "" : fmt::format("; {} more", objections.size() - 1);
-    print_marked("✗", objections.front().text + more);
-  }
-  if (found.busy && found.crashes.empty() && !objections.empty()) {
-    print("unknown: the machine was too slow for the nodes\n");
-    return kInconclusive;
-  }
-  if (objections.empty() && outcome.versions.empty()) {
-    print("unknown: no node acknowledged a write\n");
-    return kInconclusive;
-  }
-  print(objections.empty() ? "valid\n" : "invalid\n");
-  return objections.empty() ? kPass : kFailed;
-}
 
-int run_test(const questions::MaelstromTest& test, bool log_stderr) {
-  scenario::Scenario scenario = runner::load_text(questions::scenario_of(test), "test", {});
-  const host::Folder logs;
-  if (log_stderr) scenario.programs.logs = logs.path();
-  print(report::wrapped(fmt::format("{}: {} on {} node{} for {}s, seed {}", test.command, test.workload,
-                                    test.nodes, test.nodes == 1 ? "" : "s", test.seconds, test.seed),
-                        2, columns_of(1)) +
-        "\n\n");
-  runner::LocalRunner local;
-  const std::optional<measure::Outcome> outcome = runner::run_merged(local, scenario, 1, progress_line());
-  tell_logs(logs.path(), test.nodes);
-  return outcome ? conclude_test(test, *outcome) : kInterrupted;
-}
+ private:
+  using Verdict = verdict::Verdict;
+  using End = report::Tried::Row::End;
+
+  scenario::Scenario loaded() const { return runner::load_text(questions::scenario_of(test_), "test", {}); }
+
+  /// Returns false if interrupted.
+  bool run_seed() {
+    scenario::Scenario scenario = loaded();
+    const host::Folder logs;
+    if (options_.log_stderr) scenario.programs.logs = logs.path();
+    say_wrapped(fmt::format("{}: {} on {} node{} for {}s, seed {}", test_.command, test_.workload,
+                            test_.nodes, test_.nodes == 1 ? "" : "s", test_.seconds, test_.seed));
+    outputs_.say("\n");
+    const std::optional<measure::Outcome> outcome = runner::run_merged(local_, scenario, 1, progress_line());
+    tell_logs(logs.path(), test_.nodes);
+    if (outcome) judge(*outcome);
+    return outcome.has_value();
+  }
+
+  void judge(const measure::Outcome& outcome) {
+    const measure::Programs& found = outcome.programs.value();
+    if (found.cut_short && !found.fails())
+      return give_up(
+          fmt::format("the nodes work more than Hearsay can follow, and had sent {} messages when "
+                      "it gave up. Do they answer answers? To go on, add --print-scenario, raise the "
+                      "budget in that scenario, and run it.",
+                      outcome.messages.sent + found.service_messages));
+    tried_.figures = found.maelstrom;
+    outputs_.say(table_of(test_, found.maelstrom) + '\n');
+    const std::vector<measure::Finding> objections = questions::objections(test_, found);
+    for (const measure::Finding& warning : found.warnings)
+      if (std::ranges::count(objections, warning.text, &measure::Finding::text) == 0) {
+        say_marked("!", warning.text);
+        add_row(End::warning, warning.text);
+      }
+    const std::string more = objections.size() <= 1 ? "" : fmt::format("; {} more", objections.size() - 1);
+    if (!objections.empty()) say_marked("✗", objections.front().text + more);
+    if (found.busy && found.crashes.empty() && !objections.empty())
+      return give_up("the machine was too slow for the nodes");
+    if (objections.empty() && outcome.versions.empty()) return give_up("no node acknowledged a write");
+    outputs_.say(objections.empty() ? "valid\n" : "invalid\n");
+    add_row(objections.empty() ? End::passed : End::failed,
+            objections.empty() ? "valid" : objections.front().text + more);
+    if (objections.empty()) return;
+    tried_.verdict = Verdict::fail;
+    tried_.kind = objections.front().flaw.kind;
+    can_shrink_ = !outcome.lag;
+  }
+
+  void give_up(const std::string& why) {
+    say_wrapped("unknown: " + why);
+    add_row(End::untested, why);
+    tried_.verdict = Verdict::inconclusive;
+  }
+
+  void examine() {
+    constexpr Duration kToShrink = 7 * kSecond;
+    const std::optional<questions::Smallest> smallest =
+        can_shrink_ ? questions::shrink(local_, loaded(), progress_line(), kToShrink) : std::nullopt;
+    if (runner::interrupted()) return;
+    if (smallest) {
+      tried_.story = smallest->story;
+      outputs_.say(
+          fmt::format("\nthe smallest run that fails like that:\n  {}\n", fmt::join(tried_.story, "\n  ")));
+    }
+    outputs_.keep_failure(smallest ? smallest->toml : questions::scenario_of(test_), tried_);
+  }
+
+  void add_row(End end, const std::string& text) {
+    tried_.rows.push_back({end, fmt::format("seed {}", test_.seed), text});
+  }
+  void say_wrapped(const std::string& text) const {
+    outputs_.say(report::wrapped(text, 2, columns_of(1)) + '\n');
+  }
+  void say_marked(std::string_view sign, const std::string& text) const {
+    outputs_.say(fmt::format("  {}  {}\n", sign, report::wrapped(text, 5, columns_of(1))));
+  }
+
+  const TestOptions& options_;
+  const TrialOutputs& outputs_;
+  questions::MaelstromTest test_;
+  report::Tried tried_;
+  runner::LocalRunner local_;
+  bool can_shrink_ = false;
+};
 
 int test_program(const TestOptions& options) {
-  questions::MaelstromTest test = test_of(options);
+  const questions::MaelstromTest test = test_of(options);
   const std::string toml = questions::scenario_of(test);
   runner::load_text(toml, "test", {});
   if (options.print_scenario) {
     print(Verbatim{toml});
     return kPass;
   }
+  options.outputs.check();
   host::be_guarded();
   runner::catch_interrupts();
   const programs::Found found =
       programs::probe({test.command, test.nodes, test.workload, runner::interrupted});
   if (found.interrupted) return kInterrupted;
   if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(test.command));
-  int exit_code = run_test(test, options.log_stderr);
-  for (std::uint32_t done = 1; done < options.count && exit_code == kPass; ++done) {
-    print("\n");
-    ++test.seed;
-    exit_code = run_test(test, options.log_stderr);
-  }
-  if (exit_code != kPass && exit_code != kFailed) return exit_code;
-  const std::string nodes =
-      test.nodes == questions::MaelstromTest().nodes ? "" : fmt::format(" --nodes {}", test.nodes);
-  print(fmt::format("\n{}: {} try --workload {}{} {}\n",
-                    exit_code == kPass ? "for harder faults" : "for a smaller failure and its story",
-                    program_name(), test.workload, nodes, test.command));
-  return exit_code;
+  return Tests(options, test).run();
 }
 
 /// CLI::Range lets "nan" pass, and prints six decimals.
@@ -279,6 +329,7 @@ void add_test(CLI::App& app, int& exit_code) {
   add("--seed", test.seed, "N", "Another seed draws other operations and partitions; default: 1");
   command.add_flag("--print-scenario", options->print_scenario,
                    "Run nothing, and print the scenario, for run, explain or shrink");
+  options->outputs.add_to(command);
   add_unlisted(command, *options);
   command.callback([options, &exit_code] { exit_code = test_program(*options); });
 }

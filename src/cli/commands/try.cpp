@@ -17,6 +17,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/described.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/kept_run.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/subject.hpp"
@@ -35,6 +36,7 @@ struct TryOptions {
   std::uint64_t seed = 1;
   std::optional<Duration> time;  // to look for failures
   std::vector<std::string> command;
+  TrialOutputs outputs;
 };
 
 /// The command for the shell.
@@ -80,7 +82,7 @@ bool warn_of_late_options(const TryOptions& options, const CLI::App& command) {
       late += " " + shell_word(words[++i]);
   }
   if (late.empty()) return false;
-  print(
+  options.outputs.say(
       report::wrapped(
           fmt::format(
               "! Your program gets{}, as all words after its name. If that is meant for Hearsay, run:", late),
@@ -89,8 +91,12 @@ bool warn_of_late_options(const TryOptions& options, const CLI::App& command) {
   return true;
 }
 
-/// Prints each result when it is known.
+/// Prints each result when it is known, and adds it to the report.
 class TryPrinter final : public questions::TryListener {
+ public:
+  TryPrinter(const TrialOutputs& outputs, report::Tried& tried) : outputs_(outputs), tried_(tried) {}
+
+ private:
   void progress(const std::string& line) override { progress_line().progress(line); }
 
   void takes_long(const std::string& time) override {
@@ -101,9 +107,15 @@ class TryPrinter final : public questions::TryListener {
   void found(const questions::TryLine& line) override {
     constexpr std::array kSigns = {"✓", "✗", "–", "!"};
     progress("");
-    print(fmt::format("  {}  {:<14}{}\n", kSigns.at(static_cast<std::size_t>(line.kind)), line.name,
-                      report::wrapped(line.text, 19, columns_of(1))));
+    using End = report::Tried::Row::End;
+    constexpr std::array kEnds = {End::passed, End::failed, End::untested, End::warning};
+    tried_.rows.push_back({kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text});
+    outputs_.say(fmt::format("  {}  {:<14}{}\n", kSigns.at(static_cast<std::size_t>(line.kind)), line.name,
+                             report::wrapped(line.text, 19, columns_of(1))));
   }
+
+  const TrialOutputs& outputs_;
+  report::Tried& tried_;
 };
 
 std::string command_to_repeat(const questions::Attempt& failed, const questions::Subject& subject,
@@ -122,8 +134,8 @@ std::string command_to_repeat(const questions::Attempt& failed, const questions:
                      shell_word(command_of(options.command)), with, settings);
 }
 
-void print_blame(const questions::Blame& blame) {
-  std::vector<std::string> lines = blame.thresholds;
+void print_blame(const questions::Blame& blame, const TrialOutputs& outputs, report::Tried& tried) {
+  std::vector<std::string>& lines = tried.thresholds = blame.thresholds;
   if (blame.waited)
     lines.push_back(fmt::format("waiting does not help: it still fails after {} without faults",
                                 format_duration(*blame.waited)));
@@ -132,23 +144,26 @@ void print_blame(const questions::Blame& blame) {
                                           : "that is more than Maelstrom would do: " + *blame.beyond);
   if (!blame.also.empty() && blame.beyond && !blame.beyond->empty())
     lines.back() += fmt::format("; but Maelstrom can do \"{}\"", blame.also);
-  if (!lines.empty()) print(fmt::format("\nhow much it takes to fail like \"{}\":\n", blame.attempt.name));
-  for (const std::string& line : lines) print("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
+  if (!lines.empty())
+    outputs.say(fmt::format("\nhow much it takes to fail like \"{}\":\n", blame.attempt.name));
+  for (const std::string& line : lines) outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
   if (!blame.smallest) return;
-  print(fmt::format("\nthe smallest run that fails like \"{}\":\n", blame.attempt.name));
-  for (const std::string& line : blame.smallest->story) print("  " + line + '\n');
+  tried.story = blame.smallest->story;
+  outputs.say(fmt::format("\nthe smallest run that fails like \"{}\":\n", blame.attempt.name));
+  for (const std::string& line : blame.smallest->story) outputs.say("  " + line + '\n');
 }
 
-void print_loss(const questions::Blame& loss, const std::string& to_repeat) {
-  print("\n" +
-        report::wrapped(fmt::format("The program does not promise that versions arrive, so a loss is no "
-                                    "failure. How much it takes to lose some, as in \"{}\":",
-                                    loss.attempt.name),
-                        0, columns_of(1)) +
-        '\n');
+void print_loss(const questions::Blame& loss, const std::string& to_repeat, const TrialOutputs& outputs) {
+  outputs.say(
+      "\n" +
+      report::wrapped(fmt::format("The program does not promise that versions arrive, so a loss is no "
+                                  "failure. How much it takes to lose some, as in \"{}\":",
+                                  loss.attempt.name),
+                      0, columns_of(1)) +
+      '\n');
   for (const std::string& line : loss.thresholds)
-    print("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
-  print("to repeat: " + to_repeat + '\n');
+    outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
+  outputs.say("to repeat: " + to_repeat + '\n');
 }
 
 std::string heading_of(const std::string& command, const Probed& probed) {
@@ -164,40 +179,52 @@ std::string heading_of(const std::string& command, const Probed& probed) {
   return heading;
 }
 
-int conclude_without_blame(const questions::Trial& trial, bool advises_crash) {
+std::string without_blame(const questions::Trial& trial, bool advises_crash) {
   const std::string runs = trial.has_virtual_time ? fmt::format(" in {} runs", trial.runs) : "";
   const std::string untested =
       trial.untested.empty() ? ""
                              : fmt::format(", but not all was tested: {}", fmt::join(trial.untested, ", "));
-  print(fmt::format("\nNo failure was found{}{}.{}\n", runs, untested,
-                    advises_crash ? " To kill nodes as well, add --crash." : ""));
-  return trial.untested.empty() ? kPass : kInconclusive;
+  return fmt::format("\nNo failure was found{}{}.{}\n", runs, untested,
+                     advises_crash ? " To kill nodes as well, add --crash." : "");
 }
 
 int try_program(const TryOptions& options, const CLI::App& app) {
   const std::string command = command_of(options.command);
+  const TrialOutputs& outputs = options.outputs;
+  outputs.check();
   const bool has_late_options = warn_of_late_options(options, app);
   const std::optional<Probed> probed = probe_subject(command, options.subject);
   if (!probed) return kInterrupted;
   const questions::Subject& subject = probed->subject;
   std::string heading = heading_of(command, *probed);
   if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
-  print(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
+  outputs.say(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
   questions::TryPlan plan = {subject, options.seed};
   plan.time = options.time.value_or(plan.time);
   if (!options.time)
     plan.least_rounds = subject.server ? questions::kLeastRoundsOfServers : questions::kRoundsOfALap;
   runner::LocalRunner local;
-  TryPrinter printer;
+  report::Tried tried = {"try", command, options.seed};
+  TryPrinter printer(outputs, tried);
   const questions::Trial trial = questions::try_program(local, plan, printer);
   if (local.interrupted()) return kInterrupted;
-  if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->attempt, subject, options));
+  if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->attempt, subject, options), outputs);
   const bool may_crash = !subject.server || (subject.server->has_versions && !subject.server->has_members &&
                                              !subject.server->one_process);
-  if (!trial.blame) return conclude_without_blame(trial, may_crash && !subject.crash && !has_late_options);
-  print_blame(*trial.blame);
-  print("\nto repeat: " + command_to_repeat(trial.blame->attempt, subject, options) + "\n");
-  return kFailed;
+  tried.runs = trial.runs;
+  if (!trial.blame) {
+    outputs.say(without_blame(trial, may_crash && !subject.crash && !has_late_options));
+    if (!trial.untested.empty()) tried.verdict = verdict::Verdict::inconclusive;
+    return outputs.conclude(tried);
+  }
+  const questions::Blame& blame = *trial.blame;
+  tried.verdict = verdict::Verdict::fail;
+  print_blame(blame, outputs, tried);
+  outputs.keep_failure(blame.smallest ? blame.smallest->toml : questions::toml_of(blame.attempt, subject),
+                       tried);
+  tried.repeat = command_to_repeat(blame.attempt, subject, options);
+  outputs.say("\nto repeat: " + tried.repeat + "\n");
+  return outputs.conclude(tried);
 }
 
 }  // namespace
@@ -214,6 +241,7 @@ void add_try(CLI::App& app, int& exit_code) {
                "Search for this long; a longer search also draws longer faults and more writes; default: "
                "10s, and at least 11 runs, or 2 of a server");
   options->subject.add_to(command);
+  options->outputs.add_to(command);
   command.footer(
       "Write the program and its arguments after the options: hearsay try ./my-node. The program speaks "
       "Maelstrom's protocol, which is JSON lines on standard input and output. Or it is a known server: "

@@ -1,0 +1,117 @@
+#include "cli/kept_run.hpp"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <exception>
+#include <optional>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "cli/annotate.hpp"
+#include "cli/arguments.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/variants.hpp"
+#include "measure/journal.hpp"
+#include "questions/shrink.hpp"
+#include "report/journal.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// Returns the outcome; nothing if interrupted.
+std::optional<measure::Outcome> run_and_keep(OwnFolder& folder, const std::string& file) {
+  const scenario::Scenario scenario = load({file}, {}).at(0);
+  Recorded recorded;
+  runner::LocalRunner local;
+  runner::Watch watch;
+  const runner::Runs run =
+      local.run({.scenario = scenario,
+                 .wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); }},
+                watch);
+  if (run.thrown) std::rethrow_exception(run.thrown);
+  if (!run.outcome || run.outcome->interrupted) return {};
+  keep_run(folder,
+           {scenario, *run.outcome, verdict::judge(scenario, *run.outcome),
+            program_name() + " run " + shell_file(file)},
+           recorded);
+  return run.outcome;
+}
+
+}  // namespace
+
+void add_keep(CLI::App& command, std::string& folder, const std::string& meaning) {
+  command.add_option("--keep", folder, meaning)
+      ->type_name("DIR")
+      ->group("Results")
+      ->check([](const std::string& path) {
+        return path.empty() ? "needs the name of a folder" : OwnFolder::why_not(path);
+      });
+}
+
+void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded) {
+  const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
+  for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
+    folder.write(fmt::format("n{}.log", node), report::timed_log(journal, node));
+  folder.write("messages.jsonl", report::message_lines(journal, result.scenario));
+  if (!journal.pcap.empty()) folder.write("traffic.pcap", journal.pcap);
+  folder.write("result.json", report::to_json({result}));
+  folder.write("page.html", page_of(result, recorded));
+  if (!journal.is_whole)
+    tell(fmt::format("{} has only the first {} MiB of messages, of logs and of packets\n", folder.path(),
+                     measure::Journal::kMostBytes >> 20));
+}
+
+void TrialOutputs::add_to(CLI::App& command) {
+  outputs_.add_to(command, "json", "the rows, the verdict and the failure as JSON");
+  outputs_.add_to(command, "junit", "JUnit XML, with one case for each row");
+  outputs_.add_to(command, "markdown", "the rows and the story, for the summary of a CI job");
+  add_keep(
+      command, folder_,
+      "Where a failure leaves its scenario, logs, messages and page, in place of the last one; default: " +
+          folder_);
+}
+
+void TrialOutputs::keep_failure(const std::string& toml, report::Tried& tried) const {
+  std::optional<measure::Outcome> outcome;
+  try {
+    OwnFolder folder(folder_);
+    std::string story;
+    for (const std::string& line : tried.story) story += "# " + printable(line) + '\n';
+    const std::string file = folder.write("scenario.toml", story + (story.empty() ? "" : "\n") + toml);
+    outcome = run_and_keep(folder, file);
+  } catch (const CannotRun& error) {
+    complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
+  }
+  if (!outcome) return;
+  const std::optional<measure::Finding> flaw = questions::flaw_of(*outcome);
+  if (flaw) {
+    if (tried.kind.empty()) tried.kind = flaw->flaw.kind;
+    tried.log = flaw->log;
+    say(report::end_of_log(*flaw));
+  }
+  tried.folder = folder_;
+  say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", folder_));
+  if (outcome->lag) say("in real time no run repeats exactly, so that one may differ\n");
+}
+
+int TrialOutputs::conclude(const report::Tried& tried) const {
+  if (runner::interrupted()) return kInterrupted;
+  const auto text = [&](std::size_t format) {
+    return format == 0   ? report::to_json(tried)
+           : format == 1 ? report::junit_xml({report::test_suite(tried)})
+                         : report::to_markdown(tried);
+  };
+  const int written = outputs_.write(text);
+  outputs_.say(annotations_of({report::test_suite(tried)}));
+  return worse(tried.verdict == verdict::Verdict::pass   ? kPass
+               : tried.verdict == verdict::Verdict::fail ? kFailed
+                                                         : kInconclusive,
+               written);
+}
+
+}  // namespace hearsay::cli

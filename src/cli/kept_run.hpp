@@ -1,0 +1,45 @@
+#pragma once
+
+// One run of programs, kept in a folder: its scenario, logs, messages, result and page.
+
+#include <CLI/CLI.hpp>
+
+#include <string>
+
+#include "cli/output.hpp"
+#include "cli/own_folder.hpp"
+#include "cli/recorded.hpp"
+#include "report/report.hpp"
+#include "report/tried.hpp"
+
+namespace hearsay::cli {
+
+/// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
+void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
+
+/// Writes all but the scenario. The recorded run must have a journal. Throws CannotRun.
+void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded);
+
+/// What `try` and `test` write besides their text.
+class TrialOutputs {
+ public:
+  void add_to(CLI::App& command);
+
+  /// Call this before anything starts. Throws InputError.
+  void check() const { outputs_.check({}); }
+
+  void say(const std::string& text) const { outputs_.say(text); }
+
+  /// Runs the scenario of a failure again, and keeps that run. Says where, and shows the log of a crash. Adds
+  /// both to `tried`. If the folder cannot be written, only says so.
+  void keep_failure(const std::string& toml, report::Tried& tried) const;
+
+  /// Writes the formats that were asked for, and returns the exit code.
+  int conclude(const report::Tried& tried) const;
+
+ private:
+  Outputs outputs_;
+  std::string folder_ = "hearsay-failure";
+};
+
+}  // namespace hearsay::cli

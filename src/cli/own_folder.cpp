@@ -1,0 +1,91 @@
+#include "cli/own_folder.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "cli/print.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+constexpr const char* kListOfFiles = ".written-by-hearsay";
+
+std::string hash_of_text(std::string_view text) {
+  return fmt::format("{:016x}", XXH3_64bits(text.data(), text.size()));
+}
+
+bool has_hash(const std::filesystem::path& file, const std::string& hash) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(file, error))) return false;
+  std::ostringstream text;
+  text << std::ifstream(file, std::ios::binary).rdbuf();
+  return hash_of_text(text.view()) == hash;
+}
+
+bool is_there(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::exists(std::filesystem::symlink_status(path, error));
+}
+
+}  // namespace
+
+std::string OwnFolder::why_not(const std::string& path) {
+  std::error_code error;
+  std::filesystem::path nearest = std::filesystem::absolute(path, error);
+  while (!is_there(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
+  if (!std::filesystem::is_directory(nearest, error)) return fmt::format("{} is no folder", nearest.string());
+  if (access(nearest.c_str(), W_OK) != 0) return fmt::format("{} cannot be written", nearest.string());
+  if (is_there(path) && !std::filesystem::is_empty(path, error) && !is_there(path + "/" + kListOfFiles))
+    return "it has files that Hearsay did not write; name a new or an empty folder";
+  return "";
+}
+
+OwnFolder::OwnFolder(std::string path) : path_(std::move(path)) {
+  std::error_code error;
+  std::filesystem::create_directories(path_, error);
+  lock_ = host::Descriptor(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  flock(lock_.number(), LOCK_EX);
+  if (const std::string why = why_not(path_); !why.empty())
+    throw CannotRun(fmt::format("{}: {}", path_, why));
+  std::ifstream list(path_ + "/" + kListOfFiles);
+  for (std::string hash, name; list >> hash >> name;)
+    if (const std::string file = path_ + "/" + name;
+        name.find('/') == std::string::npos && has_hash(file, hash))
+      std::filesystem::remove(file, error);
+  replace(kListOfFiles, list_);
+  if (!is_there(path_ + "/.gitignore")) write(".gitignore", "*\n");
+}
+
+void OwnFolder::replace(const std::string& name, std::string_view text) const {
+  if (const std::string why = replace_file(path_ + "/" + name, text); !why.empty())
+    throw CannotRun(fmt::format("cannot write {}/{}: {}", path_, name, why));
+}
+
+std::string OwnFolder::write(const std::string& name, std::string_view text) {
+  std::string file = path_ + "/" + name;
+  if (is_there(file)) {
+    std::string aside = file;
+    for (int number = 1; is_there(aside); ++number) aside = fmt::format("{}.{}", file, number);
+    std::error_code error;
+    std::filesystem::rename(file, aside, error);
+    if (error) throw CannotRun(fmt::format("cannot rename {}: {}", file, error.message()));
+    tell(fmt::format("your {} is now {}\n", file, aside));
+  }
+  list_ += fmt::format("{} {}\n", hash_of_text(text), name);
+  replace(kListOfFiles, list_);
+  replace(name, text);
+  return file;
+}
+
+}  // namespace hearsay::cli
