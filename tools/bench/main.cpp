@@ -65,6 +65,7 @@ void add_sim(CLI::App& app, sim::Plan& plan) {
 void add_programs(CLI::App& app, hearsay::bench::ProgramsPlan& plan) {
   CLI::App* word = app.add_subcommand("programs", "Runs of a user's program per processor second");
   word->add_option("--node", plan.commands, "Commands of nodes; default: the examples");
+  word->add_option("--server", plan.servers, "Descriptions of servers; default: Serf, Redis and Consul");
   word->add_option("--set", plan.settings, "Change the scenario, as in hearsay run");
   word->add_option("--against", plan.against, "Another hearsay, to run side by side")
       ->check(CLI::ExistingFile);

@@ -11,6 +11,7 @@
 #include <fstream>
 #include <stdexcept>
 #include <system_error>
+#include "host/virtual_clock.hpp"
 
 namespace hearsay::bench {
 
@@ -52,6 +53,12 @@ double median(std::vector<double> values) {
   const auto middle = values.begin() + static_cast<std::ptrdiff_t>(values.size() / 2);
   std::nth_element(values.begin(), middle, values.end());
   return *middle;
+}
+
+double processor_seconds(int whose) {
+  rusage used = {};
+  getrusage(whose, &used);
+  return static_cast<double>(host::nanos(used.ru_utime) + host::nanos(used.ru_stime)) / 1e9;
 }
 
 }  // namespace hearsay::bench

@@ -2,6 +2,8 @@
 
 // Helpers for benchmarks that start each run as a process.
 
+#include <sys/resource.h>
+
 #include <string>
 #include <vector>
 
@@ -22,5 +24,8 @@ double peak_bytes();
 
 /// `values` must not be empty. If their number is even, returns the upper one of the two in the middle.
 double median(std::vector<double> values);
+
+/// Of RUSAGE_SELF or RUSAGE_CHILDREN.
+double processor_seconds(int whose);
 
 }  // namespace hearsay::bench

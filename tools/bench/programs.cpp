@@ -16,15 +16,10 @@
 #include "host/guard.hpp"
 #include "programs/programs.hpp"
 #include "tools/bench/process.hpp"
+#include "tools/bench/servers.hpp"
 
 namespace hearsay::bench {
 namespace {
-
-double processor_seconds(int whose) {
-  rusage used = {};
-  getrusage(whose, &used);
-  return static_cast<double>(host::nanos(used.ru_utime) + host::nanos(used.ru_stime)) / 1e9;
-}
 
 /// Builds the examples that need it in `folder`. Returns the commands of all.
 std::vector<std::string> example_commands(const std::string& folder) {
@@ -112,6 +107,9 @@ void measure_against(const ProgramsPlan& plan, const std::string& hearsay, const
 
 void run_programs(const ProgramsPlan& plan) {
   host::be_guarded();
+  if (!plan.servers.empty() || (plan.commands.empty() && plan.against.empty()))
+    run_servers(plan.servers, plan.settings, plan.rounds);
+  if (!plan.servers.empty() && plan.commands.empty()) return;
   const std::string hearsay = std::filesystem::read_symlink("/proc/self/exe").replace_filename("hearsay");
   const host::Folder folder;
   const std::string file = folder.path() + "/loss.toml";

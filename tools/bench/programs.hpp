@@ -7,6 +7,7 @@ namespace hearsay::bench {
 
 struct ProgramsPlan {
   std::vector<std::string> commands = {};  ///< empty: the examples
+  std::vector<std::string> servers = {};   ///< descriptions; with neither, also those that come with Hearsay
   std::vector<std::string> settings = {};  ///< as --set takes them
   std::string against = {};                ///< another hearsay
   unsigned runs = 10;                      ///< in each round
