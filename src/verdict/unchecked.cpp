@@ -15,8 +15,8 @@ namespace {
 constexpr NodeId kMostCheckedNodes = 30;
 constexpr double kMostCheckedLoss = 0.45;
 constexpr double kMostCheckedUdpLoss = 0.6;
-constexpr Duration kMostCheckedLatency = 100 * kMillisecond;
-constexpr std::uint64_t kMostCheckedSize = 400;
+constexpr Duration kMostCheckedLatency = 5 * kMillisecond;
+constexpr std::uint64_t kMostCheckedSize = 8;
 
 /// The share of the messages of "udp" or "tcp" that get lost if all faults that drop are at their worst.
 double worst_loss(const scenario::Scenario& scenario, std::string_view protocol) {
@@ -29,19 +29,17 @@ double worst_loss(const scenario::Scenario& scenario, std::string_view protocol)
   return 1 - arrives - 1e-9;  // rounding must not move a loss over its bound
 }
 
-/// Whether a partition leaves two sides that have no link at all. Over other partitions, real nodes keep each
-/// other alive by indirect pings, and the model does not.
-bool splits_cleanly(const scenario::Fault& fault, NodeId nodes) {
-  using Kind = scenario::Selector::Kind;
-  const auto splits = [nodes](const scenario::Sides& sides) {
-    std::uint64_t named = 0;
-    for (const scenario::Selector* side : {&sides.a, &sides.b})
-      for (const scenario::NodeRange& range : side->ranges) named += range.last - range.first + 1;
-    const bool of_initiator = sides.a.kind == Kind::initiator || sides.b.kind == Kind::initiator;
-    return of_initiator || named == nodes || sides.b.kind == Kind::all;
+/// Whether a partition cuts one node off from all others, in both directions.
+bool cuts_off_one_node(const scenario::Fault& fault, NodeId nodes) {
+  const auto named = [](const scenario::Selector& side) {
+    NodeId count = side.count;
+    for (const scenario::NodeRange& range : side.ranges) count += range.last - range.first + 1;
+    return count;
   };
-  return fault.is("direction", "both") &&
-         std::ranges::all_of(fault.get<std::vector<scenario::Sides>>("between"), splits);
+  const auto& pairs = fault.get<std::vector<scenario::Sides>>("between");
+  const auto& [a, b] = pairs.front();
+  const bool covers_all = b.kind == scenario::Selector::Kind::all || named(a) + named(b) == nodes;
+  return fault.is("direction", "both") && pairs.size() == 1 && covers_all && (named(a) == 1 || named(b) == 1);
 }
 
 bool has_slow_links(const scenario::Network& network) {
@@ -66,9 +64,8 @@ void Unchecked::add(const scenario::Scenario& scenario) {
           fmt::format("loss of UDP above {}", format_share(kMostCheckedUdpLoss)));
   for (const scenario::Fault& fault : scenario.faults)
     if (fault.kind == "partition")
-      because(!splits_cleanly(fault, scenario.cluster.nodes), "a partition that leaves some links open");
-    else if (fault.kind == "kill")
-      because(fault.has("restart_after"), "nodes that start again");
+      because(!cuts_off_one_node(fault, scenario.cluster.nodes),
+              "a partition that does not cut off just one node");
     else
       because(fault.kind != "drop", "faults of kind " + fault.kind);
   because(scenario.cluster.nodes > kMostCheckedNodes, fmt::format("more than {} nodes", kMostCheckedNodes));

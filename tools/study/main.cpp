@@ -12,6 +12,7 @@
 #include "tools/study/changes.hpp"
 #include "tools/study/protocols.hpp"
 #include "tools/study/searches.hpp"
+#include "tools/study/serf.hpp"
 #include "tools/study/verdicts.hpp"
 
 namespace {
@@ -68,6 +69,19 @@ void add_protocols(CLI::App& app, std::vector<hearsay::NodeId>& clusters) {
   word->callback([&] { hearsay::study::run_protocols(clusters); });
 }
 
+void add_serf(CLI::App& app, hearsay::study::Serf& study) {
+  CLI::App* word = app.add_subcommand("serf", "How well the model serf-lan agrees with real Serf");
+  word->add_option("cases", study.cases, "The cases to run; default: all")
+      ->check(CLI::IsMember(hearsay::study::serf_cases()));
+  word->add_option("--repeat", study.repeat, "Runs of real Serf in each case")
+      ->check(CLI::Range(1, 1'000))
+      ->capture_default_str();
+  word->add_option("--model-runs", study.model_runs, "Runs of the model in each case")
+      ->check(CLI::Range(1, 1'000))
+      ->capture_default_str();
+  word->callback([&] { run_serf(study); });
+}
+
 int run(int argc, char** argv) {
   CLI::App app("Studies of Hearsay", "hearsay-study");
   app.require_subcommand(1);
@@ -82,6 +96,8 @@ int run(int argc, char** argv) {
   add_searches(app, searches, exit_code);
   std::vector<hearsay::NodeId> clusters = {1'000, 100'000};
   add_protocols(app, clusters);
+  hearsay::study::Serf serf;
+  add_serf(app, serf);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
