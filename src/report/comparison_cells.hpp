@@ -33,7 +33,7 @@ std::string legend(bool intervals = true);
 
 /// What the legend of a comparison or a check adds for servers.
 inline constexpr std::string_view kLegendOfServers =
-    "For servers, 10 % of detection, merge or false deaths count, and messages do not.\n";
+    "For servers, 10 % of detection, merge or false deaths count; messages do not.\n";
 
 /// Whether any row has versions, or members.
 bool has_versions(const Comparison& comparison);

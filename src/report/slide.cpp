@@ -141,7 +141,8 @@ Slide slide_of(const Comparison& comparison) {
   slide.axis = axis_name(key);
   slide.ticks = axis.ticks();
   if (slide.lines.empty()) {
-    slide.headline = "Nothing was measured";
+    slide.headline = has_versions(comparison) ? "Nothing was measured"
+                                              : "A slide shows versions, and these rows have none";
     return slide;
   }
   if (slide.lines.size() == 1) slide.lines.front().name.clear();

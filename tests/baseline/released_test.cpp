@@ -58,8 +58,10 @@ TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
 }
 
 TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
-  const std::string text = released_text("baseline-3.json");
-  EXPECT_EQ(to_text(read_text(text, "it.json")), text);
+  for (const char* name : {"baseline-3.json", "baseline-4.json"}) {
+    const std::string text = released_text(name);
+    EXPECT_EQ(to_text(read_text(text, "it.json")), text);
+  }
 }
 
 }  // namespace

@@ -53,6 +53,22 @@ TEST_F(Membership, APartitionCausesNoFalseDeathAndHeals) {
                                Not(HasSubstr("commit rate"))));
 }
 
+TEST_F(Membership, ANodeThatNoPacketReachesIsNotReachable) {
+  const nlohmann::json figures = result_of(
+      members("", fault("deaf", "drop", "probability = 1\nto = 2\nfor = '5s'")))["programs"]["members"];
+  EXPECT_EQ(figures["false_deaths"], 0);
+  EXPECT_GT(figures["merge"]["longest_ms"], 0);
+}
+
+TEST_F(Membership, APatternForDeathsThatNeverFitsGetsAWarning) {
+  EXPECT_THAT(
+      command("run",
+              server("", "members = { log = '(\\S+) is alive', gone = '(\\S+) is dead now' }\n" + kill()),
+              {"--set", "run.length=1s"})
+          .out,
+      HasSubstr("has fit no line, so it may be wrong; this line came closest: \"127.0.1.3 is dead\""));
+}
+
 TEST_F(Membership, AFigureThatNoRunShowsIsInconclusive) {
   const Ended ended =
       command("run", members("", fault("blink", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'") +
@@ -76,7 +92,7 @@ TEST_F(Membership, FindingsNameWhatIsWrong) {
               AllOf(HasSubstr("never-merges"), HasSubstr("split"), HasSubstr("no packet has passed")));
   EXPECT_THAT(command("shrink", members("shuns", split())).out,
               AllOf(HasSubstr("for = \"4s\""), HasSubstr("believes node 1 dead"),
-                    HasSubstr("A node should try a lost peer again.")));
+                    HasSubstr("The cluster never merges")));
 }
 
 TEST_F(Membership, ASweepShowsWhatAValueBuysAndKeepsIt) {
@@ -110,7 +126,7 @@ TEST_F(Membership, LimitSaysHowMuchLossOverWhichTime) {
       command("limit", members("", ""),
               {"--until", "false_deaths == 0", "--loss", "10%,90%", "--set", "cluster.nodes=2"});
   EXPECT_THAT(ended.out, HasSubstr("false_deaths == 0 holds up to a loss of 10%, and fails from 90% on. At "
-                                   "10% it held in 20 runs, over 3m20s in all"));
+                                   "10% it held in 20 runs, over 200s in all"));
   EXPECT_THAT(command("limit", members("", "")).err, HasSubstr("such as 'false_deaths == 0'"));
   EXPECT_THAT(command("run", server("", expect("merge <= 1s"))).err,
               HasSubstr("needs a server with \"members\""));

@@ -163,6 +163,13 @@ TEST_F(OldFiles, ReportShowsTheRowsOfEveryStoreAndLeavesItAsItIs) {
   }
 }
 
+TEST_F(OldFiles, AStoreOfServersKeepsTheirMembership) {
+  const Json rows = json_of({"report", "store-6.db"});
+  EXPECT_EQ(rows[0]["programs"]["members"]["detection"]["longest_ms"], 5938.021);
+  EXPECT_EQ(rows[1]["programs"]["members"]["false_deaths"], 4);
+  EXPECT_GT(rows[1]["faults"][1]["hit"], 0);
+}
+
 TEST_F(OldFiles, ASweepContinuesEveryStore) {
   for (const std::string name : {"store-1", "store-4", "store-5"}) {
     const Ended ended =

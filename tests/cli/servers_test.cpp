@@ -110,7 +110,7 @@ TEST_F(Servers, LogsHaveVirtualTimesAndTheEndThatSigtermGives) {
 
 TEST_F(Servers, TheResultNamesWhatTheyTriedToReachOutside) {
   EXPECT_THAT(command("run", server("phones")).out,
-              HasSubstr("programs tried to reach \"127.0.9.9:443\" outside of the cluster"));
+              HasSubstr("programs tried to reach \"localhost:443\" outside of the cluster"));
 }
 
 TEST_F(Servers, OneProcessMayHoldAllNodes) {
@@ -160,7 +160,7 @@ TEST_F(Servers, ADescriptionThatSeesNothingIsWrongEvenUnderFaults) {
 
 TEST_F(Servers, ShrinkAndExplainTellWhatMatters) {
   const std::string scenario =
-      server("once", kFromLog + fault("slow", "delay", "duration = '10ms'") + split());
+      server("once", kFromLog + fault("slow", "skew", "nodes = 0\nfactor = 0.9") + split());
   const Ended small = command("shrink", scenario);
   EXPECT_THAT(small.out, AllOf(HasSubstr("nodes = 2"), HasSubstr("versions = 1"),
                                HasSubstr("\"split\" drops it"), Not(HasSubstr("slow"))));

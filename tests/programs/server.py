@@ -80,7 +80,7 @@ udp.bind((address, 8000))
 listener = socket.create_server((address, 8000))
 clients = []
 if "phones" in quirks:
-    socket.socket().connect_ex(("127.0.9.9", 443))
+    socket.socket().connect_ex(("127.0.0.1", 443))
 log("listening")
 due = time.monotonic()
 while True:

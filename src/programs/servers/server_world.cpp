@@ -27,6 +27,7 @@ ServerWorld::ServerWorld(const scenario::Scenario& scenario, run::Observer& obse
       inspector_(scenario.programs, [this] { return machines_.programs(); }),
       calls_(machines_),
       start_(machines_, calls_, [this](NodeId node) { came_up(node); }),
+      cuts_(scenario, network_.faults()),
       troubles_(machines_.nodes()),
       wires_(scenario, machines_.stacks(), network_, ledger_, events_, hooks()) {
   if (scenario.publish.versions > 0)
@@ -98,16 +99,15 @@ void ServerWorld::step(Tick until) {
 }
 
 void ServerWorld::note_cuts() {
-  faults::Layer& faults = network_.faults();
   for (NodeId one = 0; members_ && one < machines_.nodes(); ++one)
     for (NodeId other = 0; other < one; ++other)
-      members_->beliefs().set_cut(one, other,
-                                  faults.cuts(one, other, now()) || faults.cuts(other, one, now()), now());
-  next_cuts_ = members_ ? faults.next_window(now()) : kNever;
+      members_->beliefs().set_cut(one, other, cuts_.separate(one, other, now()), now());
+  next_cuts_ = members_ ? network_.faults().next_window(now()) : kNever;
 }
 
 void ServerWorld::end_faults() {
   has_faults_ = false;
+  cuts_.end();
   network_.faults().replace({}, now(), *this);
   note_cuts();
   if (members_) members_->beliefs().look(now());

@@ -12,6 +12,7 @@
 #include "programs/event_log.hpp"
 #include "programs/inspector.hpp"
 #include "programs/servers/calls.hpp"
+#include "programs/servers/cuts.hpp"
 #include "programs/servers/machines.hpp"
 #include "programs/servers/members.hpp"
 #include "programs/servers/start.hpp"
@@ -96,6 +97,7 @@ class ServerWorld final : private faults::NodeControl {
   Start start_;
   std::optional<VersionClients> versions_;
   std::optional<Members> members_;
+  Cuts cuts_;
   workload::Troubles troubles_;
   Wires wires_;
   Tick next_cuts_ = kNever;  // when partitions may next change
