@@ -26,6 +26,8 @@ void tell_learnings(const workload::Spread& spread, Tick healed, Tick end, measu
     const Tick published = ledger.record(slot).published;
     if (spread.acknowledged[slot]) add_event(slot, kInitiator, spread.entries[slot], published);
     if (published <= healed) ++before_heal;
+    // Recovery does not wait for a version that is not judged: it counts as over before any fault began.
+    if (!spread.acknowledged[slot] && healed != kNever) ledger.settle(slot, -1);
   }
   for (const auto& [at, slot, node, from, earliest] : spread.learnings) {
     if (from != kInitiator || !spread.acknowledged[slot]) add_event(slot, from, node, at);

@@ -81,7 +81,7 @@ TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
   EXPECT_EQ(polled.exit_code, 1);
   EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 in the end: \"crash\" killed it at 2.5s and "
                                     "wiped its folder, and it came back without"));
-  const Ended followed = command("run", server("once", kFromLog + crash()));
+  const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
   EXPECT_THAT(followed.out, AllOf(HasSubstr("8 published: 8 committed"),
                                   HasSubstr("not judged: 2 versions that node 2 did not show")));

@@ -83,6 +83,7 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
   drop.opened = drop.independent = true;
   drop.expected_hits = 15'030 * 0.3;
   drop.chance = 0.3;
+  drop.units = {4'000, 300, 150, 50};
   measure::Evidence kill{.name = "crash", .kind = "kill", .eligible = 3, .hit = 2};
   kill.on_nodes = kill.off = kill.shared = true;
   kill.times = {4'000'000, 4'000'000, 5'000'000};
@@ -106,6 +107,11 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
                       .service_messages = 9,
                       .precision = 11,
                       .maelstrom = {21, 22, 23, 24, 25, 26, 27, 28, 29, 30}};
+  outcome.programs->members_by_run = {{{2, 5, 7, 1, 3}, {1, kNever, kNever, 0, 0}, 4, 60},
+                                      {{}, {1, 8, 8, 2, 9}, 0, 61}};
+  outcome.programs->members = {{2, 5, 7, 1, 3}, {2, 8, kNever, 2, 9}, 4, 121};
+  outcome.programs->mistaken = {{0, "node 1 stays dead", {"stays-dead", "refute it"}, 0, 2, 17}};
+  outcome.programs->cases = {{1, "node 2 saw it last", {"merge"}, 0, 1, 20}};
   outcome.trace_digest = {0xFEDCBA9876543210, 0x1};
   outcome.learned_digest = {0x1, 0xFEDCBA9876543210};
   outcome.lag = {.p50 = 10, .p99 = 20, .max = 30};

@@ -44,10 +44,11 @@ auto parts(const measure::Messages& messages) {
 
 auto parts(const measure::Evidence& fault) {
   const auto& [name, kind, eligible, hit, added, on_nodes, off, opened, shared, expected_hits, chance,
-               independent, times, instants] = fault;
+               independent, times, instants, units] = fault;
+  const auto& [datagrams, packets, requests, responses] = units;
   EXPECT_EQ(added, 0U);
   return std::tuple(name, kind, eligible, hit, on_nodes, off, opened, shared, expected_hits, chance,
-                    independent, times, instants);
+                    independent, times, instants, datagrams, packets, requests, responses);
 }
 
 /// As bits, since NaN equals nothing.
@@ -84,6 +85,16 @@ auto parts(const measure::Finding& finding) {
   return std::tuple(run, text, kind, should, version, node, at);
 }
 
+auto parts(const measure::Waits& waits) {
+  const auto& [count, least, longest, broken_off, longest_broken_off] = waits;
+  return std::tuple(count, least, longest, broken_off, longest_broken_off);
+}
+
+auto parts(const measure::Membership& members) {
+  const auto& [detection, merge, false_deaths, watched] = members;
+  return std::tuple(parts(detection), parts(merge), false_deaths, watched);
+}
+
 template <typename Record>
 auto parts(const std::vector<Record>& records) {
   std::vector<decltype(parts(records[0]))> all;
@@ -99,11 +110,14 @@ auto parts(const std::optional<measure::Served>& served) {
 
 auto parts(const std::optional<measure::Programs>& programs) {
   const auto& [gone, missing, crashes, unanswered, busy, repeats, warnings, lacking, cut_short, work,
-               service_messages, precision, maelstrom] = programs.value_or(measure::Programs{});
+               service_messages, precision, maelstrom, members, members_by_run, mistaken, cases] =
+      programs.value_or(measure::Programs{});
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(gone), parts(missing), parts(crashes), unanswered, busy,
                     repeats, parts(warnings), lacking, cut_short, work, service_messages, precision,
-                    std::tuple(operations, answered, messages, stable, stale, lost, median, p95, p99, max));
+                    std::tuple(operations, answered, messages, stable, stale, lost, median, p95, p99, max),
+                    members.has_value(), parts(members.value_or(measure::Membership{})),
+                    parts(members_by_run), parts(mistaken), parts(cases));
 }
 
 void expect_same(const Measured& a, const Measured& b) {
