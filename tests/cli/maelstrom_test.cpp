@@ -124,7 +124,7 @@ TEST_F(MaelstromCommand, SaysWhatItCannotDo) {
         std::pair("test -w g-set --bin node --availability all", "\"total\""),
         std::pair("test -w g-set --bin node --nemesis kill", "partition"),
         std::pair("test -w g-set --bin node --nemesis partition --nemesis-interval 0.01", "at most 250"),
-        std::pair("test -w g-set --bin node --log-net-send", "--trace")}) {
+        std::pair("test -w g-set --bin node --log-net-send", "--keep")}) {
     const Ended ended = here(line);
     EXPECT_EQ(ended.exit_code, 64) << line;
     EXPECT_THAT(ended.err, HasSubstr(said));
