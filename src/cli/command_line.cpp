@@ -71,13 +71,14 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
       "Exit codes: 0 pass, 1 fail, 2 inconclusive, 64 bad usage or scenario, 69 cannot run here, 70 a bug in "
       "hearsay, 130 interrupted.");
   int exit_code = kPass;
-  add_try(app, exit_code);
+  add_try(app, exit_code, program);
   add_test(app, exit_code);
   add_run(app, exit_code);
   add_compare(app, exit_code);
   add_check(app, exit_code, program);
   add_sweep(app, exit_code, program);
   add_report(app, exit_code, program);
+  add_merge(app, exit_code, program);
   add_limit(app, exit_code);
   add_explain(app, exit_code);
   add_shrink(app, exit_code);

@@ -42,6 +42,7 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"check my.toml --against ./old-node", "Is my new program worse?"},
     {"sweep my.toml --loss 0..70%:1%", "What is the whole curve?"},
     {"report my.db --html curve.html", "What did the sweep measure?"},
+    {"merge my.*-of-4.db --store my.db", "And all of its shards?"},
     {"up", "What does gossip look like?"},
     {"up my.toml --control 127.0.0.1:9000", "And mine, on port 9000?"},
     {"list faults", "Which faults are there?"},

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 
 #include <string>
+#include <vector>
 
 #include "cli/output.hpp"
 #include "cli/own_folder.hpp"
@@ -26,7 +27,7 @@ class TrialOutputs {
   void add_to(CLI::App& command);
 
   /// Call this before anything starts. Throws InputError.
-  void check() const { outputs_.check({}); }
+  void check(const std::vector<std::string>& inputs = {}) const { outputs_.check(inputs); }
 
   void say(const std::string& text) const { outputs_.say(text); }
 

@@ -116,4 +116,14 @@ int show(store::Store& store, const std::vector<Variant>& rows, std::size_t refe
   return options.gate ? worse(exit_code, kInconclusive) : exit_code;
 }
 
+int show_store(const std::string& path, const RowOptions& options, const std::string& program) {
+  store::Store store(path);
+  std::vector<Variant> rows = variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
+  const std::size_t reference = reference_of(rows, options.reference);
+  options.outputs.say_line(headline(store.plan(), rows));
+  for (const std::string& line : other_origins(store, program)) options.outputs.say_line(line);
+  if (const auto told = keep_presets_of(store.plan(), rows)) options.outputs.say_line(*told);
+  return show(store, rows, reference, options);
+}
+
 }  // namespace hearsay::cli

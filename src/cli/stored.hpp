@@ -32,6 +32,9 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
 int show(store::Store& store, const std::vector<Variant>& rows, std::size_t reference,
          const RowOptions& options);
 
+/// Opens a store, and shows it with its headline. `program` is this Hearsay's version.
+int show_store(const std::string& path, const RowOptions& options, const std::string& program);
+
 /// The first line of a stored scenario if a row uses a preset. Stores of the earlier presets lack it.
 inline constexpr std::string_view kMarkOfPresets = "# presets have the protocol memberlist\n";
 

@@ -27,6 +27,7 @@ std::string escaped_path(std::string_view path) {
 }
 
 std::string uri(const std::string& path, Database::Access access) {
+  if (access == Database::Access::memory) return ":memory:";
   // What begins with a slash or a point cannot be taken for an authority, nor for a special name.
   const std::string rooted = path.starts_with('/') ? path : "./" + path;
   return "file:" + escaped_path(rooted) + (access == Database::Access::immutable ? "?immutable=1" : "");
@@ -47,8 +48,9 @@ void Statement::GiveBack::operator()(sqlite3_stmt* statement) const {
 
 Database::Database(const std::string& path, Access access) : path_(path) {
   sqlite3* handle = nullptr;
-  const int how = SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX |
-                  (access == Access::write ? SQLITE_OPEN_READWRITE : SQLITE_OPEN_READONLY);
+  const int how =
+      SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX |
+      (access == Access::write || access == Access::memory ? SQLITE_OPEN_READWRITE : SQLITE_OPEN_READONLY);
   const int code = sqlite3_open_v2(uri(path, access).c_str(), &handle, how, nullptr);
   handle_.reset(handle);
   if (code != SQLITE_OK) fail(code);
@@ -87,6 +89,22 @@ std::int64_t Database::number(std::string_view sql) {
 std::string Database::text(std::string_view sql) {
   Statement statement = prepare(sql);
   return statement.next() ? statement.take_text() : "";
+}
+
+void Database::copy(Database& from) {
+  sqlite3_backup* const backup = sqlite3_backup_init(handle_.get(), "main", from.handle_.get(), "main");
+  if (backup == nullptr) fail(sqlite3_errcode(handle_.get()));
+  const int code = sqlite3_backup_step(backup, -1);
+  sqlite3_backup_finish(backup);
+  if (code != SQLITE_DONE) fail(code);
+}
+
+std::string Database::bytes() {
+  sqlite3_int64 size = 0;
+  const std::unique_ptr<unsigned char, void (*)(void*)> data(
+      sqlite3_serialize(handle_.get(), "main", &size, 0), sqlite3_free);
+  if (!data) throw CannotRun(path_ + ": a part must fit in memory, and have less than 2 GB; use more shards");
+  return {reinterpret_cast<const char*>(data.get()), static_cast<std::size_t>(size)};
 }
 
 void Database::refuse(const std::string& why) const { throw InputError(path_ + ": " + why); }

@@ -25,6 +25,7 @@ class Database {
     write,      ///< reads and writes; the file must be there
     read,       ///< only reads; other processes may write meanwhile
     immutable,  ///< only reads; nobody may write meanwhile; needs no other file beside it
+    memory,     ///< an empty database in memory; the path only names it in errors
   };
 
   /// Opens a file. Until `opened` is called, this and all other functions throw InputError if the file is not
@@ -46,6 +47,12 @@ class Database {
   /// The first column of the first row.
   std::int64_t number(std::string_view sql);
   std::string text(std::string_view sql);
+
+  /// Replaces all of this database by a copy of another one.
+  void copy(Database& from);
+
+  /// All of the database, as the bytes of its file.
+  std::string bytes();
 
   const std::string& path() const { return path_; }
 

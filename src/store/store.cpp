@@ -35,6 +35,13 @@ Access access_to_read(const std::string& path) {
   return fs::exists(path + "-wal", error) ? Access::read : Access::immutable;
 }
 
+/// A store with a log is no part, and the log has its newest rows.
+Access access_without_locks(const std::string& path) {
+  const Access usual = access_to_read(path);
+  std::error_code error;
+  return fs::exists(path + "-wal", error) ? usual : Access::immutable;
+}
+
 void use_wal(Database& database) {
   if (database.text("PRAGMA journal_mode = WAL") != "wal")
     throw CannotRun(database.path() +
@@ -50,6 +57,7 @@ Store::Store(const std::string& path, const Plan& plan)
     : claim_(std::in_place, path), database_(path, Access::write) {
   database_.set_patience(kPatience);
   if (is_empty(database_)) {
+    use_wal(database_);
     create(plan);
   } else {
     schema_ = check_schema(database_);
@@ -61,16 +69,40 @@ Store::Store(const std::string& path, const Plan& plan)
   database_.set_patience(kPatienceOfASweep);
 }
 
-Store::Store(const std::string& path) : database_(path, access_to_read(path)) {
+Store::Store(const std::string& path, const Plan& plan, InMemory) : database_(path, Access::memory) {
+  std::error_code error;
+  if (fs::exists(path, error) && fs::file_size(path, error) != 0) {
+    Store file(path, WithoutLocks{});
+    database_.copy(file.database_);
+    schema_ = file.schema_;
+    resume(plan);
+  } else {
+    create(plan);
+  }
+  read();
+  database_.opened();
+}
+
+Store::Store(const std::string& path) : database_(path, access_to_read(path)) { begin_to_read(); }
+
+Store::Store(const std::string& path, WithoutLocks) : database_(path, access_without_locks(path)) {
+  begin_to_read();
+}
+
+std::string Store::bytes() {
+  const std::lock_guard lock(mutex_);
+  return database_.bytes();
+}
+
+void Store::begin_to_read() {
   database_.set_patience(kPatience);
   database_.run("PRAGMA query_only = ON; BEGIN");  // all that is read is of one instant
-  if (is_empty(database_)) throw InputError(path + ": is empty: no sweep has begun in it");
+  if (is_empty(database_)) throw InputError(database_.path() + ": is empty: no sweep has begun in it");
   schema_ = check_schema(database_);
   read();
 }
 
 void Store::create(const Plan& plan) {
-  use_wal(database_);
   Transaction transaction(database_);
   create_schema(database_);
   write_plan(database_, plan);
@@ -140,7 +172,7 @@ std::vector<Origin> Store::origins() {
 void Store::keep(std::size_t row, const Measured& measured) {
   const std::lock_guard lock(mutex_);
   HEARSAY_CHECK(!finished_[row], "a row is measured once");
-  claim_->hold();
+  if (claim_) claim_->hold();
   Transaction transaction(database_);
   write_row(database_, numbers_[row], measured);
   transaction.commit();

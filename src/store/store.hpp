@@ -35,6 +35,18 @@ class Store {
   /// need not be writable. It keeps its schema. Throws as above, and also if there is no file.
   explicit Store(const std::string& path);
 
+  struct InMemory {};
+  struct WithoutLocks {};
+
+  /// Opens a copy of a store to fill it, as above. The file does not change, and need not exist.
+  Store(const std::string& path, const Plan& plan, InMemory);
+
+  /// Opens a store to read it, as above. Others may replace the file meanwhile, but must not write to it.
+  Store(const std::string& path, WithoutLocks);
+
+  /// All of a store in memory, as the bytes of its file.
+  std::string bytes();
+
   const Plan& plan() const { return plan_; }
 
   /// Whether a row is finished. `row` is its index in the plan.
@@ -55,6 +67,7 @@ class Store {
   void create(const Plan& plan);
   void resume(Plan plan);
   void migrate(const Stored& stored);
+  void begin_to_read();
   void read();
 
   std::optional<Claim> claim_;  // declared first, so that it outlives all that opens the file

@@ -12,6 +12,7 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
+#include "questions/try/draws.hpp"
 #include "questions/try/ladder.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
@@ -63,6 +64,27 @@ class Try : public ::testing::Test, protected TryListener {
   std::vector<std::string> lines_;
   std::vector<Scenario> started_;
 };
+
+TEST_F(Try, AShardMakesItsOwnRunsOfTheSearchAndGoesOnAfterEarlierOnes) {
+  plan_.shard = Shard{2, 3};
+  plan_.rounds_before = 1;
+  plan_.rounds = 4;
+  tried([](const Scenario& scenario) { return outcome_with(scenario); });
+  std::vector<std::uint64_t> rounds;
+  for (const Scenario& scenario : started_)
+    if (scenario.seed >= seed_of_round(1, 0)) rounds.push_back(round_of_seed(scenario.seed));
+  EXPECT_THAT(rounds, ElementsAre(4, 7, 10));
+}
+
+TEST_F(Try, AShardNeedsVirtualTime) {
+  plan_.shard = Shard{1, 2};
+  const auto in_real_time = [](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    outcome.lag.emplace();
+    return outcome;
+  };
+  EXPECT_THROW(tried(in_real_time), CannotRun);
+}
 
 TEST_F(Try, PassesAProgramThatLosesNothing) {
   const Trial trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });

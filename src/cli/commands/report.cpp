@@ -10,8 +10,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/rows.hpp"
 #include "cli/stored.hpp"
-#include "cli/variants.hpp"
-#include "store/store.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -23,13 +21,7 @@ struct ReportOptions {
 
 int report_on(const ReportOptions& options, const std::string& program) {
   options.rows.outputs.check(files_of_store(options.path));
-  store::Store store(options.path);
-  std::vector<Variant> rows = variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
-  const std::size_t reference = reference_of(rows, options.rows.reference);
-  options.rows.outputs.say_line(headline(store.plan(), rows));
-  for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
-  if (const auto told = keep_presets_of(store.plan(), rows)) options.rows.outputs.say_line(*told);
-  return show(store, rows, reference, options.rows);
+  return show_store(options.path, options.rows, program);
 }
 
 }  // namespace

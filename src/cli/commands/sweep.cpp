@@ -6,6 +6,7 @@
 #include <exception>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <iterator>
 #include <memory>
 #include <optional>
@@ -20,8 +21,9 @@
 #include "cli/commands/commands.hpp"
 #include "cli/print.hpp"
 #include "cli/rows.hpp"
-#include "cli/shell_command.hpp"
+#include "cli/shards.hpp"
 #include "cli/stored.hpp"
+#include "cli/sweep_parts.hpp"
 #include "cli/variants.hpp"
 #include "questions/changes.hpp"
 #include "questions/earlier_presets.hpp"
@@ -33,6 +35,7 @@
 #include "runner/worlds.hpp"
 #include "scenario/reader.hpp"
 #include "store/checksum.hpp"
+#include "store/part.hpp"
 #include "store/store.hpp"
 #include "theory/commit_chance.hpp"
 
@@ -43,19 +46,13 @@ struct SweepOptions : GridMeasuring {
   std::string path;
   std::string store;
   RowOptions rows;
+  ShardOptions shards;
 };
 
 /// The command that continues this sweep, from any folder.
 std::string command_of(const SweepOptions& options) {
   return to_this_folder() + program_name() + " sweep " + shell_file(options.path) + options.rows.judging() +
-         options.measuring() + " --store " + shell_file(options.store);
-}
-
-/// "python3.11", for example.
-bool is_interpreter(std::string_view name) {
-  constexpr std::string_view kNames[] = {"python", "node", "ruby", "perl", "java", "sh", "bash", "env"};
-  name = name.substr(0, name.find_last_not_of("0123456789.") + 1);
-  return std::ranges::find(kNames, name) != std::end(kNames);
+         options.measuring() + options.shards.options() + " --store " + shell_file(options.store);
 }
 
 /// A checksum of the program in [nodes], as a comment. A changed program gives other results, so it cannot
@@ -66,11 +63,7 @@ std::string checksum_of_programs(const std::vector<Variant>& rows) {
   for (const Variant& row : rows) {
     scenario::Scenario scenario = row.scenario;
     for (const std::string* command : scenario::commands_in(scenario)) {
-      std::filesystem::path found;
-      for (const std::filesystem::path& path : files_in(*command, scenario.programs.folder)) {
-        found = path;
-        if (!is_interpreter(path.filename().string())) break;  // others may be logs or data, which change
-      }
+      const std::filesystem::path found = program_file(*command, scenario.programs.folder);
       if (!found.empty()) files.insert(found);
     }
   }
@@ -94,7 +87,7 @@ std::string unknown_program(const std::vector<Variant>& rows, const SweepOptions
 bool marks_presets(const SweepOptions& options, const std::vector<Variant>& rows) {
   if (std::ranges::none_of(rows, questions::uses_preset, &Variant::scenario)) return false;
   try {
-    return !std::filesystem::exists(options.store) ||
+    return options.shards.shard || !std::filesystem::exists(options.store) ||
            store::Store(options.store).plan().scenario.starts_with(kMarkOfPresets);
   } catch (const InputError&) {
     return true;  // the file is empty, or the sweep reports what is wrong with it
@@ -143,52 +136,94 @@ class SweepWatch final : public runner::RowWatch {
   double runs_;        // to do
 };
 
-class Sweep {
- public:
-  Sweep(const SweepOptions& options, const std::vector<Variant>& rows, store::Store& store,
-        const std::string& program)
-      : options_(options), rows_(rows), store_(store), program_(program) {}
+using KeepRow = std::function<void(std::size_t row, const store::Measured& measured)>;
 
-  /// Measures what the store lacks. Returns the exit code.
-  int fill() {
-    for (std::size_t row = 0; row < rows_.size(); ++row)
-      if (!store_.has(row)) missing_.push_back(row);
-    if (missing_.empty()) return kPass;
-    try {
-      measure();
-    } catch (...) {
-      const Failure thrown = failure();
-      complain(thrown.why + "\n");
-      return thrown.exit_code;
-    }
-    return store_.finished() < rows_.size() ? kInterrupted : kPass;
+/// Measures the rows that the store lacks: all of them, or those of the shard.
+void measure_missing(const SweepOptions& options, const std::vector<Variant>& rows, const store::Store& store,
+                     const std::string& program, const KeepRow& keep) {
+  std::size_t own = 0;
+  std::vector<std::size_t> missing;
+  std::vector<const scenario::Scenario*> scenarios;
+  for (std::size_t row = 0; row < rows.size(); ++row) {
+    if (!options.shards.shard.value_or(Shard{}).has(row)) continue;
+    ++own;
+    if (store.has(row)) continue;
+    missing.push_back(row);
+    scenarios.push_back(&rows[row].scenario);
   }
+  if (missing.empty()) return;
+  const std::uint32_t runs = store.plan().repeat;
+  runner::Listener& listener = progress_line(options.quiet);
+  SweepWatch watch(listener, own, missing.size(), runs);
+  const auto keep_outcome = [&](std::size_t i, measure::Outcome outcome) {
+    keep(missing[i], {std::move(outcome), theory::commit_chance(*scenarios[i]), {program}});
+  };
+  runner::LocalRunner(options.jobs, listener).run_grid(scenarios, runs, keep_outcome, watch);
+}
 
- private:
-  void measure() {
-    std::vector<const scenario::Scenario*> scenarios;
-    scenarios.reserve(missing_.size());
-    for (const std::size_t row : missing_) scenarios.push_back(&rows_[row].scenario);
-    const std::uint32_t runs = store_.plan().repeat;
-    runner::Listener& listener = progress_line(options_.quiet);
-    SweepWatch watch(listener, rows_.size(), missing_.size(), runs);
-    runner::LocalRunner(options_.jobs, listener)
-        .run_grid(
-            scenarios, runs,
-            [this](std::size_t row, measure::Outcome outcome) { keep(missing_[row], std::move(outcome)); },
-            watch);
+/// Returns the exit code. If `fill` throws, says why: the rows that are finished are still of use.
+int exit_code_of_filling(const std::function<void()>& fill) {
+  try {
+    fill();
+    return kPass;
+  } catch (...) {
+    const Failure thrown = failure();
+    complain(thrown.why + "\n");
+    return thrown.exit_code;
   }
+}
 
-  void keep(std::size_t row, measure::Outcome outcome) {
-    store_.keep(row, {std::move(outcome), theory::commit_chance(rows_[row].scenario), {program_}});
+std::string maker_of_rows(const std::vector<Variant>& rows, const std::string& program) {
+  std::vector<std::string> commands;
+  for (const Variant& row : rows) {
+    if (row.scenario.programs.command.empty()) continue;
+    scenario::Scenario scenario = row.scenario;
+    for (const std::string* command : scenario::commands_in(scenario)) commands.push_back(*command);
   }
+  return maker_of(program, commands, rows.front().scenario.programs.folder);
+}
 
-  const SweepOptions& options_;
-  const std::vector<Variant>& rows_;
-  store::Store& store_;
-  const std::string& program_;
-  std::vector<std::size_t> missing_;
-};
+/// Slurm's signal to end a task reaches the user's programs, too. So rows that end after it do not count.
+int sweep_shard(const SweepOptions& options, const std::vector<Variant>& rows, const store::Plan& plan) {
+  const Shard shard = options.shards.shard.value();
+  store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of_rows(rows, plan.program)}));
+  options.rows.outputs.say_line(headline(plan, rows));
+  const int filled = exit_code_of_filling([&] {
+    measure_missing(
+        options, rows, part.store(), plan.program, [&](std::size_t row, const store::Measured& measured) {
+          if (measured.outcome.programs && measured.outcome.lag && rows[row].scenario.programs.time != "real")
+            throw CannotRun(
+                "the program has no virtual time on this machine, so its results would not fit those of "
+                "other "
+                "shards; to measure all rows in real time, add --set nodes.time=real");
+          if (!runner::interrupted()) part.keep(row, measured);
+        });
+  });
+  part.save();
+  std::size_t own = 0;
+  std::size_t finished = 0;
+  for (; shard.piece(own) < rows.size(); ++own)
+    if (part.store().has(shard.piece(own))) ++finished;
+  options.rows.outputs.say_line(
+      fmt::format("part {}: {} of its {} rows are in {}", to_string(shard), finished, own, options.store));
+  return filled == kPass && finished < own ? kInterrupted : filled;
+}
+
+/// Returns the exit code.
+int fill_store(const SweepOptions& options, const std::vector<Variant>& rows, store::Store& store,
+               const std::string& program) {
+  if (store.finished() == rows.size()) return kPass;
+  const int filled = exit_code_of_filling([&] {
+    if (!options.shards.on_slurm)
+      return measure_missing(
+          options, rows, store, program,
+          [&](std::size_t row, const store::Measured& measured) { store.keep(row, measured); });
+    sweep_on_slurm({"sweep " + shell_file(options.path) + options.measuring(), options.store,
+                    maker_of_rows(rows, program)},
+                   rows, store, options.shards, options.quiet);
+  });
+  return filled == kPass && store.finished() < rows.size() ? kInterrupted : filled;
+}
 
 std::vector<Variant> read_rows(const SweepOptions& options) {
   const auto settings = options.grid.rows();
@@ -210,7 +245,8 @@ std::string sweep_in_force(const store::Plan& plan, const std::vector<Variant>& 
 /// Whether the store holds a sweep in the scenario's own world, and not in `sim`. The first release had that
 /// default.
 bool continues_in_own_world(const SweepOptions& options) {
-  if (options.overrides.world_given || !std::filesystem::exists(options.store)) return false;
+  if (options.shards.shard || options.overrides.world_given || !std::filesystem::exists(options.store))
+    return false;
   Overrides own = options.overrides;
   own.world.reset();
   try {
@@ -228,6 +264,9 @@ bool has_rows_of_the_first_release(store::Store& store) {
 }
 
 int sweep(const SweepOptions& options, const std::string& program) {
+  if (options.shards.shard && (options.rows.outputs.any() || !options.rows.judging().empty()))
+    throw InputError(
+        "--shard writes only its part; give --gate, --reference and the formats to `hearsay merge`");
   std::vector<Variant> rows = read_rows(options);
   tell_old_keys(rows.front().scenario);
   const std::size_t reference = reference_of(rows, options.rows.reference);
@@ -238,6 +277,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
     return kPass;
   }
   runner::catch_interrupts();
+  if (options.shards.shard) return sweep_shard(options, rows, plan);
   store::Store store(options.store, plan);
   for (Variant& row : rows) row.scenario.file = store.plan().file;
   options.rows.outputs.say_line(sweep_in_force(store.plan(), rows, options));
@@ -245,10 +285,15 @@ int sweep(const SweepOptions& options, const std::string& program) {
     options.rows.outputs.say(fmt::format("{} of {} rows were measured before{}\n", store.finished(),
                                          rows.size(), unknown_program(rows, options)));
   for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
-  if (const auto told = keep_presets_of(store.plan(), rows)) options.rows.outputs.say_line(*told);
+  const std::optional<std::string> told = keep_presets_of(store.plan(), rows);
+  if (told) options.rows.outputs.say_line(*told);
+  if (options.shards.on_slurm && store.finished() < rows.size() &&
+      (told || !other_origins(store, program).empty()))
+    throw InputError(options.store +
+                     " is of another release; continue it without --on, or use another --store");
   if (has_rows_of_the_first_release(store))
     for (Variant& row : rows) questions::set_retry_as_at_first(row.scenario);
-  const int filled = Sweep(options, rows, store, program).fill();
+  const int filled = fill_store(options, rows, store, program);
   return worse(filled, show(store, rows, reference, options.rows));
 }
 
@@ -262,11 +307,14 @@ void add_sweep(CLI::App& app, int& exit_code, const std::string& program) {
   command
       .add_option("--store", options->store,
                   "The SQLite file for the results. If it exists, the sweep only measures the missing rows. "
-                  "Default: the scenario's name with .db")
+                  "Default: the scenario's name with .db, or with .K-of-N.db for a shard")
       ->type_name("FILE.db");
   options->add_measuring_to(command, "row");
   options->rows.add_to(command);
+  options->shards.add_to(command, "as many as give each about 30 s of work, and at most 1,000");
   command.callback([options, program, &exit_code] {
+    if (options->store.empty() && options->shards.shard)
+      options->store = options->shards.part_file(std::filesystem::path(options->path).stem(), ".db");
     if (options->store.empty())
       options->store = std::filesystem::path(options->path).filename().replace_extension(".db");
     if (continues_in_own_world(*options)) options->overrides.world.reset();

@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/errors.hpp"
@@ -19,6 +22,8 @@
 #include "cli/exit_code.hpp"
 #include "cli/kept_run.hpp"
 #include "cli/print.hpp"
+#include "cli/search_parts.hpp"
+#include "cli/shards.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/subject.hpp"
 #include "questions/try/draws.hpp"
@@ -26,6 +31,7 @@
 #include "questions/try/servers.hpp"
 #include "questions/try/try.hpp"
 #include "report/table.hpp"
+#include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 
 namespace hearsay::cli {
@@ -37,6 +43,11 @@ struct TryOptions {
   std::optional<Duration> time;  // to look for failures
   std::vector<std::string> command;
   TrialOutputs outputs;
+  std::uint32_t jobs = runner::processors();
+  ShardOptions shards;
+  std::string store;
+  bool keeps_failure = true;
+  bool has_late_options = false;
 };
 
 /// The command for the shell.
@@ -94,9 +105,16 @@ bool warn_of_late_options(const TryOptions& options, const CLI::App& command) {
 /// Prints each result when it is known, and adds it to the report.
 class TryPrinter final : public questions::TryListener {
  public:
-  TryPrinter(const TrialOutputs& outputs, report::Tried& tried) : outputs_(outputs), tried_(tried) {}
+  using Searched = std::function<void(std::uint64_t rounds, std::uint64_t survived)>;
+
+  TryPrinter(const TrialOutputs& outputs, report::Tried& tried, Searched on_searched = {})
+      : outputs_(outputs), tried_(tried), on_searched_(std::move(on_searched)) {}
 
  private:
+  void searched(std::uint64_t rounds, std::uint64_t survived) override {
+    if (on_searched_) on_searched_(rounds, survived);
+  }
+
   void progress(const std::string& line) override { progress_line().progress(line); }
 
   void takes_long(const std::string& time) override {
@@ -105,17 +123,16 @@ class TryPrinter final : public questions::TryListener {
   }
 
   void found(const questions::TryLine& line) override {
-    constexpr std::array kSigns = {"✓", "✗", "–", "!"};
     progress("");
     using End = report::Tried::Row::End;
     constexpr std::array kEnds = {End::passed, End::failed, End::untested, End::warning};
     tried_.rows.push_back({kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text});
-    outputs_.say(fmt::format("  {}  {:<14}{}\n", kSigns.at(static_cast<std::size_t>(line.kind)), line.name,
-                             report::wrapped(line.text, 19, columns_of(1))));
+    outputs_.say(text_of_row(tried_.rows.back()));
   }
 
   const TrialOutputs& outputs_;
   report::Tried& tried_;
+  Searched on_searched_;
 };
 
 std::string command_to_repeat(const questions::Attempt& failed, const questions::Subject& subject,
@@ -188,48 +205,132 @@ std::string without_blame(const questions::Trial& trial, bool advises_crash) {
                      advises_crash ? " To kill nodes as well, add --crash." : "");
 }
 
-int try_program(const TryOptions& options, const CLI::App& app) {
-  const std::string command = command_of(options.command);
+/// Prints what a trial has found, and adds it to `tried`. Returns the scenario of its failure, if it has one.
+std::string tell_trial(const questions::Trial& trial, const questions::Subject& subject,
+                       const TryOptions& options, report::Tried& tried) {
   const TrialOutputs& outputs = options.outputs;
-  outputs.check();
-  const bool has_late_options = warn_of_late_options(options, app);
-  const std::optional<Probed> probed = probe_subject(command, options.subject);
-  if (!probed) return kInterrupted;
-  const questions::Subject& subject = probed->subject;
-  std::string heading = heading_of(command, *probed);
-  if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
-  outputs.say(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
-  questions::TryPlan plan = {subject, options.seed};
-  plan.time = options.time.value_or(plan.time);
-  if (!options.time)
-    plan.least_rounds = subject.server ? questions::kLeastRoundsOfServers : questions::kRoundsOfALap;
-  runner::LocalRunner local;
-  report::Tried tried = {"try", command, options.seed};
-  TryPrinter printer(outputs, tried);
-  const questions::Trial trial = questions::try_program(local, plan, printer);
-  if (local.interrupted()) return kInterrupted;
   if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->attempt, subject, options), outputs);
   const bool may_crash = !subject.server || (subject.server->has_versions && !subject.server->has_members &&
                                              !subject.server->one_process);
   tried.runs = trial.runs;
   if (!trial.blame) {
-    outputs.say(without_blame(trial, may_crash && !subject.crash && !has_late_options));
+    outputs.say(without_blame(trial, may_crash && !subject.crash && !options.has_late_options));
     if (!trial.untested.empty()) tried.verdict = verdict::Verdict::inconclusive;
-    return outputs.conclude(tried);
+    return "";
   }
   const questions::Blame& blame = *trial.blame;
   tried.verdict = verdict::Verdict::fail;
   print_blame(blame, outputs, tried);
-  outputs.keep_failure(blame.smallest ? blame.smallest->toml : questions::toml_of(blame.attempt, subject),
-                       tried);
+  std::string toml = blame.smallest ? blame.smallest->toml : questions::toml_of(blame.attempt, subject);
+  if (options.keeps_failure) outputs.keep_failure(toml, tried);
+  if (options.shards.shard) tried.kind = blame.kind;
   tried.repeat = command_to_repeat(blame.attempt, subject, options);
   outputs.say("\nto repeat: " + tried.repeat + "\n");
-  return outputs.conclude(tried);
+  return toml;
+}
+
+int try_here(const questions::TryPlan& plan, const TryOptions& options, report::Tried tried) {
+  runner::LocalRunner local(options.jobs);
+  TryPrinter printer(options.outputs, tried);
+  const questions::Trial trial = questions::try_program(local, plan, printer);
+  if (local.interrupted()) return kInterrupted;
+  tell_trial(trial, plan.subject, options, tried);
+  return options.outputs.conclude(tried);
+}
+
+/// Saves how far it has come, so that the same command goes on from there.
+int try_shard(questions::TryPlan plan, const TryOptions& options, report::Search search) {
+  using Clock = std::chrono::steady_clock;
+  plan.shard = options.shards.shard;
+  report::SearchPart& part = search.parts[plan.shard.value().number];
+  if (part.is_finished) {
+    options.outputs.say(fmt::format("{} has this part already:\n", options.store));
+    for (const report::Tried::Row& row : part.tried.rows) options.outputs.say(text_of_row(row));
+    if (!part.tried.repeat.empty()) options.outputs.say("\nto repeat: " + part.tried.repeat + "\n");
+    return options.outputs.conclude(part.tried);
+  }
+  const report::SearchPart before = part;
+  plan.rounds_before = before.rounds;
+  plan.time = std::max<Duration>(0, plan.time - before.spent);
+  const Clock::time_point begin = Clock::now();
+  Clock::time_point next_save = begin;
+  report::Tried tried = {"try", search.program, options.seed};
+  TryPrinter printer(options.outputs, tried, [&](std::uint64_t rounds, std::uint64_t survived) {
+    part.rounds = rounds;
+    part.survived = before.survived + survived;
+    part.spent = before.spent + (Clock::now() - begin) / std::chrono::microseconds(1);
+    if (Clock::now() < next_save) return;
+    save_search(search, options.store);
+    next_save = Clock::now() + std::chrono::seconds(10);
+  });
+  runner::LocalRunner local(options.jobs);
+  const questions::Trial trial = questions::try_program(local, plan, printer);
+  if (!local.interrupted()) {
+    part.scenario = tell_trial(trial, plan.subject, options, tried);
+    tried.runs += before.survived;
+    part.tried = tried;
+    part.is_finished = true;
+  }
+  save_search(search, options.store);
+  return options.outputs.conclude(tried);
+}
+
+int try_on_slurm(const TryOptions& options, report::Search search) {
+  int exit_code = kPass;
+  try {
+    search_on_slurm(search, options.command, options.shards);
+  } catch (const CannotRun& error) {
+    if (search.parts.empty()) throw;
+    complain(fmt::format("cannot run here: {}\n", error.what()));
+    exit_code = kCannotRun;
+  }
+  options.outputs.say(text_of_search(search));
+  if (!options.store.empty()) save_search(search, options.store);
+  report::Tried tried = search.merged();
+  if (const auto failures = search.failures(); !failures.empty() && !runner::interrupted())
+    options.outputs.keep_failure(failures.front()->scenario, tried);
+  return worse(exit_code, options.outputs.conclude(tried));
+}
+
+int try_program(const TryOptions& options, const std::string& hearsay) {
+  const std::string command = command_of(options.command);
+  const ShardOptions& shards = options.shards;
+  const std::optional<Probed> probed = probe_subject(command, options.subject);
+  if (!probed) return kInterrupted;
+  const questions::Subject& subject = probed->subject;
+  std::string heading = heading_of(command, *probed);
+  if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
+  options.outputs.say(report::wrapped(heading, 2, columns_of(1)) + "\n\n");
+  questions::TryPlan plan = {subject, options.seed};
+  plan.time = options.time.value_or(plan.time);
+  if (!options.time)
+    plan.least_rounds = subject.server ? questions::kLeastRoundsOfServers : questions::kRoundsOfALap;
+  if (!shards.shard && !shards.on_slurm) return try_here(plan, options, {"try", command, options.seed});
+  report::Search search = {command, options_of(options), options.seed,
+                           maker_of(hearsay, {command, subject.command, subject.from}),
+                           shards.shard ? shards.shard->count : shards.tasks.value_or(kUsualTasksOfSearch)};
+  if (!options.store.empty()) open_search(search, options.store);
+  return shards.shard ? try_shard(plan, options, std::move(search))
+                      : try_on_slurm(options, std::move(search));
+}
+
+/// Throws InputError.
+void complete_options(TryOptions& options, const CLI::App& command) {
+  options.command = command.remaining();
+  take_old_release(options);
+  command_of(options.command);
+  const ShardOptions& shards = options.shards;
+  if (!options.store.empty() && !shards.shard && !shards.on_slurm)
+    throw InputError("--store needs --shard or --on; for the result of one machine, use --json");
+  if (options.store.empty() && shards.shard) options.store = shards.part_file("try", ".json");
+  options.keeps_failure = !shards.shard || command.count("--keep") > 0;
+  options.outputs.check(options.store.empty() ? std::vector<std::string>() : std::vector{options.store});
+  options.has_late_options = warn_of_late_options(options, command);
 }
 
 }  // namespace
 
-void add_try(CLI::App& app, int& exit_code) {
+void add_try(CLI::App& app, int& exit_code, const std::string& program) {
   auto options = std::make_shared<TryOptions>();
   CLI::App& command = *app.add_subcommand(
       "try", "Test your own program: run it as a cluster under faults, and say what it does wrong");
@@ -241,7 +342,15 @@ void add_try(CLI::App& app, int& exit_code) {
                "Search for this long; a longer search also draws longer faults and more writes; default: "
                "10s, and at least 11 runs, or 2 of a server");
   options->subject.add_to(command);
+  add_jobs(command, options->jobs);
   options->outputs.add_to(command);
+  options->shards.add_to(command,
+                         std::to_string(kUsualTasksOfSearch) + "; each searches as long as --for says");
+  command
+      .add_option("--store", options->store,
+                  "The file for the part of a shard; default: try.K-of-N.json. With --on: for all parts")
+      ->type_name("FILE")
+      ->group("Many machines");
   command.footer(
       "Write the program and its arguments after the options: hearsay try ./my-node. The program speaks "
       "Maelstrom's protocol, which is JSON lines on standard input and output. Or it is a known server: "
@@ -250,10 +359,9 @@ void add_try(CLI::App& app, int& exit_code) {
       "all nodes "
       "must get all versions, and know who is alive. In virtual time, they may take five minutes for that.");
   command.prefix_command();  // the words after the program are its own arguments
-  command.callback([options, &command, &exit_code] {
-    options->command = command.remaining();
-    take_old_release(*options);
-    exit_code = try_program(*options, command);
+  command.callback([options, program, &command, &exit_code] {
+    complete_options(*options, command);
+    exit_code = try_program(*options, program);
   });
 }
 

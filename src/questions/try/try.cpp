@@ -92,6 +92,8 @@ class ProgramTrial {
     if (calm.interrupted) return;
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
     trial_.has_virtual_time = !calm.lag;
+    if (plan_.shard && !trial_.has_virtual_time)
+      throw CannotRun("the program has no virtual time on this machine, and a search needs it");
     calm_work_ = calm.programs.value().work;
     if (subject_.server)
       work_of_second_ = calm_work_ / static_cast<std::uint64_t>(calm.duration / kSecond + 1);
@@ -250,9 +252,11 @@ class ProgramTrial {
       std::optional<std::pair<Attempt, Outcome>> failed;
       const auto take = [&](std::size_t i, runner::Runs run) {
         line.say(fmt::format("searching: {} runs done", ++rounds_done_));
-        if (!fails_in_search(attempts[i], run)) return true;
-        failed.emplace(attempts[i], *std::move(run.outcome));
-        return false;
+        if (fails_in_search(attempts[i], run))
+          failed.emplace(attempts[i], *std::move(run.outcome));
+        else if (!runner_.interrupted())
+          listener_.searched(rounds_done_, reach_.runs());
+        return !failed;
       };
       runner_.run_each(scenarios_of(attempts), take, watch);
       if (failed) judge_failed_search(failed->first, failed->second);
@@ -265,7 +269,8 @@ class ProgramTrial {
 
   /// A program that works a lot even without faults gets a greater budget.
   Attempt attempt_of(std::uint64_t round) const {
-    Attempt attempt = drawn_attempt(subject_, seed_of_round(plan_.seed, round));
+    Attempt attempt =
+        drawn_attempt(subject_, seed_of_round(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
     attempt.clients.quiet = std::max(attempt.clients.quiet.value_or(0), quiet_);
     attempt.clients.budget =
         subject_.server ? budget_of_servers(attempt) : budget_of_round(attempt.seed) + 2 * calm_work_;
@@ -342,6 +347,7 @@ class ProgramTrial {
     attempt.clients.budget.reset();
     failed_work_ = waited.outcome.programs.value().work;
     trial_.blame = Blame{std::move(attempt)};
+    if (const auto flaw = flaw_of(waited.outcome)) trial_.blame->kind = flaw->flaw.kind;
     if (waited.runs > 0 && lacking_in(subject_, waited.outcome) > 0) trial_.blame->waited = waited.quiet;
   }
 
@@ -392,7 +398,7 @@ class ProgramTrial {
   std::vector<Attempt> undecided_;  // rungs
   std::set<std::string> survived_;  // the kinds of faults that hit in a run that passed
   std::set<std::string> warned_;
-  std::atomic<std::uint64_t> rounds_done_ = 0;  // runs ask for it from their threads
+  std::atomic<std::uint64_t> rounds_done_ = plan_.rounds_before;  // runs ask for it from their threads
   Reach reach_;
 };
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/shard.hpp"
 #include "base/time.hpp"
 #include "questions/shrink.hpp"
 #include "questions/try/attempt.hpp"
@@ -20,6 +21,10 @@ struct TryPlan {
   Duration time = 10 * kSecond;              ///< to look for failures
   std::optional<std::uint64_t> rounds = {};  ///< the most runs of the search
   std::uint64_t least_rounds = 0;            ///< so many runs of the search are made even if the time is over
+
+  /// The search makes only the runs of this shard. Without virtual time, it then throws CannotRun.
+  std::optional<Shard> shard = {};
+  std::uint64_t rounds_before = 0;  ///< so many runs of the search were made earlier
 };
 
 /// One result.
@@ -38,6 +43,9 @@ class TryListener : public runner::Listener {
 
   /// The program is slow: the other runs will take about so long.
   virtual void takes_long(const std::string& /*time*/) {}
+
+  /// The search has come so far without a failure. `rounds` includes those before; `survived` does not.
+  virtual void searched(std::uint64_t /*rounds*/, std::uint64_t /*survived*/) {}
 };
 
 /// The first failure, and how much it takes.
@@ -48,6 +56,7 @@ struct Blame {
   std::optional<Duration> waited = {};  ///< the longest quiet time after which versions were still missing
   std::string also = {};                ///< a later rung that fails, too, and that Maelstrom can do
   std::optional<Smallest> smallest = {};
+  std::string kind = {};  ///< of the flaw
 };
 
 struct Trial {

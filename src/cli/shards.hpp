@@ -1,0 +1,46 @@
+#pragma once
+
+// What `sweep` and `try` share when they run on many machines.
+
+#include <CLI/CLI.hpp>
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/shard.hpp"
+
+namespace hearsay::cli {
+
+struct ShardOptions {
+  std::optional<Shard> shard;
+  bool on_slurm = false;
+  std::optional<std::uint32_t> tasks;
+  std::vector<std::string> sbatch;
+
+  /// Adds --shard, --on, --tasks and --sbatch. `usual_tasks` describes the default of --tasks.
+  void add_to(CLI::App& command, const std::string& usual_tasks);
+
+  /// These as text: " --shard 2/8".
+  std::string options() const;
+
+  /// The default of --store for a shard: "my.2-of-8.db".
+  std::string part_file(const std::string& stem, const std::string& extension) const;
+
+  /// The name of the jobs for some work in this folder. `work` has all that the results depend on.
+  std::string job_name(const std::vector<std::string>& work) const;
+};
+
+/// The program of a command: the first file that it names, except an interpreter before another file. Empty
+/// if it names none. `folder` is where the command starts.
+std::filesystem::path program_file(const std::string& command, const std::string& folder);
+
+/// Who makes results: `hearsay`, which is its version, and a checksum of the programs of `commands`. Parts
+/// belong together only if they have the same maker. In a task of Slurm, throws CannotRun if the submitting
+/// command had another one.
+std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
+                     const std::string& folder = "");
+
+}  // namespace hearsay::cli

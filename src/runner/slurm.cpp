@@ -1,0 +1,286 @@
+#include "runner/slurm.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <set>
+#include <string_view>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "base/text.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/slurm_client.hpp"
+
+namespace hearsay::runner {
+namespace {
+
+constexpr int kMostFailuresOfTask = 3;  // in a row, without a new result
+constexpr int kMostFailuresOfQueue = 5;
+
+// The shell outlives SIGTERM, so that Hearsay has the time to save its part.
+constexpr std::string_view kJobScript = R"(#!/bin/sh
+trap : TERM
+echo "machine ${{SLURMD_NODENAME:-$(uname -n)}}"
+export {variable}={maker}
+cd {here} && {hearsay} {command} --shard "$SLURM_ARRAY_TASK_ID/{shards}" \
+  --store {folder}/"$SLURM_ARRAY_TASK_ID.part" --jobs "${{SLURM_CPUS_PER_TASK:-1}}" {last_words} >/dev/null
+code=$?
+echo "exit code $code"
+exit $code
+)";
+
+/// What the script and Slurm wrote for a task.
+struct TaskLog {
+  std::string machine;    ///< empty: there is no log
+  std::string said;       ///< its last line
+  bool is_unfit = false;  ///< Hearsay did not start on that machine, or refused to work there
+};
+
+TaskLog read_task_log(const std::string& path) {
+  constexpr std::string_view kMachine = "machine ";
+  constexpr std::string_view kExit = "exit code ";
+  constexpr std::size_t kMostSaid = 1'000;
+  const std::set<std::string> unfit = {"64", "69", "126", "127"};
+  TaskLog log;
+  std::ifstream file(path);
+  for (std::string line; std::getline(file, line);) {
+    const bool is_exit = line.starts_with(kExit);
+    if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size()));
+    if (log.machine.empty() && line.starts_with(kMachine))
+      log.machine = line.substr(kMachine.size());
+    else if (!trimmed(line).empty() && (!is_exit || log.said.empty()))
+      log.said = line.substr(0, kMostSaid);
+  }
+  return log;
+}
+
+class JobArray {
+ public:
+  JobArray(const SlurmPlan& plan, SlurmWork& work, Listener& listener)
+      : plan_(plan), work_(work), line_(listener), slurm_(plan.name) {}
+
+  void run() {
+    queue_ = slurm_.queue();
+    open_folder();
+    if (!queue_.empty())
+      work_.notice(
+          fmt::format("Slurm still has {} of the {} tasks of {}", queue_.size(), shards_, plan_.name));
+    for (std::uint32_t task = 1; task <= shards_; ++task) open_.insert(task);
+    while (!interrupted()) {
+      submit(settle_ended_tasks());
+      if (open_.empty()) break;
+      show_progress();
+      pause();
+      look_at_queue();
+    }
+    if (interrupted()) return cancel();
+    if (!given_up_.empty())
+      throw CannotRun(fmt::format("these tasks failed {} times: {}; their logs are in {}",
+                                  kMostFailuresOfTask, as_ranges({given_up_.begin(), given_up_.end()}),
+                                  plan_.name));
+    std::error_code error;
+    std::filesystem::remove_all(plan_.name, error);
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  std::string file(std::string_view name) const { return fmt::format("{}/{}", plan_.name, name); }
+  std::string part_of(std::uint32_t task) const { return file(fmt::format("{}.part", task)); }
+  std::string log_of(std::uint32_t task) const { return file(fmt::format("{}.log", task)); }
+
+  void write(std::string_view name, const std::string& text) const {
+    std::error_code error;
+    std::filesystem::create_directory(plan_.name, error);
+    const std::string why = error ? error.message() : replace_file(file(name), text);
+    if (!why.empty())
+      throw CannotRun(fmt::format("{}: cannot be written: {}; start in a folder that all machines share",
+                                  file(name), why));
+  }
+
+  void open_folder() {
+    std::ifstream(file("tasks")) >> shards_;
+    if (shards_ < 1 || shards_ > kMostShards) {
+      shards_ = work_.count_shards();
+      if (interrupted()) throw Interrupted();
+      write("tasks", fmt::format("{}\n", shards_));
+    }
+    write("job.sh",
+          fmt::format(kJobScript, fmt::arg("variable", kMakerVariable),
+                      fmt::arg("maker", shell_word(plan_.maker)),
+                      fmt::arg("here", shell_word(std::filesystem::current_path())),
+                      fmt::arg("hearsay", shell_word(std::filesystem::read_symlink("/proc/self/exe"))),
+                      fmt::arg("command", plan_.command), fmt::arg("shards", shards_),
+                      fmt::arg("folder", plan_.name), fmt::arg("last_words", plan_.last_words)));
+  }
+
+  /// Returns the tasks that must be submitted.
+  std::vector<std::uint32_t> settle_ended_tasks() {
+    std::vector<std::uint32_t> again;
+    for (const std::uint32_t task : std::vector(open_.begin(), open_.end())) {
+      if (queue_.contains(task))
+        started_.insert(task);
+      else if (needs_another_start(task))
+        again.push_back(task);
+      else
+        open_.erase(task);
+    }
+    return again;
+  }
+
+  bool needs_another_start(std::uint32_t task) {
+    const bool has_news = collect(task);
+    if (work_.is_done({task, shards_})) return false;
+    if (!started_.contains(task)) return true;
+    const TaskLog log = read_task_log(log_of(task));
+    if (log.machine.empty())
+      work_.notice(
+          fmt::format("task {} ended without a log: it was cancelled, or its machine cannot write to {}",
+                      task, std::filesystem::absolute(plan_.name).string()));
+    else if (log.is_unfit)
+      leave_out(log.machine, log.said);
+    else
+      work_.notice(fmt::format("task {} ended early on {}{}{}", task, log.machine,
+                               log.said.empty() ? "" : ": ", log.said));
+    failures_[task] = has_news ? 0 : failures_[task] + 1;
+    if (failures_[task] < kMostFailuresOfTask) return true;
+    given_up_.insert(task);
+    return false;
+  }
+
+  bool collect(std::uint32_t task) {
+    std::error_code error;
+    if (!std::filesystem::exists(part_of(task), error)) return false;
+    try {
+      return work_.collect({task, shards_}, part_of(task));
+    } catch (const InputError& refused) {
+      const std::string machine = read_task_log(log_of(task)).machine;
+      if (machine.empty())
+        work_.notice(refused.what());
+      else
+        leave_out(machine, refused.what());
+      std::filesystem::remove(part_of(task), error);
+      return false;
+    }
+  }
+
+  void leave_out(const std::string& machine, const std::string& why) {
+    if (unfit_.insert(machine).second) work_.notice(fmt::format("machine {} is left out: {}", machine, why));
+  }
+
+  /// A later --exclude replaces an earlier one, so ours repeats the user's.
+  std::vector<std::string> options_of_sbatch() const {
+    constexpr std::string_view kExclude = "--exclude=";
+    std::vector<std::string> options = plan_.options;
+    std::string excluded(kExclude);
+    for (const std::string& option : options)
+      if (option.starts_with(kExclude)) excluded = option + ",";
+    if (!unfit_.empty()) options.push_back(fmt::format("{}{}", excluded, fmt::join(unfit_, ",")));
+    options.push_back("--output=" + file("%a.log"));
+    return options;
+  }
+
+  void submit(const std::vector<std::uint32_t>& tasks) {
+    if (tasks.empty() || interrupted()) return;
+    for (const std::uint32_t task : tasks) {
+      std::error_code error;
+      std::filesystem::remove(log_of(task), error);
+      if (!std::filesystem::exists(part_of(task), error)) work_.prepare({task, shards_}, part_of(task));
+    }
+    try {
+      slurm_.submit(file("job.sh"), tasks, options_of_sbatch());
+    } catch (const CannotRun&) {
+      remove_unused_folder();
+      throw;
+    }
+    work_.notice(fmt::format("submitted task{} {} of {} as {}", tasks.size() > 1 ? "s" : "", as_ranges(tasks),
+                             shards_, plan_.name));
+    for (const std::uint32_t task : tasks) {
+      started_.insert(task);
+      queue_[task] = {true, ""};
+    }
+  }
+
+  void remove_unused_folder() const {
+    std::error_code error;
+    for (std::uint32_t task = 1; task <= shards_; ++task)
+      if (started_.contains(task) || std::filesystem::exists(part_of(task), error)) return;
+    std::filesystem::remove_all(plan_.name, error);
+  }
+
+  void show_progress() {
+    std::size_t waiting = 0;
+    std::string reason;
+    for (const auto& [number, task] : queue_) {
+      waiting += task.waits ? 1 : 0;
+      if (task.waits && reason.empty() && task.reason != "None") reason = task.reason;
+    }
+    line_.say(fmt::format("{} of {} tasks done, {} running, {} waiting{}",
+                          shards_ - open_.size() - given_up_.size(), shards_, queue_.size() - waiting,
+                          waiting, reason.empty() ? "" : " (" + reason + ")"));
+  }
+
+  /// The longer the work has taken, the less often Hearsay asks Slurm.
+  void pause() const {
+    using std::chrono_literals::operator""ms;
+    const Clock::time_point until =
+        Clock::now() + std::clamp<Clock::duration>((Clock::now() - begin_) / 20, 200ms, 30'000ms);
+    while (Clock::now() < until && !interrupted()) std::this_thread::sleep_for(20ms);
+  }
+
+  /// A busy Slurm fails to answer now and then.
+  void look_at_queue() {
+    try {
+      queue_ = slurm_.queue();
+      failures_of_queue_ = 0;
+    } catch (const CannotRun& error) {
+      if (++failures_of_queue_ < kMostFailuresOfQueue) return;
+      throw CannotRun(fmt::format("{}\nThe tasks go on; the same command finds them again.", error.what()));
+    }
+  }
+
+  /// Gives the tasks some seconds to save their parts.
+  void cancel() {
+    slurm_.cancel();
+    work_.notice("cancelled the tasks; the same command continues");
+    const Clock::time_point until = Clock::now() + std::chrono::seconds(5);
+    while (Clock::now() < until && !slurm_.queue().empty())
+      std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    for (const std::uint32_t task : open_) collect(task);
+  }
+
+  const SlurmPlan& plan_;
+  SlurmWork& work_;
+  ProgressLine line_;
+  SlurmClient slurm_;
+  Clock::time_point begin_ = Clock::now();
+  std::uint32_t shards_ = 0;
+  std::map<std::uint32_t, SlurmClient::Task> queue_;
+  int failures_of_queue_ = 0;
+  std::set<std::uint32_t> open_;     // neither done nor given up
+  std::set<std::uint32_t> started_;  // were in the queue while this command ran
+  std::set<std::uint32_t> given_up_;
+  std::map<std::uint32_t, int> failures_;
+  std::set<std::string> unfit_;  // machines
+};
+
+}  // namespace
+
+// A lost connection must not cancel the work of a night.
+void run_on_slurm(const SlurmPlan& plan, SlurmWork& work, Listener& listener) {
+  catch_interrupts();
+  std::signal(SIGTERM, SIG_DFL);
+  if (std::signal(SIGHUP, SIG_DFL) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);  // for nohup
+  JobArray(plan, work, listener).run();
+}
+
+}  // namespace hearsay::runner
