@@ -129,7 +129,7 @@ endif()
 
 # The program must print what the documents show.
 if(NOT HEARSAY_SANITIZE)
-  foreach(page README.md docs/guide.md docs/http.md docs/ci.md)
+  foreach(page README.md docs/guide.md docs/http.md docs/ci.md docs/clusters.md)
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
     set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000)
   endforeach()
@@ -137,7 +137,7 @@ if(NOT HEARSAY_SANITIZE)
            "'${PROJECT_SOURCE_DIR}/tools/reference' '$<TARGET_FILE:hearsay>' | diff - '${PROJECT_SOURCE_DIR}/docs/reference.md'")
 endif()
 
-# Short runs of each study and of three benchmarks, to check that they still work. They measure speed and time,
+# Short runs of each study and of four benchmarks, to check that they still work. They measure speed and time,
 # so they do not run under the sanitizers. Their COST makes these long tests start before short ones.
 add_test(NAME study/agreement COMMAND hearsay-study agreement --repeat 1)
 add_test(NAME study/check COMMAND hearsay-study check --checks 500 --runs 100)
@@ -145,8 +145,9 @@ add_test(NAME bench/sim COMMAND hearsay-bench sim --brief --nodes 10000 --total-
 add_test(NAME bench/live COMMAND hearsay-bench live --nodes 10 --messages 3000 --rounds 1)
 add_test(NAME bench/programs COMMAND hearsay-bench programs --node $<TARGET_FILE:example_node> --runs 1 --rounds 1
                                                            --against $<TARGET_FILE:hearsay>)
+add_test(NAME bench/shards COMMAND ${PROJECT_SOURCE_DIR}/tools/bench/shards.py $<TARGET_FILE:hearsay> 10)
 add_test(NAME study/limit COMMAND hearsay-study limit --searches 2)
 add_test(NAME study/verdicts COMMAND hearsay-study verdicts --commands 300)
 add_test(NAME study/protocols COMMAND hearsay-study protocols --nodes 100)
 set_tests_properties(study/agreement study/check study/limit study/verdicts study/protocols bench/sim bench/live
-                     bench/programs PROPERTIES TIMEOUT 300 COST 100 LABELS statistics)
+                     bench/programs bench/shards PROPERTIES TIMEOUT 300 COST 100 LABELS statistics)
