@@ -97,11 +97,11 @@ bool is_choice(const std::string& takes) {
 
 std::string in_json(std::string_view text) {
   std::string quoted = "\"";
-  for (const char letter : printable(text)) {
-    if (letter == '"') quoted += '\\';
+  for (const char letter : text) {
+    if (letter == '"' || letter == '\\') quoted += '\\';
     quoted += letter;
   }
-  return quoted + '"';
+  return printable(quoted) + '"';
 }
 
 std::string schema_of(const Key& key) {

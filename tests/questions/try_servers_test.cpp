@@ -33,10 +33,11 @@ constexpr const char* kVersionsByLog = "write = { run = 'put {version}' }\nread 
 Subject server_with(const std::string& keys) {
   const Scenario read = runner::load_text("[nodes]\ncommand = 'new'\nport = 80\n" + keys, "server", {});
   const scenario::Server server = read.programs.server.value_or(scenario::Server());
-  Subject subject = {.command = "new",
-                     .workload = "broadcast",
-                     .server = Subject::Server{server.write.has_value(), server.members.has_value(), server.one_process},
-                     .keys = *read.written->find("nodes")->node.as<scenario::Table>()};
+  Subject subject = {
+      .command = "new",
+      .workload = "broadcast",
+      .server = Subject::Server{server.write.has_value(), server.members.has_value(), server.one_process},
+      .keys = *read.written->find("nodes")->node.as<scenario::Table>()};
   subject.keys.erase("command");
   return subject;
 }
@@ -69,24 +70,28 @@ class TryServers : public ::testing::Test, protected TryListener {
     lines_.push_back(fmt::format("{} {}: {}", "+x-!"[static_cast<int>(line.kind)], line.name, line.text));
   }
 
-  TryPlan plan_ = {.subject = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
+  TryPlan plan_ = {
+      .subject = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
   std::vector<std::string> lines_;
 };
 
 TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
-  for (Subject subject : {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
+  for (Subject subject :
+       {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
     for (const int variant : {0, 1, 2, 3}) {
       const bool is_one = subject.server.value().one_process;
       subject.crash = variant % 2 == 1 && !is_one;
       subject.from = variant > 1 && !is_one ? "old" : "";
       subject.nodes = variant == 3 ? std::optional<NodeId>(1) : std::nullopt;
       std::vector<Attempt> all = ladder(subject, 7);
-      for (std::uint64_t round = 0; round < 40; ++round) all.push_back(drawn_attempt(subject, seed_of_round(7, round)));
+      for (std::uint64_t round = 0; round < 40; ++round)
+        all.push_back(drawn_attempt(subject, seed_of_round(7, round)));
       for (const Attempt& attempt : all) {
         EXPECT_NO_THROW(scenario_of(attempt, subject)) << toml_of(attempt, subject);
         EXPECT_THAT(toml_of(attempt, subject), Not(HasSubstr("maelstrom")));
         const bool kills = std::ranges::count(attempt.faults, "kill", &PlannedFault::kind) > 0;
-        EXPECT_FALSE(kills && attempt.versions > 0 && !subject.crash) << "only --crash says that versions are stored";
+        EXPECT_FALSE(kills && attempt.versions > 0 && !subject.crash)
+            << "only --crash says that versions are stored";
       }
     }
 }
@@ -101,7 +106,8 @@ TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
   EXPECT_FALSE(trial.blame);
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_, Contains("+ dead node: all see the kill after 6.2s; no false death"));
-  EXPECT_THAT(lines_, Contains("+ loss: all 20 versions on all nodes, half of them within 5ms; 2 false deaths"));
+  EXPECT_THAT(lines_,
+              Contains("+ loss: all 20 versions on all nodes, half of them within 5ms; 2 false deaths"));
   EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"), HasSubstr("all see all again after 12s"))));
   EXPECT_THAT(lines_, Contains("- copies: nothing to break: nodes sent each other no datagrams"));
 }
@@ -110,7 +116,8 @@ TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
   const Trial trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs.value().members.value().false_deaths = 1;
-    outcome.programs.value().cases.push_back({.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
+    outcome.programs.value().cases.push_back(
+        {.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
     return outcome;
   });
   EXPECT_TRUE(trial.blame);
@@ -127,7 +134,8 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   plan_.subject.is_best_effort = true;
   const Trial trial = tried(loses);
   EXPECT_FALSE(trial.blame);
-  EXPECT_THAT(lines_, Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
+  EXPECT_THAT(lines_,
+              Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
   ASSERT_TRUE(trial.loss);
   EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of 1")));
 }
@@ -137,12 +145,14 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
     const Trial trial = tried([needed](const Scenario& scenario) {
       Outcome outcome = server_outcome(scenario);
       if (longest_of(scenario, "partition") > 0 && scenario.clients.quiet < needed)
-        outcome.programs.value().mistaken.push_back({.text = "they stay apart", .flaw = {"never-merges", "try again"}});
+        outcome.programs.value().mistaken.push_back(
+            {.text = "they stay apart", .flaw = {"never-merges", "try again"}});
       return outcome;
     });
     EXPECT_EQ(trial.blame.has_value(), needed == kNever);
   }
-  EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
+  EXPECT_THAT(lines_,
+              Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
   EXPECT_THAT(lines_, Contains("x partition: they stay apart; try again"));
 }
 
@@ -157,16 +167,36 @@ TEST_F(TryServers, AFailureOfTwoReleasesSaysHowEachDoesAlone) {
   const auto first_failure = [&](auto loses) {
     lines_.clear();
     tried([&](const Scenario& scenario) { return outcome_with(scenario, loses(scenario) ? 1 : 0); });
-    const auto failed = std::ranges::find_if(lines_, [](const std::string& line) { return line.starts_with('x'); });
+    const auto failed =
+        std::ranges::find_if(lines_, [](const std::string& line) { return line.starts_with('x'); });
     return failed == lines_.end() ? "" : *failed;
   };
   EXPECT_EQ(first_failure([](const Scenario&) { return false; }), "");
   EXPECT_EQ(first_failure([](const Scenario& run) { return releases_in(run).size() == 2; }),
             "x old and new: node 0 lacks a version; each release passes alone");
-  EXPECT_EQ(first_failure([](const Scenario& run) { return releases_in(run).contains("old") && run.name == "loss"; }),
+  EXPECT_EQ(first_failure(
+                [](const Scenario& run) { return releases_in(run).contains("old") && run.name == "loss"; }),
             "x loss: node 0 lacks a version; alone, the old release fails, and the new one passes");
   EXPECT_EQ(first_failure([](const Scenario& run) { return longest_of(run, "upgrade") > 0; }),
             "x upgrade: node 0 lacks a version; each release fails alone, with the same restarts");
+}
+
+TEST_F(TryServers, ReleasesThatFormNoClusterTogetherFailButOneThatCannotStartIsAnError) {
+  plan_.subject.from = "old";
+  const auto refusing = [](auto refuses) {
+    return [refuses](const Scenario& scenario) {
+      if (refuses(releases_in(scenario))) throw CannotRun("the cluster did not form\nits log");
+      return server_outcome(scenario);
+    };
+  };
+  EXPECT_TRUE(tried(refusing([](const auto& releases) { return releases.size() == 2; })).blame);
+  EXPECT_EQ(lines_.back(), "x old and new: the cluster did not form; each release passes alone");
+  EXPECT_THROW(tried(refusing([](const auto& releases) { return releases.contains("old"); })), CannotRun);
+}
+
+TEST_F(TryServers, EvenBestEffortMustDeliverWithoutFaults) {
+  plan_.subject.is_best_effort = true;
+  EXPECT_TRUE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).blame);
 }
 
 TEST_F(TryServers, TheSearchOfTwoReleasesMixesUpgradesAndGoesBack) {

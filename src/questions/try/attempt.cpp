@@ -114,16 +114,21 @@ std::string versions_in_toml(const Attempt& attempt, const Subject& subject) {
 std::string expectations_in_toml(const Attempt& attempt, const Subject& subject) {
   const bool is_calm = subject.server && subject.server->has_members && attempt.faults.empty();
   return std::string(is_calm ? "\n[[expect]]\nthat = \"false_deaths == 0\"\n" : "") +
-         (subject.is_best_effort && attempt.versions > 0 ? kBestEffort : "");
+         (subject.is_best_effort && attempt.versions > 0 && !attempt.faults.empty() ? kBestEffort : "");
 }
 
 }  // namespace
+
+bool may_lose(const Subject& subject, const measure::Outcome& outcome) {
+  return subject.is_best_effort && !outcome.faults.empty();
+}
 
 /// Faults may make a node declare a healthy one dead for a while. Nothing else may.
 bool fails(const Subject& subject, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
   if (outcome.faults.empty() && programs.members && programs.members->false_deaths > 0) return true;
-  return subject.is_best_effort ? !programs.crashes.empty() || !programs.mistaken.empty() : programs.fails();
+  return may_lose(subject, outcome) ? !programs.crashes.empty() || !programs.mistaken.empty()
+                                    : programs.fails();
 }
 
 bool is_judged(const measure::Outcome& outcome) {
@@ -132,7 +137,7 @@ bool is_judged(const measure::Outcome& outcome) {
 
 std::uint64_t lacking_in(const Subject& subject, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
-  return (subject.is_best_effort ? 0 : programs.lacking) + programs.mistaken.size();
+  return (may_lose(subject, outcome) ? 0 : programs.lacking) + programs.mistaken.size();
 }
 
 Duration busy_until(const Attempt& attempt) {

@@ -41,6 +41,9 @@ struct Subject {
   bool is_best_effort = false;        ///< it does not promise that versions arrive
 };
 
+/// Whether a lost version is no failure in this run. Even best effort must deliver if nothing is wrong.
+bool may_lose(const Subject& subject, const measure::Outcome& outcome);
+
 /// Whether the run shows that the program breaks a promise.
 bool fails(const Subject& subject, const measure::Outcome& outcome);
 

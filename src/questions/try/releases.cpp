@@ -95,7 +95,9 @@ std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, 
   const std::string after = does(subject.command);
   if (before != after) return fmt::format("alone, the old release {}, and the new one {}", before, after);
   const bool restarts = std::ranges::count(failed.faults, "upgrade", &PlannedFault::kind) > 0;
-  return fmt::format("each release {} alone{}", before, restarts ? ", with the same restarts" : "");
+  const std::string both =
+      before == "passes" ? std::string(kEachPasses) : fmt::format("each release {} alone", before);
+  return fmt::format("{}{}", both, restarts ? ", with the same restarts" : "");
 }
 
 }  // namespace hearsay::questions

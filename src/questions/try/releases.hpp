@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "questions/try/attempt.hpp"
@@ -19,6 +20,8 @@ std::vector<Attempt> with_both_releases(std::vector<Attempt> rungs, const Subjec
 
 /// Gives a run of the search some old nodes, an upgrade or a rollback. Its seed decides.
 void mix_releases(Attempt& attempt, const Subject& subject);
+
+inline constexpr std::string_view kEachPasses = "each release passes alone";
 
 /// Runs a failed attempt with each release alone, where an upgrade only restarts the nodes. Says which of
 /// them pass, as a part of a sentence.

@@ -65,10 +65,11 @@ std::string how_late(const Waited& waited) {
                      format_duration(waited.quiet));
 }
 
-std::string what_failed(const Subject& subject, const measure::Programs& programs) {
+std::string what_failed(const Subject& subject, const measure::Outcome& outcome) {
+  const measure::Programs& programs = outcome.programs.value();
   for (const auto* findings : {&programs.crashes, &programs.mistaken, &programs.gone, &programs.missing}) {
     const bool is_of_versions = findings == &programs.gone || findings == &programs.missing;
-    if (findings->empty() || (is_of_versions && subject.is_best_effort)) continue;
+    if (findings->empty() || (is_of_versions && may_lose(subject, outcome))) continue;
     std::set<std::string_view> different;
     for (const measure::Finding& finding : *findings) different.insert(finding.text);
     const std::size_t more = different.size() - 1;

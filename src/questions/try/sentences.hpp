@@ -22,7 +22,7 @@ std::string what_held(const Attempt& attempt, const measure::Outcome& outcome);
 std::string how_late(const Waited& waited);
 
 /// What the program did wrong first. Empty if it did nothing wrong.
-std::string what_failed(const Subject& subject, const measure::Programs& programs);
+std::string what_failed(const Subject& subject, const measure::Outcome& outcome);
 
 std::string why_untested(const verdict::Judgement& judgement);
 

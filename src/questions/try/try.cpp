@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <exception>
 #include <functional>
 #include <limits>
 #include <set>
@@ -57,7 +58,8 @@ class ProgramTrial {
   Trial run() {
     climb();
     if (trial_.has_virtual_time && !trial_.blame && !has_given_up_) search();
-    if (trial_.has_virtual_time && trial_.blame && !runner_.interrupted()) examine(*trial_.blame);
+    if (trial_.has_virtual_time && trial_.blame && trial_.blame->has_run && !runner_.interrupted())
+      examine(*trial_.blame);
     if (trial_.blame) trial_.loss.reset();
     if (trial_.has_virtual_time && trial_.loss && !runner_.interrupted()) examine_loss(*trial_.loss);
     for (const Attempt& rung : undecided_) {
@@ -151,8 +153,14 @@ class ProgramTrial {
   /// too.
   void climb_on(const std::vector<Attempt>& rungs, runner::ProgressLine& line) {
     std::vector<std::pair<const Attempt*, Outcome>> waiting;
+    std::exception_ptr thrown;
+    const Attempt* refused = nullptr;
     const auto take = [&](std::size_t i, runner::Runs run) {
-      if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
+      if (run.thrown && !runner_.interrupted()) {
+        thrown = run.thrown;
+        refused = &rungs[i];
+      }
+      if (run.thrown) return false;
       if (!run.outcome || run.outcome->interrupted) return false;
       if (trial_.has_virtual_time && (!waiting.empty() || fails(subject_, *run.outcome)))
         waiting.emplace_back(&rungs[i], *std::move(run.outcome));
@@ -165,7 +173,22 @@ class ProgramTrial {
     };
     runner::Watch watch;
     runner_.run_each(scenarios_of(rungs), take, watch);
+    if (refused != nullptr) return judge_refused_rung(*refused, thrown);
     for (const auto& [rung, outcome] : waiting) judge_rung(*rung, outcome);
+  }
+
+  /// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
+  void judge_refused_rung(const Attempt& rung, const std::exception_ptr& thrown) {
+    try {
+      std::rethrow_exception(thrown);
+    } catch (const CannotRun& error) {
+      if (rung.old != Attempt::Old::half || !rung.faults.empty()) throw;
+      const std::string alone = how_each_does_alone(runner_, subject_, rung);
+      if (alone != kEachPasses) throw;
+      const std::string_view why = error.what();
+      tell(TryLine::Kind::failed, rung.name, fmt::format("{}; {}", why.substr(0, why.find('\n')), alone));
+      trial_.blame = Blame{.attempt = rung, .has_run = false};
+    }
   }
 
   void judge_rung(const Attempt& rung, const Outcome& outcome) {
@@ -178,7 +201,7 @@ class ProgramTrial {
     if (has_failed && trial_.has_virtual_time) {
       judge_failed_rung(rung, outcome);
     } else if (judgement.verdict == verdict::Verdict::fail) {
-      tell_failure(rung, has_failed ? what_failed(subject_, programs) : why_untested(judgement));
+      tell_failure(rung, has_failed ? what_failed(subject_, outcome) : why_untested(judgement));
       if (!trial_.blame) trial_.blame = Blame{rung};
     } else if (has_held && subject_.server && !traffic_lacked_by(outcome).empty()) {
       tell(TryLine::Kind::untested, rung.name,
@@ -212,7 +235,7 @@ class ProgramTrial {
 
   void judge_failed_rung(const Attempt& rung, const Outcome& outcome) {
     const Waited waited = wait_for(rung, outcome);
-    const std::string failed = what_failed(subject_, waited.outcome.programs.value());
+    const std::string failed = what_failed(subject_, waited.outcome);
     if (waited.end == Waited::End::agrees) {
       Attempt longer = rung;
       longer.clients.quiet = waited.quiet;
@@ -318,8 +341,8 @@ class ProgramTrial {
       slowest_ = how_late(waited);
       return note_pass(attempt, waited.outcome);
     }
-    tell_failure(attempt, fmt::format("with {}: {}", in_short(attempt),
-                                      what_failed(subject_, waited.outcome.programs.value())));
+    tell_failure(attempt,
+                 fmt::format("with {}: {}", in_short(attempt), what_failed(subject_, waited.outcome)));
     blame(attempt, waited);
   }
 
