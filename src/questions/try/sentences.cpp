@@ -15,8 +15,7 @@ namespace hearsay::questions {
 
 namespace {
 
-/// Rounds up.
-std::string about(Duration time) {
+std::string rounded_up(Duration time) {
   const Duration unit = time < kSecond ? kMillisecond : time < 10 * kSecond ? 100 * kMillisecond : kSecond;
   return format_duration(std::max((time + unit - 1) / unit, Duration{1}) * unit);
 }
@@ -27,19 +26,20 @@ std::string of_versions(const Attempt& attempt, const measure::Outcome& outcome)
   if (loses_versions(outcome))
     return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
                        programs.gone.size() + programs.missing.size(), summary.published,
-                       about(attempt.deadline + attempt.clients.quiet.value_or(kUsualQuiet)),
+                       rounded_up(attempt.deadline + attempt.clients.quiet.value_or(kUsualQuiet)),
                        attempt.faults.empty() ? "last write" : "faults");
   std::string text = fmt::format("all {} versions on all nodes", summary.published);
   const auto median = measure::latency(summary, 0.5);
   if (!attempt.clients.timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
-  return text + ", half of them within " + (attempt.length > 0 ? about(*median) : format_duration(rounded));
+  return text + ", half of them within " +
+         (attempt.length > 0 ? rounded_up(*median) : format_duration(rounded));
 }
 
 void add_beliefs(const measure::Membership& members, std::vector<std::string>& parts) {
   const auto add = [&](const measure::Waits& waits, std::string_view what) {
     if (waits.count > 0 && waits.longest > 0 && waits.longest != kNever)
-      parts.push_back(fmt::format("{} after {}", what, about(waits.longest)));
+      parts.push_back(fmt::format("{} after {}", what, rounded_up(waits.longest)));
   };
   add(members.detection, "all see the kill");
   add(members.merge, "all see all again");
@@ -136,7 +136,7 @@ std::string Reach::text() const {
       fault_ < kSecond ? ""
                        : fmt::format(", faults of up to {}", format_duration(fault_ / kSecond * kSecond));
   const std::string writes = writes_ == 0 ? "" : fmt::format(", up to {} writes", writes_);
-  const std::string merge = merge_ == 0 ? "" : "; all see all again after at most " + about(merge_);
+  const std::string merge = merge_ == 0 ? "" : "; all see all again after at most " + rounded_up(merge_);
   const std::string lossy =
       lossy_ == 0 ? "" : fmt::format("; {} lost versions", report::plural(lossy_, "run"));
   return fmt::format("{} run{} with {}{} node{}{}{}{}{}{}", runs_, runs_ == 1 ? "" : "s", nodes, most_nodes_,
