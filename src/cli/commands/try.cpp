@@ -222,7 +222,7 @@ std::string tell_trial(const questions::Trial& trial, const questions::Subject& 
   tried.verdict = verdict::Verdict::fail;
   print_blame(blame, outputs, tried);
   std::string toml = blame.smallest ? blame.smallest->toml : questions::toml_of(blame.attempt, subject);
-  if (options.keeps_failure) outputs.keep_failure(toml, tried);
+  if (options.keeps_failure && blame.has_run) outputs.keep_failure(toml, tried);
   if (options.shards.shard) tried.kind = blame.kind;
   tried.repeat = command_to_repeat(blame.attempt, subject, options);
   outputs.say("\nto repeat: " + tried.repeat + "\n");

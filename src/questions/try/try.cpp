@@ -187,7 +187,7 @@ class ProgramTrial {
       if (alone != kEachPasses) throw;
       const std::string_view why = error.what();
       tell(TryLine::Kind::failed, rung.name, fmt::format("{}; {}", why.substr(0, why.find('\n')), alone));
-      trial_.blame = Blame{.attempt = rung, .has_run = false};
+      trial_.blame = Blame{.attempt = rung, .kind = "no-cluster", .has_run = false};
     }
   }
 

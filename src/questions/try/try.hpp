@@ -57,7 +57,7 @@ struct Blame {
   std::string also = {};                ///< a later rung that fails, too, and that Maelstrom can do
   std::optional<Smallest> smallest = {};
   std::string kind = {};  ///< of the flaw
-  bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
+  bool has_run = true;    ///< false: the cluster did not form, so the scenario throws CannotRun
 };
 
 struct Trial {
