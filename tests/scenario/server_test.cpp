@@ -107,6 +107,7 @@ TEST(Placeholders, AShellTakesAValueForText) {
   for (const std::string word :
        {"{v}", "'{v}'", "\"{v}\"", "\"$(printf %s {v})\"", "\"$(printf %s \"{v}\")\"", "''\"\"{v}"}) {
     const std::string command = filled_command("printf %s " + word, {values});
+    // NOLINTNEXTLINE(bugprone-command-processor): the shell is what this tests
     const std::unique_ptr<FILE, int (*)(FILE*)> shell(popen(command.c_str(), "r"), pclose);
     std::string printed(200, '\0');
     printed.resize(std::fread(printed.data(), 1, printed.size(), shell.get()));
