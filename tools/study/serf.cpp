@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "cli/print.hpp"
+#include "host/guard.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "verdict/unchecked.hpp"
@@ -143,6 +144,7 @@ std::vector<std::string> serf_cases() {
 }
 
 void run_serf(const Serf& study) {
+  host::be_guarded();
   cli::print(
       "| case | model: rates | model: latency | Serf: rates | Serf: latency | agree | a run warns |\n"
       "| --- | ---: | ---: | ---: | ---: | --- | --- |\n");
