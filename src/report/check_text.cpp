@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/check.hpp"
@@ -20,16 +21,16 @@ std::string shown_value(const Change& change, double value) {
     case Change::Of::share:
       return rounded_share(value);
     case Change::Of::latency:
-      return value >= static_cast<double>(kNever) ? "lost" : format_duration(static_cast<Duration>(value));
+      return value >= static_cast<double>(kNever) ? "lost" : rounded_duration(static_cast<Duration>(value));
     case Change::Of::wait:
-      return value >= static_cast<double>(kNever) ? "never" : format_duration(static_cast<Duration>(value));
+      return value >= static_cast<double>(kNever) ? "never" : rounded_duration(static_cast<Duration>(value));
     case Change::Of::expectation:
       return "-";
     case Change::Of::count:
     case Change::Of::messages:
       break;
   }
-  return fmt::format("{:.6g}", value);
+  return rounded_number(value);
 }
 
 Table table_of(const std::vector<Check>& checks, const TextStyle& style) {

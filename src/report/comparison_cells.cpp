@@ -6,6 +6,7 @@
 #include <cmath>
 #include <iterator>
 
+#include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/figures.hpp"
@@ -57,9 +58,9 @@ bool any_never_entered(const Comparison& comparison) {
 
 /// The longest wait of all runs.
 std::string wait_cell(const measure::Waits& waits) {
-  if (waits.longest_broken_off > waits.longest) return "> " + format_duration(waits.longest_broken_off);
+  if (waits.longest_broken_off > waits.longest) return "> " + rounded_duration(waits.longest_broken_off);
   if (waits.count == 0) return "-";
-  return waits.longest == kNever ? "never" : format_duration(waits.longest);
+  return waits.longest == kNever ? "never" : rounded_duration(waits.longest);
 }
 
 std::vector<std::string> cells_of_members(const Row& row) {
@@ -75,7 +76,7 @@ std::vector<std::string> cells_of_versions(const Row& row) {
                                   fmt::to_string(summary.never_entered), share_or_dash(row.theory)};
   for (const double share : {0.5, 0.9, 0.99}) all.push_back(latency_cell(summary, share));
   all.push_back(summary.latencies.empty() ? "-" : rounded_share(summary.coverage));
-  all.push_back(fmt::format("{:.6g}", summary.per_version));
+  all.push_back(rounded_number(summary.per_version));
   all.push_back(difference_cell(row));
   return all;
 }

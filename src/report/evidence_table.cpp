@@ -33,7 +33,8 @@ std::string times(const Evidence& fault, std::uint32_t runs) {
   if (runs > 1) return "at " + plural(fault.instants, "instant");
   std::string text;
   for (const Tick at : std::span(fault.times).first(std::min(fault.times.size(), kMostShown)))
-    text += (text.empty() ? "at " : ", ") + format_duration(at);
+    text +=
+        (text.empty() ? "at " : ", ") + format_duration(at < kSecond ? at : at / kMillisecond * kMillisecond);
   if (fault.instants > kMostShown) text += fmt::format(", … {} in all", fault.instants);
   return text;
 }

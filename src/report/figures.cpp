@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "base/units.hpp"
+#include "base/rounded.hpp"
 
 namespace hearsay::report {
 
@@ -33,7 +33,7 @@ std::string_view to_string(measure::Unit unit) { return unit == measure::Unit::r
 std::string latency_cell(const measure::Summary& summary, double share) {
   if (summary.latencies.empty()) return "-";
   const std::optional<Duration> found = latency(summary, share);
-  return found ? format_duration(*found) : "lost";
+  return found ? rounded_duration(*found) : "lost";
 }
 
 std::string committed_cell(std::uint64_t committed, std::uint64_t versions, std::uint64_t never_entered) {

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/comparison_cells.hpp"
@@ -89,7 +90,7 @@ std::string remarks_on_runs(const Limit& limit) {
     best = &*std::ranges::find(limit.rows, found->holds, &LimitRow::value);
   if (best == nullptr) return text;
   return text + fmt::format(" At {} it held in {}, over {} in all; a longer time may show more.", best->value,
-                            plural(best->held, "run"), format_duration(best->watched));
+                            plural(best->held, "run"), rounded_duration(best->watched));
 }
 
 std::string table_of_runs(const Limit& limit, const TextStyle& style) {
@@ -99,7 +100,7 @@ std::string table_of_runs(const Limit& limit, const TextStyle& style) {
                {"time", Align::right},
                {"", Align::left}});
   for (const LimitRow& row : limit.rows)
-    table.add({row.value, fmt::to_string(row.runs), fmt::to_string(row.held), format_duration(row.watched),
+    table.add({row.value, fmt::to_string(row.runs), fmt::to_string(row.held), rounded_duration(row.watched),
                coloured(row.verdict, std::string(finding(row.verdict)), style)});
   return table.text("", style.width);
 }

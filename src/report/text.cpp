@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/check.hpp"
+#include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -29,7 +30,7 @@ std::string heading(const Result& result, const TextStyle& style) {
   const Outcome& outcome = result.outcome;
   const std::string line =
       fmt::format("{}  ({}, {}, {}, {})", printable(result.scenario.name), outcome.world,
-                  plural(outcome.nodes, "node"), seeds(outcome), format_duration(outcome.duration));
+                  plural(outcome.nodes, "node"), seeds(outcome), rounded_duration(outcome.duration));
   return wrapped(line, 2, style.width) + '\n';
 }
 
@@ -82,7 +83,7 @@ std::string latencies(const Summary& summary) {
   std::string text;
   for (const auto& [name, share] : kLatencyFigures) {
     const std::optional<Duration> found = latency(summary, share);
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, found ? format_duration(*found) : "lost");
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, found ? rounded_duration(*found) : "lost");
   }
   return text;
 }
@@ -100,7 +101,7 @@ std::string curve(const std::vector<Duration>& spread) {
     text += kLevels[static_cast<std::size_t>(std::max<std::ptrdiff_t>(held, 1) - 1)];
   }
   return text + fmt::format(" half of the nodes after {}, typically",
-                            format_duration(spread[spread.size() / 2 - 1]));
+                            rounded_duration(spread[spread.size() / 2 - 1]));
 }
 
 std::string coverage(const Summary& summary) {
@@ -116,12 +117,12 @@ std::string further_messages(const Outcome& outcome, const Summary& summary) {
   const measure::Messages& messages = outcome.messages;
   if (summary.published == 0 && outcome.programs && outcome.programs->members) {
     const double seconds = static_cast<double>(outcome.duration) / kSecond;
-    return fmt::format("{:.3g} a second for each node",
-                       static_cast<double>(messages.sent) / seconds / outcome.nodes);
+    return rounded_number(static_cast<double>(messages.sent) / seconds / outcome.nodes) +
+           " a second for each node";
   }
-  std::string text = fmt::format("{:.6g} a version", summary.per_version);
+  std::string text = rounded_number(summary.per_version) + " a version";
   // Nobody knows for sure which versions the message of a program tells.
-  if (!outcome.programs) text += fmt::format(", redundancy {:.4g}", summary.redundancy);
+  if (!outcome.programs) text += ", redundancy " + rounded_number(summary.redundancy);
   const auto add = [&](std::uint64_t count, std::string_view what) {
     if (count > 0) text += fmt::format(", {} {}", count, what);
   };
@@ -134,13 +135,13 @@ std::string further_messages(const Outcome& outcome, const Summary& summary) {
 }
 
 std::string lag(const measure::Lag& lag) {
-  return fmt::format("p50 {}, p99 {}, max {}", format_duration(lag.p50), format_duration(lag.p99),
-                     format_duration(lag.max));
+  return fmt::format("p50 {}, p99 {}, max {}", rounded_duration(lag.p50), rounded_duration(lag.p99),
+                     rounded_duration(lag.max));
 }
 
 std::string staleness(const measure::Served& served) {
   const auto shown = [](Duration span) {
-    return span == kNever ? std::string("to the end") : format_duration(span);
+    return span == kNever ? std::string("to the end") : rounded_duration(span);
   };
   const measure::Lag& stale = served.staleness;
   std::string text =
@@ -173,7 +174,7 @@ std::string precision(const Outcome& outcome) {
 /// "5.1s..7.5s after 20 kills".
 std::string waits(const measure::Waits& all, std::string_view after, const scenario::Ask& ask) {
   const auto shown = [](Duration wait) {
-    return wait == kNever ? std::string("never") : format_duration(wait);
+    return wait == kNever ? std::string("never") : rounded_duration(wait);
   };
   std::vector<std::string> parts;
   if (all.count > 0)
@@ -202,7 +203,7 @@ void add_servers(const Result& result, Table& table) {
   if (const std::string text = waits(members.merge, "healing", *server->members); !text.empty())
     table.add({"merge", text});
   table.add(
-      {"false deaths", fmt::format("{} in {}", members.false_deaths, format_duration(members.watched))});
+      {"false deaths", fmt::format("{} in {}", members.false_deaths, rounded_duration(members.watched))});
 }
 
 std::string figures(const Result& result, const TextStyle& style) {

@@ -19,7 +19,7 @@ TEST(Markdown, ShowsVerdictsExpectationsEvidenceAndHowToRepeat) {
   EXPECT_EQ(to_markdown(Results{.results = {result}}),
             R"(| verdict | scenario | world | runs | committed | rate | p50 | p99 | sent |
 | :--- | :--- | :--- | ---: | ---: | ---: | ---: | ---: | ---: |
-| fail | thirty percent loss | live | 1 | 19/20 | 95% | 3.1112s | lost | 15030 |
+| fail | thirty percent loss | live | 1 | 19/20 | 95% | 3.11s | lost | 15030 |
 
 ### thirty percent loss: fail
 

@@ -14,10 +14,10 @@ TEST(Text, ShowsAllOfALossyRun) {
   EXPECT_EQ(to_text(lossy(), {.width = 200}), R"(thirty percent loss  (live, 50 nodes, seed 7, 31s)
   versions     20 published: 19 committed, 1 lost
   commit rate  95% (the true rate is within 75.13%..99.87% in 19 of 20 cases)
-  latency      min 2.1112s, p50 3.1112s, p90 3.9112s, p99 lost, max lost
+  latency      min 2.11s, p50 3.11s, p90 3.91s, p99 lost, max lost
   coverage     99.8%
   messages     15030 sent = 10521 delivered + 4500 dropped + 9 failed + 0 in flight
-               751.5 a version, redundancy 14.06
+               752 a version, redundancy 14.1
   lag          p50 120us, p99 1.5ms, max 20ms
 
   fault     kind   eligible   hit  observed  interval        expected
@@ -179,9 +179,9 @@ TEST(Text, TellsOfAVersionThatEveryHolderForgot) {
 
 TEST(SummaryTable, OneLineAResult) {
   EXPECT_EQ(summary_table({lossy(), unsettled()}, {.width = 200}),
-            "verdict       scenario             world  runs  committed  rate      p50   p99   sent\n"
-            "fail          thirty percent loss  live      1      19/20   95%  3.1112s  lost  15030\n"
-            "inconclusive  empty                sim       1        0/1     -        -     -      0\n");
+            "verdict       scenario             world  runs  committed  rate    p50   p99   sent\n"
+            "fail          thirty percent loss  live      1      19/20   95%  3.11s  lost  15030\n"
+            "inconclusive  empty                sim       1        0/1     -      -     -      0\n");
   Result result = lossy();
   result.outcome.versions.back().learnings = 0;
   EXPECT_THAT(summary_table({result}, {.width = 200}), HasSubstr("19/20, 1 never entered"));
