@@ -3,12 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
+#include <optional>
 #include <set>
 
+#include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/next_setting.hpp"
+#include "report/result_tables.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -28,6 +32,8 @@ class Axis {
     return numeric_ ? *number_of(value)
                     : static_cast<double>(std::ranges::find(values_, value) - values_.begin());
   }
+
+  bool is_numeric() const { return numeric_; }
 
   /// At most ten values, evenly chosen.
   std::vector<Slide::Tick> ticks() const {
@@ -90,6 +96,55 @@ std::string ends_of(const Slide& slide, const std::string& key, const std::vecto
                             key.empty() ? "in" : "at", values[other]);
 }
 
+/// The knee of a curve: the point that lies farthest from the straight line between its ends. Nothing if that
+/// is less than a sixth of the curve's height. The points are in the order of x.
+template <typename Height>
+std::optional<std::size_t> knee_of(const std::vector<Slide::Point>& points, Height height) {
+  const double rise = height(points.back()) - height(points.front());
+  const double run = points.back().x - points.front().x;
+  std::optional<std::size_t> knee;
+  double farthest = std::abs(rise) / 6;
+  for (std::size_t i = 1; i + 1 < points.size() && run > 0; ++i) {
+    const double straight = height(points.front()) + rise * (points[i].x - points.front().x) / run;
+    if (const double off = std::abs(height(points[i]) - straight); off > farthest) {
+      farthest = off;
+      knee = i;
+    }
+  }
+  return knee;
+}
+
+/// Where the rate bends, if its ends surely differ. Else where the median latency does, if its ends differ by
+/// half. `values` belong to the points, and must be numbers.
+std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::vector<std::string>& values) {
+  std::ranges::sort(points, {}, &Slide::Point::x);
+  const Slide::Point& first = points.front();
+  const Slide::Point& last = points.back();
+  const bool rate_changes =
+      first.interval.low > last.interval.high || last.interval.low > first.interval.high;
+  const auto median = [](const Slide::Point& point) { return static_cast<double>(point.p50.value_or(0)); };
+  std::optional<std::size_t> knee;
+  if (rate_changes)
+    knee = knee_of(points, [](const Slide::Point& point) { return point.rate; });
+  else if (std::ranges::all_of(points, [](const Slide::Point& point) { return point.p50.has_value(); }) &&
+           std::max(median(first), median(last)) > 1.5 * std::min(median(first), median(last)))
+    knee = knee_of(points, median);
+  if (!knee) return {};
+  const double x = points[*knee].x;
+  return Slide::Tick{x, fmt::format("the {} bends at {}", rate_changes ? "rate" : "latency",
+                                    printable(*std::ranges::find(values, std::optional(x), number_of)))};
+}
+
+/// "loss-30, 50 nodes". Leaves out what differs between the rows.
+std::string subject_of(const Comparison& comparison) {
+  const Result& first = comparison.rows.front().result;
+  std::string text = comparison.by_scenario ? "" : printable(first.scenario.name);
+  if (std::ranges::all_of(comparison.rows,
+                          [&](const Row& row) { return row.result.outcome.nodes == first.outcome.nodes; }))
+    text += (text.empty() ? "" : ", ") + plural(first.outcome.nodes, "node");
+  return text;
+}
+
 /// "99% of versions commit" for `commit_rate >= 99%`; all else as it is written.
 std::string in_words(const std::string& condition) {
   constexpr std::string_view kRate = "commit_rate >= ";
@@ -135,7 +190,9 @@ Slide slide_of(const Comparison& comparison) {
     const std::string name = line_of(comparison, row, key);
     auto line = std::ranges::find(slide.lines, name, &Slide::Line::name);
     if (line == slide.lines.end()) line = slide.lines.insert(line, {name});
-    line->points.push_back({axis.position(value_in(comparison, row, key)), *rate.value(), rate.interval()});
+    const measure::Summary summary = measure::summarize(row.result.outcome);
+    line->points.push_back({axis.position(value_in(comparison, row, key)), *rate.value(), rate.interval(),
+                            latency(summary, 0.5), latency(summary, 0.99)});
     if (line == slide.lines.begin()) of_first.push_back(value_in(comparison, row, key));
   }
   slide.axis = axis_name(key);
@@ -147,6 +204,8 @@ Slide slide_of(const Comparison& comparison) {
   }
   if (slide.lines.size() == 1) slide.lines.front().name.clear();
   const scenario::Scenario& scenario = comparison.rows.front().result.scenario;
+  slide.scenario = subject_of(comparison);
+  if (axis.is_numeric()) slide.bend = bend_of(slide.lines.front().points, of_first);
   const bool all = scenario.cluster.commit == scenario::CommitRule::all;
   slide.headline = ends_of(slide, key, of_first, all ? "reach all nodes" : "reach all nodes that are up");
   if (!slide.lines.front().name.empty())

@@ -1,11 +1,13 @@
 #pragma once
 
-// A picture for a talk or a report: how the rate changes along one key, with the result as its headline.
+// A picture for a talk or a report: how rate and latency change along one key, with the result as its
+// headline.
 
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/time.hpp"
 #include "report/comparison.hpp"
 #include "report/limit.hpp"
 #include "verdict/intervals.hpp"
@@ -16,7 +18,9 @@ struct Slide {
   struct Point {
     double x;
     double rate;
-    verdict::Interval interval;  ///< the true rate lies there in 19 of 20 cases
+    verdict::Interval interval;        ///< the true rate lies there in 19 of 20 cases
+    std::optional<Duration> p50 = {};  ///< of the commit latency; nothing: it falls on a lost version
+    std::optional<Duration> p99 = {};
   };
   struct Line {
     std::string name;  ///< "gossip.fanout 4"; empty: there is only one line
@@ -40,6 +44,8 @@ struct Slide {
   std::vector<Tick> ticks = {};
   std::optional<Break> breaking = {};
   std::string measures = "versions that commit";
+  std::string scenario = {};      ///< "loss-30, 50 nodes"; empty: not shown
+  std::optional<Tick> bend = {};  ///< where the first line bends, and a text that says so
 };
 
 Slide slide_of(const Comparison& comparison);

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/units.hpp"
 #include "report/slide.hpp"
 #include "report/table.hpp"
 #include "report/xml_text.hpp"
@@ -18,6 +20,8 @@ constexpr double kLeft = 112;
 constexpr double kRight = 1500;
 constexpr double kTop = 270;
 constexpr double kBottom = 770;
+constexpr double kRateBottom = 490;  // if the latency stands below the rate
+constexpr double kLatencyTop = 570;
 constexpr double kApart = 100;  // least distance of texts on the axis
 
 constexpr std::string_view kStyle = R"(<style>
@@ -34,6 +38,10 @@ constexpr std::string_view kStyle = R"(<style>
   .first text { fill: var(--line); font-weight: 650; }
   .first circle { fill: var(--line); }
   circle { fill: var(--other); }
+  .first .tail { stroke-width: 3; stroke-dasharray: 3 9; stroke-linecap: round; }
+  .first circle.tail { fill: var(--ground); stroke: var(--line); stroke-dasharray: none; }
+  .bend { stroke: var(--text); stroke-width: 1.5; stroke-dasharray: 6 6; }
+  .strong text { fill: var(--text); font-weight: 650; }
   .break { fill: var(--line); opacity: 0.14; }
 </style>
 )";
@@ -72,8 +80,6 @@ std::string paragraph(std::string_view kind, double& y, double height, std::size
   return svg;
 }
 
-double height_of(double rate) { return kBottom - rate * (kBottom - kTop); }
-
 /// Maps values to positions in the picture.
 class Scale {
  public:
@@ -81,6 +87,22 @@ class Scale {
     for (const Slide::Line& line : slide.lines)
       for (const Slide::Point& point : line.points) take(point.x);
     for (const Slide::Tick& tick : slide.ticks) take(tick.x);
+    for (const Slide::Line& line : slide.lines)
+      for (const Slide::Point& point : line.points)
+        for (const auto& shown : {point.p50, &line == &slide.lines.front() ? point.p99 : std::nullopt})
+          if (shown) fit(*shown);
+  }
+
+  /// The top of the axis of latency: an even number of round steps. 0: the picture has no latency.
+  Duration longest() const { return longest_; }
+
+  double of_rate(double rate) const {
+    const double bottom = longest_ > 0 ? kRateBottom : kBottom;
+    return bottom - rate * (bottom - kTop);
+  }
+
+  double of_latency(Duration latency) const {
+    return kBottom - static_cast<double>(latency) / static_cast<double>(longest_) * (kBottom - kLatencyTop);
   }
 
   double operator()(double x) const {
@@ -89,6 +111,12 @@ class Scale {
   }
 
  private:
+  void fit(Duration latency) {
+    for (Duration power = 1; longest_ < std::max<Duration>(latency, 1); power *= 10)
+      for (const Duration factor : {2, 4, 6, 8, 10})
+        if (longest_ < std::max<Duration>(latency, 1)) longest_ = std::max(longest_, factor * power);
+  }
+
   void take(double x) {
     least_ = empty_ ? x : std::min(least_, x);
     greatest_ = empty_ ? x : std::max(greatest_, x);
@@ -99,15 +127,24 @@ class Scale {
   bool empty_ = true;
   double least_ = 0;
   double greatest_ = 0;
+  Duration longest_ = 0;
 };
 
 std::string frame(const Slide& slide, const Scale& scale) {
   std::string svg;
-  for (const int percent : {0, 25, 50, 75, 100}) {
-    const double y = height_of(percent / 100.0);
+  const auto add_gridline = [&svg](double y, const std::string& text) {
     svg += fmt::format("<path class=\"grid\" d=\"M{} {:.1f}H{}\"/>\n", kLeft, y, kRight);
-    svg += text_at(kLeft - 12, y + 8, "end", fmt::format("{}%", percent));
+    svg += text_at(kLeft - 12, y + 8, "end", text);
+  };
+  for (int percent = 0; percent <= 100; percent += scale.longest() > 0 ? 50 : 25)
+    add_gridline(scale.of_rate(percent / 100.0), fmt::format("{}%", percent));
+  if (scale.longest() > 0) {
+    for (const Duration latency : {Duration{0}, scale.longest() / 2, scale.longest()})
+      add_gridline(scale.of_latency(latency), format_duration(latency));
+    svg += text_at(kLeft, kLatencyTop - 26, "start",
+                   "commit latency: p50, and p99 dotted. A line ends where too many versions are lost");
   }
+  svg += text_at(kLeft, kBottom + 78, "start", slide.scenario);
   double last = 0;
   for (const Slide::Tick& tick : slide.ticks) {
     const double x = scale(tick.x);
@@ -124,13 +161,45 @@ std::string line_of(const Slide::Line& line, const Scale& scale, bool first) {
   std::string marks;
   for (const Slide::Point& point : line.points) {
     const double x = scale(point.x);
-    path += fmt::format("{}{:.1f} {:.1f}", path.empty() ? "M" : "L", x, height_of(point.rate));
+    path += fmt::format("{}{:.1f} {:.1f}", path.empty() ? "M" : "L", x, scale.of_rate(point.rate));
     marks += fmt::format(
         "<path class=\"rate\" d=\"M{:.1f} {:.1f}V{:.1f}\"/><circle cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"6\"/>\n",
-        x, height_of(point.interval.low), height_of(point.interval.high), x, height_of(point.rate));
+        x, scale.of_rate(point.interval.low), scale.of_rate(point.interval.high), x,
+        scale.of_rate(point.rate));
   }
   return fmt::format("<g{}>\n<path class=\"rate\" d=\"{}\"/>\n{}</g>\n", first ? " class=\"first\"" : "",
                      path, marks);
+}
+
+/// One quantile of the latency. The line has a gap where the quantile falls on a lost version.
+std::string latencies_of(const Slide::Line& line, std::optional<Duration> Slide::Point::*quantile,
+                         const Scale& scale, bool first) {
+  const std::string_view look = quantile == &Slide::Point::p99 ? "tail" : "median";
+  std::string path;
+  std::string marks;
+  bool goes_on = false;
+  for (const Slide::Point& point : line.points) {
+    const std::optional<Duration>& latency = point.*quantile;
+    if (latency) {
+      const double y = scale.of_latency(*latency);
+      path += fmt::format("{}{:.1f} {:.1f}", goes_on ? "L" : "M", scale(point.x), y);
+      marks += fmt::format("<circle class=\"{}\" cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"6\"/>\n", look,
+                           scale(point.x), y);
+    }
+    goes_on = latency.has_value();
+  }
+  if (path.empty()) return "";
+  return fmt::format("<g{}>\n<path class=\"rate {}\" d=\"{}\"/>\n{}</g>\n", first ? " class=\"first\"" : "",
+                     look, path, marks);
+}
+
+std::string bend_mark(const Slide::Tick& bend, const Scale& scale) {
+  const double x = scale(bend.x);
+  const bool has_room = x > kLeft + 360;
+  return fmt::format(
+      "<path class=\"bend\" d=\"M{0:.1f} {1}V{2}M{0:.1f} {3}V{4}\"/>\n<g class=\"strong\">{5}</g>\n", x, kTop,
+      scale.of_rate(0), scale.longest() > 0 ? kLatencyTop : kBottom, kBottom,
+      text_at(has_room ? x - 14 : x + 14, scale.of_rate(0) - 16, has_room ? "end" : "start", bend.text));
 }
 
 /// Places each name beside the end of its line, so that names do not overlap.
@@ -145,8 +214,8 @@ std::string names_of(const Slide& slide, const Scale& scale) {
   auto below = static_cast<double>(lines.size());
   for (const Slide::Line* line : lines) {
     const Slide::Point& end = line->points.back();
-    const double lowest = kBottom + 8 - --below * kHeight;  // the axis has texts of its own
-    y = std::max(y + kHeight, std::min(height_of(end.rate) + 8, lowest));
+    const double lowest = scale.of_rate(0) + 8 - --below * kHeight;  // the axis has texts of its own
+    y = std::max(y + kHeight, std::min(scale.of_rate(end.rate) + 8, lowest));
     svg += fmt::format("<g{}>{}</g>\n", line == &slide.lines.front() ? " class=\"first\"" : "",
                        text_at(scale(end.x) + 18, y, "start", line->name));
   }
@@ -180,8 +249,13 @@ std::string to_svg(const Slide& slide) {
   svg += paragraph("below", y, 30, 108, slide.below);
   svg += frame(slide, scale) + names_of(slide, scale);
   if (slide.breaking) svg += break_of(*slide.breaking, scale);
-  for (const Slide::Line& line : slide.lines)
-    if (!line.points.empty()) svg += line_of(line, scale, &line == &slide.lines.front());
+  if (slide.bend) svg += bend_mark(*slide.bend, scale);
+  for (const Slide::Line& line : slide.lines) {
+    const bool first = &line == &slide.lines.front();
+    if (!line.points.empty()) svg += line_of(line, scale, first);
+    if (first) svg += latencies_of(line, &Slide::Point::p99, scale, first);
+    svg += latencies_of(line, &Slide::Point::p50, scale, first);
+  }
   return svg + "</svg>\n";
 }
 
