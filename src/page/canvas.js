@@ -62,6 +62,9 @@ const COLOURS = [
   'fault-4',
   'fault-5',
   'on-value',
+  'wash',
+  'wrong',
+  'late',
   ...[...Array(7).keys()].map((value) => `value-${value}`),
 ];
 
@@ -69,6 +72,8 @@ const COLOURS = [
 export const colours = {};
 /** How full a column is, from nobody to everybody. @type {string[]} */
 export const shades = [];
+/** The same for a lost version. @type {string[]} */
+export const greys = [];
 export const SHADES = 32;
 let font = 'sans-serif';
 
@@ -79,8 +84,10 @@ export function readTheme() {
     colours[name] = getComputedStyle(probe).color;
   }
   probe.remove();
-  for (let i = 0; i <= SHADES; ++i)
+  for (let i = 0; i <= SHADES; ++i) {
     shades[i] = mixed(colours.bg, colours.ink, 0.14 + 0.86 * (i / SHADES) ** 1.15);
+    greys[i] = mixed(colours.bg, colours.mid, 0.1 + 0.4 * (i / SHADES) ** 1.15);
+  }
   font = getComputedStyle(document.body).fontFamily;
 }
 

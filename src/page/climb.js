@@ -65,19 +65,16 @@ function frameOf({ pen, width, height }) {
 function drawBehind({ pen, left, width, height, x, y }) {
   const { run, life, window } = stage;
   const nodes = life?.learned.length ?? 1;
-  write(
-    pen,
-    life?.history ? 'nodes' : 'nodes that know',
-    left - 8 - pen.measureText(digits(run.nodes)).width,
-    TOP - 14,
-  );
-  if (!life?.history)
-    write(pen, 'since it was published', width - RIGHT, height - BOTTOM - 10, { align: 'right' });
+  const start = left - 8 - pen.measureText(digits(run.nodes)).width;
+  write(pen, life?.history ? 'nodes' : 'nodes that know', start, TOP - 14);
+  const since = life?.history ? '' : 'since it was published';
+  write(pen, since, width - RIGHT, height - BOTTOM - 10, { align: 'right' });
   pen.strokeStyle = colours.line;
   pen.lineWidth = 1;
-  for (const share of run.nodes > 3 ? [0, 0.5, 1] : [0, 1]) {
-    strokeLine(pen, [left, y(share * nodes)], [width - RIGHT, y(share * nodes)]);
-    write(pen, digits(Math.round(share * run.nodes)), left - 8, y(share * nodes), { align: 'right' });
+  for (const count of run.nodes > 3 ? [0, Math.round(run.nodes / 2), run.nodes] : [0, run.nodes]) {
+    const up = y((count / run.nodes) * nodes);
+    strokeLine(pen, [left, up], [width - RIGHT, up]);
+    write(pen, digits(count), left - 8, up, { align: 'right' });
   }
   const step = stepOf(window, Math.min(8, (width - left) / 60));
   const ago = run.live && life?.history;

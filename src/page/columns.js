@@ -1,7 +1,7 @@
 // A column for each version, on the time axis of the faults. Its height is the time to commit. Its filled
-// part is the share of nodes that know the version. Lost versions are framed, numbered and of full height.
+// part is the share of nodes that know the version. Lost versions are grey, framed, numbered and of full height.
 
-import { colourOf, colours, paperOf, Picture, SHADES, shades, strokeLine, write } from './canvas.js';
+import { colourOf, colours, greys, paperOf, Picture, SHADES, shades, strokeLine, write } from './canvas.js';
 import { stepOf } from './climb.js';
 import { drawLane, lanesOf, LANE, stretchOf } from './lanes.js';
 import { stage } from './stage.js';
@@ -31,16 +31,23 @@ export function drawColumns(canvas, now) {
   const time = life?.history ? life.published + stage.moment : (life?.published ?? -1);
   const shown =
     drawn.find((column) => column.life === life) ?? drawn.findLast((column) => column.life.published <= time);
-  if (shown) drawPointer(paper.pen, shown.x + scale.column / 2, scale.base);
+  if (shown && (life?.history || run.lives.some((other) => other === life)))
+    drawPointer(paper.pen, shown.x + scale.column / 2, scale.base);
 }
 
 /** The version whose column is here, or the one before. @param {number} x */
 export const lifeAt = (x) => (drawn.findLast((column) => column.x <= x) ?? drawn[0])?.life;
 
+/** When versions were published: the beginning and the length, in ms. @param {Run} run */
+function publishingOf({ lives, interval_us }) {
+  const [first, last] = [lives[0]?.published ?? 0, lives.at(-1)?.published ?? 0];
+  const from = first < (last - first) / 5 ? 0 : first;
+  return [from, Math.max(1, last + interval_us / 1000 - from)];
+}
+
 /** @param {Run} run @param {Paper} paper @param {number} now @returns {Scale} */
 function scaleOf(run, { width, height }, now) {
-  const stretch = stretchOf(run);
-  const from = run.live ? now - stretch : 0;
+  const [from, stretch] = run.live ? [now - stretchOf(run), stretchOf(run)] : publishingOf(run);
   const base = height - AXIS + 6 - lanesOf(run).length * LANE;
   const interval = ((run.interval_us / 1000) * (width - START)) / stretch;
   const column = Math.min(WIDEST, Math.max(THINNEST - 1, interval - (width > 700 ? 3 : 1)));
@@ -97,13 +104,14 @@ const badness = (life) => (life.end === 'lost' ? 1e12 - life.reached : life.span
 function drawColumn(pen, { base, y, column }, life, x) {
   const nodes = life.times.length;
   const top = life.end === 'lost' ? TOP_ROOM : y(life.span);
-  pen.fillStyle = shades[0];
+  const fills = life.end === 'lost' ? greys : shades;
+  pen.fillStyle = fills[0];
   if (life.reached) pen.fillRect(x, top, column, base - top);
   for (let shade = 1; shade <= SHADES; ++shade) {
     const place = Math.ceil((nodes * shade) / SHADES) - 1;
     if (place >= life.reached) break;
     const bottom = Math.max(top, y(life.times[place]));
-    pen.fillStyle = shades[shade];
+    pen.fillStyle = fills[shade];
     pen.fillRect(x, top, column, bottom - top);
   }
   if (life.end !== 'lost') return;
@@ -173,7 +181,8 @@ function drawAxes(pen, { from, to, base, x, y, width }, run) {
     if (age) write(pen, axisTime(age, up), START - 8, y(age), { align: 'right' });
   }
   const step = stepOf(to - from, Math.min(9, width / 90));
-  for (let time = step; time < to - from - step / 3; time += step) {
+  const [first, last] = run.live ? [step, to - from] : [(Math.floor(from / step) + 1) * step, to];
+  for (let time = first; time < last - step / 3; time += step) {
     const [at, text] = run.live ? [to - time, `${axisTime(time, step)} ago`] : [time, axisTime(time, step)];
     write(pen, text, x(at), base + 17, { align: 'center' });
   }

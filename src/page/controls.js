@@ -23,7 +23,10 @@ export function showControls() {
   if (state === inHand) return;
   inHand = state;
   const cut = rules.some((fault) => fault.kind === 'partition') ? [] : [cutRow(run)];
-  refill(byId('rules'), ...rules.map((fault) => ruleRow(run, fault)), ...cut, nodeRow(run));
+  const loss = rules.some(({ kind, parameters }) => kind === 'drop' && 'probability' in parameters)
+    ? []
+    : [lossRow(run)];
+  refill(byId('rules'), ...loss, ...rules.map((fault) => ruleRow(run, fault)), ...cut, nodeRow(run));
 }
 
 /** @param {Run} run @param {Fault} fault */
@@ -34,7 +37,30 @@ function ruleRow(run, fault) {
   const end = button(`end-${place}`, verb, () => ask('DELETE', path), `${verb} ${fault.name}`);
   const name = make('span', {}, faultName(run, fault), ` ${fault.kind === fault.name ? '' : fault.kind}`);
   if (fault.parameters.probability === undefined) return make('div', { class: 'control' }, name, end);
-  const percent = percentOf(fault.parameters.probability);
+  const [output, slider] = chanceSlider(
+    place,
+    fault.name,
+    percentOf(fault.parameters.probability),
+    (probability) => ask('PATCH', path, { probability }),
+  );
+  return make('div', { class: 'control' }, name, output, end, slider);
+}
+
+/** While nothing drops messages, the slider adds such a fault. @param {Run} run */
+function lossRow(run) {
+  const name = freeName(run, 'loss');
+  /** @param {string} probability */
+  const add = (probability) => ask('POST', '/faults', { name, kind: 'drop', probability });
+  return make(
+    'div',
+    { class: 'control' },
+    make('span', {}, 'Loss of messages'),
+    ...chanceSlider(run.faults.length, name, 0, add),
+  );
+}
+
+/** @param {number} place of the fault @param {string} name @param {number} percent @param {(probability: string) => void} set */
+function chanceSlider(place, name, percent, set) {
   const output = make('output', {}, `${percent}%`);
   const slider = make('input', {
     id: `chance-${place}`,
@@ -42,11 +68,11 @@ function ruleRow(run, fault) {
     min: 0,
     max: 100,
     value: percent,
-    'aria-label': `Probability of ${fault.name}, in percent`,
+    'aria-label': `Probability of ${name}, in percent`,
     oninput: (event) => (output.textContent = `${event.target.value}%`),
-    onchange: (event) => ask('PATCH', path, { probability: `${event.target.value}%` }),
+    onchange: (event) => set(`${event.target.value}%`),
   });
-  return make('div', { class: 'control' }, name, output, end, slider);
+  return [output, slider];
 }
 
 /** "30%" or 0.3 → 30. @param {string | number} share */

@@ -3,9 +3,9 @@
 import { circle, colourOf, colours, paperOf, strokeLine, write } from './canvas.js';
 import { lookServed } from './keys.js';
 import { drawLosses, drawNews, drawNewValues, drawTaken, drawTree, drawWay, isCrowd } from './messages.js';
-import { areApart } from './places.js';
+import { areApart, bordersOf } from './places.js';
 import { isOpen, knows, nodesOff } from './recording.js';
-import { isCalm, stage } from './stage.js';
+import { isCalm, stage, timeShown } from './stage.js';
 
 const GAP = 16; // between the halves of a cut cluster
 
@@ -57,8 +57,13 @@ export function nodeAt(x, y) {
 }
 
 /** The borders between sectors that are cut now, as angles. @param {View} view */
-function openCuts({ run, life, moment, places: { sectors } }) {
-  const open = run.faults.filter((fault) => fault.sides && isOpen(fault, life.published + moment));
+function openCuts({ run, life, moment, places }) {
+  const { sectors } = places;
+  const open = run.faults.filter((fault) => fault.sides && isOpen(fault, timeShown(life, moment)));
+  if (run.live)
+    return open.flatMap((fault) =>
+      bordersOf(places, fault).map((angle) => ({ angle, look: run.faults.indexOf(fault) })),
+    );
   if (sectors.length < 2 || !open.length) return [];
   const cuts = sectors.filter((sector, i) => areApart(open, sector, sectors[(i + 1) % sectors.length]));
   return cuts.map((sector) => ({ angle: sector.to, look: run.faults.indexOf(open[0]) }));
@@ -100,13 +105,14 @@ function drawCut({ pen, centre: [x, y], radius }, { angle, look }) {
 /** @param {View} view */
 function drawNodes(view) {
   const { pen, life, moment, x, y, dot, run } = view;
-  const off = nodesOff(run, life.published + moment);
+  const off = nodesOff(run, timeShown(life, moment));
   for (const node of life.learned.keys()) {
     const served = lookServed(life, node, moment);
     const look = served ?? {
       colour: knows(life, node, moment) ? colours.ink : '',
       since: life.learned[node],
     };
+    if (off.get(node) === 'down') look.colour = '';
     drawNode(view, node, look);
     if (dot > 9) {
       const on = served ? colours['on-value'] : colours['on-ink'];

@@ -12,10 +12,12 @@ namespace hearsay::page {
 namespace {
 
 std::string deflated(const std::string& text) {
+  constexpr std::size_t kLong = 4'000'000;  // the best compression would take seconds
+  const int level = text.size() > kLong ? Z_DEFAULT_COMPRESSION : Z_BEST_COMPRESSION;
   uLongf size = compressBound(text.size());
   std::string packed(size, '\0');
   const int result = compress2(reinterpret_cast<Bytef*>(packed.data()), &size,
-                               reinterpret_cast<const Bytef*>(text.data()), text.size(), Z_BEST_COMPRESSION);
+                               reinterpret_cast<const Bytef*>(text.data()), text.size(), level);
   HEARSAY_CHECK(result == Z_OK, "there is room for the packed text");
   packed.resize(size);
   return packed;

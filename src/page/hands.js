@@ -5,7 +5,7 @@ import { momentAt } from './climb.js';
 import { lifeAt } from './columns.js';
 import { nodeAt } from './disc.js';
 import { byId } from './dom.js';
-import { changed, choose, chooseNode, play, scrub, stage, step, wake } from './stage.js';
+import { backToNow, changed, choose, chooseNode, play, scrub, stage, step, wake } from './stage.js';
 
 const SPEEDS = [1, 2, 0.25, 0.5];
 
@@ -15,6 +15,7 @@ export function listenToHands() {
     stage.speed = SPEEDS[(SPEEDS.indexOf(stage.speed) + 1) % SPEEDS.length];
     changed();
   };
+  byId('now').onclick = backToNow;
   byId('theme').onclick = turnTheme;
   matchMedia('(prefers-color-scheme: dark)').onchange = repaint;
   onresize = changed;
@@ -45,7 +46,7 @@ function turnTheme() {
  * @param {HTMLElement} element
  * @param {(x: number) => void} follow
  */
-function drag(element, follow) {
+export function drag(element, follow) {
   element.onpointerdown = (event) => {
     element.setPointerCapture(event.pointerId);
     follow(event.offsetX);
@@ -82,7 +83,7 @@ const KEYS = {
   ArrowRight: (shift, on) => turn(1, shift, on),
   ArrowLeft: (shift, on) => turn(-1, shift, on),
   Escape: () => {
-    stage.following = true;
+    if (!stage.life?.history) backToNow();
     chooseNode(-1);
   },
 };
@@ -101,6 +102,7 @@ function pressed(event) {
   const act = KEYS[event.key];
   if (
     !act ||
+    stage.view !== 'versions' ||
     /INPUT|SELECT/.test(tagName) ||
     (event.key === ' ' && /^(BUTTON|A)$/.test(tagName)) ||
     event.ctrlKey ||

@@ -3,7 +3,7 @@
 import { byId } from './dom.js';
 import { leastWanted, lifeOfKey } from './keys.js';
 import { stretchOf } from './lanes.js';
-import { addVersion, END, nodesOff, runOf } from './recording.js';
+import { addVersion, END, lifeOf, nodesOff, runOf } from './recording.js';
 import { changed, showLife, stage } from './stage.js';
 
 const MOST_LIVES = 200; // older versions are forgotten
@@ -51,11 +51,10 @@ function take(run, version) {
   const known = run.lives.findIndex((life) => life.id === version.version);
   if (known >= 0 && !version.write) return;
   const look = known < 0 ? undefined : run.lives.splice(known, 1)[0].look;
-  const life = Object.assign(addVersion(run, version), { look });
+  Object.assign(addVersion(run, version), { look });
   if (run.lives.length > MOST_LIVES) run.lives.splice(leastWanted(run), 1);
   run.longest = Math.max(...run.lives.map(({ span }) => span));
-  if (!stage.life) showLife(life, 0);
-  else renew();
+  renew();
 }
 
 /** What nodes serve of the key on stage has changed. */
@@ -72,6 +71,7 @@ function update(run, status) {
   run.duration_us = status.now_us;
   run.faults = status.faults;
   run.messages = status.messages;
+  run.open = status.open ? lifeOf(run, status.open) : undefined;
   noteNodes(run, status);
   noteWipes(run, status);
   heard = performance.now();
@@ -82,7 +82,7 @@ function update(run, status) {
 const stateOf = (run) =>
   JSON.stringify([
     [...nodesOff(run, END)],
-    run.faults.map((fault) => [fault.name, fault.parameters, fault.windows]),
+    run.faults.map((fault) => [fault.name, fault.parameters, fault.windows, fault.in_force]),
     run.node_events.length,
   ]);
 

@@ -9,30 +9,35 @@ import { byId, canvasById } from './dom.js';
 import { listenToHands } from './hands.js';
 import { keysOf, lifeOfKey } from './keys.js';
 import { connect, liveNow } from './live.js';
+import { keepUp } from './present.js';
 import { embeddedRecording, runOf } from './recording.js';
-import { discInWords, fate, momentSentence } from './sentences.js';
-import { isCalm, onChange, pace, showLife, stage } from './stage.js';
+import { discInWords, fate, momentSentence, presentSentence } from './sentences.js';
+import { isCalm, isPresent, onChange, pace, showLife, stage, timeShown } from './stage.js';
+import { showView, startViews } from './views.js';
 import { showHeading, showLegend, showStory } from './words.js';
 
-const PAUSE = 1800; // at the end of a life, before the next version of a live run, in ms
 let before = 0; // when the last frame was drawn
 let complete = 0; // when the last frame with all pictures was drawn
 let said = '';
 
 function showWords() {
+  said = '';
   showHeading();
   showLegend();
   showStory();
   showControls();
-  const { run, playing } = stage;
+  showView();
+  const { run } = stage;
+  const playing = stage.playing || isPresent();
   const page = byId('page');
   page.classList.toggle('alone', run.lives.length < 2 && !run.live);
   page.classList.toggle('share', run.weight > 1);
   page.classList.toggle('keyed', stage.life?.history !== undefined);
-  page.classList.toggle('empty', !run.lives.length);
+  page.classList.toggle('empty', !run.lives.length && !run.live);
   byId('play').classList.toggle('playing', playing);
   byId('play').setAttribute('aria-label', playing ? 'Pause' : 'Play');
-  byId('speed').hidden = run.live && stage.life?.history !== undefined;
+  byId('now').hidden = !run.live || isPresent();
+  byId('speed').hidden = isPresent() || (run.live && stage.life?.history !== undefined);
   byId('speed').textContent = `${Number(pace().toPrecision(pace() < 0.1 ? 1 : 2))}× speed`;
   byId('columns').style.height = `${heightOf(run)}px`;
 }
@@ -41,7 +46,11 @@ function showWords() {
 function say() {
   const { run, life, moment, chosen } = stage;
   if (!life) return;
-  const sentence = momentSentence(run, life, moment);
+  const ago = liveNow() - life.published;
+  const replay = run.live && !life.history ? `Replay from ${Math.round(ago / 1000)} s ago. ` : '';
+  const sentence = isPresent()
+    ? presentSentence(run, life, moment, ago)
+    : replay + momentSentence(run, life, moment);
   const second = run.live && life.history ? Math.floor(liveNow() / 1000) : '';
   const now = `${life.id} ${chosen} ${sentence} ${second}`;
   if (now === said) return;
@@ -51,7 +60,12 @@ function say() {
   describe('climb', moment, stage.window, sentence);
   describe('columns', run.lives.indexOf(life) + 1, run.lives.length, fate(run, life));
   const node = chosen < 0 ? '' : ` Node ${chosen} is chosen.`;
-  describe('disc', chosen + 1, life.learned.length, discInWords(run, life, moment) + node);
+  describe(
+    'disc',
+    chosen + 1,
+    life.learned.length,
+    discInWords(run, life, sentence, timeShown(life, moment)) + node,
+  );
 }
 
 /** @param {string} id @param {number} value @param {number} most @param {string} text */
@@ -66,6 +80,7 @@ function describe(id, value, most, text) {
 /** @param {number} passed ms since the last frame */
 function advance(passed) {
   const { life, run } = stage;
+  if (isPresent()) return keepUp(liveNow());
   if (!stage.playing || !life) return;
   if (run.live && life.history) {
     const step = isCalm() ? 1000 : 100;
@@ -75,21 +90,17 @@ function advance(passed) {
   }
   stage.moment += passed * pace();
   const end = Math.min(stage.window, life.span * 1.02 + stage.window * 0.06);
-  if (stage.moment < end + (run.live ? PAUSE * pace() : 0)) return;
-  const newest = run.lives.findLast((other) => other.end !== 'open');
-  if (run.live && stage.following && newest && newest !== life) showLife(newest, 0);
-  else if (!run.live) {
-    stage.playing = false;
-    stage.moment = stage.window;
-    showWords();
-  }
+  if (stage.moment < end) return;
+  stage.playing = false;
+  stage.moment = stage.window;
+  showWords();
 }
 
 /** What moves slowly in a live run is drawn less often: the cluster needs the processor more. @param {number} now */
 function frame(now) {
   requestAnimationFrame(frame);
   const { run } = stage;
-  if (run.live && now - before < 30) return;
+  if (stage.view !== 'versions' || (run.live && now - before < 30)) return;
   advance(Math.min(50, now - before));
   before = now;
   if (!stage.playing && !run.live && now >= stage.awake) return;
@@ -123,6 +134,7 @@ function openPlace() {
   const follows = run.live && life?.history !== undefined;
   stage.playing = !place.has('at') && (follows || !isCalm());
   if (!life) return;
+  stage.following = !version && !place.has('at');
   const at = place.has('at') ? Number(place.get('at')) * 1000 : isCalm() ? Infinity : 0;
   showLife(life, Number.isNaN(at) ? Infinity : at);
   if (place.has('node')) stage.chosen = Number(place.get('node'));
@@ -132,8 +144,9 @@ async function start() {
   readTheme();
   const recording = await embeddedRecording();
   stage.run = recording ? runOf(recording, false) : await connect();
-  onChange(showWords);
   openPlace();
+  if (stage.run.traffic) startViews(stage.run, stage.run.traffic);
+  onChange(showWords);
   addEventListener('hashchange', openPlace);
   listenToHands();
   listenToControls();

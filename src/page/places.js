@@ -1,5 +1,6 @@
 // Where nodes stand in the disc. Who heard first stands in the middle, so that spreading looks like ink.
-// Nodes that a partition keeps apart stand in sectors of their own.
+// Nodes that a partition keeps apart stand in sectors of their own. In a running cluster, nodes keep their
+// places instead: they stand in the order of their numbers, clockwise.
 
 import { isOpen } from './recording.js';
 
@@ -49,7 +50,8 @@ export function placesOf(run, life) {
   /** @type {Places} */
   const places = { x: [], y: [], step: 1 / rings, sectors: [], sector: [] };
   let from = Math.PI / 2;
-  for (const group of groupsOf(run, life)) {
+  if (run.live) seatForGood(places, nodes, rings);
+  for (const group of run.live ? [] : groupsOf(run, life)) {
     const to = from + (group.length / nodes) * 2 * Math.PI;
     group.sort((a, b) => life.rank[a] - life.rank[b]);
     for (const node of group) places.sector[node] = places.sectors.length;
@@ -62,6 +64,38 @@ export function placesOf(run, life) {
   for (const loss of life.losses) (doors[loss.to] ??= []).push(loss);
   doors.forEach((losses, node) => setDoors(places, node, losses));
   return places;
+}
+
+/** Rings have an even size where they can, so that a cut in halves passes no node. @param {Places} places @param {number} nodes @param {number} rings */
+function seatForGood({ x, y, sectors, sector }, nodes, rings) {
+  /** @type {{ turn: number, far: number }[]} */
+  const seats = [];
+  for (let ring = 1; ring <= rings; ++ring) {
+    const until =
+      ring === rings ? nodes : 2 * Math.round((nodes * ring * (ring + 1)) / (rings * (rings + 1)) / 2);
+    const size = until - seats.length;
+    for (let seat = 0; seat < size; ++seat) seats.push({ turn: (seat + 0.5) / size, far: ring / rings });
+  }
+  seats.sort((a, b) => a.turn - b.turn || a.far - b.far);
+  seats.forEach(({ turn, far }, node) => {
+    const angle = Math.PI / 2 + 2 * Math.PI * turn;
+    [x[node], y[node], sector[node]] = [far * Math.cos(angle), far * Math.sin(angle), 0];
+  });
+  sectors.push({ from: Math.PI / 2, to: 2.5 * Math.PI, nodes: [...seats.keys()] });
+}
+
+/**
+ * Where nodes keep their places: the angles between neighbours in number that a partition keeps apart.
+ * @param {Places} places @param {Fault} partition
+ */
+export function bordersOf({ x, y }, partition) {
+  const pairs = pairsOf(partition);
+  return [...x.keys()].flatMap((node) => {
+    const next = (node + 1) % x.length;
+    if (!pairs.some(([a, b]) => (a.has(node) && b.has(next)) || (b.has(node) && a.has(next)))) return [];
+    const [from, to] = [node, next].map((each) => Math.atan2(y[each], x[each]));
+    return [from + ((to - from + 2 * Math.PI + 1e-9) % (2 * Math.PI)) / 2];
+  });
 }
 
 /**

@@ -38,6 +38,8 @@ Spread Recorder::take(Version version) {
 void Recorder::happened(const Event& event) {
   if (its_sink_ != nullptr) its_sink_->happened(event);
   if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) return note_node(event);
+  if (event.kind == Event::Kind::believes_alive || event.kind == Event::Kind::believes_dead)
+    beliefs_.push_back({event.at, event.from, event.to, event.kind == Event::Kind::believes_alive});
   if (event.version == 0) return;
   note(event, event.version);
   for (const Version version : event.more) note(event, version);

@@ -47,6 +47,14 @@ struct NodeEvent {
   NodeId node;
 };
 
+/// A server changed its mind about another one.
+struct Belief {
+  Tick at;
+  NodeId node;
+  NodeId about;
+  bool is_alive;
+};
+
 /// When a node last lost its memory and began a new life.
 struct Wipe {
   Life life = 0;
@@ -66,6 +74,7 @@ class Recorder final : public run::Observer, private measure::EventSink {
 
   const std::map<Version, Spread>& spreads() const { return spreads_; }
   const std::vector<NodeEvent>& node_events() const { return node_events_; }
+  const std::vector<Belief>& beliefs() const { return beliefs_; }
   const std::map<NodeId, Wipe>& wipes() const { return wipes_; }
 
   /// Returns how a version spread, and forgets it. Also forgets all node events. So memory stays bounded in a
@@ -90,6 +99,7 @@ class Recorder final : public run::Observer, private measure::EventSink {
   NodeId nodes_;
   std::map<Version, Spread> spreads_;
   std::vector<NodeEvent> node_events_;
+  std::vector<Belief> beliefs_;
   std::map<NodeId, Wipe> wipes_;
 };
 

@@ -1,6 +1,7 @@
 #include "page/recording.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <tuple>
@@ -10,6 +11,7 @@
 #include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "faults/window.hpp"
+#include "page/traffic.hpp"
 #include "report/figures.hpp"
 
 namespace hearsay::page {
@@ -198,6 +200,7 @@ Json version_object(const VersionRecord& record, const Spread& spread, const Sca
 /// most half as many dropped messages as there are nodes.
 Scale scale_of(const Outcome& run, const Recorder& recorder) {
   const bool few = run.nodes <= kFew;
+  if (few && run.programs) return {1};  // the diagram needs exact times
   Tick longest = 1;
   for (const VersionRecord& version : run.versions)
     if (version.last_learned != kNever) longest = std::max(longest, version.last_learned - version.published);
@@ -274,6 +277,8 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["node_events"] = node_events(recorder.node_events());
   recording["remedies"] = remedy_objects(remedies);
   recording["controls"] = false;
+  recording["virtual"] = run.programs && !run.lag;
+  recording["traffic"] = traffic_of(scenario, run, recorder);
   recording["versions"] = version_objects(run, recorder, scale);
   return text_of(recording);
 }
@@ -349,7 +354,22 @@ std::string Feed::version(const VersionRecord& record) const {
   return text_of(version_object(record, spread, {kTick}));
 }
 
-std::string Feed::status(const Now& now) const {
+/// Stays with one version, so that the page can watch it spread, and then takes the newest.
+const Spread* Feed::watch(Tick now) {
+  constexpr Duration kLongestWatch = 6 * kSecond;
+  const std::map<Version, Spread>& open = recorder_.spreads();
+  if (open.empty() || !written_.empty()) return nullptr;  // versions with entries are sent at once
+  auto watched = open.find(watched_);
+  if (watched == open.end() || now - watched->second.published > kLongestWatch)
+    watched = std::prev(open.end());
+  watched_ = watched->first;
+  return watched->second.version == 0 ? nullptr : &watched->second;  // shares have no time of publishing
+}
+
+std::string Feed::status(const Now& now) {
+  Json open;
+  if (const Spread* spread = watch(now.at))
+    open = version_object({.version = spread->version, .published = spread->published}, *spread, {kTick});
   Json wiped = Json::array();
   for (const auto& [node, wipe] : recorder_.wipes())
     if (wipe.at != kNever) wiped.push_back({wipe.at, node});
@@ -360,6 +380,7 @@ std::string Feed::status(const Now& now) const {
        {"down", now.down},
        {"paused", now.paused},
        {"wiped", std::move(wiped)},
+       {"open", std::move(open)},
        {"messages", account(now.messages)},
        {"faults", fault_objects(faults_, now.evidence, scenario_.seed, scenario_.cluster.nodes, now.at)}});
 }

@@ -63,7 +63,8 @@ class Feed {
   /// The JSON of that version.
   std::string version(const measure::VersionRecord& record) const;
 
-  std::string status(const Now& now) const;
+  /// It includes a recent version that is still on its way.
+  std::string status(const Now& now);
 
   /// The JSON that a new page loads first. It includes the last versions.
   std::string recording(const Now& now) const;
@@ -78,6 +79,7 @@ class Feed {
 
   bool writes_have_news(const measure::VersionRecord& record, Tick now);
   void forget_written();
+  const Spread* watch(Tick now);
 
   static constexpr std::size_t kMostVersions = 100;  // and as many again that carry entries
   static constexpr Tick kTick = 100;                 // microseconds
@@ -88,6 +90,7 @@ class Feed {
   std::vector<ShownFault> faults_;  // in the order of their evidence
   std::deque<std::pair<measure::VersionRecord, Spread>> finished_;
   std::vector<Written> written_;
+  Version watched_ = 0;  // the open version that statuses show
 };
 
 }  // namespace hearsay::page

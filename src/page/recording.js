@@ -40,7 +40,7 @@ export function addVersion(run, version) {
 }
 
 /** @param {Run} run @param {Version} version @returns {Life} */
-function lifeOf(run, version) {
+export function lifeOf(run, version) {
   const tick = run.tick_us / 1000;
   const { published_us: published, committed_us: committed } = version;
   const life = {
@@ -125,7 +125,7 @@ function forgettingOf(run, life) {
 
 /** @param {Run} run @param {Life} life */
 function missingOf(run, life) {
-  if (life.end === 'committed') return [];
+  if (life.end === 'committed' || (life.end === 'open' && run.live)) return [];
   const excused = run.commit === 'alive' ? nodesOff(run, life.published + run.deadline_us / 1000) : new Map();
   return life.order.filter((node) => !knows(life, node, END) && excused.get(node) !== 'down');
 }

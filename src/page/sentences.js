@@ -1,7 +1,7 @@
 // How a run went, in sentences made from its data.
 
 import { servedSentence } from './keys.js';
-import { knowing, nodesOff } from './recording.js';
+import { END, isOpen, knowing, knows, nodesOff } from './recording.js';
 import { axisTime, capital, counted, digits, duration, inWords, spaced, times } from './text.js';
 
 /**
@@ -161,12 +161,28 @@ export function fate(run, life) {
   return `version ${life.id}, lost, ${life.reached ? reached : 'reached no node'}`;
 }
 
-/** The disc in words. @param {Run} run @param {Life} life @param {number} moment */
-export function discInWords(run, life, moment) {
-  const off = [...nodesOff(run, life.published + moment).keys()];
+/**
+ * The present of a running cluster. Nodes that are down do not count as knowing.
+ * @param {Run} run @param {Life} life @param {number} moment @param {number} age of the version, in ms
+ */
+export function presentSentence(run, life, moment, age) {
+  const down = [...nodesOff(run, END)].filter(([, state]) => state === 'down').map(([node]) => node);
+  const up = `${digits(run.nodes - down.length)}${down.length ? ' that are up' : ''}`;
+  if (!life.id) return `Now: ${digits(run.nodes - down.length)} of ${digits(run.nodes)} nodes are up`;
+  const gone = run.weight > 1 ? 0 : down.filter((node) => knows(life, node, moment)).length;
+  const know = `${digits(knowing(life, moment) * run.weight - gone)} of ${up}`;
+  return age < 3000
+    ? `Now: ${know} know version ${life.id}`
+    : `Version ${life.id}, ${Math.round(age / 1000)} s old, reached ${know}`;
+}
+
+/** The disc in words. @param {Run} run @param {Life} life @param {string} sentence @param {number} time of the run */
+export function discInWords(run, life, sentence, time) {
+  const off = [...nodesOff(run, time).keys()];
+  const cut = run.faults.some((fault) => fault.sides && isOpen(fault, time)) ? ' The cluster is cut.' : '';
   const down = off.length
     ? ` ${capital(counted(off.length, 'node'))} off${off.length <= 10 ? `: ${off.join(', ')}` : ''}.`
     : '';
   const subject = life.history ? `Key ${life.history.key}` : `Version ${life.id}`;
-  return `${subject}. ${momentSentence(run, life, moment)}.${down}`;
+  return `${life.id || life.history ? `${subject}. ` : ''}${sentence}.${down}${cut}`;
 }

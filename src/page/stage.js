@@ -1,17 +1,18 @@
 // What is on stage: one version, at one moment of its life.
 
 import { placesOf } from './places.js';
-import { typicalOf } from './recording.js';
+import { END, typicalOf } from './recording.js';
 
 export const stage = {
   run: /** @type {Run} */ (/** @type {unknown} */ (null)),
+  view: /** @type {ViewName} */ ('versions'),
   life: /** @type {Life | null} */ (null),
   moment: 0, // ms since the version was published
   playing: false,
   speed: 1,
   chosen: -1, // the node that the words are about
   pointed: -1, // the node under the pointer
-  following: true, // live: the newest version comes on stage when this one is over
+  following: true, // live: the page shows the present, and not the replay of a version
   places: /** @type {Places | null} */ (null),
   before: /** @type {Places | null} */ (null), // nodes move from here
   moved: -Infinity, // when they began to
@@ -21,6 +22,12 @@ export const stage = {
 };
 
 export const isCalm = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
+
+/** Whether the page shows a running cluster as it is now. */
+export const isPresent = () => stage.run.live && stage.following && !stage.life?.history;
+
+/** The time of the run, in ms, whose faults and outages the disc shows. @param {Life} life @param {number} moment */
+export const timeShown = (life, moment) => (isPresent() ? END : life.published + moment);
 
 /** @type {(() => void)[]} */
 const listeners = [];
@@ -38,7 +45,7 @@ export function wake() {
 
 /** Brings a version on stage. @param {Life} life @param {number} moment */
 export function showLife(life, moment) {
-  stage.before = stage.life && !isCalm() ? stage.places : null;
+  stage.before = stage.life && !isCalm() && !stage.run.live ? stage.places : null;
   stage.moved = performance.now();
   stage.life = life;
   stage.places = placesOf(stage.run, life);
@@ -58,7 +65,7 @@ export function showLife(life, moment) {
 function windowOf(run, life) {
   if (life.history) return life.span;
   const spans = run.lives.map(({ span }) => span).sort((a, b) => a - b);
-  return Math.max(life.span, spans[Math.floor(0.95 * (spans.length - 1))]) * 1.08;
+  return Math.max(life.span, spans[Math.floor(0.95 * (spans.length - 1))] ?? 1000) * 1.08;
 }
 
 /** The next version, or the next lost one. @param {number} by @param {boolean} lostOnly */
@@ -75,6 +82,14 @@ export function choose(life, moment = Infinity) {
   showLife(life, moment);
 }
 
+/** Leaves a replay or a key. */
+export function backToNow() {
+  if (!stage.run.live) return;
+  stage.following = true;
+  stage.playing = !isCalm();
+  stage.life = null;
+}
+
 /** @param {number} node -1: none */
 export function chooseNode(node) {
   stage.chosen = node;
@@ -83,7 +98,8 @@ export function chooseNode(node) {
 
 /** Stops at a moment. @param {number} moment */
 export function scrub(moment) {
-  const wasPlaying = stage.playing;
+  const wasPlaying = stage.playing || isPresent();
+  stage.following = false;
   stage.playing = false;
   stage.moment = Math.max(0, Math.min(stage.window, moment));
   if (wasPlaying) changed();
@@ -92,7 +108,8 @@ export function scrub(moment) {
 
 export function play() {
   if (!stage.life) return;
-  stage.playing = !stage.playing;
+  stage.playing = !stage.playing && !isPresent();
+  stage.following = false;
   if (stage.playing && stage.moment >= stage.life.span) stage.moment = 0;
   changed();
 }

@@ -52,6 +52,8 @@ function storyOfSuccess(run, life) {
 /** @param {Run} run @param {Life} life @returns {Story} */
 function storyOfOpen(run, life) {
   const reached = `${digits(life.reached * run.weight)} of ${digits(run.nodes)} nodes`;
+  if (run.live)
+    return { title: `Version ${life.id} is on its way`, text: [`It has reached ${reached}.`], way: -1 };
   const text = [`It had reached ${reached} when the run ended.`];
   return { title: `Version ${life.id} was on its way`, text, way: -1 };
 }
@@ -101,7 +103,7 @@ function storyOfNode(run, life, node) {
   const [id, heard] = [life.id, life.learned[node]];
   if (heard === Infinity)
     return {
-      title: `Node ${node} never heard of version ${id}`,
+      title: `Node ${node} ${run.live && life.end === 'open' ? 'has not' : 'never'} heard of version ${id}`,
       text: unheard(run, life, node, sent),
       way: -1,
     };
@@ -126,6 +128,10 @@ function forgetting(life, node) {
 /** @param {Run} run @param {Life} life @param {number} node @param {number[]} sent @returns {Part[]} */
 function unheard(run, life, node, sent) {
   const down = nodesOff(run, life.published + run.deadline_us / 1000).get(node) === 'down';
+  if (run.live && life.end === 'open')
+    return sent.length
+      ? [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), '.']
+      : [down ? 'It is down.' : 'Nobody has told it.'];
   if (!sent.length) return [down ? 'It was down.' : 'Nobody told it.'];
   const end = down ? ' It was down to the end.' : sent.length > 1 ? ' One would have been enough.' : '';
   return [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), `.${end}`];

@@ -73,3 +73,10 @@ export function listed(items) {
 export function shortened(text, most) {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
+
+/** A time of the run, exact enough to tell messages apart: "116.3 ms", "10.121 s". @param {number} us */
+export function instant(us) {
+  const text =
+    Math.abs(us) < 999_950 ? `${Number((us / 1000).toFixed(1))} ms` : `${Number((us / 1e6).toFixed(3))} s`;
+  return text.replace('-', '−');
+}

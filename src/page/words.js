@@ -16,7 +16,8 @@ const MOST_COLUMNS = 6; // of lost versions, in the table of remedies
 
 export function showHeading() {
   const { run } = stage;
-  const world = run.live ? '' : `, ${run.world === 'sim' ? 'simulated' : 'live'}, seed ${run.seed}`;
+  const time = run.virtual ? 'virtual time' : run.world === 'sim' ? 'simulated' : 'live';
+  const world = run.live ? '' : `, ${time}, seed ${run.seed}`;
   byId('name').textContent = shortened(run.name, 80) + world;
   document.title = `${run.name} – Hearsay`;
   byId('headline').textContent = headline(run);
@@ -105,7 +106,7 @@ export function showLegend() {
 /** Shows what happened to the version on stage or to the chosen node. */
 export function showStory() {
   const { run, life, chosen } = stage;
-  if (!life) return refill(byId('story'));
+  if (!life || (!life.id && !life.history)) return refill(byId('story'));
   if (life.history) return refill(byId('story'), ...showServed(life));
   const { title, text, way } = storyOf(run, life, chosen);
   const parts = text.map((part) => (typeof part === 'string' ? part : faultName(run, part)));

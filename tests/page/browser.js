@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach } from 'node:test';
 import { chromium } from 'playwright-core';
+import { record } from './cluster.js';
 import { report } from './harness.js';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -69,6 +70,17 @@ export async function openReport(recording, place = '', options = {}) {
   const page = await open(`file://${file}#${place}`, options);
   await page.waitForFunction(() => document.getElementById('headline')?.textContent !== 'Hearsay');
   return page;
+}
+
+/**
+ * Runs a scenario, and opens the page that the program wrote.
+ * @param {string} name
+ * @param {import('playwright-core').BrowserContextOptions} [options]
+ */
+export async function openRun(name, options = {}) {
+  const file = join(folder, `${name}.html`);
+  record(name, file);
+  return open(`file://${file}`, options);
 }
 
 /** The seconds of the processor that the page has taken. @param {Page} page */

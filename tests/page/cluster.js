@@ -1,13 +1,13 @@
 // A running cluster: the program itself, on free ports.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 
 const PROGRAM = process.env.HEARSAY ?? new URL('../../build/release/bin/hearsay', import.meta.url).pathname;
 
 /** Twelve quick nodes, and no version but those that a test publishes. */
-const QUIET = [
+export const QUIET = [
   ...['up', '--nodes', '12', '--start-port', '0', '--interval', '1h'],
   ...['--set', 'gossip.interval=50ms', '--set', 'cluster.commit=alive'],
 ];
@@ -34,6 +34,17 @@ export async function startCluster(test, command = QUIET) {
   /** @param {number} node */
   const port = (node) => until(() => new RegExp(`server ${node} on port (\\d+)`).exec(said)?.[1]);
   return { address, read, port };
+}
+
+/** Runs a scenario of this folder once, and writes its page. @param {string} name @param {string} page */
+export function record(name, page) {
+  const cwd = new URL('../..', import.meta.url);
+  const { status, stderr } = spawnSync(
+    PROGRAM,
+    ['run', `tests/page/${name}.toml`, '--repeat', '1', '--html', page],
+    { cwd },
+  );
+  assert.ok(status === 0 || status === 1, `${name} ended with ${status}: ${stderr}`);
 }
 
 /**

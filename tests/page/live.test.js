@@ -3,9 +3,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { barriers, open, says } from './browser.js';
-import { startCluster, until } from './cluster.js';
+import { QUIET, startCluster, until } from './cluster.js';
 
 /** @typedef {import('playwright-core').Page} Page */
+
+const PATIENT = [
+  '--set',
+  'cluster.commit=all',
+  '--set',
+  'publish.deadline=1h',
+  '--set',
+  'gossip.rounds=1000',
+];
 
 /** @param {string} address */
 async function openLive(address) {
@@ -44,6 +53,38 @@ test('nodes are stopped and started', async (t) => {
   await press(page, 'Restart node 7');
   await page.getByRole('button', { name: 'Kill node 7' }).waitFor();
   assert.deepEqual(JSON.parse(await read('/status')).nodes.down, []);
+});
+
+test('the page shows the present, also while no version settles', async (t) => {
+  const { address } = await startCluster(t, [...QUIET.slice(0, -2), ...PATIENT]);
+  const page = await openLive(address);
+  /** @param {string} text */
+  const shows = (text) => page.locator(`#disc[aria-valuetext$="${text}"]`).waitFor();
+  await shows('Now: 12 of 12 nodes are up.');
+  await press(page, 'Cut in two');
+  await shows('The cluster is cut.');
+  await press(page, 'Heal split');
+  await shows('Now: 12 of 12 nodes are up.');
+  await page.getByRole('spinbutton', { name: 'Node' }).fill('7');
+  await page.keyboard.press('Enter');
+  await press(page, 'Kill node 7');
+  await shows('One node off: 7. Node 7 is chosen.');
+  await press(page, 'Publish now');
+  await says(page, '#moment', '11 of 11 that are up');
+  await says(page, 'h2', 'Node 7 has not heard of version 1');
+  await page.getByRole('slider', { name: 'Moment' }).click();
+  await says(page, '#moment', /^Replay from \d+ s ago/);
+  await press(page, 'Back to now');
+  await says(page, '#moment', '11 of 11 that are up');
+});
+
+test('the slider for loss is there without a fault', async (t) => {
+  const { address, read } = await startCluster(t);
+  const page = await openLive(address);
+  await page.getByRole('slider', { name: 'Probability of loss' }).fill('40');
+  await until(async () => JSON.parse(await read('/faults')).faults[0]?.probability === '40%');
+  await press(page, 'End loss');
+  await says(page, '#rules', 'Loss of messages0%');
 });
 
 test('any fault is added, changed and ended', async (t) => {

@@ -80,6 +80,75 @@ export function losses(...all) {
   ];
 }
 
+/** @typedef {{ at: number, took?: number, from: number, to: number, type: string, fault?: number, body?: string, versions?: number[] }} Said */
+
+/** @param {Said} said @param {number} before @param {string[]} types @returns {Sending} */
+function sendingOf(
+  { at, took = 0, from, to, type, fault: by = -1, body = '{}', versions = [] },
+  before,
+  types,
+) {
+  const end = by < 0 ? 1 : 2;
+  return [
+    (at - before) * 1000,
+    took * 1000,
+    from,
+    to,
+    types.indexOf(type),
+    end,
+    by,
+    0,
+    body.length,
+    body,
+    versions,
+  ];
+}
+
+/**
+ * A run of programs on four nodes. Party 4 is a client. Times are ms; a message with a fault is dropped.
+ * @param {Said[]} said
+ * @param {Partial<Traffic>} [changes]
+ * @param {Partial<Recording>} [more]
+ */
+export function talk(said, changes = {}, more = {}) {
+  const types = [...new Set(said.map(({ type }) => type))];
+  const messages = said.map((each, i) => sendingOf(each, said[i - 1]?.at ?? 0, types));
+  const none = { lines: [], findings: [], holds: [], beliefs: null };
+  const traffic = {
+    servers: false,
+    whole: true,
+    names: ['n0', 'n1', 'n2', 'n3', 'c0'],
+    types,
+    messages,
+    ...none,
+  };
+  const versions = [version(1, [0, -1, 1, 1])];
+  return made({
+    virtual: true,
+    faults: [fault('wifi', 'drop')],
+    versions,
+    traffic: { ...traffic, ...changes },
+    ...more,
+  });
+}
+
+/** Node 1 lacks version 1, which node 0 got at 100 ms. @param {Partial<Finding>} [changes] @returns {Finding} */
+export const finding = (changes = {}) => ({
+  ...{ sort: 'missing', kind: '', text: 'node 1 lacks it', should: '' },
+  ...{ version: 1, node: 1, at_us: null, ...changes },
+});
+
 /** Nodes, as a recording has them. @param {number[]} nodes */
 export const letters = (nodes) =>
   nodes.map((node) => String.fromCharCode(48 + (node + 1) / 40, 48 + ((node + 1) % 40))).join('');
+
+/** So many messages, one in each ms. The one in the middle is the only one with version 1, and is dropped. @param {number} size */
+export function crowded(size) {
+  const said = [...Array(size).keys()].map((i) => {
+    const beat = { at: 100 + i, took: 1 + (i % 7), from: i % 4, to: (i + 1 + (i % 3)) % 4, type: 'beat' };
+    return i === size / 2
+      ? { ...beat, from: 0, to: 1, versions: [1], fault: 0 }
+      : { ...beat, body: `{"n":${i}}` };
+  });
+  return talk(said, { findings: [finding()] }, { duration_us: (size + 200) * 1000 });
+}

@@ -1,8 +1,8 @@
-// Takes the picture of the README: node tests/page/picture.js && pngquant --ext .png --force docs/page.png
+// Takes the pictures of the README: node tests/page/picture.js && pngquant --ext .png --force docs/*.png
 
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { openReport } from './browser.js';
+import { openReport, openRun, says } from './browser.js';
 import { recording } from './harness.js';
 
 test('a picture', async () => {
@@ -10,4 +10,11 @@ test('a picture', async () => {
     viewport: { width: 1280, height: 850 },
   });
   await page.screenshot({ path: fileURLToPath(new URL('../../docs/page.png', import.meta.url)) });
+});
+
+test('the diagram', async () => {
+  const page = await openRun('flawed', { viewport: { width: 1280, height: 760 } });
+  await says(page, '#detail', 'Look here first');
+  await page.waitForTimeout(200);
+  await page.screenshot({ path: fileURLToPath(new URL('../../docs/diagram.png', import.meta.url)) });
 });

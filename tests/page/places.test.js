@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areApart, placesOf } from '../../src/page/places.js';
+import { areApart, bordersOf, placesOf } from '../../src/page/places.js';
 import { fault, run, version } from './made.js';
 
 const NODES = 24;
@@ -58,4 +58,19 @@ test('a partition that is not open leaves the disc whole', () => {
     windows: /** @type {Fault['windows']} */ ([[0, 50_000]]),
   };
   assert.equal(placesWith([healed]).sectors.length, 1);
+});
+
+test('in a running cluster nodes keep their places, and a cut passes between them', () => {
+  const halves = { ...fault('split', 'partition'), sides: [[nodes(0, 11), nodes(12, 23)]] };
+  const versions = [version(1, learned), version(2, learned.toReversed())];
+  const [calm, cut] = [[], [halves]].map((faults, i) => {
+    const live = { ...run({ nodes: NODES, faults, versions }), live: true };
+    return placesOf(live, live.lives[i]);
+  });
+  assert.deepEqual([cut.x, cut.y], [calm.x, calm.y]);
+  assert.ok(nodes(0, 11).every((node) => cut.x[node] < 0) && nodes(12, 23).every((node) => cut.x[node] > 0));
+  assert.deepEqual(
+    bordersOf(cut, halves).map((angle) => Math.sin(angle).toFixed(3)),
+    ['-1.000', '1.000'],
+  );
 });

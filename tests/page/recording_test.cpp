@@ -7,12 +7,15 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 
 #include "faults/kinds.hpp"
+#include "measure/journal.hpp"
 #include "page/file.hpp"
+#include "page/traffic.hpp"
 #include "protocol/protocols.hpp"
 #include "scenario/reader.hpp"
 #include "sim/simulation.hpp"
@@ -156,8 +159,8 @@ TEST(Recording, ShowsVeryManyNodesAsShares) {
   EXPECT_GE(learned.front(), 0);
 }
 
-/// Ten versions must take less than 87.5 KB. So a report of 1,000 nodes and 100 versions stays below 1 MB, of
-/// which the page itself takes an eighth. At this loss, most messages are lost on their way to nodes that
+/// Ten versions must take less than 87.5 KB. So a report of 1,000 nodes and 100 versions has about 1 MB, of
+/// which the page itself takes a fifth. At this loss, most messages are lost on their way to nodes that
 /// still need them.
 TEST(Recording, IsSmall) {
   const Shown shown(R"(
@@ -224,6 +227,21 @@ restart_after = "100ms"
   EXPECT_EQ(Json::parse(feed.recording(now))["node_events"], Json::parse(R"([[1500000, 2, "wiped"]])"));
 }
 
+/// A version that will be lost settles only at its deadline. The page must not wait for that.
+TEST(Feed, ShowsAVersionBeforeItSettles) {
+  const scenario::Scenario scenario =
+      read("cluster.nodes = 5\npublish = { versions = 5, interval = \"1s\" }\n");
+  run::Observer nobody;
+  Recorder recorder(nobody, 5);
+  const measure::Outcome outcome = sim::run(scenario, recorder);
+  Feed feed(scenario, recorder, true);
+  const Json open = Json::parse(feed.status({}))["open"];
+  EXPECT_EQ(open["version"], 5);
+  EXPECT_EQ(open["published_us"], outcome.versions[4].published);
+  for (const measure::VersionRecord& record : outcome.versions) feed.has_news(record, true, kMinute);
+  EXPECT_TRUE(Json::parse(feed.status({}))["open"].is_null());
+}
+
 /// Clients may write more at once than the page keeps, and in any order of stamps.
 TEST(Feed, HasNoNewsOfWhatItForgot) {
   const scenario::Scenario scenario =
@@ -238,6 +256,52 @@ TEST(Feed, HasNoNewsOfWhatItForgot) {
     }
   for (const measure::VersionRecord& record : outcome.versions) feed.has_news(record, true, kHour);
   EXPECT_EQ(Json::parse(feed.recording({}))["versions"].size(), 100U);
+}
+
+/// The traffic of a simulated run, as if programs had written this journal in it.
+Json traffic_with(const std::string& scenario, measure::Journal journal) {
+  Shown shown(scenario);
+  shown.outcome.programs.emplace().journal = std::make_shared<measure::Journal>(std::move(journal));
+  run::Observer nobody;
+  return Json::parse(traffic_of(shown.scenario, shown.outcome, Recorder(nobody, 5)).dump());
+}
+
+TEST(Traffic, HasEachMessageWithAnyBytes) {
+  using End = measure::Journal::Message::End;
+  const Json traffic =
+      traffic_with("cluster.nodes = 2\n",
+                   {.messages = {{.from = "c1", .to = "n1", .sent = -5, .type = "a", .body = "\x01\x80\xff"},
+                                 {.from = "n1",
+                                  .to = "n0",
+                                  .sent = 7,
+                                  .ended = 9,
+                                  .end = End::dropped,
+                                  .fault = 1,
+                                  .type = "b",
+                                  .versions = {3}}}});
+  EXPECT_EQ(traffic["names"], Json::parse(R"(["n0", "n1", "c1"])"));
+  EXPECT_EQ(traffic["messages"], Json::parse(R"([[-5, -1, 2, 1, 0, 0, -1, 0, 3, "\u0001\u0080\u00ff", []],
+                                                 [12, 2, 1, 0, 1, 2, 0, 0, 0, "", [3]]])"));
+}
+
+TEST(Traffic, CutsOnlyTheLongestBodies) {
+  const Json messages =
+      traffic_with("cluster.nodes = 2\n",
+                   {.messages = {{.from = "n0", .to = "n1", .body = std::string(kMostBodyBytes, 'x')},
+                                 {.from = "n0", .to = "n1", .body = "short"}}})["messages"];
+  EXPECT_EQ(messages[0][8], kMostBodyBytes);
+  EXPECT_EQ(messages[0][9].get<std::string>().size(), kMostBodyBytes - 5);
+  EXPECT_EQ(messages[1][9], "short");
+}
+
+TEST(Traffic, SaysWhichNodeWasPaused) {
+  const Json traffic = traffic_with(R"(
+cluster.nodes = 5
+publish.versions = 5
+fault = [{ name = "nap", kind = "pause", nodes = 3, at = "1s", for = "500ms" }]
+)",
+                                    {});
+  EXPECT_EQ(traffic["holds"], Json::parse("[[1000000, 1500000, 3, 0]]"));
 }
 
 TEST(Page, IsOneFileWithoutAnyTextOfTheRecording) {

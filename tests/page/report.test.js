@@ -168,7 +168,8 @@ test('among more versions than there is room for, the worst of each place is sho
   const page = await openReport({ ...lossy, versions, remedies: [], duration_us: 760_000_000 }, 'v=1&at=end');
   const columns = page.getByRole('slider', { name: 'Version', exact: true });
   const width = (await columns.boundingBox())?.width ?? 0;
-  const lost = 44 + (versions[15].published_us / 760_000_000) * (width - 44);
+  const end = versions[versions.length - 1].published_us + lossy.interval_us;
+  const lost = 44 + (versions[15].published_us / end) * (width - 44);
   await columns.click({ position: { x: lost, y: 100 } });
   await says(page, 'h2', 'never heard of version 16');
 });

@@ -3,7 +3,9 @@
 /** A run, as the program writes it. All times end in `_us`, or are ticks. */
 interface Recording {
   name: string;
-  world: 'sim' | 'live';
+  world: string;
+  virtual?: boolean; // programs ran in virtual time
+  traffic?: Traffic | null; // only of programs
   seed: number;
   nodes: number;
   weight: number; // how many nodes each entry of the columns stands for
@@ -65,6 +67,7 @@ interface Status {
   committed: number;
   down: number[];
   paused: number[];
+  open?: Version | null; // a recent version that has not settled
   wiped?: [at_us: number, node: number][]; // when nodes last lost their memory; only if versions write keys
   messages: Messages;
   faults: Fault[];
@@ -76,6 +79,7 @@ interface Parameter { name: string; type: string; default?: string | number | nu
 interface Run extends Recording {
   live: boolean;
   lives: Life[];
+  open?: Life; // live: a recent version that is not yet among them
   longest: number; // the longest life, in ms
   outages: Outage[];
 }
@@ -169,3 +173,108 @@ interface Scale {
   x: (time: number) => number;
   y: (age: number) => number;
 }
+
+/** What the programs of a run said and logged. All times are µs of the run. */
+interface Traffic {
+  servers: boolean;
+  whole: boolean; // false: only the first messages and lines
+  names: string[]; // of the parties: first all nodes, then clients and services
+  types: string[];
+  messages: Sending[];
+  lines: [at: number, node: number, text: string][];
+  findings: Finding[];
+  holds: [from: number, to: number, node: number, fault: number][]; // a node was paused, slow or skewed
+  beliefs: [at: number, node: number, about: number, alive: number][] | null; // null: no members
+}
+type Sending = [
+  later: number, // than the message before
+  took: number, // -1: it never ended
+  from: number,
+  to: number,
+  type: number,
+  end: number, // under way, delivered, dropped, failed
+  fault: number, // -1: none
+  copy: number,
+  size: number,
+  body: string, // a character for each byte; may be only the beginning
+  versions: number[], // that it seems to tell
+];
+interface Finding {
+  sort: 'crash' | 'mistaken' | 'gone' | 'missing' | 'case' | 'warning';
+  kind: string;
+  text: string;
+  should: string;
+  version: number; // 0: none
+  node: number; // -1: none
+  at_us: number | null;
+}
+type ViewName = 'messages' | 'members' | 'versions';
+/** Traffic, ready to be shown. */
+interface Journal extends Traffic {
+  run: Run;
+  lanes: string[]; // the names of the lines, from left to right
+  laneOf: number[]; // by party
+  sent: Entry[];
+  logged: Entry[];
+  bands: Band[];
+  edges: Entry[]; // notes at the ends of bands
+}
+/** A message, a line of a log, or a note. The last two have their text in `body`. */
+interface Entry {
+  kind: 'message' | 'line' | 'note';
+  number: number;
+  at: number;
+  ended: number;
+  from: number;
+  to: number;
+  type: string;
+  end: 'under way' | 'delivered' | 'dropped' | 'failed';
+  fault: number;
+  copy: boolean;
+  size: number;
+  body: string;
+  versions: number[];
+  strong: boolean;
+  y: number;
+  yEnd: number;
+  room: number; // the height of its row
+}
+/** A fault was open, or a node was down or held. `node` -1: the network. */
+interface Band { from: number; to: number; node: number; look: number; what: string; sides?: number[][][] }
+/** The entries that matter, each with a sentence, and the one to look at first. */
+interface Plot { steps: Map<Entry, string>; suspect: Entry | null }
+/** One end of an entry. */
+interface Point { at: number; rank: number; entry: Entry; arrives: boolean; y: number }
+interface Rows {
+  points: Point[];
+  folds: { y: number; lasts: number; messages: number }[]; // quiet times, and stretches of crowded messages
+  height: number;
+  tightest: number; // the least room of an entry
+}
+interface Desk {
+  journal: Journal;
+  finding: Finding | undefined;
+  plot: Plot | null;
+  life: Life | undefined; // the version that is followed
+  filter: { node: number; type: string; text: string };
+  entries: Entry[]; // that pass the filter
+  rows: Rows;
+  zoom: number;
+  chosen: Entry | null;
+  drawn: { sheet: Sheet; visible: Entry[] } | null;
+  onChange: () => void;
+}
+/** What all parts of the diagram need. */
+interface Sheet extends Paper {
+  journal: Journal;
+  chosen: Entry | null;
+  suspect: Entry | null;
+  left: number;
+  apart: number; // from line to line
+  top: number; // the place of the rows that is at the top of the canvas
+  xOfLane: (lane: number) => number;
+  x: (party: number) => number;
+}
+type Wording = [text: string, colour: string, weight: number][];
+/** A belief from a time on; null: its node is down. */
+interface Spell { from: number; state: 'alive' | 'dead' | 'buried' | 'missed' | null }

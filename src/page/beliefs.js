@@ -1,0 +1,98 @@
+// Who believes what over time. Each node has a block: the truth about it on top, and below that a stripe for
+// what each other node believes. Only wrong beliefs have a strong colour.
+
+import { colours, paperOf, strokeLine, write } from './canvas.js';
+import { stepOf } from './climb.js';
+import { byId, canvasById, make, refill } from './dom.js';
+import { drawLane, LANE, lanesOf } from './lanes.js';
+import { BELIEFS, wrongAt } from './spells.js';
+import { axisTime, counted, instant } from './text.js';
+
+const NAMES = 74; // the room at the left
+const TRUTH = 12;
+const BETWEEN = 12;
+const ABOVE = 26; // for the axis
+const MOST_WRONG = 12; // sentences
+
+/** The height of one stripe, and of a node's block. @param {number} nodes */
+function sizesOf(nodes) {
+  const stripe = Math.max(12 / nodes, Math.min(14, (520 / nodes - TRUTH - BETWEEN) / Math.max(1, nodes - 1)));
+  return { stripe, block: TRUTH + 2 + stripe * (nodes - 1) + BETWEEN };
+}
+
+/** The time at this place of the canvas. @param {Run} run @param {number} x */
+export const timeOfBeliefs = (run, x) =>
+  ((x - NAMES) / (byId('beliefs').clientWidth - NAMES)) * run.duration_us;
+
+/** @param {Run} run @param {Spell[][][]} spells @param {number} time */
+export function showBeliefs(run, spells, time) {
+  const lanes = lanesOf(run);
+  const top = ABOVE + lanes.length * LANE + 6;
+  const canvas = canvasById('beliefs');
+  canvas.style.height = `${Math.ceil(top + run.nodes * sizesOf(run.nodes).block)}px`;
+  const { pen, width, height } = paperOf(canvas);
+  const to = Math.max(1, run.duration_us / 1000);
+  const scale = { from: 0, to, width, x: (/** @type {number} */ ms) => NAMES + (ms / to) * (width - NAMES) };
+  const step = stepOf(to, Math.max(1, Math.min(10, (width - NAMES) / 70)));
+  for (let ms = 0; scale.x(ms) < width - 20; ms += step)
+    write(pen, axisTime(ms, step), scale.x(ms), 10, { align: 'center' });
+  lanes.forEach((lane, row) => drawLane(pen, scale, lane, ABOVE + 8 + row * LANE));
+  spells.forEach((row, about) =>
+    drawBlock({ pen, run, scale }, row, about, top + about * sizesOf(run.nodes).block),
+  );
+  pen.strokeStyle = colours.fg;
+  pen.lineWidth = 1.5;
+  strokeLine(pen, [scale.x(time / 1000), ABOVE - 6], [scale.x(time / 1000), height]);
+  tellBeliefs(run, wrongAt(spells, time), time);
+}
+
+/**
+ * @param {{ pen: CanvasRenderingContext2D, run: Run, scale: Pick<Scale, 'x' | 'to'> }} paper
+ * @param {Spell[][]} row @param {number} about @param {number} top
+ */
+function drawBlock({ pen, run, scale: { x, to } }, row, about, top) {
+  const { stripe } = sizesOf(run.nodes);
+  /** @param {string} colour @param {number} from ms @param {number} until @param {number} y @param {number} tall */
+  const bar = (colour, from, until, y, tall) => {
+    pen.fillStyle = colours[colour];
+    if (until > from) pen.fillRect(x(from), y, Math.max(1, x(Math.min(to, until)) - x(from)), tall);
+  };
+  write(pen, `n${about}`, 0, top + TRUTH / 2, { colour: colours.fg, size: 13, weight: 600 });
+  write(pen, 'truth', NAMES - 8, top + TRUTH / 2, { align: 'right', size: 11 });
+  bar('ink', 0, to, top + 4, TRUTH - 8);
+  for (const { node, from, to: until } of run.outages) if (node === about) bar('fg', from, until, top, TRUTH);
+  for (const [from, until, node, fault] of run.traffic?.holds ?? [])
+    if (node === about) bar(`fault-${fault % 6}`, from / 1000, until / 1000, top + 1, TRUTH - 2);
+  [...row.keys()]
+    .filter((node) => node !== about)
+    .forEach((node, place) => {
+      const y = top + TRUTH + 2 + place * stripe;
+      if (stripe >= 11) write(pen, `by n${node}`, NAMES - 8, y + stripe / 2, { align: 'right', size: 11 });
+      row[node].forEach(({ from, state }, i) => {
+        const until = (row[node][i + 1]?.from ?? Infinity) / 1000;
+        if (state) bar(BELIEFS[state][0], from / 1000, until, y, stripe > 4 ? stripe - 1 : stripe);
+      });
+    });
+}
+
+/** @param {Run} run @param {string[]} wrong @param {number} time */
+function tellBeliefs(run, wrong, time) {
+  const title = `At ${instant(time)}, ${wrong.length ? 'some nodes are wrong' : 'all nodes that are up are right'}`;
+  const more = wrong.length > MOST_WRONG ? [`And ${counted(wrong.length - MOST_WRONG, 'more case')}.`] : [];
+  refill(
+    byId('wrong'),
+    make('h2', {}, title),
+    ...[...wrong.slice(0, MOST_WRONG), ...more].map((text) => make('p', {}, text)),
+  );
+  /** @param {string} colour @param {string} text */
+  const key = (colour, text) =>
+    make('span', {}, make('i', { class: 'swatch', style: `background: var(--${colour})` }), text);
+  const believed = Object.values(BELIEFS).map(([colour, text]) => key(colour, text));
+  refill(byId('belief-marks'), 'Truth:', key('ink', 'up'), key('fg', 'down'), 'Believed:', ...believed);
+  Object.assign(byId('beliefs'), {
+    ariaValueMin: '0',
+    ariaValueMax: String(run.duration_us),
+    ariaValueNow: String(time),
+    ariaValueText: title,
+  });
+}

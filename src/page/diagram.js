@@ -1,0 +1,165 @@
+// The message diagram: a line for each node, time downwards, and the bands of faults behind the arrows.
+
+import { drawEntry, drawLabel, visibleOf, writeParts } from './arrows.js';
+import { circle, colourOf, colours, paperOf, strokeLine, write } from './canvas.js';
+import { pointsBefore, yOfTime } from './rows.js';
+import { digits, duration, instant, shortened } from './text.js';
+
+export const HEAD = 40; // the names of the nodes stay at the top
+const GUTTER = 66; // for times
+
+/** @param {HTMLCanvasElement} canvas @param {Desk} desk @param {number} scrolled */
+export function drawDiagram(canvas, desk, scrolled) {
+  const sheet = sheetOf(paperOf(canvas), desk, scrolled);
+  const visible = visibleOf(sheet, desk.entries);
+  for (const entry of [desk.chosen, sheet.suspect])
+    if (entry && !visible.includes(entry)) visible.push(entry);
+  for (const band of desk.journal.bands) drawBand(sheet, desk.rows, band);
+  drawLifelines(sheet, desk);
+  for (const strong of [false, true])
+    for (const entry of visible) if (entry.strong === strong) drawEntry(sheet, entry);
+  drawFolds(sheet, desk.rows);
+  drawTimes(sheet, desk.rows);
+  for (const entry of visible) drawLabel(sheet, entry);
+  if (desk.chosen) drawChoice(sheet, desk.chosen);
+  drawLack(sheet, desk);
+  drawNames(sheet, desk);
+  return { sheet, visible };
+}
+
+/** @param {Paper} paper @param {Desk} desk @param {number} scrolled @returns {Sheet} */
+function sheetOf(paper, { journal, chosen, plot, entries }, scrolled) {
+  const left = GUTTER + 4 + 5 * Math.min(journal.run.faults.length, 4);
+  const apart = Math.min(300, (paper.width - left) / (journal.lanes.length - 0.3));
+  /** @param {number} lane */
+  const xOfLane = (lane) => Math.round(left + apart * (lane + 0.3));
+  const suspect = plot?.suspect && entries.includes(plot.suspect) ? plot.suspect : null;
+  /** @param {number} party */
+  const x = (party) => xOfLane(journal.laneOf[party]);
+  return { ...paper, journal, chosen, suspect, left, apart, top: scrolled - HEAD, xOfLane, x };
+}
+
+/** @param {Sheet} sheet @param {Rows} rows @param {Band} band */
+function drawBand(sheet, rows, { from, to, node, look, what, sides }) {
+  const { pen, top, height, width, left, x, apart } = sheet;
+  const [y0, y1] = [Math.max(-9, yOfTime(rows, from) - top), Math.min(height + 9, yOfTime(rows, to) - top)];
+  if (y1 < y0) return;
+  const tall = Math.max(2, y1 - y0);
+  pen.fillStyle = pen.strokeStyle = colourOf(look);
+  pen.globalAlpha = node < 0 ? 0.7 : 0.26;
+  const half = Math.min(11, apart / 2.5);
+  if (node < 0) pen.fillRect(GUTTER + 2 + 5 * (look % 4), y0, 3, tall);
+  else pen.fillRect(x(node) - half, y0, 2 * half, tall);
+  pen.globalAlpha = 0.08;
+  if (what === 'partition') pen.fillRect(left, y0, width - left, tall);
+  pen.globalAlpha = 1;
+  if (sides) drawWalls(sheet, sides, y0, y1);
+}
+
+/** A wall between neighbours that a partition keeps apart. @param {Sheet} sheet @param {number[][][]} sides @param {number} y0 @param {number} y1 */
+function drawWalls({ pen, x, journal }, sides, y0, y1) {
+  pen.lineWidth = 2;
+  pen.setLineDash([2, 6]);
+  for (let node = 1; node < journal.run.nodes; ++node) {
+    const across = (x(node - 1) + x(node)) / 2;
+    /** @param {number[]} a @param {number[]} b */
+    const parts = (a, b) => a.includes(node - 1) && b.includes(node);
+    if (sides.some(([a, b]) => parts(a, b) || parts(b, a))) strokeLine(pen, [across, y0], [across, y1]);
+  }
+  pen.setLineDash([]);
+}
+
+/** A line is blue while its node is known to hold the version that is followed. @param {Sheet} sheet @param {Desk} desk */
+function drawLifelines({ pen, height, top, journal, x, xOfLane }, { rows, life }) {
+  pen.strokeStyle = colours.line;
+  pen.lineWidth = 2;
+  for (const lane of journal.lanes.keys()) strokeLine(pen, [xOfLane(lane), 0], [xOfLane(lane), height]);
+  if (!life) return;
+  /** @param {number} age */
+  const y = (age) =>
+    Math.max(-9, Math.min(height + 9, yOfTime(rows, Math.round((life.published + age) * 1000)) - top));
+  pen.strokeStyle = pen.fillStyle = colours.ink;
+  pen.lineWidth = 3;
+  for (const node of life.order.slice(0, life.reached)) {
+    const turns = [life.learned[node], ...(life.forgot.get(node) ?? []).flat(), Infinity];
+    for (let i = 0; turns[i] < Infinity; i += 2) {
+      strokeLine(pen, [x(node), y(turns[i])], [x(node), y(turns[i + 1])]);
+      circle(pen, x(node), y(turns[i]), 4);
+      pen.fill();
+    }
+  }
+}
+
+/** @param {Sheet} sheet @param {Rows} rows */
+function drawFolds(sheet, { folds }) {
+  const { pen, top, height, left, width } = sheet;
+  for (const { y, lasts, messages } of folds) {
+    if (y < top || y > top + height) continue;
+    const time = duration(lasts / 1000);
+    if (!messages) {
+      pen.fillStyle = colours.bg;
+      pen.fillRect(left, y - top - 3, width - left, 6);
+      pen.strokeStyle = colours.line;
+      pen.lineWidth = 1;
+      for (const side of [-3, 3]) strokeLine(pen, [left, y - top + side], [width, y - top + side]);
+    }
+    const text = messages ? ` ${digits(messages)} messages in ${time} ` : ` ${time} later `;
+    writeParts(sheet, [[text, colours.soft, 400]], (left + width) / 2, y - top, 0);
+  }
+}
+
+/** The times of strong rows first, then of others where there is room. @param {Sheet} sheet @param {Rows} rows */
+function drawTimes({ pen, top, height }, { points }) {
+  const [first, last] = [top, top + height + 20].map((edge) => pointsBefore(points, ({ y }) => y >= edge));
+  /** @type {number[]} */
+  const taken = [];
+  const told = new Set();
+  for (const pass of ['sent', 'arrived', 'faint'])
+    for (let i = first; i < last; ++i) {
+      const { at, y, entry, arrives } = points[i];
+      const sort = !entry.strong || entry.room < 14 ? 'faint' : arrives ? 'arrived' : 'sent';
+      if (sort !== pass || (sort === 'faint' && Math.floor(y / 48) === Math.floor(points[i - 1]?.y / 48)))
+        continue;
+      if (taken.some((other) => Math.abs(other - y) < (sort === 'faint' ? 24 : 13))) continue;
+      if (told.has(instant(at))) continue;
+      told.add(instant(at));
+      taken.push(y);
+      write(pen, instant(at), GUTTER - 4, y - top, { align: 'right', size: 11 });
+    }
+}
+
+/** A tint on the row of the chosen entry. @param {Sheet} sheet @param {Entry} entry */
+function drawChoice({ pen, top, width }, entry) {
+  pen.globalAlpha = 0.1;
+  pen.fillStyle = colours.ink;
+  const above = entry.kind === 'line' ? 10 : 18;
+  pen.fillRect(0, entry.y - top - above, width, entry.yEnd - entry.y + above + 9);
+  pen.globalAlpha = 1;
+}
+
+/** Ends the line of a node that lacks the version. @param {Sheet} sheet @param {Desk} desk */
+function drawLack(sheet, { finding, rows }) {
+  if (finding?.sort !== 'missing' || !finding.version) return;
+  const y = rows.height - 18 - sheet.top;
+  writeParts(sheet, [[` lacks version ${finding.version} `, colours.fg, 650]], sheet.x(finding.node), y, 0);
+}
+
+/** The node of the finding has a dark name. @param {Sheet} sheet @param {Desk} desk */
+function drawNames({ pen, width, journal, xOfLane, apart }, { finding }) {
+  pen.fillStyle = colours.bg;
+  pen.fillRect(0, 0, width, HEAD - 6);
+  pen.strokeStyle = colours.line;
+  pen.lineWidth = 1;
+  strokeLine(pen, [0, HEAD - 5.5], [width, HEAD - 5.5]);
+  const own = journal.laneOf[finding?.node ?? -1] ?? -Infinity;
+  const every = Math.ceil(30 / apart);
+  journal.lanes.forEach((name, lane) => {
+    if (lane !== own && (lane % every || Math.abs(lane - own) < every)) return;
+    pen.fillStyle = colours.fg;
+    pen.beginPath();
+    pen.roundRect(xOfLane(lane) - 17, 6, 34, 22, 11);
+    if (lane === own) pen.fill();
+    const colour = lane === own ? colours.bg : name === 'clients' ? colours.soft : colours.fg;
+    write(pen, shortened(name, 10), xOfLane(lane), 17.5, { colour, align: 'center', size: 13, weight: 600 });
+  });
+}

@@ -1,0 +1,191 @@
+// The story of a finding: the few messages that matter, and the one to look at first. It knows no protocol,
+// only the finding's node, version and time, and who sent what to whom.
+
+import { entryOf, isClient, isLost } from './traffic.js';
+import { counted, instant } from './text.js';
+
+const MOST_EDGES = 4; // of faults, in a story
+
+/** The finding that the page opens at. @param {Journal} journal */
+export function gravest({ findings, run }) {
+  const failed = run.expectations.filter(({ verdict }) => verdict === 'fail');
+  return (
+    findings.find(({ sort }) => sort !== 'case' && sort !== 'warning') ??
+    findings.find(({ sort, kind }) => sort === 'case' && failed.some(({ that }) => that.startsWith(kind)))
+  );
+}
+
+/** @type {Record<string, string>} */
+const CASES = {
+  detection: 'The slowest detection of a kill',
+  merge: 'The slowest merge',
+  false_deaths: 'The first false death',
+};
+
+/** @param {Finding} finding */
+export function titleOf({ sort, kind, node, version }) {
+  const who = node < 0 ? 'The cluster' : `Node ${node}`;
+  if (sort === 'case') return CASES[kind] ?? kind;
+  if (sort === 'warning') return `A warning: ${kind}`;
+  if (sort === 'crash') return `${who} fails`;
+  if (sort === 'mistaken') return `${who} is wrong about who is alive`;
+  if (!version) return `${who} ends with a wrong result`;
+  return sort === 'gone' ? `Version ${version} is gone` : `${who} lacks version ${version}`;
+}
+
+/** @param {Journal} journal @param {Finding} finding @returns {Plot} */
+export function plotOf(journal, finding) {
+  /** @type {Plot} */
+  const plot = { steps: new Map(), suspect: null };
+  const life = journal.run.lives.find(({ id }) => id === finding.version);
+  if (life && finding.node >= 0 && finding.sort !== 'crash') plotLack(journal, plot, finding, life);
+  else plotMoment(journal, plot, finding);
+  const time = plot.suspect?.at ?? finding.at_us ?? 0;
+  const near = journal.edges.toSorted((a, b) => Math.abs(a.at - time) - Math.abs(b.at - time));
+  for (const edge of near.slice(0, MOST_EDGES)) tell(plot, edge, '');
+  return plot;
+}
+
+/** Adds a step, unless the story has that entry. @param {Plot} plot @param {Entry | undefined} entry @param {string} why */
+function tell({ steps }, entry, why) {
+  if (entry && !steps.get(entry)) steps.set(entry, why);
+}
+
+/** @param {Plot} plot @param {Entry} entry @param {string} why */
+function suspect(plot, entry, why) {
+  plot.suspect = entry;
+  plot.steps.set(entry, why);
+}
+
+/** @param {Entry[]} messages */
+const arrivals = (messages) =>
+  messages.filter(({ end }) => end === 'delivered').sort((a, b) => a.ended - b.ended);
+/** @param {Entry} a @param {Entry} b */
+const areAlike = (a, b) => a.from === b.from && a.to === b.to && a.type === b.type;
+/** Messages that no client sent or got. @param {Journal} journal */
+const innerOf = ({ sent, names }) => {
+  const outside = names.map(isClient);
+  return sent.filter(({ from, to }) => !outside[from] && !outside[to]);
+};
+
+/** Why a node lacks a version. @param {Journal} journal @param {Plot} plot @param {Finding} finding @param {Life} life */
+function plotLack(journal, plot, { node, version }, life) {
+  const write = writeOf(journal, life);
+  tell(plot, write, write.kind === 'note' ? '' : `A client writes version ${version}.`);
+  const inner = innerOf(journal);
+  const since = inner.filter(({ ended }) => ended >= write.at);
+  const carriers = since.filter(({ at, versions }) => at >= write.at && versions.includes(version));
+  const tries = carriers.filter(({ to }) => to === node);
+  const [came] = arrivals(tries);
+  if (came) plotInVain(plot, since, tries, came);
+  else if (tries.length) plotAllLost(plot, since, tries, `with version ${version} to n${node}`);
+  else if (carriers.length || (!journal.servers && inner.some(({ versions }) => versions.length)))
+    plotNeverSent(plot, inner, { write, carriers, node, version });
+  else plotUnreadable(plot, since, write, node);
+  if (journal.servers) return;
+  const answer = journal.sent.findLast(({ from, to }) => from === node && isClient(journal.names[to]));
+  if (answer && answer.at >= write.at) tell(plot, answer, `The last answer of n${node} to a client.`);
+}
+
+/** The request that wrote a version. For servers it is only a note. @param {Journal} journal @param {Life} life */
+function writeOf({ sent, names, servers }, life) {
+  const at = Math.round(life.published * 1000);
+  /** @param {Entry} message */
+  const writes = (message) => message.at >= at && isClient(names[message.from]) && message.type !== 'read';
+  const writer = life.reached ? life.order[0] : -1;
+  const note = entryOf({ at, from: writer, to: writer, body: `version ${life.id} is written` });
+  return (servers ? undefined : sent.find(writes)) ?? note;
+}
+
+/**
+ * A message with the version came. Either something that followed was lost for good, or the node ignored it.
+ * @param {Plot} plot @param {Entry[]} since @param {Entry[]} tries @param {Entry} came
+ */
+function plotInVain(plot, since, tries, came) {
+  const pair = [came.from, came.to];
+  const talk = since.filter(
+    ({ from, to, at }) => pair.includes(from) && pair.includes(to) && at >= came.ended,
+  );
+  const about = talk.filter(({ versions }) => versions.some((version) => came.versions.includes(version)));
+  const lasts = new Map(about.map((message) => [`${message.from} ${message.type}`, message]));
+  const got = arrivals(about);
+  const broken = [...lasts.values()].find((last) => ![came, ...got].some((other) => areAlike(other, last)));
+  if (broken) suspect(plot, broken, `It is lost, and no later “${broken.type}” makes up for it.`);
+  else suspect(plot, came, `It brings the version to n${came.to}, but no read shows the version there.`);
+  tell(plot, came, `It tells n${came.to} of the version.`);
+  if (tries[0] !== came) tell(plot, tries[0], `The first message with the version to n${came.to}.`);
+  const earlier = arrivals(since).filter((other) => areAlike(other, came) && other.ended < came.ended);
+  const overtaker = earlier.findLast(({ number }) => number > tries[0].number);
+  tell(plot, overtaker, `It left after #${tries[0].number}, and arrives before #${came.number}.`);
+  for (const answer of talk.filter(({ from, at }) => from === came.to && at === came.ended).slice(0, 3))
+    tell(plot, answer, `n${came.to} answers #${came.number}.`);
+}
+
+/** @param {Plot} plot @param {Entry[]} since @param {Entry[]} lost @param {string} which */
+function plotAllLost(plot, since, lost, which) {
+  const last = lost[lost.length - 1];
+  const all = lost.length > 1 ? `The last of ${counted(lost.length, 'message')}` : 'The only message';
+  suspect(plot, last, `${all} ${which}. ${lost.length > 1 ? 'None arrives' : 'It does not arrive'}.`);
+  tell(plot, lost[0], `The first message ${which}.`);
+  const heard = arrivals(since).find(
+    ({ from, to, ended }) => from === last.to && to === last.from && ended >= last.at,
+  );
+  tell(plot, heard, `n${last.from} hears from n${last.to}, and does not try again.`);
+}
+
+/**
+ * Nobody sent the version to the node. A message of that node that crossed the write may be why.
+ * @param {Plot} plot @param {Entry[]} inner
+ * @param {{ write: Entry, carriers: Entry[], node: number, version: number }} known
+ */
+function plotNeverSent(plot, inner, { write, carriers, node, version }) {
+  const never = `No message to n${node} seems to carry version ${version}.`;
+  const heard = arrivals(inner.filter(({ from, to }) => from === node && to === write.to));
+  const crossing = heard.find(({ at, ended }) => at <= write.at && ended >= write.at);
+  if (crossing) {
+    suspect(plot, crossing, `It left before the write, and reaches n${write.to} after it. ${never}`);
+    const cause = inner.findLast(({ to, ended }) => to === node && ended === crossing.at);
+    tell(plot, cause, `n${node} answers it with #${crossing.number}.`);
+  } else suspect(plot, write, `A client writes the version. ${never}`);
+  for (const other of carriers.slice(0, 2))
+    tell(plot, other, `It carries version ${version}, but to n${other.to}.`);
+}
+
+/**
+ * Nobody can tell which messages carry the version. The story is then when the node lost messages.
+ * @param {Plot} plot @param {Entry[]} since @param {Entry} write @param {number} node
+ */
+function plotUnreadable(plot, since, write, node) {
+  const lost = since.filter((message) => message.to === node && isLost(message));
+  if (!lost.length) return suspect(plot, write, `No message to n${node} is lost after this.`);
+  suspect(
+    plot,
+    lost[0],
+    `After the write, ${counted(lost.length, 'message')} to n${node} got lost. This is the first.`,
+  );
+  const last = lost[lost.length - 1];
+  tell(plot, last, `The last message to n${node} that is lost.`);
+  const next = arrivals(since).find(({ from, to, at }) => from === last.from && to === node && at > last.at);
+  tell(plot, next, `n${node} hears from n${last.from} again.`);
+}
+
+/** What a node got, lost and logged before a moment. @param {Journal} journal @param {Plot} plot @param {Finding} finding */
+function plotMoment(journal, plot, { node, at_us, sort }) {
+  const at = at_us ?? journal.run.duration_us;
+  const own = journal.sent.filter(
+    (message) => message.at <= at && (message.from === node || message.to === node),
+  );
+  const got = arrivals(own.filter(({ to, ended }) => to === node && ended <= at)).at(-1);
+  const lost = own.filter(isLost).slice(-3);
+  const when = at_us === null ? 'the run ends' : instant(at);
+  const why = `The last message that n${node} gets until ${when}.`;
+  if (sort !== 'crash' && lost.length)
+    suspect(plot, lost[lost.length - 1], `The last lost message of n${node} until ${when}.`);
+  else if (got) suspect(plot, got, why);
+  tell(plot, got, why);
+  for (const message of lost) tell(plot, message, 'It is lost.');
+  const lines = journal.logged.filter((line) => line.from === node && line.at <= at);
+  for (const line of lines.slice(sort === 'crash' ? -6 : -2)) tell(plot, line, '');
+  if (at_us !== null)
+    tell(plot, entryOf({ at, from: node, to: node, body: 'the moment of the finding' }), '');
+}

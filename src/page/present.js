@@ -1,0 +1,36 @@
+// The present of a running cluster: a recent version spreads at its true speed.
+
+import { lifeOf } from './recording.js';
+import { showLife, stage } from './stage.js';
+
+const BEHIND = 300; // in ms: a status takes that long to say what happened
+const RESTS = 800; // after its last news
+const STAYS = 1900; // a version is on stage at least that long
+
+let since = -Infinity; // when the version came on stage
+
+/** Stands for the version while there is none. @param {Run} run */
+function noVersion(run) {
+  const learned = Array(Math.round(run.nodes / run.weight)).fill(-1);
+  const times = { published_us: 0, committed_us: null };
+  const counts = { version: 0, required: 0, holding: 0, sent: 0 };
+  const none = { flight: [], from: '', again: [], unshown: [] };
+  return lifeOf(run, { ...times, ...counts, ...none, learned, end: 'open', losses: [[], '', '', []] });
+}
+
+/** Brings the newest version on stage, or what is new of the one that is there. @param {number} now ms of the run */
+export function keepUp(now) {
+  const { run, life } = stage;
+  const known = [
+    ...run.lives,
+    ...(run.open && !run.lives.some(({ id }) => id === run.open?.id) ? [run.open] : []),
+  ];
+  const newest = known.reduce((a, b) => (b.published >= a.published ? b : a), known[0]);
+  const same = known.find(({ id }) => id === life?.id);
+  const isOver = same && same.end !== 'open' && now - BEHIND > same.published + same.span + RESTS;
+  const stays = same && (now - since < STAYS || (!isOver && (same === run.open || same.end !== 'open')));
+  const next = (stays ? same : newest) ?? life ?? noVersion(run);
+  if (next.id !== life?.id) since = now;
+  if (next !== life) showLife(next, 0);
+  stage.moment = Math.max(0, Math.min(stage.window, now - BEHIND - next.published));
+}

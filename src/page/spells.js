@@ -1,0 +1,59 @@
+// Whom servers believed alive, held against the truth.
+
+import { someNodes } from './traffic.js';
+
+/** The states of a belief: their colours and words. */
+export const BELIEFS = /** @type {const} */ ({
+  alive: ['wash', 'rightly alive'],
+  dead: ['mid', 'rightly dead'],
+  buried: ['wrong', 'dead, though it is up'],
+  missed: ['late', 'alive, though it is down'],
+});
+
+/**
+ * What each node believed of each other one, by [about][node], as spells in µs. A node that is down believes
+ * nothing, and it comes up believing nobody alive.
+ * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @returns {Spell[][][]}
+ */
+export function spellsOf({ nodes, outages }, beliefs) {
+  const all = [...Array(nodes).keys()];
+  const up = all.map(() => true);
+  const alive = all.map(() => all.map(() => true));
+  const spells = all.map(() => all.map(() => /** @type {Spell[]} */ ([{ from: 0, state: 'alive' }])));
+  /** @param {number} from @param {number} about @param {number} node */
+  const note = (from, about, node) => {
+    const state = up[node] ? stateOfBelief(alive[about][node], up[about]) : null;
+    if (spells[about][node].at(-1)?.state !== state) spells[about][node].push({ from, state });
+  };
+  const turns = outages.flatMap(({ node, from, to }) =>
+    [from, to].map((at, isUp) => [Math.round(at * 1000), node, -1, isUp]),
+  );
+  for (const [at, node, about, yes] of [...turns.filter(([time]) => time < Infinity), ...beliefs].sort(
+    (a, b) => a[0] - b[0],
+  )) {
+    if (about < 0) up[node] = yes > 0;
+    for (const other of about < 0 ? all : [about]) {
+      alive[other][node] = about >= 0 && yes > 0;
+      note(at, other, node);
+      note(at, node, other);
+    }
+  }
+  return spells;
+}
+
+/** @param {boolean} believedAlive @param {boolean} isUp @returns {Spell['state']} */
+const stateOfBelief = (believedAlive, isUp) =>
+  believedAlive ? (isUp ? 'alive' : 'missed') : isUp ? 'buried' : 'dead';
+
+/** What is wrong at a time, in sentences. @param {Spell[][][]} spells @param {number} time */
+export function wrongAt(spells, time) {
+  return spells.flatMap((row, about) =>
+    /** @type {const} */ (['buried', 'missed']).flatMap((wrong) => {
+      const nodes = [...row.keys()].filter(
+        (node) => node !== about && row[node].findLast(({ from }) => from <= time)?.state === wrong,
+      );
+      const believe = nodes.length === 1 ? 'believes' : 'believe';
+      return nodes.length ? [`${someNodes(nodes)} ${believe} n${about} ${BELIEFS[wrong][1]}.`] : [];
+    }),
+  );
+}

@@ -1,0 +1,161 @@
+#include "page/traffic.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "faults/fault.hpp"
+#include "faults/limit.hpp"
+#include "faults/selection.hpp"
+#include "faults/window.hpp"
+#include "measure/journal.hpp"
+
+namespace hearsay::page {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using measure::Journal;
+
+/// Gives each word a number, in the order in which they come.
+class Numbering {
+ public:
+  std::size_t operator()(const std::string& word) {
+    const auto [found, is_new] = numbers_.try_emplace(word, words_.size());
+    if (is_new) words_.push_back(word);
+    return found->second;
+  }
+
+  const std::vector<std::string>& words() const { return words_; }
+
+ private:
+  std::map<std::string, std::size_t> numbers_;
+  std::vector<std::string> words_;
+};
+
+/// The greatest length at which to cut these texts, so that they fit into kMostBodyBytes.
+template <typename Item>
+std::size_t length_that_fits(const std::vector<Item>& items, std::string Item::*text) {
+  std::vector<std::size_t> sizes;
+  sizes.reserve(items.size());
+  for (const Item& item : items) sizes.push_back((item.*text).size());
+  std::ranges::sort(sizes);
+  std::size_t room = kMostBodyBytes;
+  for (std::size_t i = 0; i < sizes.size(); ++i) {
+    if (const std::size_t share = room / (sizes.size() - i); sizes[i] > share) return share;
+    room -= sizes[i];
+  }
+  return kMostBodyBytes;
+}
+
+/// One character from U+0000 to U+00FF for each byte, since JSON cannot hold other bytes than UTF-8.
+std::string as_characters(std::string_view bytes) {
+  std::string text;
+  for (const char letter : bytes) {
+    const auto byte = static_cast<unsigned char>(letter);
+    if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
+    text += static_cast<char>(byte >= 0x80 ? byte & 0xBF : byte);
+  }
+  return text;
+}
+
+void add_messages(Json& traffic, const std::vector<Journal::Message>& messages, NodeId nodes) {
+  Numbering names;
+  Numbering types;
+  for (NodeId node = 0; node < nodes; ++node) names("n" + std::to_string(node));
+  const std::size_t most = length_that_fits(messages, &Journal::Message::body);
+  Json rows = Json::array();
+  Tick before = 0;
+  for (const Journal::Message& message : messages) {
+    const std::size_t from = names(message.from);
+    rows.push_back({message.sent - std::exchange(before, message.sent),
+                    message.ended == kNever ? -1 : message.ended - message.sent, from, names(message.to),
+                    types(message.type), static_cast<int>(message.end), message.fault - 1,
+                    message.is_copy ? 1 : 0, message.body.size(),
+                    as_characters(std::string_view(message.body).substr(0, most)), message.versions});
+  }
+  traffic["names"] = names.words();
+  traffic["types"] = types.words();
+  traffic["messages"] = std::move(rows);
+}
+
+Json line_rows(const std::vector<Journal::Line>& lines) {
+  const std::size_t most = length_that_fits(lines, &Journal::Line::text);
+  Json rows = Json::array();
+  for (const auto& [at, node, text] : lines)
+    rows.push_back({at, node, text.size() > most ? text.substr(0, most) + "…" : text});
+  return rows;
+}
+
+/// The gravest come first, and at most twenty of each sort.
+Json finding_objects(const measure::Programs& found) {
+  constexpr std::size_t kMost = 20;
+  Json all = Json::array();
+  const auto add = [&](const char* sort, const std::vector<measure::Finding>& findings) {
+    for (std::size_t i = 0; i < std::min(findings.size(), kMost); ++i) {
+      const measure::Finding& finding = findings[i];
+      all.push_back({{"sort", sort},
+                     {"kind", finding.flaw.kind},
+                     {"text", finding.text},
+                     {"should", finding.flaw.should},
+                     {"version", finding.version},
+                     {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
+                     {"at_us", finding.at == kNever ? Json() : Json(finding.at)}});
+    }
+  };
+  add("crash", found.crashes);
+  add("mistaken", found.mistaken);
+  add("gone", found.gone);
+  add("missing", found.missing);
+  add("case", found.cases);
+  add("warning", found.warnings);
+  return all;
+}
+
+/// Which nodes each fault paused, slowed or skewed in its first thousand windows.
+Json hold_rows(const scenario::Scenario& scenario, const measure::Outcome& run) {
+  constexpr std::uint64_t kMost = 1'000;
+  Json rows = Json::array();
+  for (std::size_t index = 0; index < scenario.faults.size(); ++index) {
+    const scenario::Fault& fault = scenario.faults[index];
+    const bool holds = fault.kind == "pause" || fault.kind == "slow" || fault.kind == "skew";
+    if (!holds || run.faults.at(index).off) continue;
+    const faults::Window window(fault.window);
+    faults::Selection chosen(fault.get<scenario::Selector>("nodes"),
+                             faults::context_of(fault, run.seed, run.nodes), "nodes");
+    faults::Limit limit(fault.limit);
+    for (std::uint64_t opening = 0; opening < std::min(window.first_from(run.duration + 1), kMost); ++opening)
+      for (const NodeId node : chosen.nodes(opening)) {
+        if (limit.spent()) break;
+        limit.count();
+        const Tick begin = window.begin(opening);
+        rows.push_back({begin, std::min(window.change_after(begin), run.duration), node, index});
+      }
+  }
+  return rows;
+}
+
+}  // namespace
+
+Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run, const Recorder& recorder) {
+  if (!run.programs || !run.programs->journal) return nullptr;
+  const Journal& journal = *run.programs->journal;
+  const bool has_members = scenario.programs.server && scenario.programs.server->members;
+  Json traffic = {{"servers", scenario.programs.server.has_value()},
+                  {"whole", journal.is_whole},
+                  {"findings", finding_objects(*run.programs)},
+                  {"holds", hold_rows(scenario, run)},
+                  {"lines", line_rows(journal.lines)},
+                  {"beliefs", has_members ? Json::array() : Json()}};
+  if (has_members)
+    for (const auto& [at, node, about, is_alive] : recorder.beliefs())
+      traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});
+  add_messages(traffic, journal.messages, run.nodes);
+  return traffic;
+}
+
+}  // namespace hearsay::page

@@ -1,0 +1,107 @@
+// A run of programs has up to three views: its messages, its members, and its versions.
+
+import { showBeliefs, timeOfBeliefs } from './beliefs.js';
+import { showCaptions } from './captions.js';
+import { chooseEntry, desk, follow, goToTime, redraw, showFinding } from './desk.js';
+import { byId, make, refill } from './dom.js';
+import { drag } from './hands.js';
+import { gravest, titleOf } from './plot.js';
+import { headline, verdictSentence } from './sentences.js';
+import { spellsOf } from './spells.js';
+import { changed, stage } from './stage.js';
+import { capital, counted } from './text.js';
+import { listenToTools, showTools } from './tools.js';
+import { journalOf } from './traffic.js';
+
+const members = { spells: /** @type {Spell[][][]} */ ([]), time: 0 };
+
+/** @param {Run} run @returns {ViewName[]} */
+const viewsOf = ({ traffic, lives }) =>
+  /** @type {const} */ (['messages', 'members', 'versions']).filter(
+    (view) => view === 'messages' || (view === 'members' ? traffic?.beliefs : lives.length),
+  );
+
+/** @param {Run} run @param {Traffic} traffic */
+export function startViews(run, traffic) {
+  desk.journal = journalOf(run, traffic);
+  desk.onChange = () => {
+    showCaptions();
+    showTools();
+    changed();
+  };
+  const finding = gravest(desk.journal);
+  turnTo('messages');
+  listenToTools();
+  desk.finding = finding;
+  showView(); // the heading decides how much room the diagram has
+  showFinding(finding);
+  if (traffic.beliefs) startMembers(run, traffic.beliefs, finding);
+  if (traffic.beliefs && (finding ? /case|mistaken/.test(finding.sort) : !run.lives.length))
+    turnTo('members');
+  openView();
+  addEventListener('hashchange', openView);
+}
+
+/** #view=members opens a view, #m=7 a message, and #v=16 a version. */
+function openView() {
+  const place = new URLSearchParams(location.hash.slice(1));
+  const message = desk.journal.sent[Number(place.get('m')) - 1];
+  const wanted = message ? 'messages' : place.has('v') ? 'versions' : place.get('view');
+  const view = viewsOf(stage.run).find((each) => each === wanted);
+  if (view) turnTo(view);
+  if (message) chooseEntry(message);
+}
+
+/** @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @param {Finding} [finding] */
+function startMembers(run, beliefs, finding) {
+  members.spells = spellsOf(run, beliefs);
+  members.time = finding?.at_us ?? run.duration_us;
+  /** @param {number} time */
+  const moveTo = (time) => {
+    members.time = Math.round(Math.max(0, Math.min(run.duration_us, time)));
+    changed();
+  };
+  const turns = members.spells
+    .flat(2)
+    .map(({ from }) => from)
+    .sort((a, b) => a - b);
+  drag(byId('beliefs'), (x) => moveTo(timeOfBeliefs(run, x)));
+  byId('beliefs').onkeydown = ({ key }) => {
+    if (key === 'ArrowRight') moveTo(turns.find((time) => time > members.time) ?? Infinity);
+    if (key === 'ArrowLeft') moveTo(turns.findLast((time) => time < members.time) ?? 0);
+  };
+  byId('then').onclick = () => {
+    turnTo('messages');
+    follow();
+    goToTime(members.time);
+  };
+}
+
+/** @param {ViewName} view */
+function turnTo(view) {
+  stage.view = view;
+  byId('page').dataset.view = view;
+  changed();
+}
+
+/** The tabs, and the heading and picture of a view other than that of versions. */
+export function showView() {
+  const { run, view } = stage;
+  if (!run.traffic) return;
+  /** @param {ViewName} name */
+  const tab = (name) =>
+    make(
+      'button',
+      { id: `view-${name}`, 'aria-pressed': String(name === view), onclick: () => turnTo(name) },
+      capital(name),
+    );
+  refill(byId('views'), ...viewsOf(run).map(tab));
+  if (view === 'versions') return;
+  const { finding } = desk;
+  const whole = run.lives.length ? headline(run) : `A run of ${counted(run.nodes, 'node')}`;
+  const all = view === 'members' ? 'Who believes whom alive' : whole;
+  byId('headline').textContent = finding ? titleOf(finding) : all;
+  byId('summary').textContent = finding ? `${capital(finding.text)}.` : verdictSentence(run);
+  if (view === 'members') showBeliefs(run, members.spells, members.time);
+  else redraw();
+}

@@ -1,0 +1,84 @@
+// The story of a finding, and who believes what.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { spellsOf, wrongAt } from '../../src/page/spells.js';
+import { plotOf } from '../../src/page/plot.js';
+import { runOf } from '../../src/page/recording.js';
+import { journalOf } from '../../src/page/traffic.js';
+import { finding, run, talk } from './made.js';
+
+const WRITE = { at: 100, from: 4, to: 0, type: 'broadcast' };
+const NEWS = { at: 100, took: 5, from: 0, to: 1, type: 'news', versions: [1] };
+
+/**
+ * The number of the message to look at first, and those of all messages of the story.
+ * @param {import('./made.js').Said[]} said
+ * @param {Partial<Finding>} [changes]
+ */
+function storyWith(said, changes = {}, servers = false) {
+  const shown = runOf(talk(said, { servers }), false);
+  const { steps, suspect } = plotOf(
+    journalOf(shown, /** @type {Traffic} */ (shown.traffic)),
+    finding(changes),
+  );
+  const numbers = [...steps.keys()].map(({ number }) => number);
+  return [suspect?.number, numbers.filter(Boolean).sort()];
+}
+
+test('if all tries are lost, the story is about the last one', () => {
+  const lost = { ...NEWS, fault: 0 };
+  const said = [WRITE, lost, { ...lost, at: 200 }, { ...lost, at: 300 }, { ...NEWS, at: 300, to: 2 }];
+  assert.deepEqual(storyWith(said), [4, [1, 2, 4]]);
+});
+
+test('if the version comes in vain, the story has the message that overtook it', () => {
+  const said = [WRITE, { ...NEWS, fault: 0 }, { ...NEWS, at: 150, versions: [2] }, { ...NEWS, at: 300 }];
+  assert.deepEqual(storyWith(said), [4, [1, 2, 3, 4]]);
+});
+
+test('an answer that is lost for good matters, and one that is repeated does not', () => {
+  const fetch = { at: 105, took: 5, from: 1, to: 0, type: 'fetch', versions: [1] };
+  assert.equal(storyWith([WRITE, NEWS, { ...fetch, fault: 0 }])[0], 3);
+  assert.equal(storyWith([WRITE, NEWS, { ...fetch, fault: 0 }, { ...fetch, at: 300 }])[0], 2);
+});
+
+test('if nobody sends the version, a message that crosses the write matters', () => {
+  const answer = { at: 98, took: 5, from: 1, to: 0, type: 'thanks' };
+  const other = { ...NEWS, at: 200, to: 2 };
+  assert.deepEqual(storyWith([answer, WRITE, other]), [1, [1, 2, 3]]);
+  assert.deepEqual(storyWith([{ ...answer, took: 1 }, WRITE, other]), [2, [2, 3]]);
+});
+
+test('among servers, the story is when the node lost packets', () => {
+  const packet = { took: 1, from: 0, to: 1, type: 'UDP 7946' };
+  const lost = [50, 110, 120, 130].map((at) => ({ ...packet, at, fault: 0 }));
+  const said = [...lost, { ...packet, at: 140, from: 2 }, { ...packet, at: 150 }];
+  assert.deepEqual(storyWith(said, {}, true), [2, [2, 4, 6]]);
+});
+
+test('a crash is about the last message that the node got', () => {
+  const said = [WRITE, NEWS, { ...NEWS, at: 104 }];
+  assert.deepEqual(storyWith(said, { sort: 'crash', version: 0, at_us: 105_000 }), [2, [2]]);
+});
+
+test('beliefs are held against the truth, and a node that comes up believes nobody alive', () => {
+  const shown = run({
+    nodes: 3,
+    node_events: [
+      [1000, 2, 'down'],
+      [5000, 2, 'up'],
+    ],
+  });
+  const spells = spellsOf(shown, [
+    [2000, 0, 2, 0],
+    [6000, 2, 0, 1],
+  ]);
+  assert.deepEqual(wrongAt(spells, 0), []);
+  assert.deepEqual(wrongAt(spells, 1000), ['n0 n1 believe n2 alive, though it is down.']);
+  assert.deepEqual(wrongAt(spells, 2000), ['n1 believes n2 alive, though it is down.']);
+  assert.deepEqual(wrongAt(spells, 6000), [
+    'n2 believes n1 dead, though it is up.',
+    'n0 believes n2 dead, though it is up.',
+  ]);
+});
