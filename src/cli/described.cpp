@@ -119,7 +119,7 @@ questions::Subject subject_in(const scenario::Scenario& scenario) {
 }
 
 questions::Subject subject_of_file(const std::string& path) {
-  const scenario::Scenario scenario = load({own_or_example(path)}, {}).front();
+  const scenario::Scenario scenario = load({own_or_example(path)}, std::vector<std::string>()).front();
   if (scenario.programs.command.empty())
     throw InputError(
         fmt::format("{0} has no [nodes], so there is no program to try; to run its model: {1} run {0}",

@@ -25,7 +25,7 @@ namespace {
 
 /// Returns the outcome; nothing if interrupted.
 std::optional<measure::Outcome> run_and_keep(OwnFolder& folder, const std::string& file) {
-  const scenario::Scenario scenario = load({file}, {}).at(0);
+  const scenario::Scenario scenario = load({file}, Overrides()).at(0);
   Recorded recorded;
   runner::LocalRunner local;
   runner::Watch watch;

@@ -58,25 +58,25 @@ class Shards : public ::testing::Test {
 
   /// Writes a part of a search in four shards. With a `kind`, it has failed.
   std::string part_of_search(int shard, const std::string& kind, const std::string& maker = "this") const {
-    using Json = nlohmann::json;
-    Json rows = {{{"name", "calm"}, {"result", "passed"}, {"text", "all well"}}};
+    nlohmann::json rows = {{{"name", "calm"}, {"result", "passed"}, {"text", "all well"}}};
     if (!kind.empty()) rows.push_back({{"name", "search"}, {"result", "failed"}, {"text", "it " + kind}});
-    const Json failure = {{"kind", kind},
-                          {"thresholds", Json::array()},
-                          {"story", Json::array()},
-                          {"log", Json::array()},
-                          {"repeat", fmt::format("repeat-{}", shard)}};
-    const Json result = {{"program", "./node"}, {"seed", 1},    {"verdict", kind.empty() ? "pass" : "fail"},
-                         {"runs", 11},          {"rows", rows}, {"failure", failure}};
-    const Json part = {{"shard", shard}, {"rounds", 10},     {"survived", 10},
-                       {"spent_us", 1},  {"result", result}, {"scenario", ""}};
-    const Json search = {{"schema", "hearsay/search/1"},
-                         {"program", "./node"},
-                         {"options", ""},
-                         {"seed", 1},
-                         {"maker", maker},
-                         {"shards", 4},
-                         {"parts", Json::array({part})}};
+    const nlohmann::json failure = {{"kind", kind},
+                                    {"thresholds", nlohmann::json::array()},
+                                    {"story", nlohmann::json::array()},
+                                    {"log", nlohmann::json::array()},
+                                    {"repeat", fmt::format("repeat-{}", shard)}};
+    const nlohmann::json result = {
+        {"program", "./node"}, {"seed", 1},    {"verdict", kind.empty() ? "pass" : "fail"},
+        {"runs", 11},          {"rows", rows}, {"failure", failure}};
+    const nlohmann::json part = {{"shard", shard}, {"rounds", 10},     {"survived", 10},
+                                 {"spent_us", 1},  {"result", result}, {"scenario", ""}};
+    const nlohmann::json search = {{"schema", "hearsay/search/1"},
+                                   {"program", "./node"},
+                                   {"options", ""},
+                                   {"seed", 1},
+                                   {"maker", maker},
+                                   {"shards", 4},
+                                   {"parts", nlohmann::json::array({part})}};
     return folder_.write(fmt::format("{}.json", shard), search.dump());
   }
 

@@ -87,7 +87,7 @@ scenario::Scenario real_serf_of(const SerfCase& of) {
   return runner::load_text(shared_keys(of) + R"([clients]
 quiet = "1s"
 [nodes]
-command = "serf agent -node={name} -bind={address} -retry-join={peer} -retry-interval=1s"
+command = "serf agent -node={name} -bind={address} -retry-join={peer} -retry-interval=1s -replay"
 port = 7373
 start_within = "60s"
 setup = { run = "sleep 30", on = "first" }

@@ -8,7 +8,6 @@
 #include <string_view>
 
 namespace hearsay::programs {
-namespace {
 
 constexpr std::uint64_t kNoSequence = std::numeric_limits<std::uint64_t>::max();
 
@@ -80,8 +79,6 @@ class RequestParser {
   bool has_ended_ = false;
   std::string body_;
 };
-
-}  // namespace
 
 struct Streams::Connection {
   enum class Speaks : std::uint8_t { unknown, http, other };

@@ -94,12 +94,9 @@ std::optional<Answer> give_virtual_events(Call& call, File& epoll) {
 }
 
 Family network_watch_calls() {
-  return {{HEARSAY_CALL(epoll_ctl), on_epoll_ctl},
-          {HEARSAY_CALL(epoll_pwait),
-           handle_without_network,
-           {},
-           false,
-           {{0, kEpollOfGo}, {2, kEventsOfGo}, {3, 0}}}};
+  TrappedCall wait = {HEARSAY_CALL(epoll_pwait), handle_without_network};
+  wait.is_skipped_if = {{0, kEpollOfGo}, {2, kEventsOfGo}, {3, 0}};
+  return {{HEARSAY_CALL(epoll_ctl), on_epoll_ctl}, wait};
 }
 
 }  // namespace hearsay::host
