@@ -43,11 +43,11 @@ export function visibleOf({ top, height }, entries) {
 }
 
 /** @param {Sheet} sheet @param {Entry} entry */
-function inkOf({ journal, suspect }, entry) {
+function inkOf({ journal, chosen }, entry) {
   if (entry.fault >= 0) return colourOf(entry.fault);
   if (entry.end === 'failed') return colourOf(lookOf(journal.run, -1));
   if (entry.kind === 'line') return colours.soft;
-  return entry.strong || entry === suspect ? colours.fg : colours.mid;
+  return entry.strong || entry === chosen ? colours.fg : colours.mid;
 }
 
 /** @param {Sheet} sheet @param {Entry} entry */
@@ -84,7 +84,8 @@ function drawArrow({ pen, journal }, message, [x0, y0, x1, y1], head) {
 export function drawLabel(sheet, entry) {
   if (entry.room < LEGIBLE && entry !== sheet.chosen) return;
   const [x0, y0, x1] = courseOf(sheet, entry);
-  const colour = entry.strong || entry.fault >= 0 ? inkOf(sheet, entry) : colours.soft;
+  const colour =
+    entry.strong || entry === sheet.chosen || entry.fault >= 0 ? inkOf(sheet, entry) : colours.soft;
   if (entry.kind === 'line') return writeParts(sheet, [[entry.body, colours.soft, 400]], x0 + 9, y0, 1);
   if (entry.kind === 'note') return writeParts(sheet, [[entry.body, colour, 600]], x0 + 9, y0 - 8, 1);
   const fault = sheet.journal.run.faults[entry.fault]?.name;

@@ -88,7 +88,11 @@ function tellBeliefs(run, wrong, time) {
   const key = (colour, text) =>
     make('span', {}, make('i', { class: 'swatch', style: `background: var(--${colour})` }), text);
   const believed = Object.values(BELIEFS).map(([colour, text]) => key(colour, text));
-  refill(byId('belief-marks'), 'Truth:', key('ink', 'up'), key('fg', 'down'), 'Believed:', ...believed);
+  refill(
+    byId('belief-marks'),
+    make('span', { class: 'marks' }, 'Truth:', key('ink', 'up'), key('fg', 'down')),
+    make('span', { class: 'marks' }, 'Believed:', ...believed),
+  );
   Object.assign(byId('beliefs'), {
     ariaValueMin: '0',
     ariaValueMax: String(run.duration_us),

@@ -6,7 +6,7 @@ import { plotOf } from './plot.js';
 import { pointsBefore, pointsOf, ROW, rowsOf } from './rows.js';
 
 export const LOGS = 'log lines'; // in the place of a type
-const NO_FILTER = { node: -1, type: '', text: '' };
+const NO_FILTER = { node: -1, type: '', text: '', bytes: '' };
 
 /** @type {Desk} */
 export const desk = {
@@ -58,6 +58,7 @@ export function follow(life) {
 export function filterBy(change) {
   const time = pointInView(0)?.at ?? 0;
   desk.filter = { ...desk.filter, ...change };
+  desk.filter.bytes = String.fromCharCode(...new TextEncoder().encode(desk.filter.text));
   gather();
   goToTime(time);
 }
@@ -74,7 +75,8 @@ function passes({ kind, from, to, type, body }) {
   const { filter } = desk;
   if (kind === 'note') return true;
   if (filter.node >= 0 && from !== filter.node && to !== filter.node) return false;
-  return (!filter.type || filter.type === (kind === 'line' ? LOGS : type)) && body.includes(filter.text);
+  if (kind === 'line') return (!filter.type || filter.type === LOGS) && body.includes(filter.text);
+  return (!filter.type || filter.type === type) && body.includes(filter.bytes);
 }
 
 /** Which entries are strong. What a type or a text selects is always strong. @returns {(entry: Entry) => boolean} */

@@ -94,7 +94,7 @@ function drawLifelines({ pen, height, top, journal, x, xOfLane }, { rows, life }
 function drawFolds(sheet, { folds }) {
   const { pen, top, height, left, width } = sheet;
   for (const { y, lasts, messages } of folds) {
-    if (y < top || y > top + height) continue;
+    if (y < top || y > top + height || Math.abs(y + 6 - (sheet.chosen?.y ?? -99)) < 18) continue;
     const time = duration(lasts / 1000);
     if (!messages) {
       pen.fillStyle = colours.bg;
@@ -108,16 +108,20 @@ function drawFolds(sheet, { folds }) {
   }
 }
 
+/** @param {Entry} entry @param {boolean} arrives */
+const sortOfTime = ({ strong, room }, arrives) =>
+  !strong || room < 14 ? 'faint' : arrives ? 'arrived' : 'sent';
+
 /** The times of strong rows first, then of others where there is room. @param {Sheet} sheet @param {Rows} rows */
-function drawTimes({ pen, top, height }, { points }) {
+function drawTimes({ pen, top, height, chosen }, { points }) {
   const [first, last] = [top, top + height + 20].map((edge) => pointsBefore(points, ({ y }) => y >= edge));
   /** @type {number[]} */
   const taken = [];
   const told = new Set();
-  for (const pass of ['sent', 'arrived', 'faint'])
+  for (const pass of ['chosen', 'sent', 'arrived', 'faint'])
     for (let i = first; i < last; ++i) {
       const { at, y, entry, arrives } = points[i];
-      const sort = !entry.strong || entry.room < 14 ? 'faint' : arrives ? 'arrived' : 'sent';
+      const sort = entry === chosen && !arrives ? 'chosen' : sortOfTime(entry, arrives);
       if (sort !== pass || (sort === 'faint' && Math.floor(y / 48) === Math.floor(points[i - 1]?.y / 48)))
         continue;
       if (taken.some((other) => Math.abs(other - y) < (sort === 'faint' ? 24 : 13))) continue;

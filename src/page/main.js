@@ -120,7 +120,13 @@ function frame(now) {
 function mostTelling({ lives, live }) {
   if (live) return lives.findLast((life) => life.end !== 'open');
   const lost = lives.filter((life) => life.end === 'lost');
-  return lost.find((life) => life.reached) ?? lost[0] ?? [...lives].sort((a, b) => b.span - a.span)[0];
+  const entered = lost.filter((life) => life.reached);
+  return (
+    entered.find((life) => life.missed) ??
+    entered[0] ??
+    lost[0] ??
+    [...lives].sort((a, b) => b.span - a.span)[0]
+  );
 }
 
 /** #v=16&at=1.2&node=4 opens a moment; at is in seconds, or "end". #key=key1 opens a key. */

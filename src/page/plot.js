@@ -109,7 +109,9 @@ function plotInVain(plot, since, tries, came) {
   const about = talk.filter(({ versions }) => versions.some((version) => came.versions.includes(version)));
   const lasts = new Map(about.map((message) => [`${message.from} ${message.type}`, message]));
   const got = arrivals(about);
-  const broken = [...lasts.values()].find((last) => ![came, ...got].some((other) => areAlike(other, last)));
+  const broken = [...lasts.values()]
+    .filter(isLost)
+    .find((last) => ![came, ...got].some((other) => areAlike(other, last)));
   if (broken) suspect(plot, broken, `It is lost, and no later “${broken.type}” makes up for it.`);
   else suspect(plot, came, `It brings the version to n${came.to}, but no read shows the version there.`);
   tell(plot, came, `It tells n${came.to} of the version.`);

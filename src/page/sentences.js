@@ -128,7 +128,9 @@ export function writesSentence({ lives }) {
 /** @param {Run} run */
 export function summary(run) {
   const gossip = run.gossip && gossipSentence(run.gossip); // only the user's program knows how it gossips
-  return [gossip, writesSentence(run), verdictSentence(run), interruptionSentence(run)]
+  const reads =
+    run.traffic && 'A version counts for a node from when a read shows it there, up to its deadline.';
+  return [gossip, reads, writesSentence(run), verdictSentence(run), interruptionSentence(run)]
     .filter(Boolean)
     .join(' ');
 }
@@ -145,7 +147,11 @@ export function momentSentence(run, life, moment) {
     return `${duration(life.committed)}: ${everyone(life)} know${everyone(life) === 'everyone' ? 's' : ''}`;
   if (life.end === 'lost' && moment >= life.span) {
     if (!life.reached) return 'Nobody ever hears of it';
-    return life.missed ? `It ends here: ${digits(life.missed)} ${absence(life)}` : 'It came too late';
+    return life.missed
+      ? `It ends here: ${digits(life.missed)} ${absence(life)}`
+      : run.traffic
+        ? 'It was read too late'
+        : 'It came too late';
   }
   if (moment >= life.span && !run.live)
     return `The run ends here: ${digits(know)} of ${digits(run.nodes)} know`;

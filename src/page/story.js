@@ -68,6 +68,10 @@ function storyOfNoEntry(run, life) {
 
 /** @param {Run} run @param {Life} life @returns {Story} */
 function storyOfDelay(run, life) {
+  if (run.traffic) {
+    const text = [`Reads showed it on all nodes after ${duration(life.span)}. Nodes may have had it sooner.`];
+    return { title: `Version ${life.id} was read after its deadline`, text, way: -1 };
+  }
   const text = [`It took ${duration(life.span)}. The deadline is ${duration(run.deadline_us / 1000)}.`];
   return { title: `Version ${life.id} came too late`, text, way: life.order[life.reached - 1] };
 }

@@ -11,7 +11,7 @@ const SAID = [
   { at: 100, from: 4, to: 0, type: 'broadcast' },
   { at: 100, took: 5, from: 0, to: 2, type: 'news', body: '{"id":9007199254740993}', versions: [1] },
   { at: 100, from: 0, to: 1, type: 'news', versions: [1], fault: 0 },
-  { at: 150, took: 5, from: 2, to: 3, type: 'beat' },
+  { at: 150, took: 5, from: 2, to: 3, type: 'beat', body: '"caf\xc3\xa9"' },
   { at: 160, took: 5, from: 3, to: 0, type: 'beat', versions: [1] },
 ];
 const lacking = talk(SAID, { findings: [finding()] });
@@ -71,6 +71,9 @@ test('keys walk the story, a version, or what the filters leave', async () => {
   assert.equal(await walk(page), '2 3 5');
   await page.getByLabel('Only this type').selectOption('beat');
   assert.equal(await walk(page), '4 5');
+  await page.getByLabel('Only with this text').fill('café');
+  assert.equal(await walk(page), '4');
+  await page.getByLabel('Only with this text').fill('');
   await page.getByLabel('Only this node').selectOption('n2');
   assert.equal(await walk(page), '4');
   await page.keyboard.press('Escape');

@@ -256,7 +256,7 @@ interface Desk {
   finding: Finding | undefined;
   plot: Plot | null;
   life: Life | undefined; // the version that is followed
-  filter: { node: number; type: string; text: string };
+  filter: { node: number; type: string; text: string; bytes: string }; // bytes: the text as bodies have it
   entries: Entry[]; // that pass the filter
   rows: Rows;
   zoom: number;
