@@ -98,8 +98,7 @@ std::vector<std::string> failing(const verdict::Judgement& judgement) {
   std::vector<std::string> all;
   for (const verdict::Judged& judged : judgement.expectations)
     if (judged.verdict == Verdict::fail)
-      all.push_back("warning: the baseline fails its own expectation: " + judged.that +
-                    " does not hold in every run: " + judged.why);
+      all.push_back(judged.that + " does not hold in every run: " + judged.why);
   return all;
 }
 
@@ -310,6 +309,8 @@ std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Compar
   if (!outcome) return {};
   NewBaseline measured = {block_of(work, *outcome, terms), unsound(work.scenario, *outcome),
                           failing(verdict::judge(work.scenario, *outcome))};
+  for (std::string& note : measured.notes)
+    note.insert(0, "warning: this baseline fails its own expectation: ");
   if (measured.block.figures.pace.empty() && work.scenario.publish.versions > 0)
     measured.notes.emplace_back(
         "at least half of the versions are lost, so hearsay check will not compare the latency");

@@ -15,8 +15,8 @@ namespace {
 constexpr NodeId kMostCheckedNodes = 30;
 constexpr double kMostCheckedLoss = 0.45;
 constexpr double kMostCheckedUdpLoss = 0.6;
-constexpr Duration kMostCheckedLatency = 5 * kMillisecond;
-constexpr std::uint64_t kMostCheckedSize = 8;
+constexpr Duration kMostCheckedLatency = 100 * kMillisecond;
+constexpr std::uint64_t kMostCheckedSize = 400;
 
 /// The share of the messages of "udp" or "tcp" that get lost if all faults that drop are at their worst.
 double worst_loss(const scenario::Scenario& scenario, std::string_view protocol) {
@@ -29,8 +29,8 @@ double worst_loss(const scenario::Scenario& scenario, std::string_view protocol)
   return 1 - arrives - 1e-9;  // rounding must not move a loss over its bound
 }
 
-/// Whether a partition cuts one node off from all others, in both directions.
-bool cuts_off_one_node(const scenario::Fault& fault, NodeId nodes) {
+/// Whether a partition has two sides, and cuts both directions.
+bool is_plain_partition(const scenario::Fault& fault, NodeId nodes) {
   const auto named = [](const scenario::Selector& side) {
     NodeId count = side.count;
     for (const scenario::NodeRange& range : side.ranges) count += range.last - range.first + 1;
@@ -39,7 +39,7 @@ bool cuts_off_one_node(const scenario::Fault& fault, NodeId nodes) {
   const auto& pairs = fault.get<std::vector<scenario::Sides>>("between");
   const auto& [a, b] = pairs.front();
   const bool covers_all = b.kind == scenario::Selector::Kind::all || named(a) + named(b) == nodes;
-  return fault.is("direction", "both") && pairs.size() == 1 && covers_all && (named(a) == 1 || named(b) == 1);
+  return fault.is("direction", "both") && pairs.size() == 1 && covers_all;
 }
 
 bool has_slow_links(const scenario::Network& network) {
@@ -64,8 +64,10 @@ void Unchecked::add(const scenario::Scenario& scenario) {
           fmt::format("loss of UDP above {}", format_share(kMostCheckedUdpLoss)));
   for (const scenario::Fault& fault : scenario.faults)
     if (fault.kind == "partition")
-      because(!cuts_off_one_node(fault, scenario.cluster.nodes),
-              "a partition that does not cut off just one node");
+      because(!is_plain_partition(fault, scenario.cluster.nodes),
+              "a partition that does not split all nodes in two");
+    else if (fault.kind == "kill")
+      because(fault.has("restart_after"), "nodes that start again");
     else
       because(fault.kind != "drop", "faults of kind " + fault.kind);
   because(scenario.cluster.nodes > kMostCheckedNodes, fmt::format("more than {} nodes", kMostCheckedNodes));

@@ -36,7 +36,8 @@ TEST(BadUsage, IsRefused) {
           {{}, "hearsay run my.toml"},
           {{"nonsense"},
            "hearsay: there is no command \"nonsense\"; known names: \"try\", \"test\", \"run\", \"compare\", "
-           "\"check\", \"sweep\", \"report\", \"limit\", \"explain\", \"shrink\", \"up\", \"list\" and "
+           "\"check\", \"sweep\", \"report\", \"merge\", \"limit\", \"explain\", \"shrink\", \"up\", "
+           "\"list\" and "
            "\"init\""},
           {{"rnu", file}, "hearsay: there is no command \"rnu\"; did you mean \"run\"?"},
           {{"list", "fautls"}, "list: there is no command \"fautls\"; did you mean \"faults\"?"},

@@ -60,7 +60,8 @@ TEST_F(BadFault, WithVeryManyKeysIsNotLookedThrough) {
 
 TEST_F(BadFault, KindsAreTakenWithWhatTheyNeed) {
   for (const auto& [kind, lines] : testing::needed_lines()) {
-    EXPECT_EQ(post(posted(kind, lines)).status, 201) << kind;
+    EXPECT_EQ(post(posted(kind, lines)).status, kind == "upgrade" ? 400 : 201)
+        << kind;  // only programs have releases
     api_.answer({.method = "DELETE",
                  .path = "/faults/it",
                  .host = "127.0.0.1:9000",
