@@ -47,13 +47,13 @@ class Quoting {
   void pass(char letter) {
     const char before = std::exchange(last_, letter);
     const char open = open_.back();
+    const bool begins_command = letter == '`' || (letter == '(' && (before == '$' || open != '"'));
+    const bool begins_quote = open != '"' && (letter == '\'' || letter == '"');
     if (open != '\'' && before == '\\')
       last_ = 0;
     else if (letter == (open == '(' ? ')' : open))
       open_.pop_back();
-    else if (open != '\'' && (letter == '`' || (letter == '(' && (before == '$' || open != '"'))))
-      open_ += letter;
-    else if (open != '\'' && open != '"' && (letter == '\'' || letter == '"'))
+    else if (open != '\'' && (begins_command || begins_quote))
       open_ += letter;
     if (open == '\'') last_ = 0;
     if (open_.empty()) open_ = "\n";

@@ -52,9 +52,10 @@ TEST(Sockets, PrintTheSameAsOnLinux) {
   const std::string command = std::string("python3 -S -B " HEARSAY_HOST_SOCKETS) + (has_ipv6 ? " ipv6" : "");
   const std::string on_linux = printed_by(command);
   ASSERT_THAT(on_linux, ::testing::EndsWith("the end\n"));
-  for (const bool has_links : {false, true}) {
+  for (const unsigned seed : {0U, 1U}) {
+    const bool has_links = seed != 0;
     Machines machines(1, has_links);
-    machines.passes = [random = std::minstd_rand()](const net::Packet& packet) mutable {
+    machines.passes = [random = std::minstd_rand(seed)](const net::Packet& packet) mutable {
       return packet.protocol == net::Protocol::udp || packet.rst || random() % 20 != 0;
     };
     machines.start(0, command);

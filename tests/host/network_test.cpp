@@ -28,6 +28,7 @@ for name in "n1", "127.0.1.3": print(socket.create_connection((name, 80)).recv(9
 
 TEST(OnANetwork, NoRealPortIsOpenedOrReached) {
   const Descriptor real(socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0));
+  if (real.number() < 0) FAIL() << "no socket";
   sockaddr_in address = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
   socklen_t size = sizeof address;
   ASSERT_EQ(bind(real.number(), reinterpret_cast<sockaddr*>(&address), size), 0);

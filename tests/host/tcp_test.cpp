@@ -5,6 +5,7 @@
 #include <poll.h>
 
 #include <cerrno>
+#include <cstdint>
 #include <memory>
 #include <random>
 #include <string>
@@ -132,7 +133,7 @@ TEST_F(TwoMachines, AcknowledgeBytesThatVanishedAndPassTheEndOn) {
 }
 
 TEST_F(TwoMachines, CarryAStreamWholeWhateverGetsLostAndThenForgetIt) {
-  for (unsigned seed = 1; seed <= 40; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     std::minstd_rand random(seed);
     client = machines[0].open(net::Protocol::tcp);
     heal();

@@ -33,6 +33,7 @@ Machines::Machines(const scenario::Scenario& scenario, std::function<bool()> is_
   std::error_code error;
   if (!logs.empty()) std::filesystem::create_directories(logs, error);
   std::vector<std::string> names;
+  names.reserve(nodes());
   for (NodeId node = 0; node < (server_.one_process ? 1 : nodes()); ++node)
     names.push_back(scenario::name_of_node(node));
   for (const std::string& name : names)

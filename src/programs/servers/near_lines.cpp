@@ -24,8 +24,9 @@ std::set<std::string> triples_in(std::string_view pattern) {
     is_escaped = !is_escaped && letter == '\\';
     if (is_class || is_operator)
       run.clear();
-    else if (!is_escaped && (run += letter).size() >= 3)
-      triples.insert(run.substr(run.size() - 3));
+    else if (!is_escaped)
+      run += letter;
+    if (run.size() >= 3) triples.insert(run.substr(run.size() - 3));
   }
   return triples;
 }
