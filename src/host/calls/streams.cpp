@@ -68,8 +68,7 @@ Answer on_write(Call& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || file->kind != File::Kind::output) return Answer::go_on();
   Machine& machine = call.machine;
-  if (file.use_count() > 2)
-    machine.standard.drain();  // what came through other descriptors goes first
+  if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
   std::string bytes;
   bool fails = false;
   for_each_buffer(call, [&](const Buffer& buffer) {
