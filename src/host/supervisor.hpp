@@ -103,6 +103,7 @@ class Supervisor {
 
   // ---- A node breaks the law, or never rests (watchdog.cpp).
   void bear_silence();
+  bool lets_time_pass();
   void mind_loops();
   void mind_caller() const;
   Nanos computed() const;

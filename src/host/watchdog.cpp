@@ -70,6 +70,18 @@ void Supervisor::mind_loops() {
   if (computed() - computed_in_calls_ > kNeverEnds) throw NeverPauses();
 }
 
+/// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall
+/// back on real time. So its clock goes a little ahead, until the next thread wakes. Returns whether it did.
+bool Supervisor::lets_time_pass() {
+  constexpr Nanos kMostAhead = 100 * kNanosInMillisecond;
+  Nanos next = kForever;
+  for (const auto& thread : machine_.threads)
+    if (thread->state == Thread::State::waiting) next = std::min(next, thread->wait.until);
+  if (machine_.network == nullptr || next - machine_.began > kMostAhead) return false;
+  machine_.now = std::max(machine_.now, next) + kNanosInMillisecond;
+  return true;
+}
+
 /// No trapped call came for a while. The running thread computes, or waits for room to write, or has ended.
 /// Or it waits in a call that is not trapped.
 void Supervisor::bear_silence() {
@@ -98,7 +110,7 @@ void Supervisor::bear_silence() {
                : awake != nullptr && (computing > kSpins || awake == spinner_)) {
     spinner_ = is_stuck ? asleep : awake;
     ++happenings_;
-    if (give_turn()) {
+    if (give_turn() || (!is_stuck && lets_time_pass() && give_turn())) {
       silence_.in_a_row = silence_.asleep = 0;
       return;
     }

@@ -79,6 +79,13 @@ print(socket.create_connection(("n1", 80)).recv(9), socket.socket().connect_ex((
   EXPECT_THAT(machines.lines, ::testing::ElementsAre(Line{5'003 * kMillisecond, "b'' 111"}));
 }
 
+TEST(OnANetwork, AThreadMaySpinUntilAnotherOneWakes) {
+  Machines machines(1);
+  machines.start(0, HEARSAY_HOST_CASES " spins");
+  machines.run();
+  EXPECT_EQ(machines.text(), "the end\n");
+}
+
 TEST(OnANetwork, AServerLivesOnInItsChildAndEndsBySigterm) {
   Machines machines(1);
   Node& server = machines.start(0, python(R"(import os, signal, sys, time

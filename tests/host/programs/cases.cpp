@@ -388,6 +388,17 @@ void processes() {
   WAITS(std::system(script) >> 8);  // NOLINT(bugprone-command-processor)
 }
 
+/// A thread waits in a loop for one that sleeps. Only a server can do that in virtual time.
+void spins() {
+  std::atomic<bool> is_done = false;
+  std::thread sleeper([&] {
+    usleep(2'000);
+    is_done = true;
+  });
+  while (!is_done) continue;
+  sleeper.join();
+}
+
 }  // namespace
 
 int main(int count, char** words) {
@@ -395,7 +406,8 @@ int main(int count, char** words) {
       {"clocks", clocks},   {"interrupted_waits", interrupted_waits},
       {"signals", signals}, {"timers", timers},
       {"futexes", futexes}, {"files", files},
-      {"sockets", sockets}, {"processes", processes}};
+      {"sockets", sockets}, {"processes", processes},
+      {"spins", spins}};
   if (count != 2 || !families.contains(words[1])) return 64;
   families.find(words[1])->second();
   std::puts("the end");
