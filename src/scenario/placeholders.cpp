@@ -157,13 +157,13 @@ class Filler {
     if (with_.server == nullptr) return {};
     if (word == "id") return fmt::to_string(node);
     if (word == "name") return name_of_node(node);
-    if (word == "address") return address_of_node(*with_.server, node);
+    if (word == "address") return with_.address(node);
     if (word == "port") return fmt::to_string(port_of_node(*with_.server, node));
     if (word == "dir") return with_.dir;
     if (word == "count") return fmt::to_string(with_.nodes);
     if (word == "last") return fmt::to_string(with_.nodes - 1);
-    if (word == "first") return address_of_node(*with_.server, 0);
-    if (word == "peer") return address_of_node(*with_.server, peer_);
+    if (word == "first") return with_.address(0);
+    if (word == "peer") return with_.address(peer_);
     if (word == "version") return fmt::to_string(with_.version);
     return {};
   }
@@ -179,10 +179,6 @@ class Filler {
 }  // namespace
 
 std::string name_of_node(NodeId node) { return fmt::format("n{}", node); }
-
-std::string address_of_node(const Server& server, NodeId node) {
-  return server.one_process ? "127.0.0.1" : fmt::format("127.0.1.{}", node + 1);
-}
 
 std::uint16_t port_of_node(const Server& server, NodeId node) {
   return static_cast<std::uint16_t>(server.port + (server.one_process ? node : 0));

@@ -3,6 +3,7 @@
 // Placeholders in the texts of [nodes], such as {address}. Braces around anything else stay as they are.
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,8 +16,7 @@ namespace hearsay::scenario {
 /// The name of a node's machine: "n0".
 std::string name_of_node(NodeId node);
 
-/// The address and the port at which a node listens.
-std::string address_of_node(const Server& server, NodeId node);
+/// The port at which a node listens.
 std::uint16_t port_of_node(const Server& server, NodeId node);
 
 /// What placeholders stand for.
@@ -27,6 +27,7 @@ struct Filling {
   NodeId node = 0;
   std::string dir = {};
   Version version = 0;
+  std::function<std::string(NodeId)> address = {};  ///< at which a server listens
 };
 
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and

@@ -41,6 +41,7 @@ class Machines {
   void work();
 
   Folder folder_;
+  net::Directory directory_;
   std::vector<std::unique_ptr<net::Stack>> stacks_;
   std::vector<std::unique_ptr<Node>> nodes_;
   std::deque<std::pair<Tick, net::Packet>> under_way_;

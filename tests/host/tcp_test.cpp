@@ -21,7 +21,7 @@ using ::testing::ElementsAre;
 class TwoMachines : public ::testing::Test {
  protected:
   void SetUp() override {
-    door->bind(net::Address::of_machine(1, 80));
+    door->bind(net::Address::v4({127, 0, 1, 2}, 80));
     door->listen(5);
   }
 
@@ -160,7 +160,7 @@ TEST_F(TwoMachines, HaveALocalhostEach) {
   const auto local = machines[1].open(net::Protocol::tcp);
   local->bind(net::Address::localhost(81));
   local->listen(5);
-  for (const net::Address& address : {local->local(), net::Address::of_machine(1, 81)}) {
+  for (const net::Address& address : {local->local(), net::Address::v4({127, 0, 1, 2}, 81)}) {
     client = machines[0].open(net::Protocol::tcp);
     client->connect(address);
     machines.run();

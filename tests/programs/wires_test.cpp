@@ -45,8 +45,8 @@ class TwoMachines {
   /// Time 0 is after `before`.
   explicit TwoMachines(const std::string& fault = "", bool one_process = false, Duration before = 0)
       : scenario_(two_servers(fault, one_process ? "port = 8000\none_process = true" : "port = 8000")),
-        first_(0, {"n0", "n1"}, one_process),
-        second_(1, {"n0", "n1"}),
+        first_(0, directory_, one_process),
+        second_(1, directory_),
         network_(scenario_, {}),
         ledger_(run::make_ledger(scenario_)),
         events_(nullptr),
@@ -75,7 +75,7 @@ class TwoMachines {
 
   SocketPointer bound(NodeId node, Protocol protocol, std::uint16_t port) {
     SocketPointer socket = machine(node).open(protocol);
-    EXPECT_EQ(socket->bind(Address::of_machine(node, port)), 0);
+    EXPECT_EQ(socket->bind(directory_.address(node, port)), 0);
     if (protocol == Protocol::tcp) socket->listen(100);
     return socket;
   }
@@ -109,6 +109,7 @@ class TwoMachines {
 
  private:
   scenario::Scenario scenario_;
+  host::net::Directory directory_ = host::net::Directory({"n0", "n1"});
   host::net::Stack first_;
   host::net::Stack second_;
   run::Network network_;
@@ -319,7 +320,7 @@ TEST(Wires, TheDigestHasBytesAndTimes) {
   const auto digest = [](std::string_view bytes, Duration after) {
     TwoMachines two;
     two.pass(after);
-    two.machine(0).open(Protocol::udp)->send(bytes, Address::of_machine(1, 7));
+    two.machine(0).open(Protocol::udp)->send(bytes, Address::v4({127, 0, 1, 2}, 7));
     two.pass(kSecond);
     return two.wires.digest();
   };

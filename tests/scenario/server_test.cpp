@@ -91,7 +91,8 @@ TEST(Server, ASettingChangesAValue) {
 TEST(Placeholders, ListPeersAndNodes) {
   const Server server = {.port = 80};
   const Values none;
-  const Filling with = {none, &server, 3, 1, "/d", 7};
+  const Filling with = {
+      none, &server, 3, 1, "/d", 7, [](NodeId node) { return "127.0.1." + std::to_string(node + 1); }};
   EXPECT_EQ(filled("{id} {name} {address}:{port} {dir} {count} {last} {first} v{version} {other}", with),
             "1 n1 127.0.1.2:80 /d 3 2 127.0.1.1 v7 {other}");
   EXPECT_EQ(filled("{peers} {nodes:{name}=http://{address}}", with),

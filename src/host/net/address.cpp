@@ -11,10 +11,6 @@ Address Address::v4(std::array<std::uint8_t, 4> bytes, std::uint16_t port) {
   return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, bytes[0], bytes[1], bytes[2], bytes[3]}, port};
 }
 
-Address Address::of_machine(std::size_t machine, std::uint16_t port) {
-  return v4({127, 0, 1, static_cast<std::uint8_t>(machine + 1)}, port);
-}
-
 bool Address::is_v4() const { return std::equal(ip.begin(), ip.begin() + 12, localhost().ip.begin()); }
 
 bool Address::is_any() const { return ip == Address{}.ip || ip == v4({}).ip; }
@@ -22,11 +18,6 @@ bool Address::is_any() const { return ip == Address{}.ip || ip == v4({}).ip; }
 bool Address::is_loopback() const {
   constexpr std::array<std::uint8_t, 16> kOfV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
   return is_v4() ? ip[12] == 127 : ip == kOfV6;
-}
-
-std::optional<std::size_t> Address::machine() const {
-  if (ip != v4({127, 0, 1, ip[15]}).ip || ip[15] == 0 || ip[15] > kMostMachines) return {};
-  return ip[15] - 1U;
 }
 
 std::string Address::ip_text() const {

@@ -1,7 +1,5 @@
 #pragma once
 
-// Machine i has the address 127.0.1.(i+1). Every other loopback address is its own localhost.
-
 #include <array>
 #include <compare>
 #include <cstddef>
@@ -11,22 +9,16 @@
 
 namespace hearsay::host::net {
 
-inline constexpr std::size_t kMostMachines = 254;
-
 struct Address {
   std::array<std::uint8_t, 16> ip = {};  ///< IPv6; a.b.c.d is ::ffff:a.b.c.d
   std::uint16_t port = 0;
 
   static Address v4(std::array<std::uint8_t, 4> bytes, std::uint16_t port = 0);
   static Address localhost(std::uint16_t port = 0) { return v4({127, 0, 0, 1}, port); }
-  static Address of_machine(std::size_t machine, std::uint16_t port = 0);
 
   bool is_v4() const;
   bool is_any() const;  ///< 0.0.0.0 or ::
   bool is_loopback() const;
-
-  /// The number of the machine that has this address, if it is 127.0.1.x.
-  std::optional<std::size_t> machine() const;
 
   Address with_port(std::uint16_t other) const { return {ip, other}; }
 

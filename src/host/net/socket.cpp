@@ -86,7 +86,8 @@ const Address& Socket::remote() const { return connection_->remote; }
 /// machine could answer.
 std::optional<Address> Socket::source_for(const Address& to) const {
   if (local_.is_any()) return stack_.source_for(to).with_port(local_.port);
-  return stack_.is_own(to) || local_.machine() ? std::optional(local_) : std::nullopt;
+  return stack_.is_own(to) || stack_.directory().is_for_machines(local_) ? std::optional(local_)
+                                                                         : std::nullopt;
 }
 
 // ---- Connections begin.

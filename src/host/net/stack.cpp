@@ -32,8 +32,8 @@ std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}"
 
 }  // namespace
 
-Stack::Stack(std::size_t machine, std::vector<std::string> names, bool loops_out)
-    : machine_(machine), names_(std::move(names)), loops_out_(loops_out) {}
+Stack::Stack(std::size_t machine, const Directory& directory, bool loops_out)
+    : machine_(machine), directory_(directory), loops_out_(loops_out) {}
 
 Stack::~Stack() = default;
 
@@ -53,7 +53,7 @@ std::shared_ptr<Socket> Stack::open(Protocol protocol, bool is_v6, bool is_of_cl
 }
 
 std::optional<Address> Stack::listener_at(std::uint16_t port) const {
-  for (const Address& usual : {Address::localhost(port), Address::of_machine(machine_, port)})
+  for (const Address& usual : {Address::localhost(port), directory_.address(machine_, port)})
     if (find(Protocol::tcp, usual, {}) != nullptr) return usual;
   for (auto [each, end] = bound_.equal_range(port); each != end; ++each) {
     Address address = each->second->local();
@@ -74,8 +74,9 @@ std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
 }
 
 void Stack::note_outside(std::string what) {
+  const std::optional<std::size_t> named = directory_.machine_in(what);
   const bool is_machine =
-      std::ranges::count(names_, what) > 0;  // some resolvers ask DNS for its IPv6 address
+      named && directory_.name(*named) == what;  // some resolvers ask DNS for its IPv6 address
   if (outside_.size() < kMostOutside && !what.empty() && !is_machine) outside_.insert(std::move(what));
 }
 
@@ -86,18 +87,20 @@ void Stack::note_listener(std::uint16_t port) {
 }
 
 bool Stack::is_own(const Address& address) const {
-  return address.is_loopback() && address.machine().value_or(machine_) == machine_;
+  return address.is_loopback() &&
+         (!directory_.is_for_machines(address) || directory_.machine_at(address) == machine_);
 }
 
 bool Stack::can_reach(const Address& to) {
-  if (is_own(to) || to.machine().value_or(kMostMachines) < names_.size()) return true;
+  if (is_own(to) || directory_.machine_at(to)) return true;
   note_outside(to.text());
   return false;
 }
 
 Address Stack::source_for(const Address& to) const {
   if (!to.is_v4()) return to.is_loopback() ? to.with_port(0) : Address{};
-  return to.is_loopback() && !to.machine() ? Address::localhost() : Address::of_machine(machine_);
+  return to.is_loopback() && !directory_.is_for_machines(to) ? Address::localhost()
+                                                             : directory_.address(machine_);
 }
 
 std::uint16_t Stack::free_port() {
@@ -232,7 +235,8 @@ void Stack::take_in(const Packet& packet) {
 void Stack::take_datagram(const Packet& packet) {
   if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
   if (packet.is_refusal) return;
-  if (packet.to.port == kPortOfDns && !packet.to.machine()) note_outside(name_in_query(packet.bytes));
+  if (packet.to.port == kPortOfDns && !directory_.is_for_machines(packet.to))
+    note_outside(name_in_query(packet.bytes));
   send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
 }
 
@@ -240,7 +244,8 @@ void Stack::take_datagram(const Packet& packet) {
 void Stack::take_syn(const Packet& packet) {
   const Socket* listener = find(Protocol::tcp, packet.to, packet.from);
   if (listener == nullptr) {
-    if (!packet.is_of_client && !packet.to.machine() && !had_listener_.contains(packet.to.port))
+    if (!packet.is_of_client && !directory_.is_for_machines(packet.to) &&
+        !had_listener_.contains(packet.to.port))
       note_outside(on_localhost(packet.to.port));
     return send(reset_in_answer_to(packet));
   }

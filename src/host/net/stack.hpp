@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "host/net/directory.hpp"
 #include "host/net/packet.hpp"
 #include "host/net/socket.hpp"
 
@@ -29,9 +30,9 @@ class Stack {
   static constexpr std::size_t kMostSockets = 4'096;  ///< more fail with ENFILE
   static constexpr std::size_t kMostOutside = 16;
 
-  /// `names` has the host names of all machines. With `loops_out`, also the packets for this machine leave
+  /// `directory` must outlive it. With `loops_out`, also the packets for this machine leave
   /// it, except those of clients. That serves a program which holds all its nodes.
-  Stack(std::size_t machine, std::vector<std::string> names, bool loops_out = false);
+  Stack(std::size_t machine, const Directory& directory, bool loops_out = false);
   ~Stack();
   Stack(const Stack&) = delete;
   Stack& operator=(const Stack&) = delete;
@@ -44,7 +45,7 @@ class Stack {
   Tick next() const { return timers_.empty() ? kNever : timers_.begin()->first; }
 
   /// The packets that have left since the last call, in order. Each is for an existing machine:
-  /// `to.machine()`, or this one with `loops_out`.
+  /// the one at `to`, or this one with `loops_out`.
   std::vector<Packet> take_packets() { return std::exchange(leaving_, {}); }
 
   void receive(const Packet& packet);
@@ -73,7 +74,7 @@ class Stack {
   std::optional<std::uint64_t> hidden_work;
 
   std::size_t machine() const { return machine_; }
-  const std::vector<std::string>& names() const { return names_; }
+  const Directory& directory() const { return directory_; }
 
  private:
   friend class Socket;
@@ -96,7 +97,7 @@ class Stack {
   void take_syn(const Packet& packet);
 
   std::size_t machine_;
-  std::vector<std::string> names_;
+  const Directory& directory_;
   bool loops_out_;
   Tick now_ = 0;
   std::size_t sockets_ = 0;

@@ -22,13 +22,16 @@ Listening first_look(const std::string& command, const std::function<bool()>& is
   const host::Folder folder;
   const scenario::Server server = {.port = kPortOfFirstLook};
   const scenario::Values values;
-  host::net::Stack stack(0, {scenario::name_of_node(0)});
-  host::Node node({.command = {scenario::filled_command(command, {values, &server, 1, 0, folder.path()})},
-                   .folder = folder.path(),
-                   .log = "",
-                   .randomness = Key(1, "probe"),
-                   .is_abandoned = is_interrupted,
-                   .network = &stack});
+  const host::net::Directory directory({scenario::name_of_node(0)});
+  const auto address = [&](NodeId) { return directory.address(0).ip_text(); };
+  host::net::Stack stack(0, directory);
+  host::Node node(
+      {.command = {scenario::filled_command(command, {values, &server, 1, 0, folder.path(), 0, address})},
+       .folder = folder.path(),
+       .log = "",
+       .randomness = Key(1, "probe"),
+       .is_abandoned = is_interrupted,
+       .network = &stack});
   workload::Json init = workload::init(0, 1);
   init["msg_id"] = 1;
   node.standard().give(workload::line_of("c1", workload::name_of(0), init) + '\n');
@@ -46,8 +49,7 @@ Listening first_look(const std::string& command, const std::function<bool()>& is
   Listening seen = {stack.ports(Protocol::tcp), stack.ports(Protocol::udp)};
   seen.only_localhost = !seen.tcp.empty() && std::ranges::none_of(seen.tcp, [&](std::uint16_t port) {
     const auto client = stack.open(Protocol::tcp, false, true);
-    return client != nullptr && client->connect(host::net::Address::of_machine(0, port)) != 0 &&
-           client->take_error() == 0;
+    return client != nullptr && client->connect(directory.address(0, port)) != 0 && client->take_error() == 0;
   });
   return seen;
 } catch (const host::NotVirtual&) {

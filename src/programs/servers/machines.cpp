@@ -28,19 +28,22 @@ Machines::Machines(const scenario::Scenario& scenario, std::function<bool()> is_
       server_(server_of(scenario)),
       is_abandoned_(std::move(is_abandoned)),
       randomness_(scenario.seed, "programs"),
-      faults_(nodes()) {
+      faults_(nodes()),
+      directory_([this] {
+        std::vector<std::string> names(server_.one_process ? 1 : nodes());
+        for (NodeId node = 0; node < names.size(); ++node) names[node] = scenario::name_of_node(node);
+        return names;
+      }()) {
   const std::string& logs = scenario.programs.logs;
   std::error_code error;
   if (!logs.empty()) std::filesystem::create_directories(logs, error);
-  std::vector<std::string> names;
-  names.reserve(nodes());
-  for (NodeId node = 0; node < (server_.one_process ? 1 : nodes()); ++node)
-    names.push_back(scenario::name_of_node(node));
-  for (const std::string& name : names)
+  while (all_.size() < directory_.size()) {
+    const std::string& name = directory_.name(all_.size());
     all_.push_back(
-        {.stack = std::make_unique<host::net::Stack>(all_.size(), names, server_.one_process),
+        {.stack = std::make_unique<host::net::Stack>(all_.size(), directory_, server_.one_process),
          .log = std::make_unique<ServerLog>(logs.empty() ? "" : fmt::format("{}/{}.log", logs, name)),
          .folder = fmt::format("{}/{}", folder_.path(), name)});
+  }
 }
 
 void Machines::begin() {
@@ -64,7 +67,10 @@ std::vector<host::Node*> Machines::programs() const {
 }
 
 scenario::Filling Machines::filling(NodeId node, Version version) const {
-  return {scenario_.programs.values, &server_, nodes(), node, of(node).folder, version};
+  return {
+      scenario_.programs.values, &server_, nodes(), node, of(node).folder, version, [this](NodeId each) {
+        return (server_.one_process ? host::net::Address::localhost() : directory_.address(each)).ip_text();
+      }};
 }
 
 // ---- Programs start and end.

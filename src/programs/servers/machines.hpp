@@ -43,6 +43,7 @@ class Machines {
 
   NodeId nodes() const { return scenario_.cluster.nodes; }
   const scenario::Server& server() const { return server_; }
+  const host::net::Directory& directory() const { return directory_; }
   std::vector<host::net::Stack*> stacks() const;
   host::net::Stack& stack(NodeId node) const { return *of(node).stack; }
   ServerLog& log(NodeId node) const { return *of(node).log; }
@@ -124,6 +125,7 @@ class Machines {
   int at_once_ = 0;  // how often servers have run since time last advanced
   host::Folder folder_;
   run::Nodes faults_;
+  host::net::Directory directory_;
   std::vector<Machine> all_;
 };
 

@@ -7,19 +7,12 @@
 
 namespace hearsay::programs {
 
-std::optional<NodeId> node_named(std::string_view text, NodeId nodes) {
-  constexpr std::string_view kOfAddresses = "127.0.1.";
-  const bool is_address = text.starts_with(kOfAddresses);
-  const bool is_name = text.starts_with('n');
-  text.remove_prefix(is_address ? kOfAddresses.size() : is_name ? 1 : 0);
+std::optional<NodeId> node_named(std::string_view text, const host::net::Directory& directory) {
   NodeId node = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), node);
-  const bool goes_on = end != text.data() + text.size();
-  if (error != std::errc{} ||
-      (goes_on && (!(is_address || is_name) || std::isalpha(static_cast<unsigned char>(*end)) != 0)))
-    return {};
-  if (is_address) --node;
-  return node < nodes ? std::optional(node) : std::nullopt;
+  if (error == std::errc{} && end == text.data() + text.size() && node < directory.size()) return node;
+  const std::optional<std::size_t> machine = directory.machine_in(text);
+  return machine ? std::optional(static_cast<NodeId>(*machine)) : std::nullopt;
 }
 
 Members::Members(const scenario::Ask& ask, const Machines& machines, Calls& calls, EventLog& events)
@@ -31,7 +24,7 @@ Members::Members(const scenario::Ask& ask, const Machines& machines, Calls& call
 void Members::see(const Sight& sight) {
   std::vector<bool> is_named(machines_.nodes());
   for (const std::string& text : sight.found)
-    if (const std::optional<NodeId> about = node_named(text, machines_.nodes()))
+    if (const std::optional<NodeId> about = node_named(text, machines_.directory()))
       is_named[*about] = has_found_ = true;
   for (NodeId about = 0; about < machines_.nodes(); ++about)
     if (sight.is_whole || is_named[about]) believe(sight.node, about, is_named[about] && !sight.is_gone);

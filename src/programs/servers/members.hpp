@@ -15,7 +15,7 @@ namespace hearsay::programs {
 
 /// The node that a text names: "n3", "127.0.1.4" or "3". After a name or an address, more may follow that is
 /// no letter or digit: "127.0.1.4:7946", "n3.dc1".
-std::optional<NodeId> node_named(std::string_view text, NodeId nodes);
+std::optional<NodeId> node_named(std::string_view text, const host::net::Directory& directory);
 
 class Members {
  public:

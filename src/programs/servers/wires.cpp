@@ -87,9 +87,9 @@ void Wires::collect(Tick now) {
 std::optional<Wires::Link> Wires::link_of(const Packet& packet) const {
   const scenario::Server& server = *scenario_.programs.server;
   if (!server.one_process) {
-    const std::optional<std::size_t> from = packet.from.machine();
-    const std::optional<std::size_t> to = packet.to.machine();
-    HEARSAY_CHECK(from && to && *to < machines_.size(), "a packet is not between machines");
+    const std::optional<std::size_t> from = machines_[0]->directory().machine_at(packet.from);
+    const std::optional<std::size_t> to = machines_[0]->directory().machine_at(packet.to);
+    HEARSAY_CHECK(from && to, "a packet is not between machines");
     return Link{static_cast<NodeId>(*from), static_cast<NodeId>(*to)};
   }
   for (const std::uint16_t port : {packet.to.port, packet.from.port})

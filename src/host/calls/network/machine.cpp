@@ -17,7 +17,7 @@ namespace hearsay::host {
 namespace {
 
 const std::string& name_of_machine(const Call& call) {
-  return call.machine.network->names()[call.machine.network->machine()];
+  return call.machine.network->directory().name(call.machine.network->machine());
 }
 
 Answer on_uname(Call& call) {
@@ -36,8 +36,9 @@ Answer on_getrusage(Call& call) {
 
 std::string hosts_of(const net::Stack& stack) {
   std::string text = "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
-  for (std::size_t machine = 0; machine < stack.names().size(); ++machine)
-    text += fmt::format("{} {}\n", net::Address::of_machine(machine).ip_text(), stack.names()[machine]);
+  for (std::size_t machine = 0; machine < stack.directory().size(); ++machine)
+    text +=
+        fmt::format("{} {}\n", stack.directory().address(machine).ip_text(), stack.directory().name(machine));
   return text;
 }
 
