@@ -147,6 +147,13 @@ Misfits check_burst(const scenario::Fault& rule) {
            fmt::format("at least {:.6g}", least_length(loss))}};
 }
 
+std::vector<Drawing> drawings_of_burst() {
+  return {{"bursts", "bursts of loss", [](const Draw& draw, NodeId, Duration) {
+             return fmt::format("{}\nburst_length = {}", draw.probability(15, 50),
+                                draw.number("length", 2, 10));
+           }}};
+}
+
 }  // namespace
 
 Kind burst() {
@@ -169,7 +176,9 @@ Kind burst() {
            .on_messages = true,
            .lasting = true,
            .ramps = {"probability", "p", "r", "1-h", "1-k"},
-           .check = check_burst},
+           .check = check_burst,
+           .effect = Effect::drops},
+      .drawings = drawings_of_burst(),
       .target = Target::losses,
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Burst>(context);

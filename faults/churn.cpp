@@ -153,7 +153,8 @@ Kind churn() {
                                 .worlds = "sim, live, programs"},
                 .on_messages = false,
                 .lasting = true,
-                .ramps = {kRestart}},
+                .ramps = {kRestart},
+                .effect = Effect::stops},
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Churn>(context);

@@ -10,7 +10,10 @@ class Corrupt final : public ChanceFault {
   using ChanceFault::ChanceFault;
 
  private:
-  void hit(Batch& batch, Picked hits, Fate, Effects&) override { mark(batch, hits, kGarbled); }
+  void hit(Batch& batch, Picked hits, Fate mine, Effects&) override {
+    for (std::size_t i = 0; i < hits.size(); ++i)
+      if (hits[i] != 0) batch.garble(i, mine);
+  }
 };
 
 }  // namespace
@@ -24,7 +27,8 @@ Kind corrupt() {
                                     .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
-                    .ramps = {"probability"}},
+                    .ramps = {"probability"},
+                    .effect = Effect::damages},
           .target = Target::datagrams,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Corrupt>(context);

@@ -1,6 +1,8 @@
 #include <optional>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "base/bytes.hpp"
 #include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
@@ -95,6 +97,13 @@ std::unique_ptr<MessageFault> make(const Context& context) {
   return std::make_unique<CorrelatedDelay>(context);
 }
 
+std::vector<Drawing> drawings_of_delay() {
+  return {{"delays", "delays", [](const Draw& draw, NodeId, Duration) {
+             const std::uint64_t least = 50 * draw.number("least", 0, 10);
+             return fmt::format("delay = \"{}ms..{}ms\"", least, least + 50 * draw.number("more", 1, 20));
+           }}};
+}
+
 }  // namespace
 
 Kind delay() {
@@ -109,8 +118,10 @@ Kind delay() {
                          .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
-                    .ramps = {"delay"}},
-          .takes = false,
+                    .ramps = {"delay"},
+                    .effect = Effect::delays,
+                    .is_uniform = true},
+          .drawings = drawings_of_delay(),
           .longest_delay = [](const scenario::Fault& rule) -> Longest {
             if (!rule.ramps("delay")) return Longest::of(rule.get<DurationModel>("delay"));
             return {Ramping::of_duration(rule).most()};

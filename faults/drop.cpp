@@ -57,6 +57,13 @@ class Drop final : public MessageFault {
   std::vector<std::uint8_t> hits_;
 };
 
+std::vector<Drawing> drawings_of_drop() {
+  return {{"loss", "loss", [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 70); }},
+          {"deaf", "a cut-off", [](const Draw&, NodeId, Duration) {
+             return std::string("probability = \"100%\"\nto = { count = 1 }");
+           }}};
+}
+
 }  // namespace
 
 Kind drop() {
@@ -74,7 +81,10 @@ Kind drop() {
                                     .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
-                    .ramps = {"probability"}},
+                    .ramps = {"probability"},
+                    .effect = Effect::drops,
+                    .is_uniform = true},
+          .drawings = drawings_of_drop(),
           .target = Target::losses,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Drop>(context);

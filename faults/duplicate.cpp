@@ -1,5 +1,7 @@
 #include <cstdint>
 
+#include <fmt/format.h>
+
 #include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
@@ -20,6 +22,12 @@ class Duplicate final : public ChanceFault {
   std::uint32_t copies_;
 };
 
+std::vector<Drawing> drawings_of_duplicate() {
+  return {{"copies", "copies", [](const Draw& draw, NodeId, Duration) {
+             return fmt::format("{}\ncopies = {}", draw.probability(30, 100), draw.number("copies", 1, 2));
+           }}};
+}
+
 }  // namespace
 
 Kind duplicate() {
@@ -32,8 +40,9 @@ Kind duplicate() {
                                     .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
-                    .ramps = {"probability"}},
-          .takes = false,
+                    .ramps = {"probability"},
+                    .effect = Effect::copies},
+          .drawings = drawings_of_duplicate(),
           .target = Target::datagrams,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Duplicate>(context);

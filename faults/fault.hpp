@@ -13,6 +13,7 @@
 #include "base/random.hpp"
 #include "base/random_duration.hpp"
 #include "base/time.hpp"
+#include "faults/drawing.hpp"
 #include "faults/effects.hpp"
 #include "faults/node_control.hpp"
 #include "scenario/reader.hpp"
@@ -125,11 +126,15 @@ enum class Target : std::uint8_t {
   datagrams,
 };
 
+using scenario::Effect;
+
 /// A kind of fault: its parameters and its factory. Exactly one of `on_messages` and `on_nodes` is set.
 struct Kind {
   scenario::FaultKind known;
-  /// Whether the fault may drop or garble messages; false: it only delays or copies them.
-  bool takes = true;
+  /// The ways in which a search may draw it.
+  std::vector<Drawing> drawings = {};
+  /// The key of a time that makes the fault milder if it is shorter; empty: there is none.
+  std::string_view length_key = "for";
   /// How long a rule of this kind delays messages at most; null: it does not.
   Longest (*longest_delay)(const scenario::Fault& rule) = nullptr;
   /// The keys that set this delay. Errors are placed at the first of them that is written.

@@ -19,7 +19,8 @@ void Holds::keep(const Batch& judged) {
                                   .life = judged.life()[i],
                                   .to = judged.to()[i],
                                   .delay = judged.delay()[i],
-                                  .marks = judged.marks(i)});
+                                  .marks = judged.marks(i),
+                                  .garbled_by = judged.garbled_by(i)});
     untils_.emplace(until, number);
   }
   judged_.clear();
@@ -41,6 +42,7 @@ bool Holds::depart(Batch& into) {
     into.be_copy(held.copy);
     into.to()[0] = held.to;
     into.delay()[0] = held.delay;
+    if (held.garbled_by != kGoesOn) into.garble(0, held.garbled_by);
     if (const auto marks = static_cast<Marks>(held.marks & ~kHeldBack)) into.mark(0, marks);
     return true;
   }

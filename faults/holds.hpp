@@ -60,6 +60,7 @@ class Holds {
     NodeId to;
     std::uint32_t delay;
     Marks marks;
+    Fate garbled_by;
   };
   using Until = std::pair<Tick, Number>;
 

@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <optional>
 
+#include <fmt/format.h>
+
 #include "faults/kinds.hpp"
 #include "faults/limit.hpp"
 #include "faults/restarts.hpp"
@@ -54,6 +56,19 @@ class Kill final : public NodeFault {
   Restarts restarts_;
 };
 
+std::vector<Drawing> drawings_of_kill() {
+  return {{"crash", "a downtime",
+           [](const Draw& draw, NodeId nodes, Duration) {
+             return fmt::format("state = \"keep\"\nmoment = \"{}\"\nnodes = {{ count = {} }}",
+                                draw.one_in(4, "exact") ? "exact" : "busy",
+                                draw.one_in(2, "one") ? 1 : draw.number("nodes", 1, nodes));
+           },
+           1},
+          {"outage", "a downtime", [](const Draw& draw, NodeId nodes, Duration) {
+             return "state = \"keep\"\n" + draw.few_nodes(nodes);
+           }}};
+}
+
 }  // namespace
 
 bool kills_busy(const scenario::Fault& fault) {
@@ -79,7 +94,10 @@ Kind kill() {
                                                    "its next writes, within 100ms")},
                                 .worlds = "sim, live, programs"},
                 .on_messages = false,
-                .lasting = false},
+                .lasting = false,
+                .effect = Effect::stops},
+      .drawings = drawings_of_kill(),
+      .length_key = kRestart,
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Kill>(context);

@@ -80,7 +80,7 @@ void check_every(const scenario::Scenario& scenario, std::vector<Problem>& probl
 void check_programs(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
   if (scenario.programs.command.empty()) return;
   for (const scenario::Fault& fault : scenario.faults) {
-    if (fault.kind == "skew" && scenario.programs.time == "real")
+    if (fault.effect == Effect::skews && scenario.programs.time == "real")
       problems.push_back({fault.where, "fault \"" + fault.name +
                                            "\" needs virtual time: remove time = \"real\" from [nodes]"});
     const bool of_responses =
@@ -123,6 +123,13 @@ const Kind& kind_of(const scenario::Fault& rule) {
   for (const Kind& kind : kinds())
     if (kind.known.declaration.name == rule.kind) return kind;
   HEARSAY_CHECK(false, "no such kind of fault: " + rule.kind);
+}
+
+std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name) {
+  for (const Kind& kind : kinds())
+    for (const Drawing& drawing : kind.drawings)
+      if (drawing.name == name) return {&kind, &drawing};
+  return {};
 }
 
 std::vector<Problem> problems(const scenario::Scenario& scenario) {

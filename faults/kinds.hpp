@@ -16,6 +16,9 @@ const std::vector<Kind>& kinds();
 /// The kind of a rule. It must be in the table.
 const Kind& kind_of(const scenario::Fault& rule);
 
+/// The drawing with this name, and its kind. Both are null if there is none.
+std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name);
+
 /// Returns the nodes on both sides of each pair of a partition, in the first opening of its window. Empty for
 /// other kinds of faults.
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,

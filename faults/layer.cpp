@@ -264,9 +264,11 @@ Tick Layer::next_window(Tick at) const {
 Tick Layer::last_change(Tick at, bool open) const {
   Tick last = kEver;
   for (const scenario::Fault& fault : in_force_) {
-    const Kind& kind = kind_of(fault);
     const Window window(fault.window);
-    if (!kind.takes || kind.on_nodes != nullptr || evidence_[find_evidence(fault.name)].off) continue;
+    const Effect effect = kind_of(fault).known.effect;
+    const bool takes = effect == Effect::drops || effect == Effect::separates || effect == Effect::damages ||
+                       effect == Effect::resets;
+    if (!takes || evidence_[find_evidence(fault.name)].off) continue;
     if (window.opening(at).has_value() == open) last = std::max(last, window.changed(at));
   }
   return last;

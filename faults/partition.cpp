@@ -90,6 +90,33 @@ class Partition final : public MessageFault {
   std::vector<std::uint8_t> crossing_;
 };
 
+/// The key "between": the first `first` nodes against the others, except the last `neither`.
+std::string drawn_sides(const Draw& draw, NodeId nodes, std::uint64_t first, std::ptrdiff_t neither = 0) {
+  std::vector<NodeId> all = draw.shuffled(nodes);
+  const auto middle = all.begin() + static_cast<std::ptrdiff_t>(first);
+  const auto end = all.end() - neither;
+  std::sort(all.begin(), middle);
+  std::sort(middle, end);
+  return fmt::format("between = [[[{}], [{}]]]", fmt::join(all.begin(), middle, ", "),
+                     fmt::join(middle, end, ", "));
+}
+
+std::vector<Drawing> drawings_of_partition() {
+  return {
+      {"split", "a partition",
+       [](const Draw& draw, NodeId nodes, Duration) { return drawn_sides(draw, nodes, nodes / 2); }, 2, true},
+      {"alone", "a partition",
+       [](const Draw& draw, NodeId nodes, Duration) { return drawn_sides(draw, nodes, 1); }, 2, true},
+      {"bridge", "a partition with a bridge",
+       [](const Draw& draw, NodeId nodes, Duration) {
+         return drawn_sides(draw, nodes, draw.number("first", 1, nodes - 2), 1);
+       },
+       3, true},
+      {"one way", "a one-way partition", [](const Draw& draw, NodeId nodes, Duration) {
+         return drawn_sides(draw, nodes, draw.number("first", 1, nodes - 1)) + "\ndirection = \"one-way\"";
+       }}};
+}
+
 }  // namespace
 
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,
@@ -116,7 +143,9 @@ Kind partition() {
                                     .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
-                    .on_links = false},
+                    .on_links = false,
+                    .effect = Effect::separates},
+          .drawings = drawings_of_partition(),
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Partition>(context);
           },

@@ -13,6 +13,11 @@ class Pause final : public Lasting {
   void end(NodeId node, NodeControl& control) override { control.resume(node); }
 };
 
+std::vector<Drawing> drawings_of_pause() {
+  return {{"freeze", "a pause",
+           [](const Draw& draw, NodeId nodes, Duration) { return draw.few_nodes(nodes); }, 1}};
+}
+
 }  // namespace
 
 Kind pause() {
@@ -24,7 +29,9 @@ Kind pause() {
                                          "which nodes; a random choice is drawn at each opening"}},
                          .worlds = "sim, live, programs"},
                     .on_messages = false,
-                    .lasting = true},
+                    .lasting = true,
+                    .effect = Effect::pauses},
+          .drawings = drawings_of_pause(),
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Pause>(context);

@@ -5,6 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include <fmt/format.h>
+
+#include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/scope.hpp"
@@ -109,6 +112,16 @@ std::vector<scenario::Misfit> check_reorder(const scenario::Fault& rule) {
   return scenario::exactly_one_of(rule, {"behind", "delay"});
 }
 
+std::vector<Drawing> drawings_of_reorder() {
+  return {{"late", "late messages",
+           [](const Draw& draw, NodeId, Duration length) {
+             return fmt::format("{}\ndelay = \"0s..{}\"", draw.probability(20, 50), format_duration(length));
+           }},
+          {"disorder", "reordering", [](const Draw& draw, NodeId, Duration) {
+             return fmt::format("{}\nbehind = {}", draw.probability(10, 50), draw.number("behind", 1, 10));
+           }}};
+}
+
 }  // namespace
 
 Kind reorder() {
@@ -128,8 +141,9 @@ Kind reorder() {
                     .on_messages = true,
                     .lasting = true,
                     .ramps = {"probability"},
-                    .check = check_reorder},
-          .takes = false,
+                    .check = check_reorder,
+                    .effect = Effect::reorders},
+          .drawings = drawings_of_reorder(),
           .longest_delay = [](const scenario::Fault& rule) -> Longest {
             return rule.has("delay") ? Longest::of(rule.get<DurationModel>("delay")) : Longest{};
           },

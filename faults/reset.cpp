@@ -16,6 +16,10 @@ class Reset final : public ChanceFault {
   }
 };
 
+std::vector<Drawing> drawings_of_reset() {
+  return {{"resets", "resets", [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 50); }}};
+}
+
 }  // namespace
 
 Kind reset() {
@@ -28,7 +32,9 @@ Kind reset() {
                          .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
-                    .ramps = {"probability"}},
+                    .ramps = {"probability"},
+                    .effect = Effect::resets},
+          .drawings = drawings_of_reset(),
           .target = Target::connections,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Reset>(context);

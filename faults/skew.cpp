@@ -17,6 +17,15 @@ class Skew final : public Lasting {
   double factor_;
 };
 
+std::vector<Drawing> drawings_of_skew() {
+  return {{"clock", "a wrong clock",
+           [](const Draw& draw, NodeId nodes, Duration) {
+             return fmt::format("{}\nfactor = {}", draw.few_nodes(nodes),
+                                draw.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
+           },
+           1}};
+}
+
 }  // namespace
 
 Kind skew() {
@@ -28,7 +37,9 @@ Kind skew() {
                                                     "speed of the nodes' clocks; 0.5: half as fast"}},
                                     .worlds = "sim, live, programs in virtual time"},
                     .on_messages = false,
-                    .lasting = true},
+                    .lasting = true,
+                    .effect = Effect::skews},
+          .drawings = drawings_of_skew(),
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Skew>(context);
@@ -36,3 +47,4 @@ Kind skew() {
 }
 
 }  // namespace hearsay::faults
+#include <fmt/format.h>

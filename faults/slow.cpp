@@ -44,7 +44,8 @@ Kind slow() {
                          .worlds = "sim, live, programs"},
                     .on_messages = false,
                     .lasting = true,
-                    .ramps = {"delay"}},
+                    .ramps = {"delay"},
+                    .effect = Effect::slows},
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Slow>(context);

@@ -55,8 +55,8 @@ Kind stale() {
                                 .worlds = "sim, live"},
                 .on_messages = true,
                 .lasting = true,
-                .ramps = {"probability"}},
-      .takes = false,
+                .ramps = {"probability"},
+                .effect = Effect::copies},
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Stale>(context);
       },

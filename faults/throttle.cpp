@@ -138,7 +138,8 @@ Kind throttle() {
                          .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
-                    .check = check_throttle},
+                    .check = check_throttle,
+                    .effect = Effect::drops},
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {

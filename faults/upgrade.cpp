@@ -77,7 +77,9 @@ Kind upgrade() {
                                                   "from the start of one node to the kill of the next")},
                          .worlds = "programs"},
                     .on_messages = false,
-                    .lasting = false},
+                    .lasting = false,
+                    .effect = Effect::stops},
+          .length_key = "",
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Upgrade>(context);

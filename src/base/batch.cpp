@@ -26,6 +26,7 @@ void Batch::start(Content what, Version version, Round round, std::size_t sender
   traffic_ = {};
   index_.clear();
   if (to_.size() >= size) return;
+  garbled_by_.resize(size);
   from_.resize(size);
   life_.resize(size);
   at_.resize(size);
@@ -76,6 +77,7 @@ void Batch::copy(const Batch& of, std::span<const std::uint8_t> picked, std::uin
     delay_[row] = of.delay_[i];
     fate_[row] = kGoesOn;
     index_[row] = of.index(i);
+    if (of.garbled_by(i) != kGoesOn) garble(row, of.garbled_by(i));
     if (const auto marks = static_cast<Marks>(of.marks(i) & ~kHeldBack)) mark(row, marks);
     ++row;
   });
@@ -85,6 +87,11 @@ void Batch::mark(std::size_t i, Marks marks) {
   if (!marked_) marks_.assign(size_, 0);
   marked_ = true;
   marks_[i] = static_cast<Marks>(marks_[i] | marks);
+}
+
+void Batch::garble(std::size_t i, Fate by) {
+  if ((marks(i) & kGarbled) == 0) garbled_by_[i] = by;
+  mark(i, kGarbled);
 }
 
 Key Batch::keyed(const Key& key) const {

@@ -107,6 +107,10 @@ class Batch {
   Marks marks(std::size_t i) const { return marked_ ? marks_[i] : Marks{0}; }
   void mark(std::size_t i, Marks marks);
 
+  /// Marks a message as garbled. It keeps the first fault that did so.
+  void garble(std::size_t i, Fate by);
+  Fate garbled_by(std::size_t i) const { return (marks(i) & kGarbled) != 0 ? garbled_by_[i] : kGoesOn; }
+
   /// Draws one random word for every message. The word follows from `key` (of a purpose or a fault) and from
   /// the identity of the message.
   void draw(const Key& key);
@@ -141,6 +145,7 @@ class Batch {
   std::vector<Fate> fate_;
   std::vector<std::uint32_t> drawn_;
   std::vector<Marks> marks_;          // valid only if marked_
+  std::vector<Fate> garbled_by_;      // valid only where a message has that mark
   std::vector<std::uint32_t> index_;  // empty unless the messages are copies
 };
 

@@ -122,7 +122,9 @@ Json hold_rows(const scenario::Scenario& scenario, const measure::Outcome& run) 
   Json rows = Json::array();
   for (std::size_t index = 0; index < scenario.faults.size(); ++index) {
     const scenario::Fault& fault = scenario.faults[index];
-    const bool holds = fault.kind == "pause" || fault.kind == "slow" || fault.kind == "skew";
+    using scenario::Effect;
+    const bool holds =
+        fault.effect == Effect::pauses || fault.effect == Effect::slows || fault.effect == Effect::skews;
     if (!holds || run.faults.at(index).off) continue;
     const faults::Window window(fault.window);
     faults::Selection chosen(fault.get<scenario::Selector>("nodes"),

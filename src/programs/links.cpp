@@ -97,9 +97,8 @@ void Links::leave(const Batch& batch, Tick now) {
                  .node = batch.to()[i],
                  .what = batch.what(),
                  .number = ++departures_,
-                 .kind = run::Event::Kind::message,
-                 .garbled = (marks & kGarbled) != 0,
-                 .cut = (marks & kCut) != 0});
+                 .kind = run::Event::Kind::message});
+    if (batch.garbled_by(i) != kGoesOn) garbled_by_[departures_] = batch.garbled_by(i);
     if (const auto held = numbers_of_held_.extract({batch.what(), batch.copy()}))
       numbers_[departures_] = held.mapped();
   }
@@ -129,17 +128,18 @@ void Links::deliver(Tick now) {
 
 void Links::take_in(const run::Event& event, Tick now, bool is_up) {
   const Message& message = messages_[event.what];
-  const bool fails = !is_up || event.cut;
-  ledger_.arrived({now, message.from, message.to, fails, event.garbled}, message.told);
+  const auto garbled = garbled_by_.extract(event.number);
+  const Fate by = garbled ? garbled.mapped() : kGoesOn;
+  const bool fails = !is_up;
+  ledger_.arrived({now, message.from, message.to, fails, by != kGoesOn}, message.told);
   const auto end = fails ? measure::Event::Kind::fail : measure::Event::Kind::deliver;
   events_.add_message({.at = now, .kind = end, .from = message.from, .to = message.to}, message.told);
   if (const auto number = numbers_.extract(event.number))
     inspector_.ended(
         number.mapped(), now,
-        fails || event.garbled ? Inspector::Message::End::failed : Inspector::Message::End::delivered,
-        event.cut || event.garbled ? fault_of(event) : kGoesOn);
-  if (event.cut || event.garbled) {
-    workload_.dropped(message, fault_of(event));
+        fails || by != kGoesOn ? Inspector::Message::End::failed : Inspector::Message::End::delivered, by);
+  if (by != kGoesOn) {
+    workload_.dropped(message, by);
   } else if (fails) {
     workload_.refused(message);
   } else {
@@ -147,13 +147,6 @@ void Links::take_in(const run::Event& event, Tick now, bool is_up) {
     give_(message.to, message.line);
   }
   messages_.drop(event.what);
-}
-
-/// The first fault of the kind that cuts or garbles messages.
-Fate Links::fault_of(const run::Event& spoilt) const {
-  const std::string_view kind = spoilt.cut ? "reset" : "corrupt";
-  const auto fault = std::ranges::find(scenario_.faults, kind, &scenario::Fault::kind);
-  return static_cast<Fate>(fault - scenario_.faults.begin() + 1);
 }
 
 }  // namespace hearsay::programs

@@ -66,7 +66,6 @@ class Links {
   void leave(const Batch& batch, Tick now);
   void leave_late(const Batch& held, Tick now);
   void take_in(const run::Event& event, Tick now, bool is_up);
-  Fate fault_of(const run::Event& spoilt) const;
 
   const scenario::Scenario& scenario_;
   Processes& processes_;
@@ -86,6 +85,7 @@ class Links {
   // departure.
   std::multimap<std::pair<Content, std::uint32_t>, std::uint64_t> numbers_of_held_;
   std::map<std::uint32_t, std::uint64_t> numbers_;
+  std::map<std::uint32_t, Fate> garbled_by_;  // by departure
   Batch batch_;
   measure::LagMeter lag_;
 };

@@ -16,7 +16,7 @@ std::string id_of(const scenario::Scenario& scenario) { return scenario.file + '
 /// The first fault that skews clocks, or null. Such a fault needs virtual time: in real time all programs
 /// share the machine's clock.
 const scenario::Fault* skew_in(const scenario::Scenario& scenario) {
-  const auto skew = std::ranges::find(scenario.faults, "skew", &scenario::Fault::kind);
+  const auto skew = std::ranges::find(scenario.faults, scenario::Effect::skews, &scenario::Fault::effect);
   return skew == scenario.faults.end() ? nullptr : &*skew;
 }
 

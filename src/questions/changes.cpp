@@ -16,10 +16,15 @@ namespace {
 
 using verdict::Change;
 
-bool acts_on_nodes(const std::string& kind) {
-  return std::ranges::any_of(faults::kinds(), [&](const faults::Kind& known) {
-    return known.known.declaration.name == kind && known.on_nodes != nullptr;
-  });
+/// Null if a baseline names a kind that this release does not know.
+const faults::Kind* kind_of_fault(const std::string& name) {
+  for (const faults::Kind& kind : faults::kinds())
+    if (kind.known.declaration.name == name) return &kind;
+  return nullptr;
+}
+
+bool acts_on_nodes(const std::string& name) {
+  return kind_of_fault(name) != nullptr && kind_of_fault(name)->on_nodes != nullptr;
 }
 
 /// The keys of each fault on nodes, without its name.
@@ -83,7 +88,7 @@ bool same_node_faults(const Keys& before, const scenario::Scenario& now) {
 
 bool kills_nodes(const Keys& keys) {
   return std::ranges::any_of(node_faults(keys), [](const Keys& fault) {
-    return fault.at("kind") == "kill" || fault.at("kind") == "churn";
+    return kind_of_fault(fault.at("kind"))->known.effect == scenario::Effect::stops;
   });
 }
 

@@ -431,7 +431,7 @@ std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::ve
 
 /// `"wifi"`, or `"wifi", which itself drops 20%`.
 std::string shown(const scenario::Fault& fault) {
-  const bool drops = fault.kind == "drop" && fault.has("probability");
+  const bool drops = fault.drops_uniformly() && fault.has("probability");
   return quote(fault.name) +
          (drops ? fmt::format(", which itself drops {}", rounded_share(fault.get<double>("probability")))
                 : "");

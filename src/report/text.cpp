@@ -229,7 +229,7 @@ std::string figures(const Result& result, const TextStyle& style) {
 
 /// The initiator is a client. A partition that does not name it lets new versions reach both sides.
 bool spares_initiator(const scenario::Fault& fault) {
-  if (fault.kind != "partition") return false;
+  if (fault.effect != scenario::Effect::separates) return false;
   const auto has_it = [](const scenario::Selector& side) {
     return side.kind == scenario::Selector::Kind::all || side.kind == scenario::Selector::Kind::initiator;
   };

@@ -28,6 +28,9 @@ struct FaultKind {
 
   /// Finds errors in a fault of this kind whose keys are right one by one; null: there can be none.
   std::vector<Misfit> (*check)(const Fault& fault) = nullptr;
+
+  Effect effect = Effect::drops;
+  bool is_uniform = false;  ///< it treats each message alike, whatever it did to earlier ones
 };
 
 /// For `check`: finds an error unless exactly one of `parameters` is there, as a value or as a ramp.

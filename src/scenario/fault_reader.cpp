@@ -55,6 +55,8 @@ class FaultReader {
       read_window(true);
       fields_.accept_others();
     } else {
+      fault_.effect = kind->effect;
+      fault_.is_uniform = kind->is_uniform;
       find_ramp(*kind);
       read_parameters(kind->declaration);
       read_selectors(*kind);

@@ -27,7 +27,7 @@ Tick first_end_of(const Fault& fault, NodeId nodes) {
     if (const auto* after = std::get_if<Duration>(&restart->second)) end += *after;
     if (const auto* drawn = std::get_if<DurationModel>(&restart->second)) end += std::min(drawn->high, kHour);
   }
-  if (fault.kind == "upgrade" && fault.has("gap") && fault.has("restart_after"))  // one node after the other
+  if (fault.has("gap") && fault.has("restart_after"))  // one node after the other
     end += (nodes - Tick{1}) * (fault.get<Duration>("restart_after") + fault.get<Duration>("gap"));
   return end;
 }

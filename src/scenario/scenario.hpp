@@ -189,6 +189,23 @@ struct Ramp {
   friend bool operator==(const Ramp&, const Ramp&) = default;
 };
 
+/// What a fault does. Code outside of the faults asks for this, and never for the name of a kind.
+enum class Effect : std::uint8_t {
+  drops,
+  separates,  ///< it drops all messages between its sides, which the parameter "between" names
+  damages,
+  resets,  ///< connections
+  delays,
+  reorders,
+  copies,
+
+  // On nodes.
+  stops,
+  pauses,
+  slows,
+  skews,  ///< clocks
+};
+
 /// One [[fault]], with the parameters that its kind declares. A parameter that is ramped is absent.
 struct Fault : Parameters {
   std::string name;
@@ -206,7 +223,15 @@ struct Fault : Parameters {
   std::string protocol = {};  ///< "udp", "tcp" or "http"; empty: all that the fault can hit
   std::uint16_t port = 0;     ///< at either end; 0: any
 
+  // As its kind declares.
+  Effect effect = Effect::drops;
+  bool is_uniform = false;  ///< see FaultKind
+
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
+
+  /// Whether it drops each message with its "probability", or delays each by its "delay", and does no more.
+  bool drops_uniformly() const { return effect == Effect::drops && is_uniform; }
+  bool delays_uniformly() const { return effect == Effect::delays && is_uniform; }
 };
 
 /// The most faults of a scenario.

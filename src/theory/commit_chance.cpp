@@ -26,8 +26,8 @@ bool among_all(const Fault& fault) {
 
 /// The chance that the fault drops a message, the same for all messages. Nothing: it does something else.
 std::optional<double> loss(const Fault& fault, const Scenario& scenario) {
-  if (fault.kind == "delay" && !fault.ramp) return 0;
-  if (fault.kind != "drop" || fault.ramp) return {};
+  if (fault.delays_uniformly() && !fault.ramp) return 0;
+  if (!fault.drops_uniformly() || fault.ramp) return {};
   const auto probability = fault.get<double>("probability");
   if (probability == 0) return 0;
   const bool takes_responses = fault.has("what") && !fault.is("what", "request");
@@ -58,7 +58,7 @@ Duration longest_way(const Scenario& scenario) {
   for (const scenario::LatencyGroup& group : scenario.network.groups)
     latency = std::max(latency, longest(group.latency));
   for (const Fault& fault : scenario.faults)
-    if (fault.kind == "delay") latency += longest(fault.get<DurationModel>("delay"));
+    if (fault.delays_uniformly()) latency += longest(fault.get<DurationModel>("delay"));
   return latency;
 }
 

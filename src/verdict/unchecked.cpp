@@ -22,7 +22,7 @@ constexpr std::uint64_t kMostCheckedSize = 400;
 double worst_loss(const scenario::Scenario& scenario, std::string_view protocol) {
   double arrives = 1;
   for (const scenario::Fault& fault : scenario.faults) {
-    if (fault.kind != "drop" || (!fault.protocol.empty() && fault.protocol != protocol)) continue;
+    if (!fault.drops_uniformly() || (!fault.protocol.empty() && fault.protocol != protocol)) continue;
     arrives *=
         1 - (fault.ramp ? std::max(fault.ramp->from, fault.ramp->to) : fault.get<double>("probability"));
   }
@@ -63,13 +63,13 @@ void Unchecked::add(const scenario::Scenario& scenario) {
   because(worst_loss(scenario, "udp") > kMostCheckedUdpLoss,
           fmt::format("loss of UDP above {}", format_share(kMostCheckedUdpLoss)));
   for (const scenario::Fault& fault : scenario.faults)
-    if (fault.kind == "partition")
+    if (fault.effect == scenario::Effect::separates)
       because(!is_plain_partition(fault, scenario.cluster.nodes),
               "a partition that does not split all nodes in two");
-    else if (fault.kind == "kill")
+    else if (fault.effect == scenario::Effect::stops && !fault.has("rate"))
       because(fault.has("restart_after"), "nodes that start again");
     else
-      because(fault.kind != "drop", "faults of kind " + fault.kind);
+      because(!fault.drops_uniformly(), "faults of kind " + fault.kind);
   because(scenario.cluster.nodes > kMostCheckedNodes, fmt::format("more than {} nodes", kMostCheckedNodes));
   because(has_slow_links(scenario.network), "latency above " + format_duration(kMostCheckedLatency));
   because(scenario.gossip.get<std::uint64_t>("size") > kMostCheckedSize,

@@ -14,15 +14,8 @@
 namespace hearsay::workload {
 namespace {
 
-/// The name of a fault, in quotes. A garbled or cut message does not show which fault of that kind hit it. So
-/// such a fault gets the names of all: "a" or "b".
 std::string names_of(const std::vector<scenario::Fault>& faults, Fate fate) {
-  const scenario::Fault& fault = faults.at(fate - 1U);
-  std::string names = quote(fault.name);
-  if (fault.kind != "corrupt" && fault.kind != "reset") return names;
-  for (const scenario::Fault& other : faults)
-    if (other.kind == fault.kind && &other != &fault) names += " or " + quote(other.name);
-  return names;
+  return quote(faults.at(fate - 1U).name);
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ class Cuts {
   Cuts(const scenario::Scenario& scenario, faults::Layer& faults) : faults_(faults) {
     for (const scenario::Fault& fault : scenario.faults) {
       const bool drops_all =
-          fault.kind == "drop" && fault.has("probability") && fault.get<double>("probability") == 1;
+          fault.drops_uniformly() && fault.has("probability") && fault.get<double>("probability") == 1;
       if (!drops_all || fault.limit || faults::Aim(fault).is_narrow()) continue;
       const faults::Context context = faults::context_of(fault, scenario.seed, scenario.cluster.nodes);
       drops_.push_back(

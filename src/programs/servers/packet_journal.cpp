@@ -64,8 +64,9 @@ void PacketJournal::add_taken(Packet packet, std::string bytes, const Sending& s
     add(packet, sending, false, taker->second);
 }
 
-void PacketJournal::arrived(std::uint64_t number, Tick at, bool fails) {
-  inspector_->ended(number, at, fails ? Inspector::Message::End::failed : Inspector::Message::End::delivered);
+void PacketJournal::arrived(std::uint64_t number, Tick at, bool fails, Fate garbled_by) {
+  inspector_->ended(number, at, fails ? Inspector::Message::End::failed : Inspector::Message::End::delivered,
+                    garbled_by);
 }
 
 }  // namespace hearsay::programs

@@ -42,7 +42,7 @@ class PacketJournal {
   /// So these bytes of the connection vanish, or it is cut.
   void add_taken(Packet packet, std::string bytes, const Sending& sending);
 
-  void arrived(std::uint64_t number, Tick at, bool fails);
+  void arrived(std::uint64_t number, Tick at, bool fails, Fate garbled_by);
 
  private:
   Inspector* inspector_;

@@ -177,7 +177,7 @@ void Wires::send_unjudged(Packet packet, const Link& link, Tick now) {
       journal_.is_on()
           ? journal_.add(carried_[what].packet, {link.from, link.to, run_time(now)}, false, kGoesOn)
           : 0;
-  enqueue({.what = what, .is_counted = false, .is_garbled = false, .number = number},
+  enqueue({.what = what, .is_counted = false, .garbled_by = kGoesOn, .number = number},
           now + batch_.delay()[0]);
 }
 
@@ -215,7 +215,7 @@ void Wires::leave(const Batch& batch, Tick now) {
   const auto number = numbers_.extract({batch.what(), batch.copy()});
   enqueue({.what = batch.what(),
            .is_counted = true,
-           .is_garbled = (batch.marks(0) & kGarbled) != 0,
+           .garbled_by = batch.garbled_by(0),
            .number = number ? number.mapped() : 0},
           now + batch.delay()[0]);
 }
@@ -265,11 +265,12 @@ void Wires::deliver(Tick now) {
 void Wires::take_in(const Arrival& arrival, Tick now) {
   const auto& [packet, link] = carried_[arrival.what];
   host::net::Stack& machine = *machines_[scenario_.programs.server->one_process ? 0 : link.to];
-  if (arrival.is_garbled && !packet.bytes.empty())
+  if (arrival.garbled_by != kGoesOn && !packet.bytes.empty())
     machine.receive(garbled(packet, now));
   else
     machine.receive(packet);
-  if (arrival.number != 0) journal_.arrived(arrival.number, run_time(now), !is_up(link.to));
+  if (arrival.number != 0)
+    journal_.arrived(arrival.number, run_time(now), !is_up(link.to), arrival.garbled_by);
   if (arrival.is_counted) {
     const bool fails = !is_up(link.to);
     ledger_.arrived({now - began_, link.from, link.to, fails, false}, {});
@@ -279,7 +280,7 @@ void Wires::take_in(const Arrival& arrival, Tick now) {
     const bool is_datagram = packet.protocol == host::net::Protocol::udp && !packet.is_refusal;
     const bool is_for_node =
         link.from != kInitiator || packet.to.port == scenario_.programs.server->port + link.to;
-    if (!fails && is_datagram && is_for_node && !arrival.is_garbled && hooks_.payload)
+    if (!fails && is_datagram && is_for_node && arrival.garbled_by == kGoesOn && hooks_.payload)
       hooks_.payload(link.to, packet.bytes);
   }
   carried_.drop(arrival.what);

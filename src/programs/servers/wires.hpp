@@ -96,7 +96,7 @@ class Wires {
   struct Arrival {
     Content what;
     bool is_counted;
-    bool is_garbled;
+    Fate garbled_by;
     std::uint64_t number = 0;  // in the journal
   };
 

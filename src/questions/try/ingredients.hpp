@@ -15,63 +15,12 @@
 #include <vector>
 
 #include "base/random.hpp"
+#include "faults/drawing.hpp"
 #include "questions/try/attempt.hpp"
 
 namespace hearsay::questions {
 
-/// Each draw has a name, so that adding a draw does not change the others.
-class Draw {
- public:
-  explicit Draw(const hearsay::Key& key) : key_(key) {}
-
-  Draw of(std::string_view name) const { return Draw(key_.with(name)); }
-
-  std::uint64_t number(std::string_view name, std::uint64_t least, std::uint64_t most) const {
-    return least + scaled(most - least + 1, key_.with(name).block(0, 0, 0, 0)[0]);
-  }
-
-  bool one_in(std::uint64_t all, std::string_view name) const { return number(name, 1, all) == 1; }
-
-  template <typename T>
-  T one_of(std::string_view name, std::initializer_list<T> all) const {
-    return *(all.begin() + number(name, 0, all.size() - 1));
-  }
-
-  /// Whole milliseconds.
-  Duration time(std::string_view name, Duration least, Duration most) const {
-    const auto drawn = number(name, static_cast<std::uint64_t>(least / kMillisecond),
-                              static_cast<std::uint64_t>(most / kMillisecond));
-    return static_cast<Duration>(drawn) * kMillisecond;
-  }
-
-  /// From a millisecond to `most`. Each order of magnitude is equally likely.
-  Duration any_time(std::string_view name, Duration most) const {
-    const auto halvings =
-        static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(most / kMillisecond)));
-    const Duration top = most >> of(name).number("halvings", 0, halvings - 1);
-    return time(name, std::max(top / 2, kMillisecond), top);
-  }
-
-  std::string probability(std::uint64_t least, std::uint64_t most) const {
-    return fmt::format("probability = \"{}%\"", 5 * number("share", least / 5, most / 5));
-  }
-
-  /// All nodes, in a random order.
-  std::vector<NodeId> shuffled(NodeId nodes) const {
-    std::vector<NodeId> all(nodes);
-    std::iota(all.begin(), all.end(), NodeId{0});
-    std::ranges::sort(all, {}, [this](NodeId node) { return key_.with("order").block(node, 0, 0, 0); });
-    return all;
-  }
-
-  /// One node, or two, but never all of several.
-  std::string few_nodes(NodeId nodes) const {
-    return fmt::format("nodes = {{ count = {} }}", nodes > 2 && one_in(3, "two") ? 2 : 1);
-  }
-
- private:
-  hearsay::Key key_;
-};
+using faults::Draw;
 
 /// The fault with this name. `draw` decides its strength and its nodes.
 PlannedFault planned(std::string_view name, const Draw& draw, Duration at, Duration length);
