@@ -238,7 +238,9 @@ void Layer::act(Tick now, NodeControl& control, bool unsettled) {
   while (next_action() <= now) {
     for (const NodeRule& rule : node_rules_) rule.fault->heal(now, control);
     for (NodeRule& rule : node_rules_) {
+      acting_ = static_cast<Fate>(rule.at + 1);
       const std::uint64_t acted = rule.fault->act(now, control);
+      acting_ = kGoesOn;
       if (acted == 0) continue;
       measure::Evidence& evidence = evidence_[rule.at];
       evidence.eligible += acted;

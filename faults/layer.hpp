@@ -70,6 +70,9 @@ class Layer {
   /// The index in the evidence of the last fault that hit a message.
   std::size_t last_to_hit() const { return last_to_hit_; }
 
+  /// The fault that calls NodeControl now, in `act`; else kGoesOn.
+  Fate acting() const { return acting_; }
+
   /// The next instant at which a fault acts on nodes; kNever: none does any more.
   Tick next_action() const;
 
@@ -157,6 +160,7 @@ class Layer {
   std::vector<Open> open_;
   std::uint64_t hits_ = 0;
   std::size_t last_to_hit_ = 0;
+  Fate acting_ = kGoesOn;
   Effects effects_;
   Batch probe_;
 };

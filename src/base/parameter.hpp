@@ -27,6 +27,7 @@ enum class ParameterType {
   sides,           ///< two selectors, or several pairs of them
   choice,          ///< one of `choices`
   command,         ///< one line for a shell
+  pattern,         ///< a regular expression
 };
 
 /// As Range::most: the range has no upper bound.

@@ -17,12 +17,11 @@
 //   latency     for p50, p90 and p99: the latency, and how many versions committed within it
 //   within      how many versions committed within each time limit of an expectation
 //   expected    for each expectation that is not on a rate: 1 for a run in which it held, else 0
-//   members     for servers with `members`: the longest detection and merge of each run in microseconds, and
-//   its
-//               false deaths
+//   figures     the figures of checks in each run, by name; times are in microseconds
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// Only schema 4 has `members`, and allows 0 versions. A file has that schema only if it needs it.
+// Only schema 5 has `figures`, and allows 0 versions. A file has that schema only if it needs it. Schema 4
+// called that key `members`.
 //
 // Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp). first_schema.hpp
 // describes schema 1. A block of an earlier schema stays as it is until it is measured again. In a file of
@@ -41,6 +40,7 @@ namespace hearsay::baseline {
 
 inline constexpr std::string_view kSchema = "hearsay/baseline/3";
 inline constexpr std::string_view kSchemaWithMembers = "hearsay/baseline/4";
+inline constexpr std::string_view kSchemaWithFigures = "hearsay/baseline/5";
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.

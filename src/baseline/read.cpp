@@ -24,10 +24,11 @@ using measure::Method;
 
 constexpr std::string_view kSchemas = "hearsay/baseline/";
 
-/// The number of a schema is that of the method that measured it, but schema 4 has the method of schema 3.
+/// The number of a schema is that of the method that measured it, but schemas 4 and 5 have the method of
+/// schema 3.
 Method method_of(const Object& object) {
   const std::string schema = object.text("schema");
-  if (schema == kSchemaWithMembers) return Method::present;
+  if (schema == kSchemaWithMembers || schema == kSchemaWithFigures) return Method::present;
   for (const Method method : {Method::first, Method::second, Method::present})
     if (schema == fmt::format("{}{}", kSchemas, static_cast<int>(method))) return method;
   const std::string number = schema.starts_with(kSchemas) ? schema.substr(kSchemas.size()) : "";
@@ -35,7 +36,7 @@ Method method_of(const Object& object) {
     object.refuse(
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
-                    quote(shortened(schema)), kSchemaWithMembers));
+                    quote(shortened(schema)), kSchemaWithFigures));
   object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
                                       kSchema, quote(shortened(schema))));
 }
@@ -87,12 +88,13 @@ void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
   expected.each([&](const std::string& that, const std::string&, const nlohmann::json&) {
     figures.facts[that] = rows.read(expected, that);
   });
-  if (!object.has("members")) return;
-  const Object members = object.object("members");
-  members.allow({"detection", "merge", "false_deaths"});
-  members.each([&](const std::string& name, const std::string&, const nlohmann::json&) {
-    figures.members[name] = rows.read(members, name);
-  });
+  for (const char* key : {"members", "figures"}) {
+    if (!object.has(key)) continue;
+    const Object named = object.object(key);
+    named.each([&](const std::string& name, const std::string&, const nlohmann::json&) {
+      figures.named[name] = rows.read(named, name);
+    });
+  }
 }
 
 std::string one_of(const Object& object, const std::string& key, std::string_view one,
@@ -117,7 +119,7 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
   else
     object.allow({"schema",  "program", "world",     "commit",  "nodes",   "versions", "runs",
                   "seed",    "keys",    "committed", "learned", "reached", "sent",     "acknowledged",
-                  "latency", "within",  "expected",  "sum",     "time",    "members"});
+                  "latency", "within",  "expected",  "sum",     "time",    "members",  "figures"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
   Block block{.program = object.text("program"),
               .world = object.text("world"),
@@ -127,7 +129,8 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
   if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
   block.figures = {.seed = object.number("seed", 0, kAny),
                    .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
-                   .versions = object.number("versions", object.has("members") ? 0 : 1, kMaxVersions)};
+                   .versions = object.number(
+                       "versions", object.has("members") || object.has("figures") ? 0 : 1, kMaxVersions)};
   const std::uint64_t runs = object.number("runs", 1, kMostRuns);
   if (method == Method::first) {
     read_first_schema(object.object("first"), runs, numbers_left, block.figures);

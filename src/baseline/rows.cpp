@@ -104,7 +104,7 @@ std::uint64_t sum_of(const verdict::Figures& figures) {
     add(pace.committed), sum += static_cast<std::uint64_t>(pace.latency);
   for (const auto& [time, row] : figures.within) add(row);
   for (const auto& [that, row] : figures.facts) add(row);
-  for (const auto& [name, row] : figures.members) add(row);
+  for (const auto& [name, row] : figures.named) add(row);
   return sum;
 }
 

@@ -50,7 +50,7 @@ Json object(const Block& block) {
               {"sum", sum_of(figures)}};
   if (!block.time.empty()) all["time"] = block.time;
   if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
-  for (const auto& [name, row] : figures.members) all["members"][name] = coded(row);
+  for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row);
   return all;
 }
 
@@ -77,9 +77,9 @@ class FolderLock {
 std::string to_text(const Baseline& baseline) {
   Json scenarios = Json::object();
   for (const auto& [name, block] : baseline) scenarios[name] = object(block);
-  const bool has_members =
-      std::ranges::any_of(baseline, [](const auto& each) { return !each.second.figures.members.empty(); });
-  const Json all = {{"schema", has_members ? kSchemaWithMembers : kSchema}, {"scenarios", scenarios}};
+  const bool has_figures =
+      std::ranges::any_of(baseline, [](const auto& each) { return !each.second.figures.named.empty(); });
+  const Json all = {{"schema", has_figures ? kSchemaWithFigures : kSchema}, {"scenarios", scenarios}};
   try {
     return all.dump(1) + '\n';
   } catch (const Json::type_error&) {

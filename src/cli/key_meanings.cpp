@@ -191,6 +191,7 @@ std::vector<Meaning> meanings_of(std::string_view table, std::string_view key) {
   if (const Explained* found = explained(table, key))
     return {{"", std::string(found->meaning), fallback_text(found->fallback)}};
   std::vector<Meaning> meanings;
+  if (table == "nodes") add_meaning({"", "", runner::known().keys_of_checks, ""}, key, meanings);
   if (table == "gossip")
     for (const Declaration& protocol : runner::known().protocols) add_meaning(protocol, key, meanings);
   if (table == "fault")

@@ -9,7 +9,7 @@
 #include "cli/described.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
-#include "programs/probe.hpp"
+#include "programs/maelstrom/probe.hpp"
 #include "runner/interrupt.hpp"
 #include "workload/kinds.hpp"
 
@@ -17,8 +17,7 @@ namespace hearsay::cli {
 
 std::vector<CLI::Option*> SubjectOptions::add_to(CLI::App& command) {
   constexpr NodeId kMostNodes = 100;
-  std::vector<std::string> names;
-  for (const workload::Kind& kind : workload::kinds()) names.emplace_back(kind.name);
+  const std::vector<std::string> names = workload::maelstrom_names();
   return {command
               .add_option("--workload", workload,
                           fmt::format("What the program solves: {}; default: Hearsay asks it",

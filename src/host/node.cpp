@@ -93,7 +93,7 @@ void Node::find_shortcut(Tick now) {
   shortcuts().add(setup_.command, is_same ? first : std::nullopt);
   kill();
   std::filesystem::remove_all(std::exchange(setup_.folder, own));
-  starts_ -= 2;  // this node starts in the same way as all others
+  setup_.life -= 2;  // this node starts in the same way as all others
   launch(now);
 }
 
@@ -128,7 +128,7 @@ void Node::launch(Tick now) {
   files.set(STDOUT_FILENO, std::make_shared<File>(File{File::Kind::output, std::move(their_output)}));
   if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
   supervisor_ = std::make_unique<Supervisor>(
-      Machine{standard_, filter->listener(), setup_.randomness->with(starts_++), filter->holds_signals(),
+      Machine{standard_, filter->listener(), setup_.randomness->with(setup_.life++), filter->holds_signals(),
               setup_.network, setup_.is_client, setup_.has_debugger},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->run(now);

@@ -33,6 +33,8 @@ struct Setup {
   /// With this, the program runs in virtual time, and its random numbers come from here.
   std::optional<Key> randomness = {};
 
+  std::uint64_t life = 0;  ///< each life of a node draws other numbers from there
+
   /// In virtual time, this is asked while the program works. If it returns true, the node throws Abandoned.
   std::function<bool()> is_abandoned = {};
 
@@ -61,9 +63,6 @@ class Node {
   /// Throws CannotRun if no process can be started. In virtual time, the program starts at `now`, and this
   /// does what `run` does.
   void start(Tick now = 0);
-
-  /// The shell command of the next `start`.
-  void set_command(std::string line) { setup_.command.line = std::move(line); }
 
   /// Lets the program run at `now` until it rests. Throws NotVirtual, NeverPauses or Abandoned; then the node
   /// can only be killed. In real time, only moves the bytes that wait in `standard()`.
@@ -124,7 +123,6 @@ class Node {
   Setup setup_;
   End standard_;
   pid_t process_ = 0;
-  std::uint64_t starts_ = 0;
   std::unique_ptr<Supervisor> supervisor_;
 };
 

@@ -42,6 +42,8 @@ struct Journal {
   std::vector<Line> lines = {};        ///< in order of time
   std::string pcap = {};               ///< of servers: all packets between machines, as a file
   bool is_whole = true;
+  bool has_packets =
+      false;  ///< the bodies of messages are any bytes, not JSON, and those of clients are left out
 };
 
 }  // namespace hearsay::measure

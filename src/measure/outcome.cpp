@@ -85,24 +85,6 @@ void merge(MaelstromFigures& into, const MaelstromFigures& next) {
     into.*time = std::max(into.*time, next.*time);
 }
 
-void add_waits(Waits& into, const Waits& next) {
-  into.count += next.count;
-  into.least = std::min(into.least, next.least);
-  into.longest = std::max(into.longest, next.longest);
-  into.broken_off += next.broken_off;
-  into.longest_broken_off = std::max(into.longest_broken_off, next.longest_broken_off);
-}
-
-void merge_members(Programs& into, const Programs& next) {
-  if (into.members && next.members) {
-    *into.members += *next.members;
-    into.members_by_run.push_back(*next.members);
-  } else {
-    into.members.reset();
-    into.members_by_run.clear();
-  }
-}
-
 void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::uint32_t run) {
   if (!into || !next) return;
   into->unanswered += next->unanswered;
@@ -113,14 +95,11 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->service_messages += next->service_messages;
   into->precision = std::max(into->precision, next->precision);
   merge(into->maelstrom, next->maelstrom);
-  merge_members(*into, *next);
+  into->figures.resize(run);
+  into->figures.push_back(next->figures.empty() ? Tallies() : std::move(next->figures.front()));
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);
-  for (const auto findings : {&Programs::gone, &Programs::missing, &Programs::crashes, &Programs::warnings,
-                              &Programs::mistaken, &Programs::cases})
-    for (Finding& finding : (*next).*findings) {
-      finding.run = run;
-      ((*into).*findings).push_back(std::move(finding));
-    }
+  for (Finding& finding : next->findings) finding.run = run;
+  std::ranges::move(next->findings, std::back_inserter(into->findings));
 }
 
 void append(std::vector<VersionRecord>& into, std::vector<VersionRecord>&& next, std::uint32_t run) {
@@ -130,16 +109,36 @@ void append(std::vector<VersionRecord>& into, std::vector<VersionRecord>&& next,
 
 }  // namespace
 
-void Waits::add(Duration wait) { add_waits(*this, {.count = 1, .least = wait, .longest = wait}); }
+std::vector<Finding> Programs::findings_of(std::string_view figure) const {
+  std::vector<Finding> all;
+  std::ranges::copy_if(findings, std::back_inserter(all),
+                       [figure](const Finding& each) { return each.figure == figure; });
+  return all;
+}
 
-void Waits::break_off(Duration after) { add_waits(*this, {.broken_off = 1, .longest_broken_off = after}); }
+std::uint64_t Programs::count_of(std::string_view figure) const {
+  return static_cast<std::uint64_t>(std::ranges::count(findings, figure, &Finding::figure));
+}
 
-Membership& Membership::operator+=(const Membership& other) {
-  add_waits(detection, other.detection);
-  add_waits(merge, other.merge);
-  false_deaths += other.false_deaths;
-  watched += other.watched;
-  return *this;
+std::optional<Tally> Programs::tally_of(std::string_view figure) const {
+  if (figures.empty()) return {};
+  Tally all;
+  for (const Tallies& run : figures) {
+    const auto found = run.find(figure);
+    if (found == run.end()) return {};
+    all += found->second;
+  }
+  return all;
+}
+
+void Programs::add(std::string_view figure, Finding finding) {
+  finding.figure = figure;
+  findings.push_back(std::move(finding));
+}
+
+Tally& Programs::measure(std::string_view figure) {
+  figures.resize(1);
+  return figures.front()[std::string(figure)];
 }
 
 double share_holding(const VersionRecord& version) {

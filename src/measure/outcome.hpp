@@ -7,12 +7,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/digest.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "base/write.hpp"
+#include "measure/tally.hpp"
 
 namespace hearsay::measure {
 
@@ -183,6 +185,10 @@ struct Finding {
   NodeId node = kInitiator;  ///< the node that lacks it, or made the mistake; kInitiator: no single one
   Tick at = kNever;          ///< the moment that matters; kNever: there is none
   std::vector<std::string> log = {};  ///< of a crash: the end of the node's log. Stores do not keep it
+
+  /// The figure that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
+  /// expectation judges. A run has at most one of those for each kind of flaw.
+  std::string figure = {};
 };
 
 /// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
@@ -199,40 +205,14 @@ struct MaelstromFigures {
   Duration max = 0;
 };
 
-/// How long a cluster needed to agree, after each kill or each healing.
-struct Waits {
-  std::uint64_t count = 0;  ///< those that ended, or were still open at the end of their run
-  Duration least = kNever;
-  Duration longest = 0;  ///< kNever: one never ended
-
-  /// The next fault or restart may break a wait off. It then shows only that the cluster needs more time.
-  std::uint64_t broken_off = 0;
-  Duration longest_broken_off = 0;
-
-  void add(Duration wait);
-  void break_off(Duration after);
-};
-
-/// Whom servers believed alive, held against the truth.
-struct Membership {
-  Waits detection = {};            ///< from a kill until all nodes that are up see it
-  Waits merge = {};                ///< from a healing or a restart until all nodes that are up see each other
-  std::uint64_t false_deaths = 0;  ///< how often a node declared one dead that was up and reachable
-  Duration watched = 0;            ///< how long faults could act, summed over the runs
-
-  Membership& operator+=(const Membership& other);
-};
-
 /// What a run showed of the user's own program, if nodes run it.
 struct Programs {
-  std::vector<Finding> gone = {};  ///< versions that a node acknowledged, and that no node holds in the end
-  std::vector<Finding> missing =
-      {};  ///< versions that some nodes hold in the end, and other nodes that are up lack
-  std::vector<Finding> crashes = {};  ///< nodes that ended, hung, or wrote something that is not a message
-  std::uint64_t unanswered = 0;       ///< versions that no node acknowledged: nobody judges them
-  bool busy = false;         ///< nodes were still reading at the end: missing versions may be in flight
-  std::string repeats = {};  ///< whether a second run was the same, as a sentence; empty: there was none
-  std::vector<Finding> warnings = {};  ///< at most one of each kind in a run; they change no verdict
+  std::vector<Finding> findings = {};  ///< by run
+  std::vector<Tallies> figures = {};   ///< by run; checks declare what their names mean
+
+  std::uint64_t unanswered = 0;  ///< versions that no node acknowledged: nobody judges them
+  bool busy = false;             ///< nodes were still reading at the end: missing versions may be in flight
+  std::string repeats = {};      ///< whether a second run was the same, as a sentence; empty: there was none
   std::uint64_t lacking =
       0;                   ///< versions that last reads lack; for counters, by how much their sums are wrong
   bool cut_short = false;  ///< the budget of work ended a run, so its versions are not judged
@@ -240,16 +220,18 @@ struct Programs {
   std::uint64_t service_messages = 0;  ///< to and from services; `Outcome::messages` does not count them
   Duration precision = 0;              ///< the most by which a latency may be too long
   MaelstromFigures maelstrom = {};
-
-  // Only for servers with `members`:
-  std::optional<Membership> members = {};  ///< of all runs; nothing if one did not come to its end
-  std::vector<Membership> members_by_run = {};
-  std::vector<Finding> mistaken = {};  ///< nodes about which others are still wrong in the end
-  std::vector<Finding> cases = {};     ///< of each run: the longest detection and merge, and the first false
-                                       ///< death. Their kinds are "detection", "merge" and "false_deaths"
   std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
 
-  bool fails() const { return !gone.empty() || !missing.empty() || !crashes.empty() || !mistaken.empty(); }
+  /// The findings of a figure; with "", the plain warnings.
+  std::vector<Finding> findings_of(std::string_view figure) const;
+  std::uint64_t count_of(std::string_view figure) const;
+
+  /// A figure of all runs together. Nothing if some run lacks it.
+  std::optional<Tally> tally_of(std::string_view figure) const;
+
+  /// For a single run: adds a finding to a figure, or gives the tally of a figure to fill.
+  void add(std::string_view figure, Finding finding);
+  Tally& measure(std::string_view figure);
 };
 
 /// The figure of an expectation in one run. Its least and its greatest possible value differ if a late

@@ -107,12 +107,10 @@ Json finding_objects(const measure::Programs& found) {
                      {"at_us", finding.at == kNever ? Json() : Json(finding.at)}});
     }
   };
-  add("crash", found.crashes);
-  add("mistaken", found.mistaken);
-  add("gone", found.gone);
-  add("missing", found.missing);
-  add("case", found.cases);
-  add("warning", found.warnings);
+  add("crash", found.findings_of("crashes"));
+  for (const char* figure : {"mistaken", "gone", "missing"}) add(figure, found.findings_of(figure));
+  for (const char* figure : {"detection", "merge", "false_deaths"}) add("case", found.findings_of(figure));
+  add("warning", found.findings_of(""));
   return all;
 }
 
@@ -146,8 +144,8 @@ Json hold_rows(const scenario::Scenario& scenario, const measure::Outcome& run) 
 Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run, const Recorder& recorder) {
   if (!run.programs || !run.programs->journal) return nullptr;
   const Journal& journal = *run.programs->journal;
-  const bool has_members = scenario.programs.server && scenario.programs.server->members;
-  Json traffic = {{"servers", scenario.programs.server.has_value()},
+  const bool has_members = scenario::has_members(scenario);
+  Json traffic = {{"servers", journal.has_packets},
                   {"whole", journal.is_whole},
                   {"findings", finding_objects(*run.programs)},
                   {"holds", hold_rows(scenario, run)},

@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "base/random.hpp"
-#include "programs/processes.hpp"
-#include "workload/maelstrom.hpp"
+#include "programs/cluster.hpp"
+#include "programs/transport.hpp"
 
 namespace hearsay::programs {
 
@@ -21,49 +21,52 @@ class BusyKills {
   /// A node that writes nothing for so long is killed at rest.
   static constexpr Duration kMostWait = 100 * kMillisecond;
 
-  /// `processes` must outlive it.
-  BusyKills(std::uint64_t seed, Processes& processes) : key_(seed, "busy kills"), processes_(processes) {}
+  struct Kill {
+    bool wipe;
+    Fate by;
+    Tick until = 0;
+  };
+
+  /// Both must outlive it.
+  BusyKills(std::uint64_t seed, Cluster& cluster, const Transport& transport)
+      : key_(seed, "busy kills"), cluster_(cluster), transport_(transport) {}
 
   /// Lets the node stop after one of its next writes: after every second answer to a client, and after every
   /// eighth other write. Returns false if a kill waits for the node already.
-  bool add(NodeId node, bool wipe) {
-    if (!waiting_.try_emplace(node, Kill{wipe, processes_.now() + kMostWait}).second) return false;
-    processes_.host(node).stop_after([this, node](std::string_view bytes) {
-      const bool answers =
-          workload::open_envelope(bytes, node, processes_.count()).to == workload::Envelope::To::client;
+  bool add(NodeId node, Kill kill) {
+    kill.until = cluster_.run_time() + kMostWait;
+    if (!waiting_.try_emplace(node, kill).second) return false;
+    cluster_.program(node).stop_after([this, node](std::string_view bytes) {
+      const bool answers = transport_.is_answer(node, bytes);
       return bytes.ends_with('\n') && key_.block(node, ++writes_, 0, 0)[0] % (answers ? 2 : 8) == 0;
     });
     return true;
   }
 
-  /// How long until a kill stops waiting; nothing: no kill waits.
-  std::optional<Duration> next() const {
-    if (waiting_.empty()) return {};
-    const auto until = [](const auto& each) { return each.second.until; };
-    return until(*std::ranges::min_element(waiting_, {}, until)) - processes_.now();
+  /// When a kill next stops waiting; kNever: no kill waits.
+  Tick next() const {
+    Tick next = kNever;
+    for (const auto& [node, kill] : waiting_) next = std::min(next, kill.until);
+    return next;
   }
 
   /// A node that must be killed now.
   std::optional<NodeId> due() const {
     for (const auto& [node, kill] : waiting_)
-      if (kill.until <= processes_.now() || processes_.host(node).has_stopped()) return node;
+      if (kill.until <= cluster_.run_time() || cluster_.program(node).has_stopped()) return node;
     return {};
   }
 
-  /// Removes the kill that waits for the node. Returns whether it wipes; nothing: there is none.
-  std::optional<bool> take(NodeId node) {
+  /// Removes the kill that waits for the node. Nothing: there is none.
+  std::optional<Kill> take(NodeId node) {
     const auto kill = waiting_.extract(node);
-    return kill ? std::optional(kill.mapped().wipe) : std::nullopt;
+    return kill ? std::optional(kill.mapped()) : std::nullopt;
   }
 
  private:
-  struct Kill {
-    bool wipe;
-    Tick until;
-  };
-
   Key key_;
-  Processes& processes_;
+  Cluster& cluster_;
+  const Transport& transport_;
   std::map<NodeId, Kill> waiting_;
   std::uint32_t writes_ = 0;
 };

@@ -8,7 +8,7 @@
 #include <cstdio>
 #include <utility>
 
-#include "workload/shown.hpp"
+#include "base/shown.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -68,6 +68,7 @@ void Inspector::add(measure::Journal::Line line) {
 void Inspector::add_to_pcap(const std::string& bytes) {
   if (std::size_t used = is_on() ? journal_->pcap.size() : 0; has_room(used, bytes.size()))
     journal_->pcap += bytes;
+  if (is_on()) journal_->has_packets = true;
 }
 
 void Inspector::stop_if_due(Tick now) {
@@ -76,7 +77,7 @@ void Inspector::stop_if_due(Tick now) {
   const std::uint64_t number = stop_->message;
   if (number == 0 ? now < next() : number > messages.size() || messages[number - 1].ended > now) return;
   stop_.reset();
-  std::string text = has_begun_ ? "stopped at " + workload::shown_time(now) : "stopped while nodes start";
+  std::string text = has_begun_ ? "stopped at " + shown_time(now) : "stopped while nodes start";
   if (number != 0)
     text += fmt::format(", at message {} from {} to {}", number, messages[number - 1].from,
                         messages[number - 1].to);

@@ -37,6 +37,7 @@ class Inspector {
   void ended(std::uint64_t number, Tick now, Message::End end, Fate fault = kGoesOn);
 
   void add(measure::Journal::Line line);
+  /// The journal is then one of packets.
   void add_to_pcap(const std::string& bytes);
 
   /// Call this before nodes work. If the stop has come, says how to attach a debugger, and waits for the

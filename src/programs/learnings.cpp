@@ -5,12 +5,13 @@
 #include <vector>
 
 #include "run/finish.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::programs {
 namespace {
 
 /// The faults healed at `healed`; kNever: not needed. The run ends at `end`.
-void tell_learnings(const workload::Spread& spread, Tick healed, Tick end, measure::Ledger& ledger,
+void tell_learnings(const Spread& spread, Tick healed, Tick end, measure::Ledger& ledger,
                     run::Observer& observer, EventLog& events) {
   using Kind = measure::Event::Kind;
   const auto add_event = [&](Slot slot, NodeId from, NodeId node, Tick at) {
@@ -42,10 +43,9 @@ void tell_learnings(const workload::Spread& spread, Tick healed, Tick end, measu
 /// A read shows only that a node learned a version some time since its last read. So this gives each version
 /// the earliest time at which it may have committed within `deadline`. Returns the most by which a latency
 /// may be too long.
-Duration add_doubt(const workload::Spread& spread, Duration deadline,
-                   std::vector<measure::VersionRecord>& versions) {
+Duration add_doubt(const Spread& spread, Duration deadline, std::vector<measure::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
-  for (const workload::Learning& learning : spread.learnings)
+  for (const Learning& learning : spread.learnings)
     earliest[learning.slot] = std::max(earliest[learning.slot], learning.earliest);
   Duration precision = 0;
   for (measure::VersionRecord& version : versions) {
@@ -60,8 +60,25 @@ Duration add_doubt(const workload::Spread& spread, Duration deadline,
 
 }  // namespace
 
-measure::Outcome outcome_of(const scenario::Scenario& scenario, const workload::Spread& spread,
-                            const Books& books, Tick end, bool interrupted, measure::Programs found) {
+Spread spread_of(const scenario::Scenario& scenario, const history::History& history) {
+  const history::Holdings& holdings = history.holdings();
+  const std::vector<NodeId> witnesses = history.witnesses();
+  Spread spread = {.share_fate = workload::kind_of(scenario).is_sum() || holdings.share_messages() ||
+                                 (history.nodes() > 1 && !holdings.hints_fit())};
+  for (Slot slot = 0; slot < holdings.versions(); ++slot) {
+    spread.acknowledged.push_back(holdings.is_acknowledged(slot) &&
+                                  holdings.lack_of(slot, witnesses).is_judged());
+    spread.entries.push_back(holdings.write(slot).node);
+    for (const NodeId node : witnesses)
+      if (const history::Holdings::Trail& own = holdings.trail(slot, node); own.held)
+        spread.learnings.push_back({own.seen, slot, node, holdings.teller(slot, node), own.unseen});
+  }
+  std::ranges::sort(spread.learnings);
+  return spread;
+}
+
+measure::Outcome outcome_of(const scenario::Scenario& scenario, const Spread& spread, const Books& books,
+                            Tick end, bool interrupted, measure::Programs found) {
   tell_learnings(spread, run::heal_of(scenario), end, books.ledger, books.observer, books.events);
   measure::Outcome outcome = run::finish(scenario, books.network, books.ledger, end, interrupted);
   std::erase_if(outcome.versions, [&](const measure::VersionRecord& version) {

@@ -15,10 +15,11 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "programs/one_run.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+#include "programs/phases.hpp"
 #include "programs/time_modes.hpp"
-#include "programs/world.hpp"
-#include "workload/flaws.hpp"
+#include "programs/transport.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::programs {
@@ -27,33 +28,41 @@ namespace {
 constexpr NodeId kMostSideBySide = 50;  // each node needs some open files
 
 /// One run that may or may not be reported. It keeps what the observer would get, except for progress.
-class Attempt final : private run::Observer, private measure::EventSink {
+class BufferedRun final : private run::Observer, private measure::EventSink {
  public:
   /// `sink` is that of the observer.
-  Attempt(scenario::Scenario scenario, run::Observer& observer, measure::EventSink* sink, Tick open_until)
+  BufferedRun(scenario::Scenario scenario, run::Observer& observer, measure::EventSink* sink, Tick open_until)
       : scenario_(std::move(scenario)), observer_(&observer), sink_(sink), open_until_(open_until) {}
 
   void start(bool is_virtual) {
-    outcome_ = run_once(scenario_, *this, is_virtual ? &transcript_ : nullptr, open_until_);
+    OneRun run = run_once(scenario_, *this, is_virtual ? &transcript_ : nullptr, open_until_);
+    outcome_ = std::move(run.outcome);
+    why_blind_ = std::move(run.why_blind);
   }
 
   measure::Outcome& outcome() { return outcome_; }
   measure::Programs& found() { return outcome_.programs ? *outcome_.programs : outcome_.programs.emplace(); }
-  bool passes() { return !outcome_.interrupted && !found().cut_short && !found().fails(); }
+  bool passes() { return !outcome_.interrupted && !found().cut_short && !fails(); }
+  bool fails() { return !checks::failures_in(found()).empty(); }
+  const std::string& why_blind() const { return why_blind_; }
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
   /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
   void repeat(run::Observer& observer, const std::string& logs, bool notes) {
-    Attempt second(scenario_, observer, nullptr, open_until_);
+    BufferedRun second(scenario_, observer, nullptr, open_until_);
     second.scenario_.programs.logs = logs;
+    second.scenario_.programs.keeps_journal = false;
+    second.scenario_.programs.stop.reset();
     second.start(true);
     if (notes && !second.outcome_.interrupted)
-      found().repeats = how_it_repeats(transcript_, second.transcript_);
+      found().repeats = second.outcome_.trace_digest == outcome_.trace_digest
+                            ? how_it_repeats(transcript_, second.transcript_)
+                            : "does not repeat exactly: a second run sent other packets, or at other times";
   }
 
   /// Runs it again in virtual time, until the user lets it go on.
   void repeat_with_stop(run::Observer& observer, const scenario::Stop& stop) {
-    Attempt second(scenario_, observer, nullptr, open_until_);
+    BufferedRun second(scenario_, observer, nullptr, open_until_);
     second.scenario_.programs.logs.clear();
     second.scenario_.programs.stop = stop;
     second.start(true);
@@ -95,6 +104,7 @@ class Attempt final : private run::Observer, private measure::EventSink {
   Tick open_until_;
   Transcript transcript_;
   measure::Outcome outcome_;
+  std::string why_blind_;
   std::vector<Version> published_;
   std::vector<Learned> learned_;
   std::vector<measure::Event> events_;
@@ -102,10 +112,10 @@ class Attempt final : private run::Observer, private measure::EventSink {
 
 /// Adds the warnings of kinds that `to` lacks.
 void add_warnings(const measure::Programs& from, measure::Programs& to) {
-  for (const measure::Finding& warning : from.warnings)
+  for (const measure::Finding& warning : from.findings_of(checks::kWarning))
     if (std::ranges::none_of(
-            to.warnings, [&](const measure::Finding& each) { return each.flaw.kind == warning.flaw.kind; }))
-      to.warnings.push_back(warning);
+            to.findings, [&](const measure::Finding& each) { return each.flaw.kind == warning.flaw.kind; }))
+      to.findings.push_back(warning);
 }
 
 /// Observes a run on another thread, where the real observer must not be called.
@@ -122,7 +132,8 @@ class OneSeed {
  public:
   OneSeed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting)
       : scenario_(scenario),
-        stop_(std::exchange(scenario_.programs.stop, {})),
+        pace_(transport_of(scenario).pace(scenario)),
+        stop_(has_one_run() ? std::nullopt : std::exchange(scenario_.programs.stop, {})),
         observer_(observer),
         sink_(observer.events()),
         is_virtual_(setting.is_virtual),
@@ -132,11 +143,10 @@ class OneSeed {
   measure::Outcome run() {
     if (stop_ && !is_virtual_)
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
-    Attempt reported = workload::is_timed(workload::kind_named(scenario_.programs.workload), scenario_)
-                           ? timed_and_quiet()
-                           : quiet(scenario_, observer_, kNever);
+    BufferedRun reported = pace_.reads_may_help ? timed_and_quiet() : quiet(scenario_, observer_, kNever);
+    if (!reported.why_blind().empty()) check_description(reported);
     if (!is_virtual_ || reported.outcome().interrupted) return reported.report(observer_);
-    const bool is_first = reported.found().fails() && time_modes().is_first_failure(scenario_);
+    const bool is_first = reported.fails() && is_cheap(reported) && time_modes().is_first_failure(scenario_);
     const std::string logs = reported.has_logs() ? "" : scenario_.programs.logs;
     if (is_first || !logs.empty()) reported.repeat(observer_, logs, is_first);
     if (stop_) reported.repeat_with_stop(observer_, *stop_);
@@ -144,29 +154,53 @@ class OneSeed {
   }
 
  private:
-  Attempt attempt(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
-    Attempt made(std::move(scenario), observer, sink_, open_until);
+  bool has_one_run() const { return pace_.is_watched && !pace_.reads_may_help; }
+
+  /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows.
+  bool is_cheap(BufferedRun& failed) const {
+    constexpr std::uint64_t kMostWork = 50'000;
+    return pace_.always_repeats || (failed.found().work <= kMostWork && !scenario_.clients.budget);
+  }
+
+  /// Throws CannotRun if clients see nothing even without faults.
+  void check_description(const BufferedRun& blind) {
+    constexpr std::uint64_t kEnough = 3;
+    if (scenario_.faults.empty()) throw CannotRun(blind.why_blind());
+    scenario::Scenario calm = scenario_;
+    calm.faults.clear();
+    calm.expectations.clear();
+    calm.run = {};
+    calm.publish.versions = std::min(calm.publish.versions, kEnough);
+    calm.programs.logs.clear();
+    calm.programs.keeps_journal = false;
+    calm.programs.stop.reset();
+    if (const std::string why = attempt(std::move(calm), observer_, kNever).why_blind(); !why.empty())
+      throw CannotRun(why);
+  }
+
+  BufferedRun attempt(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
+    BufferedRun made(std::move(scenario), observer, sink_, open_until);
     made.start(is_virtual_);
     return made;
   }
 
   /// In real time a quiet time is dear, so the scenario must ask for it.
-  Attempt timed_and_quiet() {
+  BufferedRun timed_and_quiet() {
     scenario::Scenario plain = scenario_;
     plain.clients.timed = false;
     if (is_virtual_) plain.programs.logs.clear();
     // The timed run has judged what faults without an end do in the long run.
     const Tick open_until = scenario::last_deadline(plain) - plain.publish.deadline + kSecond;
-    std::future<Attempt> later =
+    std::future<BufferedRun> later =
         std::async(has_second_processor_ ? std::launch::async : std::launch::deferred,
                    [&] { return quiet(plain, has_second_processor_ ? beside_ : observer_, open_until); });
     const std::unique_ptr<Stoppable, void (*)(Stoppable*)> stops(&beside_, [](Stoppable* it) { it->stop(); });
 
-    Attempt timed = attempt(scenario_, observer_, kNever);
+    BufferedRun timed = attempt(scenario_, observer_, kNever);
     if (!timed.passes() || (!is_virtual_ && !scenario_.clients.quiet)) return timed;
     while (later.wait_for(std::chrono::milliseconds(20)) == std::future_status::timeout)
       if (observer_.interrupted()) beside_.stop();
-    Attempt second = later.get();
+    BufferedRun second = later.get();
     if (!second.passes()) return second;
     add_warnings(second.found(), timed.found());
     timed.found().maelstrom = second.found().maelstrom;
@@ -174,26 +208,28 @@ class OneSeed {
   }
 
   /// Slow is not wrong: unless the scenario sets the quiet time, nodes get as long as in a timed run.
-  Attempt quiet(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
-    Attempt first = attempt(scenario, observer, open_until);
+  BufferedRun quiet(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
+    BufferedRun first = attempt(scenario, observer, open_until);
     const Duration longer = 2 * scenario.publish.deadline;
-    if (first.found().lacking == 0 || !first.found().crashes.empty() || scenario.clients.quiet ||
-        longer <= ProgramWorld::kMaelstromWaits)
+    if (has_one_run() || first.found().lacking == 0 || first.found().count_of(checks::kCrashes) > 0 ||
+        scenario.clients.quiet || longer <= workload::kMaelstromWaits)
       return first;
     scenario.clients.quiet = longer;
-    Attempt second = attempt(std::move(scenario), observer, open_until);
+    BufferedRun second = attempt(std::move(scenario), observer, open_until);
     second.found().maelstrom = first.found().maelstrom;
     if (second.passes())
-      second.found().warnings.push_back(
+      second.found().add(
+          checks::kWarning,
           {.text = fmt::format(
                "nodes agree after {} without faults and clients, but not after the {} that Maelstrom waits",
-               format_duration(longer), format_duration(ProgramWorld::kMaelstromWaits)),
-           .flaw = workload::kSlow});
+               format_duration(longer), format_duration(workload::kMaelstromWaits)),
+           .flaw = checks::kSlow});
     return second;
   }
 
   scenario::Scenario scenario_;
-  std::optional<scenario::Stop> stop_;  // only for the run that is reported
+  Pace pace_;
+  std::optional<scenario::Stop> stop_;  // for a repeat, once it is known which run is reported
   run::Observer& observer_;
   measure::EventSink* sink_;
   bool is_virtual_;

@@ -1,36 +1,43 @@
 // Chooses the time of a run: virtual if possible, else real.
 
+#include "programs/programs.hpp"
+
+#include <fmt/format.h>
 #include <csignal>
 #include <mutex>
 #include <shared_mutex>
 
+#include <string_view>
+
+#include "base/errors.hpp"
 #include "host/errors.hpp"
 #include "host/guard.hpp"
 #include "programs/one_seed.hpp"
-#include "programs/programs.hpp"
-#include "programs/servers/servers.hpp"
 #include "programs/time_modes.hpp"
+#include "programs/transport.hpp"
 
 namespace hearsay::programs {
 
 /// Runs in virtual time go in parallel, since each depends only on its seed. A run in real time has the
 /// machine for itself. So has the first run of a program, which shows whether virtual time is possible.
 measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer) {
+  const std::string_view needs_virtual_time = transport_of(scenario).needs_virtual_time;
   static std::shared_mutex machine;
   std::shared_lock beside_others(machine, std::defer_lock);
   std::unique_lock alone(machine, std::defer_lock);
-  if (scenario.programs.server || time_modes().is_virtual(scenario.programs))
+  if (!needs_virtual_time.empty() || time_modes().is_virtual(scenario.programs))
     beside_others.lock();
   else
     alone.lock();
   std::signal(SIGPIPE, SIG_IGN);
-  if (scenario.programs.server) return run_servers(scenario, observer);
-  if (time_modes().may_be_virtual(scenario)) try {
+  if (!needs_virtual_time.empty() || time_modes().may_be_virtual(scenario)) try {
       measure::Outcome outcome =
           run_seed(scenario, observer, {.is_virtual = true, .is_alone = alone.owns_lock()});
       time_modes().had_virtual(scenario);
       return outcome;
     } catch (const host::NotVirtual& why) {
+      if (!needs_virtual_time.empty())
+        throw CannotRun(fmt::format("{}; but {}", needs_virtual_time, why.what()));
       time_modes().needs_real(scenario, why.what());
     }
   if (beside_others) {

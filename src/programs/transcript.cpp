@@ -4,15 +4,15 @@
 
 #include <algorithm>
 
+#include "base/shown.hpp"
 #include "base/units.hpp"
-#include "workload/shown.hpp"
 
 namespace hearsay::programs {
 namespace {
 
 std::string told(const Transcript& run, Transcript::const_iterator written) {
   if (written == run.end()) return "nothing";
-  return fmt::format("node {} wrote {} at {}", written->node, workload::shown(written->line),
+  return fmt::format("node {} wrote {} at {}", written->node, shown(written->line),
                      format_duration(written->at));
 }
 

@@ -17,9 +17,9 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
 #include "report/characters.hpp"
 #include "report/table.hpp"
-#include "workload/flaws.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::questions {
@@ -67,7 +67,7 @@ struct Passage {
 };
 
 /// These last to the end of a run.
-const std::array kOfMembers = {&workload::kNeverSeenDead, &workload::kStaysDead, &workload::kNeverMerges};
+const std::array kOfMembers = {&checks::kNeverSeenDead, &checks::kStaysDead, &checks::kNeverMerges};
 
 class Story {
  public:

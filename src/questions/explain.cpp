@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "questions/remedies.hpp"
 #include "questions/shrink.hpp"
 
@@ -59,9 +61,8 @@ class Witness final : public measure::EventSink {
 /// What a program did wrong with a version.
 std::string wrong_with(Version version, const measure::Outcome& outcome) {
   if (outcome.programs)
-    for (const auto* findings : {&outcome.programs->gone, &outcome.programs->missing})
-      for (const measure::Finding& finding : *findings)
-        if (finding.version == version) return finding.text;
+    for (const measure::Finding& finding : checks::failures_in(*outcome.programs))
+      if (finding.version == version) return finding.text;
   return "";
 }
 
@@ -131,7 +132,7 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
   if (found.lost.empty())
     look_further(runner, scenario, before, found);
   else if (const auto flaw = flaw_of(before);
-           flaw && before.programs && (scenario.programs.server || !before.programs->crashes.empty()))
+           flaw && before.programs && (scenario.programs.server || flaw->figure == checks::kCrashes))
     found.crash = flaw->text;
   if (version) found.followed = follow(runner, scenario, *version);
   if (!found.lost.empty()) found.remedies = remedies(runner, scenario, before, listener);

@@ -89,8 +89,10 @@ class SearchOfRuns {
     runs_ += runs;
     tried.runs += runs;
     tried.held += count(verdict::Verdict::pass);
-    const auto& programs = outcome->programs;
-    tried.watched += programs && programs->members ? programs->members->watched : outcome->duration;
+    const checks::Figure* figure = verdict::conditions(scenario).front().figure;
+    const auto per =
+        figure != nullptr && outcome->programs ? outcome->programs->tally_of(figure->per) : std::nullopt;
+    tried.watched += per ? per->sum : outcome->duration;
     if (count(verdict::Verdict::inconclusive) < runs)
       tried.verdict = verdict::Verdict::fail;
     else if (tried.held > 0)

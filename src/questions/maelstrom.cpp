@@ -11,8 +11,9 @@
 #include "base/errors.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "scenario/written.hpp"
-#include "workload/flaws.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::questions {
@@ -162,11 +163,9 @@ double ok_fraction(const measure::MaelstromFigures& figures) {
 }
 
 std::vector<measure::Finding> objections(const MaelstromTest& test, const measure::Programs& found) {
-  std::vector<measure::Finding> all;
-  for (const auto* findings : {&found.crashes, &found.gone, &found.missing})
-    all.insert(all.end(), findings->begin(), findings->end());
-  for (const measure::Finding& warning : found.warnings)
-    if (warning.flaw.kind == workload::kMalformed.kind) all.push_back(warning);
+  std::vector<measure::Finding> all = checks::failures_in(found);
+  for (const measure::Finding& warning : found.findings)
+    if (warning.flaw.kind == checks::kMalformed.kind) all.push_back(warning);
   const measure::MaelstromFigures& figures = found.maelstrom;
   if (ok_fraction(figures) < test.availability)
     all.push_back({.text = fmt::format("{} of {} operations did not succeed, but --availability asks for {}",

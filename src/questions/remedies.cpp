@@ -11,6 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
 #include "protocol/protocols.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
@@ -85,7 +86,7 @@ void half_of(const char* parameter, const Scenario& scenario, std::vector<Change
 /// Programs have no protocol parameters that we know. But a broadcast program may use the topology that it is
 /// told.
 void more_neighbours(const Scenario& scenario, std::vector<Changed>& all) {
-  if (scenario.programs.server || !workload::kind_named(scenario.programs.workload).words.topology ||
+  if (!workload::kind_named(scenario.programs.workload).words.topology ||
       scenario.programs.topology == "total")
     return;
   all.push_back({"nodes.topology = \"total\"", scenario});
@@ -173,8 +174,8 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
     tell_progress(i + 1);
     const Outcome* const after = runner::outcome_unless_refused(run);
     // If more nodes crash, fewer must get each version. That is no remedy.
-    if (after == nullptr ||
-        (after->programs && after->programs->crashes.size() > before.programs->crashes.size()))
+    if (after == nullptr || (after->programs && after->programs->count_of(checks::kCrashes) >
+                                                    before.programs->count_of(checks::kCrashes)))
       return true;
     Remedy remedy = remedy_of(changed[i], before, *after);
     if (!changed[i].only_if_it_saves || !remedy.saves.empty())

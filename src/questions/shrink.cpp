@@ -9,6 +9,7 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "questions/chronicle.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
@@ -356,9 +357,7 @@ class Shrinking {
 
 std::optional<measure::Finding> flaw_of(const Outcome& outcome) {
   if (const auto& programs = outcome.programs) {
-    for (const auto* findings :
-         {&programs->crashes, &programs->mistaken, &programs->gone, &programs->missing})
-      if (!findings->empty()) return findings->front();
+    if (const auto all = checks::failures_in(*programs); !all.empty()) return all.front();
     return {};
   }
   for (const measure::VersionRecord& version : outcome.versions)

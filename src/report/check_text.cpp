@@ -6,6 +6,7 @@
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "report/check.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/markdown.hpp"
@@ -61,8 +62,8 @@ constexpr std::string_view kLegend =
 
 std::string legend_of(const Checks& checks) {
   const bool has_servers = std::ranges::any_of(
-      checks.all, [](const Check& check) { return check.result.scenario.programs.server.has_value(); });
-  return std::string(kLegend) + std::string(has_servers ? kLegendOfServers : "");
+      checks.all, [](const Check& check) { return scenario::never_rests(check.result.scenario); });
+  return std::string(kLegend) + (has_servers ? legend_of_servers() : "");
 }
 
 std::vector<std::string> notes(const Checks& checks) {
@@ -104,7 +105,8 @@ std::string name(const Change& change) {
   if (change.subject == "commit_rate") return "commit rate";
   if (change.subject == "coverage") return "nodes reached";
   if (change.of == Change::Of::messages) return "messages a run";
-  if (change.subject == "false_deaths") return "false deaths a run";
+  if (const checks::Figure* figure = checks::figure_named(change.subject))
+    return std::string(figure->label) + (change.of == Change::Of::count ? " a run" : "");
   if (change.of == Change::Of::latency)
     return change.subject.substr(change.subject.find('.') + 1) + " latency";
   return change.subject;

@@ -59,8 +59,8 @@ std::string to_json(const Comparison& comparison);
 
 /// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
 /// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,
-/// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. If a row
-/// has members: detection_ms, merge_ms (inf: never) and false_deaths.
+/// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. Then the
+/// figures of checks that some row has, such as detection_ms (inf: never).
 std::string to_csv(const Comparison& comparison);
 
 /// A table as GitHub and GitLab show it.

@@ -9,6 +9,7 @@
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "report/figures.hpp"
 #include "verdict/rates.hpp"
 
@@ -56,17 +57,14 @@ bool any_never_entered(const Comparison& comparison) {
   });
 }
 
-/// The longest wait of all runs.
-std::string wait_cell(const measure::Waits& waits) {
-  if (waits.longest_broken_off > waits.longest) return "> " + rounded_duration(waits.longest_broken_off);
-  if (waits.count == 0) return "-";
-  return waits.longest == kNever ? "never" : rounded_duration(waits.longest);
-}
-
-std::vector<std::string> cells_of_members(const Row& row) {
-  const measure::Membership* members = members_of(row);
-  if (members == nullptr) return {"-", "-", "-"};
-  return {wait_cell(members->detection), wait_cell(members->merge), fmt::to_string(members->false_deaths)};
+std::string figure_cell(const checks::Figure& figure, const Row& row) {
+  const std::optional<measure::Tally> tally = tally_of(figure, row);
+  if (!tally) return "-";
+  const std::int64_t value = figure.value_of(*tally);
+  if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
+  if (tally->greatest_censored > value) return "> " + rounded_duration(tally->greatest_censored);
+  if (tally->count == 0) return "-";
+  return value == kNever ? "never" : rounded_duration(value);
 }
 
 std::vector<std::string> cells_of_versions(const Row& row) {
@@ -83,17 +81,32 @@ std::vector<std::string> cells_of_versions(const Row& row) {
 
 }  // namespace
 
-const measure::Membership* members_of(const Row& row) {
+std::optional<measure::Tally> tally_of(const checks::Figure& figure, const Row& row) {
   const std::optional<measure::Programs>& programs = row.result.outcome.programs;
-  return programs && programs->members ? &*programs->members : nullptr;
+  return programs ? programs->tally_of(figure.name) : std::nullopt;
 }
 
-bool has_members(const Comparison& comparison) { return std::ranges::any_of(comparison.rows, members_of); }
+std::vector<const checks::Figure*> figures_in(const Comparison& comparison) {
+  std::vector<const checks::Figure*> all = checks::figures();
+  std::erase_if(all, [&](const checks::Figure* figure) {
+    const auto has_it = [figure](const Row& row) { return tally_of(*figure, row).has_value(); };
+    return !figure->is_compared() || std::ranges::none_of(comparison.rows, has_it);
+  });
+  return all;
+}
+
+std::string legend_of_servers() {
+  std::string labels;
+  for (const checks::Figure* figure : checks::figures())
+    if (figure->is_compared()) labels += fmt::format("{}{}", labels.empty() ? "" : ", ", figure->label);
+  labels.replace(labels.rfind(','), 1, " or");
+  return wrapped(fmt::format("For servers, 10 % of {} count; messages do not.", labels), 0, 80) + '\n';
+}
 
 bool has_versions(const Comparison& comparison) {
-  return !has_members(comparison) || std::ranges::any_of(comparison.rows, [](const Row& row) {
-    return row.result.scenario.publish.versions > 0;
-  });
+  return figures_in(comparison).empty() || std::ranges::any_of(comparison.rows, [](const Row& row) {
+           return row.result.scenario.publish.versions > 0;
+         });
 }
 
 const verdict::Change* commits_of(const Row& row) {
@@ -176,9 +189,8 @@ std::vector<Table::Column> columns(const Comparison& comparison) {
                            {"coverage", Align::right, 8},
                            {"per version", Align::right, 2},
                            {"difference", Align::right, 5}});
-  if (has_members(comparison))
-    all.insert(all.end(),
-               {{"detection", Align::right}, {"merge", Align::right}, {"false deaths", Align::right}});
+  for (const checks::Figure* figure : figures_in(comparison))
+    all.push_back({std::string(figure->label), Align::right});
   all.push_back({"", Align::left});
   return all;
 }
@@ -188,7 +200,7 @@ std::vector<std::string> cells(const Comparison& comparison, const Row& row) {
   if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
   for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
   if (has_versions(comparison)) std::ranges::move(cells_of_versions(row), std::back_inserter(all));
-  if (has_members(comparison)) std::ranges::move(cells_of_members(row), std::back_inserter(all));
+  for (const checks::Figure* figure : figures_in(comparison)) all.push_back(figure_cell(*figure, row));
   all.push_back(remark(row));
   return all;
 }

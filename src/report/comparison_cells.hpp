@@ -32,15 +32,16 @@ std::vector<std::string> cells(const Comparison& comparison, const Row& row);
 std::string legend(bool intervals = true);
 
 /// What the legend of a comparison or a check adds for servers.
-inline constexpr std::string_view kLegendOfServers =
-    "For servers, 10 % of detection, merge or false deaths count; messages do not.\n";
+std::string legend_of_servers();
 
-/// Whether any row has versions, or members.
+/// Whether any row has versions.
 bool has_versions(const Comparison& comparison);
-bool has_members(const Comparison& comparison);
 
-/// The membership of a row; null: it has none.
-const measure::Membership* members_of(const Row& row);
+/// The figures of checks that some row has, and that tables show.
+std::vector<const checks::Figure*> figures_in(const Comparison& comparison);
+
+/// Nothing if the row lacks the figure.
+std::optional<measure::Tally> tally_of(const checks::Figure& figure, const Row& row);
 
 /// How the commit rate of a row differs from that of the reference; null: that is not known.
 const verdict::Change* commits_of(const Row& row);

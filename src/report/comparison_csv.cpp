@@ -30,7 +30,8 @@ std::vector<std::string> header(const Comparison& comparison) {
   names.insert(names.end(), {"world", "runs", "versions", "commit_rate", "low", "high", "p50_ms", "p90_ms",
                              "p99_ms", "coverage", "per_version", "theory", "difference", "difference_low",
                              "difference_high", "p_value", "adjusted_p_value", "standing", "winner"});
-  if (has_members(comparison)) names.insert(names.end(), {"detection_ms", "merge_ms", "false_deaths"});
+  for (const checks::Figure* figure : figures_in(comparison))
+    names.push_back(std::string(figure->name) + (figure->unit == checks::Figure::Unit::time ? "_ms" : ""));
   return names;
 }
 
@@ -49,18 +50,16 @@ void add_standing(const Comparison& comparison, const Row& row, std::vector<std:
   values.insert(values.end(), {"", "", std::string(to_string(row.standing->is))});
 }
 
-void add_membership(const measure::Membership* members, std::vector<std::string>& values) {
-  const auto longest = [](const measure::Waits& waits) -> std::string {
-    return waits.count == 0 ? "" : waits.longest == kNever ? "inf" : in_ms(waits.longest);
-  };
-  if (members == nullptr)
-    values.insert(values.end(), {"", "", ""});
-  else
-    values.insert(values.end(), {longest(members->detection), longest(members->merge),
-                                 fmt::to_string(members->false_deaths)});
+std::string figure_field(const checks::Figure& figure, const Row& row) {
+  const std::optional<measure::Tally> tally = tally_of(figure, row);
+  if (!tally || tally->count == 0) return "";
+  const std::int64_t value = figure.value_of(*tally);
+  if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
+  return value == kNever ? "inf" : in_ms(value);
 }
 
-std::vector<std::string> values(const Comparison& comparison, const Row& row) {
+std::vector<std::string> values(const Comparison& comparison,
+                                const std::vector<const checks::Figure*>& figures, const Row& row) {
   const measure::Outcome& outcome = row.result.outcome;
   const measure::Summary summary = measure::summarize(outcome);
   const verdict::CommitRate rate(outcome);
@@ -76,7 +75,7 @@ std::vector<std::string> values(const Comparison& comparison, const Row& row) {
   all.push_back(or_empty(row.theory));
   add_standing(comparison, row, all);
   all.emplace_back(row.winner ? "yes" : "no");
-  if (has_members(comparison)) add_membership(members_of(row), all);
+  for (const checks::Figure* figure : figures) all.push_back(figure_field(*figure, row));
   return all;
 }
 
@@ -84,7 +83,8 @@ std::vector<std::string> values(const Comparison& comparison, const Row& row) {
 
 std::string to_csv(const Comparison& comparison) {
   std::string text = line(header(comparison));
-  for (const Row& row : comparison.rows) text += line(values(comparison, row));
+  const std::vector<const checks::Figure*> figures = figures_in(comparison);
+  for (const Row& row : comparison.rows) text += line(values(comparison, figures, row));
   return text;
 }
 

@@ -68,9 +68,8 @@ std::string with_plot(const Comparison& comparison, const TextStyle& style, std:
   return text + "\n" +
          (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
          legend(text.find("  interval") != std::string::npos) +
-         (has_members(comparison)
-              ? std::string(kLegendOfServers) +
-                    "Detection and merge are the longest of all runs, false deaths their sum.\n"
+         (!figures_in(comparison).empty()
+              ? legend_of_servers() + "Their times are the longest of all runs, and their counts the sum.\n"
               : "");
 }
 

@@ -146,60 +146,6 @@ Json served_object(const std::optional<measure::Served>& served) {
           {"apart", std::move(keys)}};
 }
 
-Json findings(const std::vector<measure::Finding>& all) {
-  Json texts = Json::array();
-  for (const measure::Finding& finding : all)
-    texts.push_back(
-        {{"run", finding.run}, {"kind", finding.flaw.kind}, {"text", finding.text}, {"log", finding.log}});
-  return texts;
-}
-
-/// A wait that never ended has no time.
-Json waits_object(const measure::Waits& waits) {
-  const auto time = [&](Duration wait) {
-    return waits.count == 0 || wait == kNever ? Json() : Json(milliseconds(wait));
-  };
-  return {{"count", waits.count},
-          {"least_ms", time(waits.least)},
-          {"longest_ms", time(waits.longest)},
-          {"never", waits.longest == kNever},
-          {"broken_off", waits.broken_off},
-          {"longest_broken_off_ms",
-           waits.broken_off == 0 ? Json() : Json(milliseconds(waits.longest_broken_off))}};
-}
-
-Json members_object(const measure::Programs& programs) {
-  if (!programs.members) return nullptr;
-  return {{"detection", waits_object(programs.members->detection)},
-          {"merge", waits_object(programs.members->merge)},
-          {"false_deaths", programs.members->false_deaths},
-          {"watched_ms", milliseconds(programs.members->watched)},
-          {"mistaken", findings(programs.mistaken)},
-          {"cases", findings(programs.cases)}};
-}
-
-/// How a server is read.
-Json read_form(const std::optional<scenario::Server>& server) {
-  constexpr std::array<const char*, 5> kForms = {"run", "http", "send", "log", "wire"};
-  return server && server->read ? Json(kForms.at(static_cast<std::size_t>(server->read->form))) : Json();
-}
-
-Json programs_object(const std::optional<measure::Programs>& programs, const scenario::Scenario& scenario) {
-  if (!programs) return nullptr;
-  return {{"gone", findings(programs->gone)},
-          {"missing", findings(programs->missing)},
-          {"crashes", findings(programs->crashes)},
-          {"unanswered", programs->unanswered},
-          {"warnings", findings(programs->warnings)},
-          {"cut_short", programs->cut_short},
-          {"work", programs->work},
-          {"service_messages", programs->service_messages},
-          {"precision_ms", milliseconds(programs->precision)},
-          {"maelstrom", maelstrom_object(programs->maelstrom)},
-          {"read", read_form(scenario.programs.server)},
-          {"members", members_object(*programs)}};
-}
-
 Json taken(const Outcome& outcome, const measure::VersionRecord& version) {
   Json by_fault = Json::object();
   for (const measure::Taken& taken : version.taken) {
@@ -224,20 +170,6 @@ Json lost_version_objects(const Outcome& outcome) {
 }
 
 }  // namespace
-
-Json maelstrom_object(const measure::MaelstromFigures& figures) {
-  const Json latencies = {{"p50", milliseconds(figures.median)},
-                          {"p95", milliseconds(figures.p95)},
-                          {"p99", milliseconds(figures.p99)},
-                          {"max", milliseconds(figures.max)}};
-  return {{"operations", figures.operations},
-          {"answered", figures.answered},
-          {"messages", figures.messages},
-          {"stable", figures.stable},
-          {"stale", figures.stale},
-          {"lost", figures.lost},
-          {"stable_latency_ms", figures.stable == 0 ? Json() : latencies}};
-}
 
 Json result_object(const Result& result) {
   const Outcome& outcome = result.outcome;
@@ -265,7 +197,7 @@ Json result_object(const Result& result) {
           {"learned_digest", to_string(outcome.learned_digest)},
           {"lag_ms", lag_object(outcome.lag)},
           {"served", served_object(outcome.served)},
-          {"programs", programs_object(outcome.programs, result.scenario)},
+          {"programs", outcome.programs ? programs_object(*outcome.programs, result.scenario) : Json()},
           {"reasons", result.judgement.reasons},
           {"bugs", result.judgement.bugs},
           {"lost_versions", lost_version_objects(outcome)},

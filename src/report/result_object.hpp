@@ -15,4 +15,7 @@ nlohmann::ordered_json maelstrom_object(const measure::MaelstromFigures& figures
 /// result.
 std::string json_text(const nlohmann::ordered_json& json);
 
+/// The key "programs" of a result.
+nlohmann::ordered_json programs_object(const measure::Programs& programs, const scenario::Scenario& scenario);
+
 }  // namespace hearsay::report

@@ -9,6 +9,8 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "report/figures.hpp"
 #include "report/report.hpp"
 #include "report/result_tables.hpp"
@@ -113,9 +115,10 @@ std::string balance(const measure::Messages& messages) {
                      messages.delivered, messages.dropped, messages.failed, messages.in_flight);
 }
 
-std::string further_messages(const Outcome& outcome, const Summary& summary) {
+std::string further_messages(const Result& result, const Summary& summary) {
+  const Outcome& outcome = result.outcome;
   const measure::Messages& messages = outcome.messages;
-  if (summary.published == 0 && outcome.programs && outcome.programs->members) {
+  if (result.scenario.publish.versions == 0 && outcome.duration > 0) {
     const double seconds = static_cast<double>(outcome.duration) / kSecond;
     return rounded_number(static_cast<double>(messages.sent) / seconds / outcome.nodes) +
            " a second for each node";
@@ -172,38 +175,39 @@ std::string precision(const Outcome& outcome) {
 }
 
 /// "5.1s..7.5s after 20 kills".
-std::string waits(const measure::Waits& all, std::string_view after, const scenario::Ask& ask) {
-  const auto shown = [](Duration wait) {
-    return wait == kNever ? std::string("never") : rounded_duration(wait);
+std::string times(const checks::Figure& figure, const measure::Tally& all,
+                  const scenario::Scenario& scenario) {
+  const auto shown = [](Duration time) {
+    return time == kNever ? std::string("never") : rounded_duration(time);
   };
   std::vector<std::string> parts;
   if (all.count > 0)
     parts.push_back(fmt::format("{}{} after {}", shown(all.least),
-                                all.least == all.longest ? "" : ".." + shown(all.longest),
-                                plural(all.count, after)));
-  if (all.least != kNever && ask.every > 0)
-    parts.push_back(fmt::format("may be up to {} too long", format_duration(ask.every)));
-  if (all.broken_off > 0)
-    parts.push_back(fmt::format("{} broken off, the longest after {}", plural(all.broken_off, "wait"),
-                                shown(all.longest_broken_off)));
+                                all.least == all.greatest ? "" : ".." + shown(all.greatest),
+                                plural(all.count, figure.each)));
+  if (const Duration late = figure.precision == nullptr ? 0 : figure.precision(scenario);
+      all.least != kNever && late > 0)
+    parts.push_back(fmt::format("may be up to {} too long", format_duration(late)));
+  if (all.censored > 0)
+    parts.push_back(fmt::format("{} broken off, the longest after {}", plural(all.censored, "wait"),
+                                shown(all.greatest_censored)));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-void add_servers(const Result& result, Table& table) {
-  const std::optional<scenario::Server>& server = result.scenario.programs.server;
-  const std::optional<measure::Programs>& programs = result.outcome.programs;
-  if (server && server->read && server->read->form == scenario::Ask::Form::wire)
+void add_checks(const measure::Programs& programs, const scenario::Scenario& scenario, Table& table) {
+  if (scenario::form_of_read(scenario) == "wire")
     table.add({"read",
                "by \"wire\": a node counts as having each version that the network delivered to it; nobody "
                "asked the node"});
-  if (!server || !server->members || !programs || !programs->members) return;
-  const measure::Membership& members = *programs->members;
-  if (const std::string text = waits(members.detection, "kill", *server->members); !text.empty())
-    table.add({"detection", text});
-  if (const std::string text = waits(members.merge, "healing", *server->members); !text.empty())
-    table.add({"merge", text});
-  table.add(
-      {"false deaths", fmt::format("{} in {}", members.false_deaths, rounded_duration(members.watched))});
+  for (const checks::Figure* figure : checks::figures()) {
+    const std::optional<measure::Tally> tally = programs.tally_of(figure->name);
+    if (!figure->is_compared() || !tally) continue;
+    std::string text = figure->unit == checks::Figure::Unit::time ? times(*figure, *tally, scenario)
+                                                                  : fmt::to_string(figure->value_of(*tally));
+    if (const std::optional<measure::Tally> per = programs.tally_of(figure->per))
+      text += " in " + rounded_duration(per->sum);
+    if (!text.empty()) table.add({std::string(figure->label), text});
+  }
 }
 
 std::string figures(const Result& result, const TextStyle& style) {
@@ -217,9 +221,9 @@ std::string figures(const Result& result, const TextStyle& style) {
     if (!result.spread.empty()) table.add({"spread", curve(result.spread)});
     table.add({"coverage", coverage(summary)});
   }
-  add_servers(result, table);
+  if (outcome.programs) add_checks(*outcome.programs, result.scenario, table);
   table.add({"messages", balance(outcome.messages)});
-  table.add({"", further_messages(outcome, summary)});
+  table.add({"", further_messages(result, summary)});
   if (outcome.served) table.add({"staleness", staleness(*outcome.served)});
   if (outcome.programs && outcome.programs->maelstrom.operations > 0)
     table.add({"Maelstrom", as_maelstrom(*outcome.programs, outcome.runs)});
@@ -267,16 +271,17 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
 }
 
 std::string first_crash(const Outcome& outcome) {
-  return outcome.programs && !outcome.programs->crashes.empty() ? end_of_log(outcome.programs->crashes[0])
-                                                                : "";
+  if (!outcome.programs) return "";
+  const std::vector<measure::Finding> failures = checks::failures_in(*outcome.programs);
+  return failures.empty() ? "" : end_of_log(failures.front());
 }
 
 /// The first warning of each kind.
 std::string warnings(const Outcome& outcome, const TextStyle& style) {
   if (!outcome.programs) return "";
   std::string text;
-  std::set<std::string_view> kinds;
-  for (const measure::Finding& warning : outcome.programs->warnings) {
+  std::set<std::string> kinds;
+  for (const measure::Finding& warning : outcome.programs->findings_of(checks::kWarning)) {
     if (!kinds.insert(warning.flaw.kind).second) continue;
     const std::string seed =
         outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";

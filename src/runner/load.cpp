@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "protocol/protocols.hpp"
@@ -23,6 +24,11 @@ scenario::Known make_known() {
   for (const protocol::Kind& kind : protocol::protocols()) known.protocols.push_back(kind.declaration);
   known.presets = protocol::presets();
   known.workloads = workload::known_workloads();
+  for (const checks::Kind& kind : checks::kinds())
+    known.keys_of_checks.insert(known.keys_of_checks.end(), kind.keys.begin(), kind.keys.end());
+  known.zero_figures = [](const scenario::Scenario& scenario) {
+    return checks::figures_that_are(checks::Figure::Zero::always, scenario);
+  };
   for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
   return known;
 }
@@ -50,11 +56,13 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
   if (is_of_values && scenario.publish.entries == 0)
     problems.push_back(
         {expectation.where,
-         "no version has a value to serve; set \"entries\" in [publish], such as entries = 1"});
-  if (condition.is_of_members() && !(scenario.programs.server && scenario.programs.server->members))
-    problems.push_back(
-        {expectation.where,
-         "nobody tells whom nodes believe alive; this needs a server with \"members\" in [nodes]"});
+         scenario.programs.command.empty()
+             ? "no version has a value to serve; set \"entries\" in [publish], such as entries = 1"
+             : "only a model has keys and values; the versions of a program have none, and \"missing == 0\" "
+               "says that all nodes have all of them in the end"});
+  if (condition.figure != nullptr)
+    if (const std::string_view why = checks::why_not(*condition.figure, scenario); !why.empty())
+      problems.push_back({expectation.where, std::string(why)});
   if (condition.metric != verdict::Metric::recovery) return;
   if (const auto why = unseen_recovery(scenario)) problems.push_back({expectation.where, *why});
 }

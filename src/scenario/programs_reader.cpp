@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.hpp"
+#include "scenario/parameter_reader.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
 
@@ -94,9 +96,12 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
   programs.values = read_values(fields, problems);
   programs.server = read_server(fields, problems);
   if (programs.server) {
+    programs.transport = Transport::packets;
+    programs.workload = kWorkloadOfServers;
     programs.start_within = kServersStartWithin;
     refuse_what_is_maelstroms(programs, fields);
   }
+  for (const Parameter& key : known.keys_of_checks) read_parameter(key, members, fields, programs.checks);
   read_command_groups(fields, members, programs, problems);
   check_placeholders(programs, fields, top, problems);
   fields.read("start_within", duration(1, "10s"), programs.start_within);
@@ -108,6 +113,10 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
 
 Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const Known& known) {
   Clients clients;
+  if (const std::optional<Server>& server = scenario.programs.server) {
+    clients.reads = 0;  // "read" says when they read
+    if (server->write && server->write->on_first) clients.count = 1;
+  }
   const Member* table = top.find("clients");
   if (table == nullptr) return clients;
   fields.read("count", whole_number(1, kMostClients, 10), clients.count);
@@ -164,12 +173,10 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
                                                           key)});
 }
 
-void expect_of_programs(Scenario& scenario, const Location& where) {
-  std::vector<std::string_view> facts = {"crashes"};
-  if (scenario.publish.versions > 0) facts.insert(facts.begin(), {"gone", "missing"});
-  if (scenario.programs.server && scenario.programs.server->members) facts.emplace_back("mistaken");
-  for (const std::string_view fact : facts) {
-    const auto is_of_it = [fact](const Expectation& each) { return each.that.starts_with(fact); };
+void expect_of_programs(Scenario& scenario, const Known& known, const Location& where) {
+  if (known.zero_figures == nullptr) return;
+  for (const std::string_view fact : known.zero_figures(scenario)) {
+    const auto is_of_it = [fact](const Expectation& each) { return trimmed(each.that).starts_with(fact); };
     if (std::ranges::any_of(scenario.expectations, is_of_it)) continue;
     scenario.expectations.push_back({.that = fmt::format("{} == 0", fact), .where = where});
   }

@@ -21,6 +21,6 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
 void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>& problems);
 
 /// Expects that a program keeps what it acknowledges, and does not crash, unless the file says otherwise.
-void expect_of_programs(Scenario& scenario, const Location& where);
+void expect_of_programs(Scenario& scenario, const Known& known, const Location& where);
 
 }  // namespace hearsay::scenario

@@ -63,7 +63,7 @@ class ScenarioReader {
                                    FaultContext{known_.faults, members_, course()}, problems_);
     for (Node& node : top_.tables("expect", "expect"))
       scenario_.expectations.push_back(read_expectation(node, names_of_phases(), problems_));
-    if (has_programs) expect_of_programs(scenario_, top_.find("nodes")->node.where);
+    if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
     top_.finish();
     set_seed(scenario_, scenario_.seed);
     return std::move(scenario_);

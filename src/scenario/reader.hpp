@@ -28,6 +28,10 @@ struct Known {
   bool endless = false;  ///< it publishes for ever, whatever `versions` says, and so not all at once
   std::vector<Preset> presets = {};
   std::vector<KnownWorkload> workloads = {};
+  std::vector<Parameter> keys_of_checks = {};  ///< in [nodes]
+
+  /// The figures of programs that must be 0, unless the scenario expects something else of them.
+  std::vector<std::string_view> (*zero_figures)(const Scenario& scenario) = nullptr;
 };
 
 /// Reads the file at `path`, merged over the file that it `extends`, and applies `settings` on top

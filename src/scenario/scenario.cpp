@@ -1,6 +1,7 @@
 #include "scenario/scenario.hpp"
 
 #include <algorithm>
+#include <array>
 #include <tuple>
 
 #include "base/random.hpp"
@@ -64,6 +65,26 @@ std::vector<std::string*> commands_in(Scenario& scenario) {
     if (const auto command = fault.parameters.find("command"); command != fault.parameters.end())
       all.push_back(&std::get<std::string>(command->second));
   return all;
+}
+
+bool has_members(const Scenario& scenario) {
+  return scenario.programs.server && scenario.programs.server->members;
+}
+
+Duration period_of_members(const Scenario& scenario) {
+  return has_members(scenario) ? scenario.programs.server->members->every : 0;
+}
+
+bool has_one_process(const Scenario& scenario) {
+  return scenario.programs.server && scenario.programs.server->one_process;
+}
+
+bool never_rests(const Scenario& scenario) { return scenario.programs.server.has_value(); }
+
+std::string_view form_of_read(const Scenario& scenario) {
+  constexpr std::array<std::string_view, 5> kForms = {"run", "http", "send", "log", "wire"};
+  const std::optional<Server>& server = scenario.programs.server;
+  return server && server->read ? kForms.at(static_cast<std::size_t>(server->read->form)) : "";
 }
 
 std::vector<std::string> names(const std::vector<Fault>& faults) {

@@ -55,8 +55,8 @@ struct Network {
 
 /// The value of one parameter of a fault or protocol; which alternative it holds follows from its
 /// ParameterType: share, number and factor → double, rate → double per second, duration → Duration,
-/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice and
-/// command → string.
+/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice,
+/// command and pattern → string.
 using Value =
     std::variant<double, Duration, DurationModel, std::uint64_t, Selector, std::vector<Sides>, std::string>;
 
@@ -99,6 +99,15 @@ struct Stop {
   std::uint64_t message = 0;  ///< if not 0: when the message with this number ends, instead
 };
 
+/// How the messages of programs travel.
+enum class Transport : std::uint8_t {
+  lines,    ///< as JSON on standard input and output: Maelstrom's protocol
+  packets,  ///< through sockets: the programs are servers
+};
+
+/// The workload of a server, which no scenario names.
+inline constexpr std::string_view kWorkloadOfServers = "versions";
+
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct Programs {
   std::string command = {};                   ///< for a shell
@@ -113,6 +122,8 @@ struct Programs {
   std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
   Values values = {};                     ///< for placeholders
   std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
+  Parameters checks = {};                 ///< the keys that checks declare
+  Transport transport = Transport::lines;
 
   // Commands set these two for one run. No file does, and they change no result.
   bool keeps_journal = false;
@@ -277,6 +288,22 @@ void set_seed(Scenario& scenario, std::uint64_t seed);
 
 /// The commands of [nodes], of its groups and of upgrades. A scenario of a model has none.
 std::vector<std::string*> commands_in(Scenario& scenario);
+
+// ---- What a description of programs allows. Other rooms ask these, and not which kind of program it is.
+
+/// Whether nodes tell whom they believe alive, and how often they are asked. 0: they tell each change.
+bool has_members(const Scenario& scenario);
+Duration period_of_members(const Scenario& scenario);
+
+/// Whether one program holds all nodes, so that none can fail alone.
+bool has_one_process(const Scenario& scenario);
+
+/// Whether nodes may talk all the time, and the run ends when all is well. Then the number of messages says
+/// little.
+bool never_rests(const Scenario& scenario);
+
+/// The key of `read` in [nodes] that says how it asks, such as "log". Empty if there is none.
+std::string_view form_of_read(const Scenario& scenario);
 
 /// The names of all faults, in their order.
 std::vector<std::string> names(const std::vector<Fault>& faults);

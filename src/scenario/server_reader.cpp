@@ -39,25 +39,6 @@ ValueType<std::string> request_line() {
           }};
 }
 
-ValueType<std::string> regular_expression() {
-  const std::string allowed = R"(a regular expression, such as 'got v(\d+)')";
-  return {
-      allowed, [allowed](const Node& node) -> Reading<std::string> {
-        const Text* text = node.as<Text>();
-        if (text == nullptr || text->text.empty()) return {{}, mismatch(allowed, node)};
-        if (const std::string mistake = Pattern(text->text).mistake(); !mistake.empty())
-          return {{}, "is no regular expression of RE2: " + shortened(mistake)};
-        for (const std::string_view word : words_in_braces(text->text, false))
-          if (std::ranges::count(placeholders_of_servers(), word) > 0)
-            return {
-                {},
-                fmt::format(
-                    R"(cannot have the placeholder {{{}}}; write a group in its place, such as (\d+) or (\S+))",
-                    word)};
-        return {text->text, {}};
-      }};
-}
-
 /// Reads one of ready, setup, write, read and members.
 class AskReader {
  public:

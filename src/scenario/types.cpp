@@ -11,6 +11,8 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
 #include "scenario/words.hpp"
 
 namespace hearsay::scenario {
@@ -193,6 +195,25 @@ ValueType<std::string> fault_name() {
                               });
 }
 
+ValueType<std::string> regular_expression() {
+  const std::string allowed = R"(a regular expression, such as 'got v(\d+)')";
+  return {
+      allowed, [allowed](const Node& node) -> Reading<std::string> {
+        const Text* text = node.as<Text>();
+        if (text == nullptr || text->text.empty()) return {{}, mismatch(allowed, node)};
+        if (const std::string mistake = Pattern(text->text).mistake(); !mistake.empty())
+          return {{}, "is no regular expression of RE2: " + shortened(mistake)};
+        for (const std::string_view word : words_in_braces(text->text, false))
+          if (std::ranges::count(placeholders_of_servers(), word) > 0)
+            return {
+                {},
+                fmt::format(
+                    R"(cannot have the placeholder {{{}}}; write a group in its place, such as (\d+) or (\S+))",
+                    word)};
+        return {text->text, {}};
+      }};
+}
+
 ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
   switch (parameter.type) {
     case ParameterType::share:
@@ -217,6 +238,8 @@ ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
       return as_value<std::string>(choice(parameter.choices));
     case ParameterType::command:
       return as_value<std::string>(plain_text("./my-node"));
+    case ParameterType::pattern:
+      return as_value<std::string>(regular_expression());
   }
   HEARSAY_CHECK(false, "a parameter of an unknown type");
 }

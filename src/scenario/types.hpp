@@ -64,6 +64,9 @@ ValueType<std::string> choice(std::vector<std::string_view> words);
 /// Not empty, no control characters, so at most one line.
 ValueType<std::string> plain_text(std::string_view example);
 
+/// A pattern of RE2, without placeholders.
+ValueType<std::string> regular_expression();
+
 /// The same, with its place.
 ValueType<Text> placed_text(std::string_view example);
 

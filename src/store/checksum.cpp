@@ -8,6 +8,8 @@
 #include <new>
 #include <vector>
 
+#include "store/earlier.hpp"
+
 namespace hearsay::store {
 namespace {
 
@@ -17,10 +19,28 @@ void add_all(Checksum& checksum, const std::vector<Record>& records, More... mor
   for (const Record& record : records) each_column(record, checksum, more...);
 }
 
+void add_earlier(Checksum& checksum, const measure::Programs& programs, Schema schema) {
+  for (const std::string_view list : lists_of(schema)) {
+    std::vector<measure::Finding> findings = programs.findings;
+    std::erase_if(findings, [list](const measure::Finding& each) { return list_of(each) != list; });
+    add_all(checksum, findings, schema);
+  }
+  if (schema == Schema::fourth) add_all(checksum, members_in(programs));
+}
+
+void add_programs(Checksum& checksum, const measure::Programs& programs) {
+  add_all(checksum, programs.findings);
+  for (std::size_t run = 0; run < programs.figures.size(); ++run)
+    for (const auto& [name, tally] : programs.figures[run]) {
+      for_all(checksum, run, name);
+      each_column(tally, checksum);
+    }
+}
+
 void add_findings(Checksum& checksum, const measure::Outcome& outcome, Schema schema) {
   if (outcome.programs)
-    for (const auto& [name, list] : finding_lists(schema)) add_all(checksum, *outcome.programs.*list);
-  if (outcome.programs && schema == Schema::present) add_all(checksum, outcome.programs->members_by_run);
+    schema > Schema::fourth ? add_programs(checksum, *outcome.programs)
+                            : add_earlier(checksum, *outcome.programs, schema);
   if (!outcome.served) return;
   add_all(checksum, outcome.served->apart);
   for (const measure::Apart& apart : outcome.served->apart) {

@@ -18,7 +18,7 @@
 namespace hearsay::store {
 
 /// The released schemas, by their `user_version`. Hearsay reads all of them, and writes the present one.
-enum class Schema { first = 1, second = 4, third = 5, present = 6 };
+enum class Schema { first = 1, second = 4, third = 5, fourth = 6, present = 7 };
 
 /// What measured a row.
 struct Origin {
@@ -66,7 +66,7 @@ struct Totals {
   std::string program = {};
   int method = 0;
   bool has_programs = false;
-  measure::Programs programs = {};  ///< its findings have a table of their own
+  measure::Programs programs = {};  ///< its findings and figures have tables of their own
 };
 
 template <Of<Totals> Record, typename Each>
@@ -115,7 +115,7 @@ template <Of<measure::Evidence> Record, typename Each>
 void each_column(Record& fault, Each&& each, Schema schema = Schema::present) {
   for_all(each, fault.name, fault.kind, fault.eligible, fault.hit, fault.on_nodes, fault.off, fault.opened,
           fault.shared, fault.expected_hits, fault.chance, fault.independent, fault.instants);
-  if (schema == Schema::present)
+  if (schema >= Schema::fourth)
     for_all(each, fault.units.datagrams, fault.units.packets, fault.units.requests, fault.units.responses);
 }
 
@@ -131,30 +131,17 @@ void each_column(Record& phase, Each&& each) {
   for_all(each, phase.name, phase.sent, phase.dropped, phase.duplicated, phase.delayed);
 }
 
-/// The lists of findings, by their names in the column `list`.
-inline constexpr std::pair<const char*, std::vector<measure::Finding> measure::Programs::*> kFindingLists[] =
-    {{"gone", &measure::Programs::gone},         {"missing", &measure::Programs::missing},
-     {"crashes", &measure::Programs::crashes},   {"warnings", &measure::Programs::warnings},
-     {"mistaken", &measure::Programs::mistaken}, {"cases", &measure::Programs::cases}};
-
-/// The lists that a schema has.
-inline auto finding_lists(Schema schema) {
-  constexpr std::size_t kOfThird = 4;
-  return std::span(kFindingLists).first(schema == Schema::present ? std::size(kFindingLists) : kOfThird);
-}
-
-/// A record of `members`.
-template <Of<measure::Membership> Record, typename Each>
-void each_column(Record& members, Each&& each) {
-  for (auto* waits : {&members.detection, &members.merge})
-    for_all(each, waits->count, OrNever{waits->least}, OrNever{waits->longest}, waits->broken_off,
-            waits->longest_broken_off);
-  for_all(each, members.false_deaths, members.watched);
+/// A record of `figures`.
+template <Of<measure::Tally> Record, typename Each>
+void each_column(Record& tally, Each&& each) {
+  for_all(each, tally.count, tally.sum, OrNever{tally.least}, OrNever{tally.greatest}, tally.censored,
+          tally.greatest_censored);
 }
 
 /// A record of `findings`.
 template <Of<measure::Finding> Record, typename Each>
-void each_column(Record& finding, Each&& each) {
+void each_column(Record& finding, Each&& each, Schema schema = Schema::present) {
+  if (schema > Schema::fourth) each(finding.figure);
   for_all(each, finding.run, finding.flaw.kind, finding.flaw.should, finding.text, finding.version,
           finding.node, OrNever{finding.at});
 }

@@ -12,6 +12,7 @@
 #include "base/errors.hpp"
 #include "store/checksum.hpp"
 #include "store/columns.hpp"
+#include "store/earlier.hpp"
 #include "store/fields.hpp"
 
 namespace hearsay::store {
@@ -150,16 +151,14 @@ void write_facts(Database& database, std::int64_t row, const Outcome& outcome) {
 }
 
 void write_findings(Database& database, std::int64_t row, const measure::Programs& programs) {
-  Writer<measure::Finding, std::int64_t, std::string, std::size_t> findings(database, "findings");
-  for (const auto& [name, list] : kFindingLists)
-    for (std::size_t i = 0; i < (programs.*list).size(); ++i)
-      findings.write((programs.*list)[i], row, name, i);
+  Writer<measure::Finding, std::int64_t, std::size_t> findings(database, "findings");
+  for (std::size_t i = 0; i < programs.findings.size(); ++i) findings.write(programs.findings[i], row, i);
 }
 
-void write_members(Database& database, std::int64_t row, const measure::Programs& programs) {
-  Writer<measure::Membership, std::int64_t, std::size_t> members(database, "members");
-  for (std::size_t run = 0; run < programs.members_by_run.size(); ++run)
-    members.write(programs.members_by_run[run], row, run);
+void write_figures(Database& database, std::int64_t row, const measure::Programs& programs) {
+  Writer<measure::Tally, std::int64_t, std::size_t, std::string> figures(database, "figures");
+  for (std::size_t run = 0; run < programs.figures.size(); ++run)
+    for (const auto& [name, tally] : programs.figures[run]) figures.write(tally, row, run, name);
 }
 
 void write_apart(Database& database, std::int64_t row, const measure::Served& served) {
@@ -238,22 +237,32 @@ void read_facts(Database& database, std::int64_t row, Outcome& outcome) {
   while (records.next()) outcome.facts.push_back(record_at<Fact>(records, 2));
 }
 
-void read_findings(Database& database, std::int64_t row, measure::Programs& programs) {
-  Statement records = records_of(database, "findings", row, "list, place");
-  while (records.next()) {
+void read_programs(Database& database, std::int64_t row, Outcome& outcome) {
+  measure::Programs& programs = outcome.programs.value();
+  for (Statement records = records_of(database, "findings", row, "place"); records.next();)
+    programs.findings.push_back(record_at<measure::Finding>(records, 2));
+  for (Statement records = records_of(database, "figures", row, "run, name"); records.next();) {
     records.skip();
-    const std::string its_list = records.take_text();
-    for (const auto& [name, list] : kFindingLists)
-      if (its_list == name) (programs.*list).push_back(record_at<measure::Finding>(records, 1));
+    const auto run = static_cast<std::size_t>(records.take_number());
+    const std::string name = records.take_text();
+    programs.figures.resize(outcome.runs);
+    if (run < outcome.runs) programs.figures[run][name] = record_at<measure::Tally>(records, 0);
   }
 }
 
-void read_members(Database& database, std::int64_t row, measure::Programs& programs) {
-  Statement records = records_of(database, "members", row, "run");
-  measure::Membership all;
-  while (records.next())
-    all += programs.members_by_run.emplace_back(record_at<measure::Membership>(records, 2));
-  if (!programs.members_by_run.empty()) programs.members = all;
+void read_earlier_programs(Database& database, std::int64_t row, Schema schema, Outcome& outcome) {
+  for (Statement records = records_of(database, "findings", row, "run, list, place"); records.next();) {
+    records.skip();
+    const std::string list = records.take_text();
+    auto finding = record_at<measure::Finding>(records, 1, schema);
+    finding.figure = figure_in(list, finding);
+    outcome.programs.value().findings.push_back(std::move(finding));
+  }
+  std::vector<Members> members;
+  if (schema == Schema::fourth)
+    for (Statement records = records_of(database, "members", row, "run"); records.next();)
+      members.push_back(record_at<Members>(records, 2));
+  add_figures(members, outcome);
 }
 
 void read_apart(Database& database, std::int64_t row, measure::Served& served) {
@@ -292,7 +301,7 @@ void write_row(Database& database, std::int64_t row, const Measured& measured) {
   write_phases(database, row, outcome);
   write_facts(database, row, outcome);
   if (outcome.programs) write_findings(database, row, *outcome.programs);
-  if (outcome.programs) write_members(database, row, *outcome.programs);
+  if (outcome.programs) write_figures(database, row, *outcome.programs);
   if (outcome.served) write_apart(database, row, *outcome.served);
 }
 
@@ -319,9 +328,9 @@ Measured read_row(Database& database, std::int64_t row, Schema schema, const std
   read_faults(database, row, schema, measured.outcome);
   read_phases(database, row, measured.outcome);
   if (schema >= Schema::second) read_facts(database, row, measured.outcome);
-  if (measured.outcome.programs) read_findings(database, row, *measured.outcome.programs);
-  if (measured.outcome.programs && schema == Schema::present)
-    read_members(database, row, *measured.outcome.programs);
+  if (measured.outcome.programs && schema > Schema::fourth) read_programs(database, row, measured.outcome);
+  if (measured.outcome.programs && schema <= Schema::fourth)
+    read_earlier_programs(database, row, schema, measured.outcome);
   if (measured.outcome.served && schema >= Schema::third) read_apart(database, row, *measured.outcome.served);
   if (checksum_of(totals, measured.outcome, schema) != checksum || !is_whole(measured.outcome))
     throw InputError(

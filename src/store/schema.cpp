@@ -172,8 +172,8 @@ constexpr std::string_view kTables[] = {
 ) STRICT, WITHOUT ROWID)",
     R"(CREATE TABLE findings (
   cell INTEGER NOT NULL REFERENCES results,
-  list TEXT NOT NULL CHECK (list IN ('gone', 'missing', 'crashes', 'warnings', 'mistaken', 'cases')),
   place INTEGER NOT NULL CHECK (place >= 0),
+  figure TEXT NOT NULL,
   run INTEGER NOT NULL CHECK (run >= 0),
   kind TEXT NOT NULL,
   should TEXT NOT NULL,
@@ -181,7 +181,7 @@ constexpr std::string_view kTables[] = {
   version INTEGER NOT NULL,
   node INTEGER NOT NULL CHECK (node >= 0),
   at_us INTEGER,
-  PRIMARY KEY (cell, list, place)
+  PRIMARY KEY (cell, place)
 ) STRICT, WITHOUT ROWID)",
     R"(CREATE TABLE apart (
   cell INTEGER NOT NULL REFERENCES results,
@@ -200,22 +200,17 @@ constexpr std::string_view kTables[] = {
   PRIMARY KEY (cell, apart, place),
   FOREIGN KEY (cell, apart) REFERENCES apart
 ) STRICT, WITHOUT ROWID)",
-    R"(CREATE TABLE members (
+    R"(CREATE TABLE figures (
   cell INTEGER NOT NULL REFERENCES results,
   run INTEGER NOT NULL CHECK (run >= 0),
-  detections INTEGER NOT NULL CHECK (detections >= 0),
-  detection_least_us INTEGER CHECK (detection_least_us >= 0),
-  detection_longest_us INTEGER CHECK (detection_longest_us >= 0),
-  detections_broken_off INTEGER NOT NULL CHECK (detections_broken_off >= 0),
-  detection_broken_off_us INTEGER NOT NULL CHECK (detection_broken_off_us >= 0),
-  merges INTEGER NOT NULL CHECK (merges >= 0),
-  merge_least_us INTEGER CHECK (merge_least_us >= 0),
-  merge_longest_us INTEGER CHECK (merge_longest_us >= 0),
-  merges_broken_off INTEGER NOT NULL CHECK (merges_broken_off >= 0),
-  merge_broken_off_us INTEGER NOT NULL CHECK (merge_broken_off_us >= 0),
-  false_deaths INTEGER NOT NULL CHECK (false_deaths >= 0),
-  watched_us INTEGER NOT NULL CHECK (watched_us >= 0),
-  PRIMARY KEY (cell, run)
+  name TEXT NOT NULL,
+  count INTEGER NOT NULL CHECK (count >= 0),
+  sum INTEGER NOT NULL,
+  least INTEGER,
+  greatest INTEGER,
+  censored INTEGER NOT NULL CHECK (censored >= 0),
+  greatest_censored INTEGER NOT NULL,
+  PRIMARY KEY (cell, run, name)
 ) STRICT, WITHOUT ROWID)",
 };
 
@@ -224,7 +219,8 @@ std::vector<std::string> earlier_tables(Schema schema) {
   std::vector<std::string> names = {"sweep", "cells",  "settings",    "results", "versions",
                                     "taken", "faults", "fault_times", "facts",   "phases"};
   if (schema == Schema::first) std::erase(names, "facts");
-  if (schema == Schema::third) names.insert(names.end(), {"findings", "apart", "behind"});
+  if (schema >= Schema::third) names.insert(names.end(), {"findings", "apart", "behind"});
+  if (schema == Schema::fourth) names.emplace_back("members");
   return names;
 }
 
@@ -240,7 +236,7 @@ std::vector<std::string> tables_in(Database& database, std::string_view column) 
 
 Schema schema_of(Database& database) {
   const std::int64_t version = database.number("PRAGMA user_version");
-  for (const Schema schema : {Schema::first, Schema::second, Schema::third, Schema::present})
+  for (const Schema schema : {Schema::first, Schema::second, Schema::third, Schema::fourth, Schema::present})
     if (version == static_cast<std::int64_t>(schema)) return schema;
   if (version > kSchemaVersion)
     database.refuse(

@@ -10,6 +10,7 @@
 
 #include "base/check.hpp"
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/differences.hpp"
 #include "verdict/doubt.hpp"
@@ -78,16 +79,16 @@ Row sent_by_run(const measure::Outcome& outcome) {
   return row;
 }
 
-void add_members(const std::vector<measure::Membership>& runs, Figures& figures) {
-  const auto longest = [](const measure::Waits& waits) { return static_cast<std::uint64_t>(waits.longest); };
-  for (const measure::Membership& run : runs) {
-    figures.members["detection"].push_back(longest(run.detection));
-    figures.members["merge"].push_back(longest(run.merge));
-    figures.members["false_deaths"].push_back(run.false_deaths);
+/// A time that no run has is left out.
+void add_named(const measure::Programs& programs, Figures& figures) {
+  for (const checks::Figure* figure : checks::figures()) {
+    if (!figure->is_compared() || !programs.tally_of(figure->name)) continue;
+    Row row;
+    for (const measure::Tallies& run : programs.figures)
+      row.push_back(static_cast<std::uint64_t>(figure->value_of(run.find(figure->name)->second)));
+    if (figure->unit == checks::Figure::Unit::count || std::ranges::max(row) > 0)
+      figures.named.emplace(figure->name, std::move(row));
   }
-  std::erase_if(figures.members, [](const auto& figure) {
-    return figure.first != "false_deaths" && std::ranges::max(figure.second) == 0;
-  });
 }
 
 /// `held`: the least verdict that counts as an expectation that holds.
@@ -102,7 +103,7 @@ Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
   figures.learned = count_by_run(outcome, [](const auto& version) { return version.learnings; });
   figures.sent = sent_by_run(outcome);
   if (outcome.programs) figures.acknowledged = count_by_run(outcome, [](const auto&) { return 1; });
-  if (outcome.programs) add_members(outcome.programs->members_by_run, figures);
+  if (outcome.programs) add_named(*outcome.programs, figures);
   for (const Duration bound : judged_bounds(scenario))
     figures.within[bound] = committed_by(scenario, outcome, bound);
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
@@ -173,9 +174,9 @@ class Comparing {
     if (change.now <= kMessagesThatMatter * change.before) acquit();
   }
 
-  /// Compares a figure of membership: is it a tenth more in more pairs of runs than it is a tenth less?
-  void of_members(const std::string& subject, const Row& before, const Row& now) {
-    const bool is_count = subject == "false_deaths";
+  /// Compares a figure of a check: is it a tenth more in more pairs of runs than it is a tenth less?
+  void of_check(const std::string& subject, const Row& before, const Row& now) {
+    const bool is_count = checks::figure_named(subject)->unit == checks::Figure::Unit::count;
     const auto typical = [is_count](Row row) {
       if (is_count) return sum(row) / static_cast<double>(row.size());
       std::ranges::sort(row);
@@ -308,7 +309,7 @@ bool same_expectation(const std::string& one, const std::string& other) {
 std::uint64_t least_runs(double error) { return Differences::least_count(error); }
 
 std::size_t count_changes(const Figures& before) {
-  std::size_t count = before.pace.size() + before.within.size() + before.facts.size() + before.members.size();
+  std::size_t count = before.pace.size() + before.within.size() + before.facts.size() + before.named.size();
   for (const Row* row : {&before.committed, &before.reached, &before.acknowledged, &before.sent})
     if (!row->empty()) ++count;
   return count;
@@ -330,9 +331,9 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
     comparing.share("acknowledged", before.acknowledged, now.acknowledged, versions_before, versions_now);
   for (const auto& [name, pace] : before.pace)
     if (has_versions) comparing.latency(name, pace, now.pace.at(name));
-  for (const auto& [name, row] : before.members)
-    if (const auto found = now.members.find(name); found != now.members.end())
-      comparing.of_members(name, row, found->second);
+  for (const auto& [name, row] : before.named)
+    if (const auto found = now.named.find(name); found != now.named.end())
+      comparing.of_check(name, row, found->second);
   for (const auto& [time, row] : before.within)
     if (const auto found = now.within.find(time); has_versions && found != now.within.end())
       comparing.share(fmt::format("commit_rate(within = \"{}\")", format_duration(time)), row, found->second,
@@ -351,7 +352,7 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
                             const measure::Outcome& now, double error, bool judge_messages) {
   const auto compare = [&](const measure::Outcome& outcome, Verdict held) {
     return changes(before, figures_after(before, scenario, outcome, held), error,
-                   judge_messages && !scenario.programs.server);
+                   judge_messages && !scenario::never_rests(scenario));
   };
   std::vector<Change> all = compare(now, Verdict::pass);
   if (!in_doubt(now)) return all;

@@ -8,8 +8,8 @@
 // unless they bring a gain that is itself significant and large enough to matter. A difference that matters
 // but is not significant is `unsure`: then nobody can say that nothing got worse.
 //
-// For servers, 10 % matter of detection, merge and false deaths. Their messages are not judged: the number of
-// a single run is not known, and depends on how soon the run could end.
+// Of the figures of checks, 10 % matter. The messages of servers are not judged: the number of a single run
+// is not known, and depends on how soon the run could end.
 
 #include <map>
 #include <optional>
@@ -49,9 +49,9 @@ struct Figures {
   std::map<Duration, Row> within = {};    ///< versions committed by the times that expectations judge
   std::map<std::string, Row> facts = {};  ///< by `text_of` the expectation: 1 if it held
 
-  /// For servers with members. "detection" and "merge": the longest in microseconds, 0 if the run has none,
-  /// and kNever for never. "false_deaths": how many.
-  std::map<std::string, Row> members = {};
+  /// The figures of checks that are compared, by name. A time is in microseconds, 0 if the run has none, and
+  /// kNever for never.
+  std::map<std::string, Row> named = {};
 
   bool paired = true;  ///< a seed gives the same faults and choices today as it did for these runs
 
@@ -67,8 +67,8 @@ struct Change {
     share,
     latency,
     messages,
-    wait,         ///< of membership: the median over the runs, in microseconds
-    count,        ///< of membership: the mean over the runs
+    wait,         ///< a time of a check: the median over the runs, in microseconds
+    count,        ///< a count of a check: the mean over the runs
     expectation,  ///< a new expectation that does not hold; `before` and `now` are unused
   };
 

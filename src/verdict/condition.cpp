@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "scenario/words.hpp"
 #include "verdict/facts.hpp"
 #include "verdict/verdict.hpp"
@@ -65,7 +66,7 @@ struct MetricName {
   std::string_view example = {};  // the name with a field; empty: the metric has no fields
 };
 
-constexpr std::array<MetricName, 16> kMetrics = {
+constexpr std::array<MetricName, 9> kMetrics = {
     {{"commit_rate", Metric::commit_rate},
      {"commit_latency", Metric::commit_latency, "commit_latency.p99"},
      {"lost", Metric::lost},
@@ -74,14 +75,17 @@ constexpr std::array<MetricName, 16> kMetrics = {
      {"fault", Metric::fault, "fault.NAME.hit"},
      {"recovery", Metric::recovery},
      {"converged", Metric::converged},
-     {"staleness", Metric::staleness, "staleness.p99"},
-     {"gone", Metric::gone},
-     {"missing", Metric::missing},
-     {"crashes", Metric::crashes},
-     {"detection", Metric::detection},
-     {"merge", Metric::merge},
-     {"false_deaths", Metric::false_deaths},
-     {"mistaken", Metric::mistaken}}};
+     {"staleness", Metric::staleness, "staleness.p99"}}};
+
+/// Those, and the figures of checks.
+const std::vector<MetricName>& metrics() {
+  static const std::vector<MetricName> all = [] {
+    std::vector<MetricName> names(kMetrics.begin(), kMetrics.end());
+    for (const checks::Figure* figure : checks::figures()) names.push_back({figure->name, Metric::figure});
+    return names;
+  }();
+  return all;
+}
 
 template <typename Named>
 Words names(const Named& table) {
@@ -150,16 +154,17 @@ void read_within(Cursor& cursor, Condition& condition) {
 void refuse_without_field(Cursor& cursor) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   if (word.find('.') != std::string_view::npos) return;
-  const auto* meant =
-      std::ranges::find(kMetrics, scenario::word_meant(word, names(kMetrics)), &MetricName::name);
-  if (meant != kMetrics.end() && meant->name != word && !meant->example.empty())
+  const auto meant =
+      std::ranges::find(metrics(), scenario::word_meant(word, names(metrics())), &MetricName::name);
+  if (meant != metrics().end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
 }
 
 void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::string>& faults) {
   refuse_without_field(cursor);
-  const MetricName& metric = choice(cursor, kMetrics, "metric");
+  const MetricName& metric = choice(cursor, metrics(), "metric");
   condition.metric = metric.metric;
+  condition.figure = checks::figure_named(metric.name);
   if (!metric.example.empty() && !cursor.take("."))
     cursor.expected(fmt::format("a field, as in {},", quote(metric.example)));
   if (condition.metric == Metric::commit_latency) read_latency_field(cursor, condition);

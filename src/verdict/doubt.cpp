@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -100,8 +101,10 @@ void converge(Outcome& outcome) {
 /// If programs had no time to read all messages, assumes that they hold all versions.
 void take_in(Outcome& outcome) {
   if (!outcome.programs || !outcome.programs->busy) return;
-  outcome.programs->gone.clear();
-  outcome.programs->missing.clear();
+  for (measure::Tallies& run : outcome.programs->figures)
+    for (auto& [name, tally] : run)
+      if (const checks::Figure* figure = checks::figure_named(name); figure != nullptr && figure->is_loss)
+        tally.sum = 0;
 }
 
 Outcome at_best(const Outcome& outcome) {

@@ -30,17 +30,14 @@ bool counts_messages(const Condition& condition) {
 }
 
 std::optional<std::string> not_of_a_phase(const Condition& condition) {
-  if (condition.is_of_members())
-    return "\"during\" does not work with membership: it is measured over the whole run";
   switch (condition.metric) {
     case Metric::fault:
       return "\"during\" does not work with faults: they count only while their own windows are open";
     case Metric::recovery:
       return "\"during\" does not work with recovery, which begins when all faults have healed";
-    case Metric::gone:
-    case Metric::missing:
-    case Metric::crashes:
-      return "\"during\" does not work with gone, missing and crashes: they count over the whole run";
+    case Metric::figure:
+      return fmt::format("\"during\" does not work with {}: it is measured over the whole run",
+                         condition.figure->name);
     case Metric::converged:
     case Metric::staleness:
       return "\"during\" does not work with converged and staleness: they are measured over the whole run";

@@ -48,19 +48,14 @@ std::optional<double> observed_recovery(const Outcome& outcome) {
   return or_infinite(outcome.recovery->longest);
 }
 
-/// A wait that was broken off shows only that the cluster needs longer. So it can fail a bound, but not pass
+/// A time that was broken off shows only that the cluster needs longer. So it can fail a bound, but not pass
 /// one.
-std::optional<double> observed_wait(const Condition& condition, const measure::Waits& waits) {
-  const double longest = or_infinite(std::max(waits.longest, waits.longest_broken_off));
-  return waits.count > 0 || longest > condition.bound ? std::optional(longest) : std::nullopt;
-}
-
-std::optional<double> observed_of_members(const Condition& condition, const Outcome& outcome) {
-  if (!outcome.programs || !outcome.programs->members) return {};
-  const measure::Membership& members = *outcome.programs->members;
-  if (condition.metric == Metric::mistaken) return static_cast<double>(outcome.programs->mistaken.size());
-  if (condition.metric == Metric::false_deaths) return static_cast<double>(members.false_deaths);
-  return observed_wait(condition, condition.metric == Metric::merge ? members.merge : members.detection);
+std::optional<double> observed_figure(const Condition& condition, const Outcome& outcome) {
+  const std::optional<measure::Tally> tally =
+      outcome.programs ? outcome.programs->tally_of(condition.figure->name) : std::nullopt;
+  if (!tally) return {};
+  const double value = or_infinite(std::max(condition.figure->value_of(*tally), tally->greatest_censored));
+  return tally->count > 0 || value > condition.bound ? std::optional(value) : std::nullopt;
 }
 
 const Evidence& evidence(const Outcome& outcome, const std::string& name) {
@@ -101,12 +96,6 @@ const std::vector<FaultField>& fault_fields() {
   return fields;
 }
 
-const std::vector<measure::Finding>& findings(Metric metric, const measure::Programs& programs) {
-  if (metric == Metric::crashes) return programs.crashes;
-  if (metric == Metric::mistaken) return programs.mistaken;
-  return metric == Metric::gone ? programs.gone : programs.missing;
-}
-
 const std::vector<StalenessField>& staleness_fields() {
   static const std::vector<StalenessField> fields = {
       {"p50", &measure::Lag::p50}, {"p99", &measure::Lag::p99}, {"max", &measure::Lag::max}};
@@ -127,13 +116,7 @@ Course course_of(const Condition& condition) {
     case Metric::recovery:
     case Metric::converged:
     case Metric::staleness:
-    case Metric::gone:
-    case Metric::missing:
-    case Metric::crashes:
-    case Metric::detection:
-    case Metric::merge:
-    case Metric::false_deaths:
-    case Metric::mistaken:
+    case Metric::figure:
       break;
   }
   return Course::free;
@@ -157,25 +140,14 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
       return settled ? std::optional(observed_latency(condition.field, summary.latencies)) : std::nullopt;
     case Metric::recovery:
       return observed_recovery(outcome);
-    case Metric::gone:
-    case Metric::missing:
-    case Metric::crashes: {
-      if (!outcome.programs) return {};
-      const std::size_t found = findings(condition.metric, *outcome.programs).size();
-      if (found == 0 && outcome.versions.empty() && condition.metric != Metric::crashes) return {};
-      return static_cast<double>(found);
-    }
     case Metric::converged:
       if (!outcome.served) return {};
       return static_cast<double>(outcome.served->apart.size());
     case Metric::staleness:
       if (!outcome.served) return {};
       return or_infinite(outcome.served->staleness.*field(staleness_fields(), condition.field).value);
-    case Metric::detection:
-    case Metric::merge:
-    case Metric::false_deaths:
-    case Metric::mistaken:
-      return observed_of_members(condition, outcome);
+    case Metric::figure:
+      return observed_figure(condition, outcome);
     case Metric::commit_rate:
       break;
   }

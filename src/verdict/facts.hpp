@@ -44,9 +44,6 @@ struct StalenessField {
 
 const std::vector<StalenessField>& staleness_fields();
 
-/// What programs did wrong, for one of the metrics gone, missing, crashes and mistaken.
-const std::vector<measure::Finding>& findings(Metric metric, const measure::Programs& programs);
-
 /// The course of the figure that a condition is about. The condition must not be on a rate.
 Course course_of(const Condition& condition);
 

@@ -11,6 +11,7 @@
 #include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
 #include "verdict/doubt.hpp"
 #include "verdict/during.hpp"
 #include "verdict/facts.hpp"
@@ -60,7 +61,7 @@ std::string time_beside(double bound, Duration time) {
 }
 
 std::string in_words(const Condition& condition, double observed) {
-  if (std::isinf(observed) && condition.is_of_members()) return "infinite";
+  if (std::isinf(observed) && condition.figure != nullptr) return "infinite";
   if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition));
   if (condition.is_time()) return time_beside(condition.bound, static_cast<Duration>(observed));
   if (condition.metric == Metric::coverage) return rounded_share(observed);
@@ -75,30 +76,23 @@ bool may_turn(const Condition& condition, double observed) {
   return too_low == (course == Course::rising);
 }
 
-std::string why_no_wait(const Condition& condition, const Outcome& outcome) {
-  if (!outcome.programs || !outcome.programs->members)
-    return outcome.programs && outcome.programs->cut_short ? why_no_version(outcome)
-                                                           : "the run did not come to its end";
-  const measure::Membership& members = *outcome.programs->members;
-  const std::string_view when = outcome.runs > 1 ? "in some runs, " : "";
-  if (condition.metric == Metric::detection)
-    return fmt::format("{}{}", when,
-                       members.detection.broken_off > 0
-                           ? "each killed node restarted before all had seen it dead"
-                           : "no node was killed");
-  return fmt::format("{}{}", when,
-                     members.merge.broken_off > 0 ? "the next fault came before all nodes saw each other"
-                                                  : "no partition healed, and no node came back");
+std::string why_no_figure(const checks::Figure& figure, const Outcome& outcome) {
+  if (!outcome.programs) return "only programs in [nodes] have this metric";
+  const std::optional<measure::Tally> tally = outcome.programs->tally_of(figure.name);
+  if (tally)
+    return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
+                       tally->censored > 0 ? figure.censored : figure.none);
+  const bool has_none =
+      figure.is_loss && !outcome.interrupted && (outcome.versions.empty() || outcome.runs > 1);
+  return outcome.programs->cut_short || has_none ? why_no_version(outcome)
+                                                 : "the run did not come to its end";
 }
 
 std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
-  if (condition.is_of_members()) return why_no_wait(condition, outcome);
+  if (condition.figure != nullptr) return why_no_figure(*condition.figure, outcome);
   if (condition.metric == Metric::messages) return "no node learned anything";
   if (condition.metric == Metric::converged || condition.metric == Metric::staleness)
     return "no node wrote anything";
-  if (condition.metric == Metric::gone || condition.metric == Metric::missing ||
-      condition.metric == Metric::crashes)
-    return outcome.programs ? why_no_version(outcome) : "only programs in [nodes] have this metric";
   if (condition.metric != Metric::recovery) return "no version has settled";
   if (outcome.runs == 1) return "the run ended before the faults had healed";
   return fmt::format("{} of {} runs ended before the faults had healed", outcome.recovery->unhealed,
@@ -221,18 +215,9 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
 
 /// The first thing that programs did wrong, for a condition on programs.
 std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
-  if (condition.is_of_members() && condition.metric != Metric::mistaken && outcome.programs) {
-    const std::string_view kind = condition.metric == Metric::detection ? "detection"
-                                  : condition.metric == Metric::merge   ? "merge"
-                                                                        : "false_deaths";
-    for (const measure::Finding& finding : outcome.programs->cases)
-      if (finding.run == run && finding.flaw.kind == kind) return ": " + finding.text;
-  }
-  const bool is_of_programs = condition.metric == Metric::mistaken || condition.metric == Metric::gone ||
-                              condition.metric == Metric::missing || condition.metric == Metric::crashes;
-  if (!is_of_programs || !outcome.programs) return "";  // early stores did not keep them
-  for (const measure::Finding& finding : findings(condition.metric, *outcome.programs))
-    if (finding.run == run) return ": " + finding.text;
+  if (condition.figure == nullptr || !outcome.programs) return "";  // early stores did not keep them
+  for (const measure::Finding& finding : outcome.programs->findings)
+    if (finding.run == run && finding.figure == condition.figure->name) return ": " + finding.text;
   return "";
 }
 
@@ -267,8 +252,8 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
 
 std::string why_no_version(const Outcome& outcome) {
   if (outcome.programs && outcome.programs->cut_short) return "\"budget\" in [clients] cut a run short";
-  if (outcome.programs && std::ranges::any_of(outcome.programs->warnings, [](const measure::Finding& each) {
-        return each.flaw.kind == "unseen";
+  if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const measure::Finding& each) {
+        return each.flaw.kind == checks::kUnseen.kind;
       }))
     return "the read cannot show the versions of a node that restarted";
   if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";

@@ -10,6 +10,7 @@
 
 #include "base/errors.hpp"
 #include "base/time.hpp"
+#include "checks/figure.hpp"
 #include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 #include "verdict/intervals.hpp"
@@ -32,16 +33,8 @@ enum class Metric {
   recovery,  ///< from when the faults healed until every node that is up holds every version published before
   converged,  ///< all nodes that are up serve the same values at the end; the figure counts the keys in which
               ///< they differ
-  gone,       ///< for the user's own programs: versions that a node acknowledged and no node has in the end
-  missing,    ///< for programs: versions that some nodes lack in the end
-  crashes,    ///< for programs: nodes that ended, hung, or wrote something that is not a message
   staleness,  ///< how long nodes went on serving values after newer ones were written: p50, p99 or max
-
-  // For servers with `members`:
-  detection,     ///< from a kill until all nodes that are up see it; the longest
-  merge,         ///< from a healing or a restart until all nodes that are up see each other; the longest
-  false_deaths,  ///< how often a node declared one dead that was up and reachable
-  mistaken,      ///< nodes about which others are still wrong in the end
+  figure,     ///< of a check of programs
 };
 
 enum class Comparison { at_least, at_most, above, below, equal };
@@ -49,9 +42,10 @@ enum class Comparison { at_least, at_most, above, below, equal };
 /// A condition on the outcome, read from a text such as `commit_rate(within = "5s") >= 99%`.
 struct Condition {
   Metric metric = Metric::lost;
-  std::string field;    ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
-  std::string fault;    ///< the name, for Metric::fault
-  double quantile = 0;  ///< 0.99 for p99; 0: no quantile
+  std::string field;  ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
+  std::string fault;  ///< the name, for Metric::fault
+  const checks::Figure* figure = nullptr;  ///< for Metric::figure
+  double quantile = 0;                     ///< 0.99 for p99; 0: no quantile
   std::optional<Duration> within;
   Comparison comparison = Comparison::at_least;
   double bound = 0;  ///< shares as 0..1, durations in microseconds, counts as they are
@@ -59,9 +53,8 @@ struct Condition {
   /// Whether the figure is a duration.
   bool is_time() const {
     return metric == Metric::commit_latency || metric == Metric::recovery || metric == Metric::staleness ||
-           metric == Metric::detection || metric == Metric::merge;
+           (figure != nullptr && figure->unit == checks::Figure::Unit::time);
   }
-  bool is_of_members() const { return metric >= Metric::detection; }
   /// Whether it is judged statistically, as a rate. All other conditions are judged as observed.
   bool is_rate() const { return metric == Metric::commit_rate || quantile > 0; }
 };

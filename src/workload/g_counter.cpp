@@ -1,6 +1,5 @@
 // Maelstrom's "g-counter": clients add to a sum that only grows.
 
-#include "workload/counter.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::workload {
@@ -10,7 +9,7 @@ Kind g_counter() {
           .words = {.write = "add", .value = "delta", .result = "value"},
           .usual_versions = 30,  // distinct deltas then fit into a sum of 32 bits
           .deltas = Deltas{0, 4},
-          .make = make_counter};
+          .checks = {"answers", "sum", "retries", "maelstrom"}};
 }
 
 }  // namespace hearsay::workload

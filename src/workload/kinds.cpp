@@ -20,7 +20,8 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(broadcast), ROW(g_set), ROW(g_counter), ROW(pn_counter)};
+  static const std::vector<Kind> table = {ROW(broadcast), ROW(g_set), ROW(g_counter), ROW(pn_counter),
+                                          ROW(versions)};
 #undef ROW
   return table;
 }
@@ -31,9 +32,18 @@ const Kind& kind_named(std::string_view name) {
   return *found;
 }
 
+const Kind& kind_of(const scenario::Scenario& scenario) { return kind_named(scenario.programs.workload); }
+
+std::vector<std::string> maelstrom_names() {
+  std::vector<std::string> names;
+  for (const scenario::KnownWorkload& known : known_workloads()) names.emplace_back(known.name);
+  return names;
+}
+
 std::vector<scenario::KnownWorkload> known_workloads() {
   std::vector<scenario::KnownWorkload> known;
-  for (const Kind& kind : kinds()) known.push_back({kind.name, kind.is_sum() ? kMostDistinct : 0});
+  for (const Kind& kind : kinds())
+    if (!kind.words.write.empty()) known.push_back({kind.name, kind.is_sum() ? kMostDistinct : 0});
   return known;
 }
 
@@ -43,8 +53,7 @@ bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario) {
 }
 
 bool is_timed(const Kind& kind, const scenario::Scenario& scenario) {
-  const bool may_fall = kind.deltas && kind.deltas->least < 0;
-  return scenario.clients.timed && (!may_fall || has_distinct_deltas(kind, scenario));
+  return scenario.clients.timed && (kind.only_grows() || has_distinct_deltas(kind, scenario));
 }
 
 std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version) {

@@ -14,9 +14,6 @@
 
 namespace hearsay::workload {
 
-class Workload;
-struct Context;
-
 /// The words of a workload in Maelstrom's protocol.
 struct Words {
   std::string_view write;   ///< the type of a write; its answer has this type and "_ok"
@@ -33,18 +30,23 @@ struct Deltas {
 
 struct Kind {
   std::string_view name;
-  Words words;
-  Version usual_versions = 50;        ///< that a scenario of `try` publishes
-  std::optional<Deltas> deltas = {};  ///< nothing: nodes hold the values themselves, not their sum
-  std::unique_ptr<Workload> (*make)(const Context& context) = nullptr;
+  Words words = {};                           ///< empty: Maelstrom has no such workload
+  Version usual_versions = 50;                ///< that a scenario of `try` publishes
+  std::optional<Deltas> deltas = {};          ///< nothing: nodes hold the values themselves, not their sum
+  std::vector<std::string_view> checks = {};  ///< by name; besides those that apply to all programs
 
   bool is_sum() const { return deltas.has_value(); }
+  bool only_grows() const { return !deltas || deltas->least >= 0; }
 };
 
 const std::vector<Kind>& kinds();
 
+/// The names of those that Maelstrom has. Users choose among these.
+std::vector<std::string> maelstrom_names();
+
 /// The kind must exist.
 const Kind& kind_named(std::string_view name);
+const Kind& kind_of(const scenario::Scenario& scenario);
 
 /// What the reader of scenarios must know of the kinds.
 std::vector<scenario::KnownWorkload> known_workloads();

@@ -1,6 +1,5 @@
 // Maelstrom's "pn-counter": clients add to a sum, and subtract from it.
 
-#include "workload/counter.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::workload {
@@ -10,7 +9,7 @@ Kind pn_counter() {
           .words = {.write = "add", .value = "delta", .result = "value"},
           .usual_versions = 30,  // distinct deltas then fit into a sum of 32 bits
           .deltas = Deltas{-5, 4},
-          .make = make_counter};
+          .checks = {"answers", "sum", "retries", "maelstrom"}};
 }
 
 }  // namespace hearsay::workload

@@ -58,10 +58,18 @@ TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
 }
 
 TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
-  for (const char* name : {"baseline-3.json", "baseline-4.json"}) {
+  for (const char* name : {"baseline-3.json", "baseline-5.json"}) {
     const std::string text = released_text(name);
     EXPECT_EQ(to_text(read_text(text, "it.json")), text);
   }
+}
+
+TEST(ReleasedBaseline, OfSchema4KeepsTheFiguresOfMembers) {
+  const Baseline again =
+      read_text(to_text(read_text(released_text("baseline-4.json"), "old.json")), "new.json");
+  EXPECT_EQ(again.at("members").figures.named.at("detection"),
+            (std::vector<std::uint64_t>{5615650, 5938021, 5034120}));
+  EXPECT_EQ(again.at("members").figures.named.at("false_deaths"), std::vector<std::uint64_t>(3));
 }
 
 }  // namespace

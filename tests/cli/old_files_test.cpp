@@ -164,10 +164,15 @@ TEST_F(OldFiles, ReportShowsTheRowsOfEveryStoreAndLeavesItAsItIs) {
 }
 
 TEST_F(OldFiles, AStoreOfServersKeepsTheirMembership) {
-  const Json rows = json_of({"report", "store-6.db"});
-  EXPECT_EQ(rows[0]["programs"]["members"]["detection"]["longest_ms"], 5938.021);
-  EXPECT_EQ(rows[1]["programs"]["members"]["false_deaths"], 4);
-  EXPECT_GT(rows[1]["faults"][1]["hit"], 0);
+  for (const std::string name : {"store-6.db", "store-7.db"}) {
+    const Json rows = json_of({"report", name});
+    EXPECT_EQ(rows[0]["programs"]["members"]["detection"]["longest_ms"], 5938.021);
+    EXPECT_EQ(rows[1]["programs"]["members"]["false_deaths"], 4);
+    EXPECT_GT(rows[1]["faults"][1]["hit"], 0);
+    const Ended again = here({"sweep", "members.toml", "--loss", "0,50%", "--repeat", "2", "--store", name});
+    EXPECT_EQ(again.exit_code, 0) << again.err;
+    EXPECT_EQ(json_of({"report", name}), rows) << "a sweep migrates " << name;
+  }
 }
 
 TEST_F(OldFiles, ASweepContinuesEveryStore) {

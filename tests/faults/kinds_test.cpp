@@ -40,6 +40,7 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
       return scenario::Selector{};
     case ParameterType::sides:
       return std::vector<scenario::Sides>{{{.kind = scenario::Selector::Kind::initiator}, {}}};
+    case ParameterType::pattern:
     case ParameterType::command:
       return std::string("./next");
     case ParameterType::choice:

@@ -88,8 +88,9 @@ TEST(Turns, MayEndRightAfterAWrite) {
 
 TEST(Turns, EndWhenTheCallerGivesUp) {
   const Folder folder;
-  Node node(
-      {{"while :; do :; done"}, folder.path(), folder.path() + "/log", Key(1, "test"), [] { return true; }});
+  Node node({{"while :; do :; done"}, folder.path(), folder.path() + "/log", Key(1, "test"), 0, [] {
+               return true;
+             }});
   EXPECT_THROW(node.start(), Abandoned);
 }
 

@@ -1,4 +1,4 @@
-#include "programs/probe.hpp"
+#include "programs/maelstrom/probe.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

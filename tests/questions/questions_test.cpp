@@ -82,7 +82,8 @@ TEST(AskingWhy, NamesACrashAndOffersNoRemedyThatCrashesMoreNodes) {
   ScriptedRunner runner([](const Scenario& scenario) {
     const bool is_total = scenario.programs.topology == "total";
     Outcome outcome = outcome_with(scenario, is_total || loss_in(scenario) == 0 ? 0 : 2);
-    outcome.programs->crashes.resize(is_total ? 8 : 1, {.text = "node 1 exited with status 3"});
+    for (int crashes = is_total ? 8 : 1; crashes > 0; --crashes)
+      add_finding(outcome, "crashes", {.text = "node 1 exited with status 3"});
     return outcome;
   });
   const Explanation found = explain(runner, lossy_program()).value();

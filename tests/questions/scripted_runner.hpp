@@ -55,6 +55,12 @@ class ScriptedRunner final : public runner::Runner {
   Script script_;
 };
 
+/// Adds a finding, and counts it.
+inline void add_finding(measure::Outcome& outcome, std::string_view figure, measure::Finding finding) {
+  outcome.programs.value().add(figure, std::move(finding));
+  outcome.programs.value().measure(figure).add(1);
+}
+
 /// A run of programs in virtual time in which each fault hits, and node 0 lacks the first `lost` versions.
 inline measure::Outcome outcome_with(const scenario::Scenario& scenario, std::uint64_t lost = 0) {
   measure::Outcome outcome;
@@ -75,9 +81,11 @@ inline measure::Outcome outcome_with(const scenario::Scenario& scenario, std::ui
                                 .learnings = 1});
     if (!is_lost) continue;
     ++programs.lacking;
-    programs.missing.push_back(
-        {.text = "node 0 lacks a version", .flaw = {"lacks", ""}, .version = version, .node = 0});
+    programs.add("missing",
+                 {.text = "node 0 lacks a version", .flaw = {"lacks", ""}, .version = version, .node = 0});
   }
+  for (const char* figure : {"gone", "missing", "crashes"})
+    programs.measure(figure).add(static_cast<std::int64_t>(programs.count_of(figure)));
   for (const scenario::Fault& fault : scenario.faults)
     outcome.faults.push_back(
         {.name = fault.name, .kind = fault.kind, .eligible = 1, .hit = 1, .opened = true});

@@ -53,9 +53,11 @@ Duration longest_of(const Scenario& scenario, const std::string& kind) {
 Outcome server_outcome(const Scenario& scenario, std::uint64_t lost = 0) {
   Outcome outcome = outcome_with(scenario, lost);
   outcome.messages.sent = outcome.messages.delivered = 100;
-  measure::Membership& members = outcome.programs.value().members.emplace();
-  if (longest_of(scenario, "kill") > 0) members.detection.add(6'150 * kMillisecond);
-  if (longest_of(scenario, "partition") > 0) members.merge.add(12 * kSecond);
+  measure::Programs& found = outcome.programs.value();
+  for (const char* count : {"false_deaths", "mistaken"}) found.measure(count).add(0);
+  for (const char* wait : {"detection", "merge"}) found.measure(wait);
+  if (longest_of(scenario, "kill") > 0) found.measure("detection").add(6'150 * kMillisecond);
+  if (longest_of(scenario, "partition") > 0) found.measure("merge").add(12 * kSecond);
   return outcome;
 }
 
@@ -99,7 +101,7 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
 TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
   const Trial trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
-    outcome.programs.value().members.value().false_deaths = longest_of(scenario, "drop") > 0 ? 2 : 0;
+    outcome.programs.value().measure("false_deaths").add(longest_of(scenario, "drop") > 0 ? 2 : 0);
     if (scenario.name == "copies") outcome.faults[0].eligible = outcome.faults[0].hit = 0;
     return outcome;
   });
@@ -115,9 +117,8 @@ TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
 TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
   const Trial trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
-    outcome.programs.value().members.value().false_deaths = 1;
-    outcome.programs.value().cases.push_back(
-        {.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
+    add_finding(outcome, "false_deaths",
+                {.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
     return outcome;
   });
   EXPECT_TRUE(trial.blame);
@@ -145,8 +146,7 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
     const Trial trial = tried([needed](const Scenario& scenario) {
       Outcome outcome = server_outcome(scenario);
       if (longest_of(scenario, "partition") > 0 && scenario.clients.quiet < needed)
-        outcome.programs.value().mistaken.push_back(
-            {.text = "they stay apart", .flaw = {"never-merges", "try again"}});
+        add_finding(outcome, "mistaken", {.text = "they stay apart", .flaw = {"never-merges", "try again"}});
       return outcome;
     });
     EXPECT_EQ(trial.blame.has_value(), needed == kNever);

@@ -179,7 +179,7 @@ TEST_F(Try, WaitsLongerThanFiveMinutesWhileThatShowsProgress) {
 TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
   const Trial trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario, quiet_of(scenario) > kUsualQuiet ? 0 : 1);
-    if (outcome.programs->fails()) outcome.programs->crashes.push_back({.text = "node 1 exited"});
+    if (outcome.programs->lacking > 0) add_finding(outcome, "crashes", {.text = "node 1 exited"});
     return outcome;
   });
   EXPECT_TRUE(trial.blame);
@@ -231,8 +231,7 @@ TEST_F(Try, LeavesARungUntestedUntilTheSearchHitsWithItsFault) {
 TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {
   const Trial trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (!scenario.faults.empty())
-      outcome.programs->warnings.push_back({.text = "reads go back", .flaw = {"back", ""}});
+    if (!scenario.faults.empty()) outcome.programs->add("", {.text = "reads go back", .flaw = {"back", ""}});
     return outcome;
   });
   EXPECT_FALSE(trial.blame);

@@ -93,25 +93,23 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
   outcome.served = {.apart = {{1, "k1", 70, {4, 2}, 3}, {1, "k2", 80, {9}, 5}},
                     .staleness = {.p50 = 40, .p99 = 50, .max = kNever},
                     .beaten = 2};
-  outcome.programs = {.gone = {{0, "version 1 is gone", {"not-kept", "keep it"}, 1},
-                               {1, "so is 2", {"forgets-all", "read it"}, 2}},
-                      .missing = {{1, "node 3 lacks 2", {"not-retried", "send it again"}, 2, 3, 61}},
-                      .crashes = {{0, "node 4 ended", {"crashes", "keep running"}, 0}},
-                      .unanswered = 6,
-                      .busy = true,
-                      .repeats = "a second run was the same",
-                      .warnings = {{1, "reads go backwards", {"reads-go-back", "keep it"}, 0, 2, 62}},
-                      .lacking = 7,
-                      .cut_short = true,
-                      .work = 8,
-                      .service_messages = 9,
-                      .precision = 11,
-                      .maelstrom = {21, 22, 23, 24, 25, 26, 27, 28, 29, 30}};
-  outcome.programs->members_by_run = {{{2, 5, 7, 1, 3}, {1, kNever, kNever, 0, 0}, 4, 60},
-                                      {{}, {1, 8, 8, 2, 9}, 0, 61}};
-  outcome.programs->members = {{2, 5, 7, 1, 3}, {2, 8, kNever, 2, 9}, 4, 121};
-  outcome.programs->mistaken = {{0, "node 1 stays dead", {"stays-dead", "refute it"}, 0, 2, 17}};
-  outcome.programs->cases = {{1, "node 2 saw it last", {"merge"}, 0, 1, 20}};
+  outcome.programs = measure::Programs{
+      .findings = {{0, "version 1 is gone", {"not-kept", "keep it"}, 1, kInitiator, kNever, {}, "gone"},
+                   {0, "node 4 ended", {"crashes", "keep running"}, 0, 4, 60, {}, "crashes"},
+                   {1, "node 3 lacks 2", {"not-retried", "send it again"}, 2, 3, 61, {}, "missing"},
+                   {1, "reads go backwards", {"reads-go-back", "keep it"}, 0, 2, 62},
+                   {1, "of a later check", {"new", "mend it"}, 0, 1, 20, {}, "unknown to this release"}},
+      .figures = {{{"detection", {2, 12, 5, 7, 1, 3}}, {"merge", {1, 0, kNever, kNever}}},
+                  {{"merge", {}}, {"unknown to this release", {1, 1, 1, 1}}}},
+      .unanswered = 6,
+      .busy = true,
+      .repeats = "a second run was the same",
+      .lacking = 7,
+      .cut_short = true,
+      .work = 8,
+      .service_messages = 9,
+      .precision = 11,
+      .maelstrom = {21, 22, 23, 24, 25, 26, 27, 28, 29, 30}};
   outcome.trace_digest = {0xFEDCBA9876543210, 0x1};
   outcome.learned_digest = {0x1, 0xFEDCBA9876543210};
   outcome.lag = {.p50 = 10, .p99 = 20, .max = 30};

@@ -80,20 +80,10 @@ auto parts(const measure::Apart& apart) {
 }
 
 auto parts(const measure::Finding& finding) {
-  const auto& [run, text, flaw, version, node, at, log] = finding;
+  const auto& [run, text, flaw, version, node, at, log, figure] = finding;
   static_cast<void>(log);
   const auto& [kind, should] = flaw;
-  return std::tuple(run, text, kind, should, version, node, at);
-}
-
-auto parts(const measure::Waits& waits) {
-  const auto& [count, least, longest, broken_off, longest_broken_off] = waits;
-  return std::tuple(count, least, longest, broken_off, longest_broken_off);
-}
-
-auto parts(const measure::Membership& members) {
-  const auto& [detection, merge, false_deaths, watched] = members;
-  return std::tuple(parts(detection), parts(merge), false_deaths, watched);
+  return std::tuple(run, text, kind, should, version, node, at, figure);
 }
 
 template <typename Record>
@@ -110,16 +100,13 @@ auto parts(const std::optional<measure::Served>& served) {
 }
 
 auto parts(const std::optional<measure::Programs>& programs) {
-  const auto& [gone, missing, crashes, unanswered, busy, repeats, warnings, lacking, cut_short, work,
-               service_messages, precision, maelstrom, members, members_by_run, mistaken, cases, journal] =
-      programs.value_or(measure::Programs{});
+  const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
+               precision, maelstrom, journal] = programs.value_or(measure::Programs{});
   static_cast<void>(journal);
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
-  return std::tuple(programs.has_value(), parts(gone), parts(missing), parts(crashes), unanswered, busy,
-                    repeats, parts(warnings), lacking, cut_short, work, service_messages, precision,
-                    std::tuple(operations, answered, messages, stable, stale, lost, median, p95, p99, max),
-                    members.has_value(), parts(members.value_or(measure::Membership{})),
-                    parts(members_by_run), parts(mistaken), parts(cases));
+  return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,
+                    cut_short, work, service_messages, precision,
+                    std::tuple(operations, answered, messages, stable, stale, lost, median, p95, p99, max));
 }
 
 void expect_same(const Measured& a, const Measured& b) {
@@ -157,7 +144,7 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   Store(path(), three_rows()).keep(0, all_kinds());
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
-            "20a10d4abc6c1157f7d0a1464f3ca052");
+            "a1177d814e6b61274e982f10b2515728");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {

@@ -154,8 +154,8 @@ TEST_F(Stores, OfOtherProgramsAreRefused) {
 
 TEST_F(Stores, OfAnotherSchemaAreRefused) {
   fill();
-  change("PRAGMA user_version = 7");
-  EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of a newer release of Hearsay: its schema is 7"));
+  change("PRAGMA user_version = 99");
+  EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of a newer release of Hearsay: its schema is 99"));
   change("PRAGMA user_version = 2");
   EXPECT_THAT(refusal_to_read(), HasSubstr("is a store of schema 2, which no release of Hearsay wrote"));
   change("PRAGMA user_version = 4");

@@ -73,6 +73,7 @@ inline std::vector<std::string> bad_values(ParameterType type) {
     case ParameterType::sides:
       return {"'*'",          "1", "[]", "[0]", "[0, 1, 2]", "[0, 10]", "['0..5', '5..9']", "['*', 1]",
               "[[0, 1], [2]]"};
+    case ParameterType::pattern:
     case ParameterType::command:
       return {"''", "1", "[]", "true"};
     case ParameterType::choice:

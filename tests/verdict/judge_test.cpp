@@ -195,13 +195,15 @@ TEST(Judge, ARunWithoutVersionsIsInconclusive) {
 TEST(Judge, AProgramThatAcknowledgedNothingDoesNotPassButMayFail) {
   Outcome outcome = outcome_of(0, 0);
   outcome.programs = measure::Programs{.unanswered = 5};
+  outcome.programs->measure("crashes").add(0);
   const scenario::Scenario scenario = expecting({"gone == 0", "missing == 0", "crashes == 0"});
   const Judgement judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   EXPECT_THAT(judgement.reasons, ElementsAre("nothing was judged: no node acknowledged a version"));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::inconclusive);
   EXPECT_EQ(judgement.expectations[1].why, "no node acknowledged a version");
-  outcome.programs->crashes.emplace_back();
+  outcome.programs->add("crashes", {});
+  outcome.programs->measure("crashes").add(1);
   EXPECT_EQ(judge(scenario, outcome).verdict, Verdict::fail);
 }
 

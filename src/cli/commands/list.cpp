@@ -51,6 +51,8 @@ std::string how_written(const Parameter& parameter) {
              "may be \"*\", all others";
     case ParameterType::nodes:
       return "nodes: \"*\", 3, \"0..9\", [1, 4], { count = 2 }, { share = \"10%\" }, or a group's name";
+    case ParameterType::pattern:
+      return "regular expression: 'got v(\\d+)'";
     case ParameterType::command:
       return "command for a shell: \"./my-node\"";
     case ParameterType::choice:

@@ -16,6 +16,8 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
@@ -23,7 +25,7 @@
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
-#include "programs/probe.hpp"
+#include "programs/maelstrom/probe.hpp"
 #include "questions/maelstrom.hpp"
 #include "questions/shrink.hpp"
 #include "report/table.hpp"
@@ -55,7 +57,7 @@ struct TestOptions {
 
 std::vector<std::string_view> names_of_workloads() {
   std::vector<std::string_view> names;
-  for (const workload::Kind& kind : workload::kinds()) names.push_back(kind.name);
+  for (const scenario::KnownWorkload& kind : workload::known_workloads()) names.push_back(kind.name);
   return names;
 }
 
@@ -185,7 +187,7 @@ class Tests {
 
   void judge(const measure::Outcome& outcome) {
     const measure::Programs& found = outcome.programs.value();
-    if (found.cut_short && !found.fails())
+    if (found.cut_short && checks::failures_in(found).empty())
       return give_up(
           fmt::format("the nodes work more than Hearsay can follow, and had sent {} messages when "
                       "it gave up. Do they answer answers? To go on, add --print-scenario, raise the "
@@ -194,14 +196,14 @@ class Tests {
     tried_.figures = found.maelstrom;
     outputs_.say(table_of(test_, found.maelstrom) + '\n');
     const std::vector<measure::Finding> objections = questions::objections(test_, found);
-    for (const measure::Finding& warning : found.warnings)
+    for (const measure::Finding& warning : found.findings_of(checks::kWarning))
       if (std::ranges::count(objections, warning.text, &measure::Finding::text) == 0) {
         say_marked("!", warning.text);
         add_row(End::warning, warning.text);
       }
     const std::string more = objections.size() <= 1 ? "" : fmt::format("; {} more", objections.size() - 1);
     if (!objections.empty()) say_marked("✗", objections.front().text + more);
-    if (found.busy && found.crashes.empty() && !objections.empty())
+    if (found.busy && found.count_of(checks::kCrashes) == 0 && !objections.empty())
       return give_up("the machine was too slow for the nodes");
     if (objections.empty() && outcome.versions.empty()) return give_up("no node acknowledged a write");
     outputs_.say(objections.empty() ? "valid\n" : "invalid\n");

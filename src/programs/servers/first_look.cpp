@@ -8,8 +8,8 @@
 #include "host/guard.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
+#include "programs/maelstrom/protocol.hpp"
 #include "scenario/placeholders.hpp"
-#include "workload/maelstrom.hpp"
 
 namespace hearsay::programs {
 
@@ -32,9 +32,9 @@ Listening first_look(const std::string& command, const std::function<bool()>& is
        .randomness = Key(1, "probe"),
        .is_abandoned = is_interrupted,
        .network = &stack});
-  workload::Json init = workload::init(0, 1);
+  Json init = programs::init(0, 1);
   init["msg_id"] = 1;
-  node.standard().give(workload::line_of("c1", workload::name_of(0), init) + '\n');
+  node.standard().give(line_of("c1", name_of(0), init) + '\n');
   node.start();
   Tick now = 0;
   for (int steps = 0; steps < kMostSteps; ++steps) {

@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <charconv>
+#include <optional>
+#include <string_view>
 
 namespace hearsay::programs {
+namespace {
 
+/// The node that a text names: "n3", "127.0.1.4:7946" or "3".
 std::optional<NodeId> node_named(std::string_view text, const host::net::Directory& directory) {
   NodeId node = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), node);
@@ -15,46 +18,45 @@ std::optional<NodeId> node_named(std::string_view text, const host::net::Directo
   return machine ? std::optional(static_cast<NodeId>(*machine)) : std::nullopt;
 }
 
-Members::Members(const scenario::Ask& ask, const Machines& machines, Calls& calls, EventLog& events)
-    : machines_(machines),
-      events_(events),
-      beliefs_(machines.nodes()),
-      lookout_("members", ask, machines, calls, {[this](const Sight& sight) { see(sight); }}) {}
+}  // namespace
 
-void Members::see(const Sight& sight) {
-  std::vector<bool> is_named(machines_.nodes());
-  for (const std::string& text : sight.found)
-    if (const std::optional<NodeId> about = node_named(text, machines_.directory()))
+Members::Members(const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
+                 history::History& history)
+    : cluster_(cluster),
+      history_(history),
+      watcher_("members", ask, cluster, requests, {[this](const Matches& matches) { see(matches); }}) {}
+
+void Members::see(const Matches& matches) {
+  std::vector<bool> is_named(cluster_.nodes());
+  for (const std::string& text : matches.found)
+    if (const std::optional<NodeId> about = node_named(text, cluster_.directory()))
       is_named[*about] = has_found_ = true;
-  for (NodeId about = 0; about < machines_.nodes(); ++about)
-    if (sight.is_whole || is_named[about]) believe(sight.node, about, is_named[about] && !sight.is_gone);
-}
-
-void Members::believe(NodeId node, NodeId about, bool is_alive) {
-  using Kind = measure::Event::Kind;
-  if (!beliefs_.believes(node, about, is_alive, machines_.run_time()) || !machines_.has_begun()) return;
-  events_.add({.at = machines_.run_time(),
-               .kind = is_alive ? Kind::believes_alive : Kind::believes_dead,
-               .from = node,
-               .to = about});
+  for (NodeId about = 0; about < cluster_.nodes(); ++about) {
+    const bool is_alive = is_named[about] && !matches.is_gone;
+    if ((matches.is_whole || is_named[about]) && about != matches.node &&
+        history_.believes_alive(matches.node, about) != is_alive)
+      history_.add(history::Belief{cluster_.run_time(), matches.node, about, is_alive});
+  }
 }
 
 std::vector<NodeId> Members::mute() const {
   std::vector<NodeId> nodes;
-  for (NodeId node = 0; node < machines_.nodes(); ++node)
-    if (!lookout_.failure(node).empty()) nodes.push_back(node);
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (!watcher_.failure(node).empty()) nodes.push_back(node);
   return nodes;
 }
 
 std::string Members::why_apart() const {
-  if (!has_found_) return lookout_.why_nothing("the name or the address of a node");
-  for (NodeId node = 0; node < machines_.nodes(); ++node) {
-    const std::vector<NodeId> unseen = beliefs_.dead_to(node);
+  if (!has_found_) return watcher_.why_nothing("the name or the address of a node");
+  for (NodeId node = 0; node < cluster_.nodes(); ++node) {
+    std::vector<NodeId> unseen;
+    for (NodeId about = 0; about < cluster_.nodes(); ++about)
+      if (about != node && !history_.believes_alive(node, about)) unseen.push_back(about);
     if (unseen.empty()) continue;
-    const std::string& failure = lookout_.failure(node);
+    const std::string& failure = watcher_.failure(node);
     return fmt::format(
         "node {} does not see node{} {}{}{}{}", node, unseen.size() == 1 ? "" : "s", fmt::join(unseen, ", "),
-        failure.empty() ? "" : "; \"members\" failed there: ", failure, machines_.log(node).tail());
+        failure.empty() ? "" : "; \"members\" failed there: ", failure, cluster_.log(node).tail());
   }
   return "";
 }

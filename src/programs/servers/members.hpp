@@ -2,30 +2,21 @@
 
 // Watches whom servers believe alive.
 
-#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "programs/event_log.hpp"
-#include "programs/servers/lookout.hpp"
-#include "workload/beliefs.hpp"
+#include "history/history.hpp"
+#include "programs/servers/watcher.hpp"
 
 namespace hearsay::programs {
-
-/// The node that a text names: "n3", "127.0.1.4" or "3". After a name or an address, more may follow that is
-/// no letter or digit: "127.0.1.4:7946", "n3.dc1".
-std::optional<NodeId> node_named(std::string_view text, const host::net::Directory& directory);
 
 class Members {
  public:
   /// All arguments must outlive this object.
-  Members(const scenario::Ask& ask, const Machines& machines, Calls& calls, EventLog& events);
+  Members(const scenario::Ask& ask, const Cluster& cluster, Requests& requests, history::History& history);
 
-  workload::Beliefs& beliefs() { return beliefs_; }
-  const workload::Beliefs& beliefs() const { return beliefs_; }
-  Lookout& lookout() { return lookout_; }
-  const Lookout& lookout() const { return lookout_; }
+  Watcher& watcher() { return watcher_; }
+  const Watcher& watcher() const { return watcher_; }
 
   /// The nodes whose last answer failed.
   std::vector<NodeId> mute() const;
@@ -34,13 +25,11 @@ class Members {
   std::string why_apart() const;
 
  private:
-  void see(const Sight& sight);
-  void believe(NodeId node, NodeId about, bool is_alive);
+  void see(const Matches& matches);
 
-  const Machines& machines_;
-  EventLog& events_;
-  workload::Beliefs beliefs_;
-  Lookout lookout_;
+  const Cluster& cluster_;
+  history::History& history_;
+  Watcher watcher_;
   bool has_found_ = false;  // any node
 };
 

@@ -7,7 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "programs/servers/server_log.hpp"
+#include "programs/log.hpp"
 
 namespace hearsay::programs {
 namespace {

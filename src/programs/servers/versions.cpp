@@ -4,14 +4,16 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 #include <utility>
 
 #include "base/check.hpp"
 
 namespace hearsay::programs {
-namespace {
 
-constexpr Duration kToSubscribe = 100 * kMillisecond;
+using history::Operation;
+
+namespace {
 
 const scenario::Ask& given(const std::optional<scenario::Ask>& ask) {
   HEARSAY_CHECK(ask, "a server with versions has \"write\" and \"read\"");
@@ -20,156 +22,117 @@ const scenario::Ask& given(const std::optional<scenario::Ask>& ask) {
 
 }  // namespace
 
-VersionClients::VersionClients(const scenario::Scenario& scenario, const Machines& machines, Calls& calls,
-                               std::function<void(Version)> publish)
-    : publish_(scenario.publish),
-      machines_(machines),
-      write_(given(machines.server().write)),
-      read_(given(machines.server().read)),
-      calls_(calls),
-      published_(std::move(publish)),
-      key_(scenario.seed, "entries"),
-      sightings_(machines.nodes()),
-      lookout_("read", read_, machines, calls,
-               {[this](const Sight& sight) { see(sight); },
-                [this](NodeId node) {
-                  return sightings_.may_learn(node) || clients_[node].answered < last_from_;
-                }}),
-      clients_(machines.nodes()) {}
+Versions::Versions(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+                   history::History& history)
+    : cluster_(cluster),
+      write_(given(server.write)),
+      read_(given(server.read)),
+      requests_(requests),
+      history_(history),
+      watcher_("read", read_, cluster, requests,
+               {.saw = [this](const Matches& matches) { see(matches); },
+                .wants =
+                    [this](NodeId node) {
+                      const history::Holdings& holdings = history_.holdings();
+                      return holdings.holder(node).held < holdings.versions() || answered_[node] < last_from_;
+                    },
+                .follows =
+                    [this](NodeId node) {
+                      history_.add(history::Subscription{node, followed_from(node)});
+                    }}),
+      answered_(cluster.nodes(), -1) {}
 
-void VersionClients::came_up(NodeId node) {
-  clients_[node].is_up = true;
-  lookout_.start(node);
+Tick Versions::followed_from(NodeId node) const {
+  constexpr Duration kToSubscribe = 100 * kMillisecond;
+  const Tick since = watcher_.follows_since(node);
+  return since == kNever ? kNever : since + (read_.text.empty() ? 0 : kToSubscribe) - cluster_.began();
 }
 
-void VersionClients::went_down(NodeId node) {
-  clients_[node] = {};
-  lookout_.stop(node);
-  if (!lookout_.follows()) sightings_.forget(node);
-}
-
-Tick VersionClients::may_begin() const {
+Tick Versions::may_begin() const {
   Tick latest = 0;
-  for (NodeId node = 0; lookout_.follows() && node < clients_.size(); ++node) {
-    if (lookout_.follows_since(node) == kNever) return kNever;
-    latest = std::max(latest, lookout_.follows_since(node) + (read_.text.empty() ? 0 : kToSubscribe));
-  }
+  for (NodeId node = 0; watcher_.follows() && node < cluster_.nodes(); ++node)
+    latest = std::max(latest, followed_from(node));
   return latest;
 }
 
-// ---- Writes. Each node has one client, which has one open write.
-
-Tick VersionClients::due() const {
-  if (!machines_.has_begun() || is_stopped_ || sightings_.versions() == publish_.versions) return kNever;
-  return machines_.began() + (sightings_.versions() + Tick{1}) * publish_.interval;
-}
-
-/// The first node from `first` on that can take a write.
-std::optional<NodeId> VersionClients::free_node(NodeId first) const {
-  const std::size_t writers = write_.on_first ? 1 : clients_.size();
-  for (std::size_t i = 0; i < writers; ++i)
-    if (const auto node = static_cast<NodeId>((first + i) % writers);
-        clients_[node].is_up && !clients_[node].waits)
-      return node;
-  return {};
-}
-
-Tick VersionClients::next() const {
-  return std::min(lookout_.next(), due() != kNever && free_node(0) ? due() : kNever);
-}
-
-void VersionClients::act() {
-  while (due() <= machines_.now()) {
-    const std::optional<NodeId> node = free_node(key_.block(sightings_.versions() + 1, 0, 0, 0)[0]);
-    if (!node) break;
-    write(*node);
-  }
-  lookout_.act();
-}
+// ---- Writes.
 
 /// The write of a client never passes the network, so `wire` cannot see it.
-void VersionClients::write(NodeId node) {
-  const Slot slot = sightings_.asked(node, machines_.run_time());
-  const Version version = Version{slot} + 1;
-  published_(version);
-  clients_[node].waits = true;
-  calls_.tell(
-      "write", write_, node, version, Calls::kPatience, [this, node, slot](const std::string& failure) {
-        clients_[node].waits = false;
-        if (!failure.empty()) {
-          machines_.log(node).remark(machines_.now(),
-                                     fmt::format("(the write of version {} failed: {})", slot + 1, failure));
-          if (refusal_.empty())
-            refusal_ = fmt::format("on node {}: {}{}", node, failure, machines_.log(node).tail());
-          return;
-        }
-        sightings_.acknowledged(slot, machines_.run_time());
-        if (read_.form == scenario::Ask::Form::wire) sightings_.saw(node, slot, machines_.run_time());
-      });
+void Versions::write(const Operation& operation) {
+  history_.add(open_[operation.number] = operation);
+  requests_.tell("write", write_, operation.node, operation.version, Requests::kTimeout,
+                 [this, operation](const std::string& failure) {
+                   const NodeId node = operation.node;
+                   complete(operation.number,
+                            failure.empty() ? Operation::Result::ok : Operation::Result::failed, failure);
+                   if (failure.empty()) {
+                     if (read_.form == scenario::Ask::Form::wire)
+                       history_.add(history::Sample{
+                           cluster_.run_time(), node, {static_cast<Slot>(operation.version - 1)}, false});
+                     return;
+                   }
+                   cluster_.log(node).remark(
+                       cluster_.now(),
+                       fmt::format("(the write of version {} failed: {})", operation.version, failure));
+                   if (refusal_.empty())
+                     refusal_ = fmt::format("on node {}: {}{}", node, failure, cluster_.log(node).tail());
+                 });
 }
 
-bool VersionClients::is_done() const {
-  return due() == kNever && std::ranges::none_of(clients_, &Client::waits);
+void Versions::complete(std::uint64_t number, Operation::Result result, const std::string& error) {
+  Operation operation = std::move(open_.extract(number).mapped());
+  operation.completed = cluster_.run_time();
+  operation.result = result;
+  operation.error = error;
+  history_.add(std::move(operation));
+}
+
+void Versions::went_down(NodeId node) {
+  watcher_.stop(node);
+  for (auto open = open_.begin(); open != open_.end();)
+    if (const Operation& operation = (open++)->second; operation.node == node)
+      complete(operation.number, Operation::Result::unknown, "");
 }
 
 // ---- Reads.
 
-void VersionClients::see(const Sight& sight) {
-  std::vector<bool> held(sight.is_whole ? sightings_.versions() : 0);
-  for (const std::string& text : sight.found) {
+void Versions::see(const Matches& matches) {
+  history::Sample sample = {cluster_.run_time(), matches.node, {}, matches.is_whole};
+  for (const std::string& text : matches.found) {
     Version version = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
-    if (error != std::errc{} || end != text.data() + text.size() || version == 0 ||
-        version > sightings_.versions())
-      continue;
-    has_read_ = true;
-    if (sight.is_whole)
-      held[version - 1] = true;
-    else
-      sightings_.saw(sight.node, static_cast<Slot>(version - 1), machines_.run_time());
+    if (error == std::errc{} && end == text.data() + text.size() && version > 0 &&
+        version <= history_.holdings().versions())
+      sample.versions.push_back(static_cast<Slot>(version - 1));
   }
-  if (!sight.is_whole) return;
-  clients_[sight.node].answered = sight.asked;
-  sightings_.saw_all(sight.node, held, sight.asked - machines_.began(), machines_.run_time());
+  has_read_ |= !sample.versions.empty();
+  if (matches.is_whole) {
+    sample.asked = matches.asked - cluster_.began();
+    sample.unchanged_until = std::exchange(answered_[matches.node], matches.asked) - cluster_.began();
+  }
+  history_.add(std::move(sample));
 }
 
-Tick VersionClients::blind_until(NodeId node) const {
-  if (!lookout_.follows()) return 0;
-  return lookout_.follows_since(node) + (read_.text.empty() ? 0 : kToSubscribe) - machines_.began();
+void Versions::ask_last() {
+  if (last_from_ < 0) last_from_ = cluster_.now();
 }
 
-bool VersionClients::is_mute(NodeId node) const {
-  return lookout_.follows() ? lookout_.follows_since(node) == kNever : clients_[node].answered < last_from_;
-}
-
-bool VersionClients::are_everywhere(bool strictly) const {
-  for (NodeId node = 0; node < clients_.size(); ++node)
-    if (clients_[node].is_up &&
-        (is_mute(node) || sightings_.lacks_any({node, strictly ? 0 : blind_until(node)})))
-      return false;
-  return true;
-}
-
-std::vector<NodeId> VersionClients::mute() const {
+std::vector<NodeId> Versions::mute() const {
   std::vector<NodeId> nodes;
-  for (NodeId node = 0; node < clients_.size(); ++node)
-    if (clients_[node].is_up && is_mute(node)) nodes.push_back(node);
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (history_.is_up(node) &&
+        (watcher_.follows() ? followed_from(node) == kNever : answered_[node] < last_from_))
+      nodes.push_back(node);
   return nodes;
 }
 
-std::vector<workload::Sightings::Witness> VersionClients::witnesses() const {
-  std::vector<workload::Sightings::Witness> all;
-  for (NodeId node = 0; node < clients_.size(); ++node)
-    if (clients_[node].is_up && !is_mute(node)) all.push_back({node, blind_until(node)});
-  return all;
-}
-
-std::string VersionClients::why_nothing() const {
-  if (sightings_.acknowledged() == 0 && !refusal_.empty())
+std::string Versions::why_nothing() const {
+  const bool has_none = history_.holdings().acknowledged() == 0;
+  if (has_none && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
-  const bool needs_no_message = read_.form == scenario::Ask::Form::wire && clients_.size() == 1;
-  if (sightings_.acknowledged() == 0 || has_read_ || needs_no_message) return "";
-  return "no read showed any version: " + lookout_.why_nothing("a version that was written");
+  const bool needs_no_message = read_.form == scenario::Ask::Form::wire && cluster_.nodes() == 1;
+  if (has_none || has_read_ || needs_no_message) return "";
+  return "no read showed any version: " + watcher_.why_nothing("a version that was written");
 }
 
 }  // namespace hearsay::programs

@@ -1,56 +1,39 @@
 #pragma once
 
-// The clients of a server's versions. They write each version once, to one node, and watch where it shows up.
+// Writes the versions of a server, and watches where they show up.
 
-#include <functional>
-#include <optional>
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
-#include "base/random.hpp"
-#include "programs/servers/calls.hpp"
-#include "programs/servers/lookout.hpp"
-#include "workload/sightings.hpp"
+#include "history/history.hpp"
+#include "programs/servers/watcher.hpp"
 
 namespace hearsay::programs {
 
-class VersionClients {
+class Versions {
  public:
-  /// The machines must have a server with `write` and `read`. `publish` is called for each new version. All
-  /// arguments must outlive this object.
-  VersionClients(const scenario::Scenario& scenario, const Machines& machines, Calls& calls,
-                 std::function<void(Version)> publish);
+  /// The server must have `write` and `read`. All arguments must outlive this object.
+  Versions(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+           history::History& history);
 
-  /// A node is ready, or went down.
-  void came_up(NodeId node);
-  void went_down(NodeId node);
-
-  Lookout& lookout() { return lookout_; }
-  const Lookout& lookout() const { return lookout_; }
+  Watcher& watcher() { return watcher_; }
+  const Watcher& watcher() const { return watcher_; }
 
   /// From when on time 0 may come: a subscription needs a moment. kNever: some node is not followed yet.
   Tick may_begin() const;
 
-  /// When `act` next has something to do, on the clock of the machines.
-  Tick next() const;
-  void act();
+  void write(const history::Operation& operation);
+  bool has_open_writes() const { return !open_.empty(); }
 
-  /// Whether all versions are written, and no write waits for its answer. After `stop`, no more are written.
-  bool is_done() const;
-  void stop() { is_stopped_ = true; }
-
-  /// Whether each node that is up has shown all acknowledged versions. Unless `strictly`, only those that it
-  /// must show.
-  bool are_everywhere(bool strictly) const;
+  /// The node's requests are cancelled by others.
+  void went_down(NodeId node);
 
   /// Reads that show all ask each node once more. `mute` are the nodes that are up, and have not answered
   /// since, or that are not followed.
-  void ask_last() { last_from_ = machines_.now(); }
+  void ask_last();
   std::vector<NodeId> mute() const;
-
-  /// The nodes whose versions are known.
-  std::vector<workload::Sightings::Witness> witnesses() const;
-  const workload::Sightings& sightings() const { return sightings_; }
 
   /// Whether any read has shown any version.
   bool has_read() const { return has_read_; }
@@ -59,31 +42,19 @@ class VersionClients {
   std::string why_nothing() const;
 
  private:
-  struct Client {
-    bool is_up = false;
-    bool waits = false;  // for the answer to a write
-    Tick answered = -1;  // when the last read was sent that it answered
-  };
+  void complete(std::uint64_t number, history::Operation::Result result, const std::string& error);
+  void see(const Matches& matches);
+  Tick followed_from(NodeId node) const;
 
-  Tick due() const;
-  std::optional<NodeId> free_node(NodeId first) const;
-  void write(NodeId node);
-  void see(const Sight& sight);
-  bool is_mute(NodeId node) const;
-  Tick blind_until(NodeId node) const;
-
-  const scenario::Publish& publish_;
-  const Machines& machines_;
+  const Cluster& cluster_;
   const scenario::Ask& write_;
   const scenario::Ask& read_;
-  Calls& calls_;
-  std::function<void(Version)> published_;
-  Key key_;
-  workload::Sightings sightings_;
-  Lookout lookout_;
-  std::vector<Client> clients_;  // by node
-  bool is_stopped_ = false;
-  bool has_read_ = false;  // any version
+  Requests& requests_;
+  history::History& history_;
+  Watcher watcher_;
+  std::map<std::uint64_t, history::Operation> open_;  // by number
+  std::vector<Tick> answered_;                        // by node: when the last read was sent that it answered
+  bool has_read_ = false;
   Tick last_from_ = -1;
   std::string refusal_;  // why the first write failed
 };

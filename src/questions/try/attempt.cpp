@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "runner/load.hpp"
 #include "scenario/written.hpp"
 
@@ -126,18 +127,18 @@ bool may_lose(const Subject& subject, const measure::Outcome& outcome) {
 /// Faults may make a node declare a healthy one dead for a while. Nothing else may.
 bool fails(const Subject& subject, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
-  if (outcome.faults.empty() && programs.members && programs.members->false_deaths > 0) return true;
-  return may_lose(subject, outcome) ? !programs.crashes.empty() || !programs.mistaken.empty()
-                                    : programs.fails();
+  if (outcome.faults.empty() && programs.count_of("false_deaths") > 0) return true;
+  return may_lose(subject, outcome) ? programs.count_of("crashes") + programs.count_of("mistaken") > 0
+                                    : !checks::failures_in(programs).empty();
 }
 
 bool is_judged(const measure::Outcome& outcome) {
-  return !outcome.versions.empty() || outcome.programs.value().members.has_value();
+  return !outcome.versions.empty() || outcome.programs.value().tally_of("mistaken").has_value();
 }
 
 std::uint64_t lacking_in(const Subject& subject, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
-  return (may_lose(subject, outcome) ? 0 : programs.lacking) + programs.mistaken.size();
+  return (may_lose(subject, outcome) ? 0 : programs.lacking) + programs.count_of("mistaken");
 }
 
 Duration busy_until(const Attempt& attempt) {

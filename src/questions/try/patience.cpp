@@ -28,7 +28,7 @@ class Waiting {
   }
 
   Waited run() {
-    if (!last().crashes.empty() || lacking() == 0) return std::move(waited_);
+    if (last().count_of("crashes") > 0 || lacking() == 0) return std::move(waited_);
     bool is_progressing = false;
     while (const std::optional<Duration> quiet = next_quiet(is_progressing)) {
       std::optional<measure::Outcome> outcome = run_with(*quiet);
@@ -39,7 +39,7 @@ class Waiting {
       waited_.quiet = *quiet;
       if (!fails(subject_, waited_.outcome)) return agreed();
       waited_.too_short = *quiet;
-      if (!last().crashes.empty() || lacking() == 0) return std::move(waited_);
+      if (last().count_of("crashes") > 0 || lacking() == 0) return std::move(waited_);
     }
     if (is_progressing || waited_.quiet == first_ || runner_.interrupted())
       waited_.end = Waited::End::unknown;

@@ -25,7 +25,7 @@ std::string of_versions(const Attempt& attempt, const measure::Outcome& outcome)
   const measure::Summary summary = measure::summarize(outcome);
   if (loses_versions(outcome))
     return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
-                       programs.gone.size() + programs.missing.size(), summary.published,
+                       programs.count_of("gone") + programs.count_of("missing"), summary.published,
                        rounded_up(attempt.deadline + attempt.clients.quiet.value_or(kUsualQuiet)),
                        attempt.faults.empty() ? "last write" : "faults");
   std::string text = fmt::format("all {} versions on all nodes", summary.published);
@@ -36,27 +36,28 @@ std::string of_versions(const Attempt& attempt, const measure::Outcome& outcome)
          (attempt.length > 0 ? rounded_up(*median) : format_duration(rounded));
 }
 
-void add_beliefs(const measure::Membership& members, std::vector<std::string>& parts) {
-  const auto add = [&](const measure::Waits& waits, std::string_view what) {
-    if (waits.count > 0 && waits.longest > 0 && waits.longest != kNever)
-      parts.push_back(fmt::format("{} after {}", what, rounded_up(waits.longest)));
+void add_beliefs(const measure::Programs& members, std::vector<std::string>& parts) {
+  const auto add = [&](const measure::Tally& waits, std::string_view what) {
+    if (waits.count > 0 && waits.greatest > 0 && waits.greatest != kNever)
+      parts.push_back(fmt::format("{} after {}", what, rounded_up(waits.greatest)));
   };
-  add(members.detection, "all see the kill");
-  add(members.merge, "all see all again");
-  parts.push_back(members.false_deaths == 0 ? "no false death"
-                                            : report::plural(members.false_deaths, "false death"));
+  add(*members.tally_of("detection"), "all see the kill");
+  add(*members.tally_of("merge"), "all see all again");
+  parts.push_back(members.tally_of("false_deaths")->sum == 0
+                      ? "no false death"
+                      : report::plural(members.tally_of("false_deaths")->sum, "false death"));
 }
 
 }  // namespace
 
 bool loses_versions(const measure::Outcome& outcome) {
-  return !outcome.programs.value().gone.empty() || !outcome.programs.value().missing.empty();
+  return outcome.programs.value().count_of("gone") + outcome.programs.value().count_of("missing") > 0;
 }
 
 std::string what_held(const Attempt& attempt, const measure::Outcome& outcome) {
   std::vector<std::string> parts;
   if (!outcome.versions.empty()) parts.push_back(of_versions(attempt, outcome));
-  if (const auto& members = outcome.programs.value().members) add_beliefs(*members, parts);
+  if (outcome.programs.value().tally_of("merge")) add_beliefs(*outcome.programs, parts);
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
@@ -67,17 +68,19 @@ std::string how_late(const Waited& waited) {
 
 std::string what_failed(const Subject& subject, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
-  for (const auto* findings : {&programs.crashes, &programs.mistaken, &programs.gone, &programs.missing}) {
-    const bool is_of_versions = findings == &programs.gone || findings == &programs.missing;
+  for (const std::string figure : {"crashes", "mistaken", "gone", "missing"}) {
+    const auto all = programs.findings_of(figure);
+    const auto* findings = &all;
+    const bool is_of_versions = figure == "gone" || figure == "missing";
     if (findings->empty() || (is_of_versions && may_lose(subject, outcome))) continue;
     std::set<std::string_view> different;
     for (const measure::Finding& finding : *findings) different.insert(finding.text);
     const std::size_t more = different.size() - 1;
     const measure::Finding& first = findings->front();
     return first.text + (more == 0 ? "" : fmt::format("; {} more like this", more)) +
-           (findings == &programs.mistaken ? "; " + first.flaw.should : "");
+           (figure == "mistaken" ? "; " + first.flaw.should : "");
   }
-  for (const measure::Finding& each : programs.cases)
+  for (const measure::Finding& each : programs.findings)
     if (each.flaw.kind == "false_deaths") return "without any fault, " + each.text;
   return "";
 }
@@ -119,8 +122,8 @@ void Reach::add(const Attempt& attempt, const measure::Outcome& outcome) {
   most_nodes_ = std::max(most_nodes_, attempt.nodes);
   writes_ = std::max<std::uint64_t>(writes_, outcome.versions.size());
   lossy_ += loses_versions(outcome) ? 1 : 0;
-  if (const auto& members = outcome.programs.value().members; members && members->merge.longest != kNever)
-    merge_ = std::max(merge_, members->merge.longest);
+  if (const auto merge = outcome.programs.value().tally_of("merge"); merge && merge->greatest != kNever)
+    merge_ = std::max(merge_, merge->greatest);
   for (const measure::Evidence& evidence : outcome.faults) {
     const auto fault = std::ranges::find(attempt.faults, evidence.name, &PlannedFault::name);
     if (evidence.hit > 0 && fault != attempt.faults.end())

@@ -14,6 +14,7 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
 #include "questions/try/draws.hpp"
 #include "questions/try/ladder.hpp"
 #include "questions/try/patience.hpp"
@@ -21,7 +22,6 @@
 #include "questions/try/sentences.hpp"
 #include "questions/try/thresholds.hpp"
 #include "verdict/verdict.hpp"
-#include "workload/flaws.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -106,7 +106,7 @@ class ProgramTrial {
       tell(TryLine::Kind::warning, "", waste);
     rungs.erase(rungs.begin());
     tell_time(took.count(), rungs.size());
-    if (trial_.has_virtual_time && warned_.contains(workload::kSlow.kind)) quiet_ = 2 * kUsualDeadline;
+    if (trial_.has_virtual_time && warned_.contains(checks::kSlow.kind)) quiet_ = 2 * kUsualDeadline;
     for (Attempt& rung : rungs) {
       rung.clients.budget = budget + 10 * calm_work_;
       if (subject_.server) {
@@ -365,7 +365,8 @@ class ProgramTrial {
       if (trial_.blame->also.empty() && beyond_maelstrom(attempt).empty()) trial_.blame->also = attempt.name;
       return;
     }
-    if (waited.has_progress || quiet_ > kUsualQuiet || !waited.outcome.programs.value().crashes.empty())
+    if (waited.has_progress || quiet_ > kUsualQuiet ||
+        waited.outcome.programs.value().count_of("crashes") > 0)
       attempt.clients.quiet = waited.quiet;
     attempt.clients.budget.reset();
     failed_work_ = waited.outcome.programs.value().work;
@@ -399,7 +400,7 @@ class ProgramTrial {
 
   /// Tells each kind of warning once.
   void warn(const Attempt& attempt, const measure::Programs& programs) {
-    for (const measure::Finding& warning : programs.warnings) {
+    for (const measure::Finding& warning : programs.findings_of("")) {
       if (!warned_.insert(warning.flaw.kind).second) continue;
       const std::string where = attempt.name == kSearch ? fmt::format("with {}: ", in_short(attempt)) : "";
       tell(TryLine::Kind::warning, attempt.name, where + warning.text);

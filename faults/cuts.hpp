@@ -1,0 +1,55 @@
+#pragma once
+
+// Which nodes cannot reach each other. A node that declares such a peer dead makes no mistake.
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "faults/aim.hpp"
+#include "faults/layer.hpp"
+#include "faults/selection.hpp"
+#include "faults/window.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::faults {
+
+class Cuts {
+ public:
+  /// `faults` must outlive this object.
+  Cuts(const scenario::Scenario& scenario, Layer& faults) : faults_(faults) {
+    for (const scenario::Fault& fault : scenario.faults) {
+      const bool drops_all =
+          fault.drops_uniformly() && fault.has("probability") && fault.get<double>("probability") == 1;
+      if (!drops_all || fault.limit || Aim(fault).is_narrow()) continue;
+      const Context context = context_of(fault, scenario.seed, scenario.cluster.nodes);
+      drops_.push_back({Window(fault.window), {fault.from, context, "from"}, {fault.to, context, "to"}});
+    }
+  }
+
+  /// All faults have ended.
+  void end() { drops_.clear(); }
+
+  /// Whether a partition, or a drop of all messages, cuts one direction between two nodes.
+  bool separate(NodeId one, NodeId other, Tick now) { return cut(one, other, now) || cut(other, one, now); }
+
+ private:
+  struct Drop {
+    Window window;
+    Selection from;
+    Selection to;
+  };
+
+  bool cut(NodeId from, NodeId to, Tick now) {
+    return faults_.cuts(from, to, now) || std::ranges::any_of(drops_, [&](Drop& drop) {
+             const std::optional<std::uint64_t> opening = drop.window.opening(now);
+             return opening && drop.from.matches(from, *opening) && drop.to.matches(to, *opening);
+           });
+  }
+
+  Layer& faults_;
+  std::vector<Drop> drops_;
+};
+
+}  // namespace hearsay::faults

@@ -1,0 +1,126 @@
+#pragma once
+
+// Membership: whom each server believes alive, held against the truth.
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "history/outages.hpp"
+#include "measure/outcome.hpp"
+
+namespace hearsay::checks {
+
+inline constexpr std::string_view kDetection = "detection";
+inline constexpr std::string_view kMerge = "merge";
+inline constexpr std::string_view kFalseDeaths = "false_deaths";
+inline constexpr std::string_view kMistaken = "mistaken";
+
+class Beliefs {
+ public:
+  /// A node may be declared dead this long after it came back or was cut off: the suspicion may be older.
+  static constexpr Duration kGrace = 30 * kSecond;
+
+  /// All nodes are starting, and believe nobody alive.
+  explicit Beliefs(NodeId nodes) : nodes_(nodes), pairs_(std::size_t{nodes} * nodes) {}
+
+  /// Time 0 has come. What nodes believed before does not count.
+  void begin() { has_begun_ = true; }
+
+  // ---- The truth.
+
+  void restarted(NodeId node, Tick now);
+  void ready(NodeId node, Tick now);
+  void went_down(NodeId node, Tick now);
+  void set_paused(NodeId node, bool is_paused, Tick now);
+
+  /// Whether a partition separates two nodes, in either direction.
+  void set_cut(NodeId one, NodeId other, bool is_cut, Tick now);
+
+  /// A packet of one node reached another.
+  void passed(NodeId from, NodeId to, Tick now) { pair(from, to).passed = pair(to, from).passed = now; }
+
+  // ---- What nodes believe.
+
+  void believes(NodeId node, NodeId about, bool is_alive, Tick now);
+
+  /// Call this when all changes of an instant are told.
+  void look(Tick now);
+
+  /// From when on the run may end, unless something changes: all beliefs are right, and no old suspicion can
+  /// still come true. kNever: some belief is wrong.
+  Tick settles() const;
+
+  /// Adds the figures, and what is still wrong at `end`. The beliefs of nodes that are `mute` are not known.
+  void conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
+                measure::Programs& found) const;
+
+ private:
+  static constexpr Tick kLongAgo = -kGrace;
+
+  struct Node {
+    bool runs = true;
+    bool is_ready = false;
+    bool is_paused = false;
+    Tick back = kLongAgo;     // when it last was ready again, or went on after a pause
+    Tick killed = kNever;     // when it last went down
+    bool is_awaited = false;  // not all have seen that yet
+    NodeId last_to_see = kInitiator;
+
+    bool watches() const { return is_ready && !is_paused; }
+  };
+
+  /// What one node believes about another, and what lies between them.
+  struct Pair {
+    bool is_alive = false;
+    bool is_cut = false;
+    Tick declared = kNever;  // dead; kNever: not since the node started
+    Tick healed = kLongAgo;
+    Tick passed = kLongAgo;
+  };
+
+  /// A wait, or a false death.
+  struct Case {
+    NodeId node = kInitiator;
+    NodeId about = kInitiator;
+    Tick from = 0;
+    Tick until = kNever;
+    std::string cause = {};  // of a merge
+  };
+
+  /// The figures, and the longest case of each wait.
+  struct Waits {
+    measure::Tally detections = {};
+    measure::Tally merges = {};
+    std::optional<Case> detection = {};
+    std::optional<Case> merge = {};
+  };
+
+  NodeId count() const { return static_cast<NodeId>(nodes_.size()); }
+  Pair& pair(NodeId node, NodeId about) { return pairs_[std::size_t{node} * count() + about]; }
+  const Pair& pair(NodeId node, NodeId about) const { return pairs_[std::size_t{node} * count() + about]; }
+  bool is_excused(NodeId node, NodeId about, Tick now) const;
+  std::vector<NodeId> wrong_about(NodeId about) const;
+  void healed(const std::string& cause, Tick now);
+  void end_merge(Tick now);
+  static void add(Case wait, bool is_broken_off, measure::Tally& times, std::optional<Case>& longest);
+  measure::Finding mistake_about(NodeId about, const std::vector<NodeId>& nodes,
+                                 const history::Outages& outages, Tick end) const;
+  void add_cases(const Waits& waits, const history::Outages& outages, measure::Programs& found) const;
+
+  std::vector<Node> nodes_;
+  std::vector<Pair> pairs_;
+  std::size_t hindrances_ = 0;  // how many pairs are cut, and nodes paused
+  bool has_begun_ = false;
+  bool has_changed_ = true;
+  bool all_are_right_ = false;
+  std::optional<Case> merge_;  // since the last healing
+  Waits waits_;
+  std::int64_t false_deaths_ = 0;
+  std::optional<Case> first_false_death_;
+};
+
+}  // namespace hearsay::checks

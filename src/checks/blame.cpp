@@ -1,0 +1,228 @@
+#include "checks/blame.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+
+using history::Holdings;
+using history::Outages;
+
+Blame::Blame(const Context& context)
+    : scenario_(context.scenario),
+      history_(context.history),
+      holdings_(history_.holdings()),
+      outages_(history_.outages()),
+      hints_fit_(holdings_.hints_fit()),
+      forgets_all_(forgets_all()) {}
+
+measure::Finding Blame::why_gone(Slot slot) const {
+  if (scenario_.programs.server) return of_opaque(slot, {}, true);
+  const Holdings::Write& write = holdings_.write(slot);
+  const Seen seen = what_was_seen(slot, write.node);
+  return finding(
+      fmt::format("node {} acknowledged version {} (value {}) at {}, and in the end no node has it: {}",
+                  write.node, slot + 1, slot, shown_time(write.acknowledged), seen.text),
+      seen, slot, write.node);
+}
+
+measure::Finding Blame::why_missing(Slot slot, const std::vector<NodeId>& lacking) const {
+  if (scenario_.programs.server) return of_opaque(slot, lacking, false);
+  const NodeId node = first_to_lack(slot, lacking);
+  const Seen seen = what_was_seen(slot, node);
+  std::string text =
+      fmt::format("node {} lacks version {} (value {}) in the end: {}", node, slot + 1, slot, seen.text);
+  if (lacking.size() == 2) text += "; another node lacks it, too";
+  if (lacking.size() > 2) text += fmt::format("; {} other nodes lack it, too", lacking.size() - 1);
+  return finding(text, seen, slot, node);
+}
+
+measure::Finding Blame::finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const {
+  return {.text = text + history_.logged(seen.witness, seen.from, seen.to),
+          .flaw = seen.flaw,
+          .version = Version{slot} + 1,
+          .node = node,
+          .at = seen.to};
+}
+
+/// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
+/// messages were lost.
+NodeId Blame::first_to_lack(Slot slot, const std::vector<NodeId>& lacking) const {
+  return *std::ranges::min_element(lacking, {}, [&](NodeId node) {
+    const Holdings::Trail& own = holdings_.trail(slot, node);
+    return std::tuple(own.had == kNever, !hints_fit_ || own.told == kNever,
+                      !hints_fit_ || own.missed == kNever);
+  });
+}
+
+/// Whether killed nodes kept no version that nobody told them again, not even old ones.
+bool Blame::forgets_all() const {
+  constexpr Duration kLong = 300 * kMillisecond;
+  bool had_for_long = false;
+  for (Slot slot = 0; slot < holdings_.versions(); ++slot)
+    for (NodeId node = 0; node < holdings_.nodes(); ++node) {
+      const Holdings::Trail& own = holdings_.trail(slot, node);
+      const bool was_told_again = own.told != kNever && own.told_last > own.killed;
+      if (holdings_.holder(node).wiped || own.killed == kNever || was_told_again) continue;
+      if (own.held) return false;
+      had_for_long |= own.killed - own.had >= kLong;
+    }
+  return had_for_long;
+}
+
+Blame::Seen Blame::what_was_seen(Slot slot, NodeId node) const {
+  const Holdings::Trail& own = holdings_.trail(slot, node);
+  if (own.lacked != kNever)
+    return {fmt::format("it still served the version at {}, and no longer at {}", shown_time(own.kept),
+                        shown_time(own.lacked)),
+            kNotKept, node, own.kept, own.lacked};
+  if (own.killed != kNever) return forgotten(slot, node);
+  const Holdings::Write& write = holdings_.write(slot);
+  if (const history::Hint* suspicion = history_.hint(node, history::Hint::About::versions))
+    return {suspicion->text, suspicion->flaw, write.node, write.asked, write.acknowledged};
+  if (node == write.node && !history_.is_up(node))
+    return {"that node is down", kCrash, node, write.asked, write.acknowledged};
+  if (node == write.node)
+    return {"it took the write and was not killed, but no read showed the version there", kNotKept, node,
+            write.asked, write.acknowledged};
+  if (hints_fit_ && own.told != kNever) return told_in_vain(slot, node);
+  if (hints_fit_ && own.missed != kNever) return never_told(slot, node);
+  return unexplained(slot, node);
+}
+
+/// For a node that had a version, was killed, and lacks it.
+Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
+  const Holdings::Trail& own = holdings_.trail(slot, node);
+  const bool took_write = node == holdings_.write(slot).node;
+  Seen seen = {fmt::format("it was killed {} after it {} the version", shown_time(own.killed - own.had),
+                           took_write ? "acknowledged" : "served"),
+               kNotRecovered, node, own.had, own.killed};
+  if (!history_.is_up(node)) {
+    seen.text += ", and is still down";
+    seen.flaw = kNotReached;
+  } else if (holdings_.holder(node).wiped) {
+    seen.text += ", and its folder was wiped";
+  } else if (forgets_all_) {
+    seen.text += ": it forgets everything when it restarts";
+    seen.flaw = kForgetsAll;
+  } else {
+    seen.text += ", and came back without it";
+    if (took_write) seen.flaw = kAnswersEarly;
+  }
+  return seen;
+}
+
+/// A message with the value may only have announced it. So the node is to blame only if nothing else was
+/// lost.
+Blame::Seen Blame::told_in_vain(Slot slot, NodeId node) const {
+  const Holdings::Trail& own = holdings_.trail(slot, node);
+  const Holdings::Holder& life = holdings_.holder(node);
+  Seen seen = {fmt::format("a message with that value reached it at {}", shown_time(own.told)), kNotReached,
+               node, own.told, own.told};
+  if (life.killed != kNever && life.killed >= own.told) {
+    seen.text += fmt::format(", and it was killed at {}", shown_time(life.killed));
+    seen.flaw = kNotRecovered;
+    return seen;
+  }
+  seen.text += ", but no read showed the version there";
+  if (own.dropped > 0)
+    seen.text += fmt::format("; {} dropped {} with that value", outages_.name_of(own.by),
+                             shown_count(own.dropped, "other message"));
+  else if (std::max(life.missed, holdings_.holder(own.from).missed) < own.told)
+    seen.flaw = kNotKept;
+  return seen;
+}
+
+Blame::Seen Blame::never_told(Slot slot, NodeId node) const {
+  const Holdings::Trail& own = holdings_.trail(slot, node);
+  const std::string messages =
+      own.dropped == 1 ? "the only message" : fmt::format("all {} messages", own.dropped);
+  const std::string fate =
+      own.refused > 0 ? "it was down when that value came"
+                      : fmt::format("{}{} dropped {} that carried that value to it", outages_.name_of(own.by),
+                                    own.by_several ? " and other faults" : "", messages);
+  return {fate + ", and nobody sent it again", kNotRetried, own.sender, own.missed, own.missed};
+}
+
+Blame::Seen Blame::unexplained(Slot slot, NodeId node) const {
+  const Holdings::Write& write = holdings_.write(slot);
+  Seen seen = {fmt::format("node {} acknowledged it at {}", write.node, shown_time(write.acknowledged)),
+               kNotReached, write.node, write.asked, write.acknowledged};
+  const bool is_direct = !holdings_.use_services();
+  const Tick missed = holdings_.holder(node).missed;
+  if (is_direct && holdings_.holder(write.node).sent < write.asked) {
+    seen.text += ", and then sent nothing to any other node";
+    seen.flaw = kNotSent;
+  } else if (is_direct && hints_fit_ && !write.sent) {
+    seen.text += ", and none of its messages had that value, though they had others";
+    seen.flaw = kNotSent;
+  } else if (missed >= write.asked) {
+    seen.text += fmt::format(", and messages to node {} were lost until {}", node, shown_time(missed));
+  } else {
+    seen.text += fmt::format(", and no message to node {} was lost after that", node);
+  }
+  return seen;
+}
+
+Blame::Seen Blame::not_reached(Slot slot, NodeId node) const {
+  const Holdings::Write& write = holdings_.write(slot);
+  NodeId holders = 0;
+  for (NodeId each = 0; each < holdings_.nodes(); ++each)
+    holders += holdings_.trail(slot, each).seen != kNever ? 1U : 0U;
+  const bool has_spread = holders > 1;
+  const std::string to = outages_.losses(node, Outages::Way::to, write.asked);
+  const std::string from = outages_.losses(write.node, Outages::Way::from, write.asked);
+  const std::string& losses = (has_spread && !to.empty()) || from.empty() ? to : from;
+  const Outages::Absence* absent = outages_.absence(node, write.asked, true);
+  const Outages::Absence* writer = has_spread ? nullptr : outages_.absence(write.node, write.asked);
+  if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond))
+    return {outages_.text_of(*writer, fmt::format("node {}", write.node)), kNotReached, write.node,
+            writer->from, writer->from};
+  if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged))
+    return {outages_.text_of(*absent, fmt::format("node {}", node)), kNotRecovered, node, absent->from,
+            absent->from};
+  if (!losses.empty()) return {losses, kNotRetried, write.node, write.asked, write.asked};
+  return {fmt::format("no fault took a message to node {} after that", node), kNotReached, write.node,
+          write.asked, write.asked};
+}
+
+/// Where nobody can read the messages.
+measure::Finding Blame::of_opaque(Slot slot, const std::vector<NodeId>& lacking, bool is_gone) const {
+  const Holdings::Write& write = holdings_.write(slot);
+  const NodeId node = is_gone ? write.node : first_to_lack(slot, lacking);
+  const Holdings::Trail& own = holdings_.trail(slot, node);
+  const std::string acknowledged = shown_time(write.acknowledged);
+  const Outages::Absence* down =
+      own.had == kNever ? nullptr : outages_.absence(node, own.kept == kNever ? own.had : own.kept);
+  Seen seen = {};
+  if (own.lacked != kNever) {
+    seen = what_was_seen(slot, node);
+  } else if (down != nullptr) {
+    const bool is_back = down->until != kNever;
+    seen = {fmt::format("{}, and it {}", outages_.text_of(*down),
+                        is_back ? "came back without the version" : "is still down"),
+            is_back ? kNotRecovered : kNotReached, node, down->from, down->from};
+  } else if (node == write.node) {
+    seen = what_was_seen(slot, node);
+  } else {
+    seen = not_reached(slot, node);
+    seen.text = fmt::format(
+        "node {} acknowledged it at {}; {}; it did not arrive in the last {} without faults", write.node,
+        acknowledged, seen.text, shown_time(history_.phase().at - history_.phase().calm_since));
+  }
+  std::string text =
+      is_gone ? fmt::format("node {} acknowledged version {} at {}, and in the end no node has it: {}", node,
+                            slot + 1, acknowledged, seen.text)
+              : fmt::format("node {} lacks version {} in the end: {}", node, slot + 1, seen.text);
+  if (lacking.size() == 2) text += "; another node lacks it, too";
+  if (lacking.size() > 2) text += fmt::format("; {} other nodes lack it, too", lacking.size() - 1);
+  return {.text = text, .flaw = seen.flaw, .version = Version{slot} + 1, .node = node, .at = seen.to};
+}
+
+}  // namespace hearsay::checks

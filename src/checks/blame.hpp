@@ -1,0 +1,54 @@
+#pragma once
+
+// Says from a history what was seen of a version that was acknowledged, and that nodes lack. It names a cause
+// only if the run shows it. It uses the hints of messages only if they agree with all reads.
+
+#include <string>
+#include <vector>
+
+#include "checks/check.hpp"
+#include "measure/outcome.hpp"
+
+namespace hearsay::checks {
+
+class Blame {
+ public:
+  /// The history must be complete.
+  explicit Blame(const Context& context);
+
+  /// For a version that no node holds in the end.
+  measure::Finding why_gone(Slot slot) const;
+
+  /// For a version that these nodes lack, though others hold it.
+  measure::Finding why_missing(Slot slot, const std::vector<NodeId>& lacking) const;
+
+ private:
+  /// What was seen, as a clause. The log of `witness` from `from` to `to` may say more.
+  struct Seen {
+    std::string text;
+    measure::Flaw flaw;
+    NodeId witness;
+    Tick from;
+    Tick to;
+  };
+
+  NodeId first_to_lack(Slot slot, const std::vector<NodeId>& lacking) const;
+  bool forgets_all() const;
+  Seen what_was_seen(Slot slot, NodeId node) const;
+  Seen forgotten(Slot slot, NodeId node) const;
+  Seen told_in_vain(Slot slot, NodeId node) const;
+  Seen never_told(Slot slot, NodeId node) const;
+  Seen unexplained(Slot slot, NodeId node) const;
+  measure::Finding of_opaque(Slot slot, const std::vector<NodeId>& lacking, bool is_gone) const;
+  Seen not_reached(Slot slot, NodeId node) const;
+  measure::Finding finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const;
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  const history::Holdings& holdings_;
+  const history::Outages& outages_;
+  bool hints_fit_;
+  bool forgets_all_;
+};
+
+}  // namespace hearsay::checks

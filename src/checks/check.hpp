@@ -1,0 +1,53 @@
+#pragma once
+
+// A check observes the history of a run, and says what the program did wrong. It knows no process.
+
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "base/parameter.hpp"
+#include "checks/figure.hpp"
+#include "history/history.hpp"
+
+namespace hearsay::checks {
+
+class Check : public history::Observer {
+ public:
+  /// From when on the run may end, unless something changes. kNever: something is not right yet.
+  virtual Tick settles() const { return 0; }
+
+  /// Adds findings and figures after the last record. `found` has those of the checks before it in the table.
+  /// For a figure that is always 0, call `found.measure(name)` if the run could show it; its findings are
+  /// then counted.
+  virtual void conclude(measure::Programs& found) const = 0;
+};
+
+/// What a check is made from. Both outlive it. The history has taken a record in before the check hears it.
+struct Context {
+  const scenario::Scenario& scenario;
+  const history::History& history;
+};
+
+struct Kind {
+  std::string_view name;
+  std::vector<Figure> figures = {};
+  std::vector<Parameter> keys = {};  ///< of [nodes]; `scenario.programs.checks` has their values
+
+  /// Whether it judges the programs of a scenario. Null: it does if their workload names it.
+  bool (*applies)(const scenario::Scenario& scenario) = nullptr;
+
+  /// The error for an expectation on one of its figures where it does not apply. Empty: such an expectation
+  /// is only inconclusive.
+  std::string_view needs = {};
+
+  std::unique_ptr<Check> (*make)(const Context& context) = nullptr;
+};
+
+/// For Kind::make.
+template <typename Made>
+std::unique_ptr<Check> make(const Context& context) {
+  return std::make_unique<Made>(context);
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,95 @@
+// A node must keep running. This check also reports the mistakes that clients and transports saw by
+// themselves.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <map>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Crashes final : public Check {
+ public:
+  explicit Crashes(const Context& context)
+      : history_(context.history), crash_within_(history_.is_virtual() ? 1 : 500 * kMillisecond) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
+    if (const auto* finding = std::get_if<measure::Finding>(&record)) findings_.push_back(*finding);
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && !change->how.empty())
+      findings_.push_back(
+          {.text = fmt::format("node {} {} at {}{}{}", change->node, change->how, shown_time(change->at),
+                               last_message(*change), change->last_words),
+           .flaw = change->what == history::NodeChange::What::hung ? kHang : kCrash,
+           .node = change->node,
+           .at = change->at,
+           .log = change->log,
+           .figure = std::string(kCrashes)});
+    const auto* operation = std::get_if<history::Operation>(&record);
+    if (operation != nullptr && operation->result == history::Operation::Result::open &&
+        history_.is_virtual())
+      last_.erase(operation->node);  // the request is a likelier reason now
+  }
+
+  void conclude(measure::Programs& found) const override {
+    found.measure(kCrashes);
+    found.findings.insert(found.findings.end(), findings_.begin(), findings_.end());
+  }
+
+ private:
+  /// The last message that a node got. If the node crashes, that message may be the reason.
+  struct Last {
+    NodeId from = 0;
+    std::string line = {};
+    Tick at = 0;
+    bool is_again = false;
+  };
+
+  /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
+  void note(const history::Message& message) {
+    if (message.line.empty()) return;
+    Last& last = last_[message.to];
+    const bool is_again =
+        !message.told.empty() && history_.holdings().trail(message.told.back(), message.to).is_told_again;
+    if (is_again || !last.is_again || message.at - last.at >= crash_within_)
+      last = {message.from, std::string(message.line), message.at, is_again};
+  }
+
+  /// ", after node 4 sent it …". Empty if the node got no message just before.
+  std::string last_message(const history::NodeChange& crash) const {
+    const auto last = last_.find(crash.node);
+    if (last == last_.end() || crash.at - last->second.at >= crash_within_) return "";
+    const nlohmann::json body = nlohmann::json::parse(last->second.line)["body"];
+    return fmt::format(", after node {} {} {}", last->second.from,
+                       body.contains("in_reply_to") ? "answered it:" : "sent it", shown(body.dump()));
+  }
+
+  const history::History& history_;
+  Duration crash_within_;  // how long a node may take to crash after a message
+  std::map<NodeId, Last> last_;
+  std::vector<measure::Finding> findings_;
+};
+
+}  // namespace
+
+Kind crashes() {
+  return {
+      .name = "crashes",
+      .figures = {{.name = kCrashes,
+                   .meaning = "nodes that ended, hung, did not answer in the end, or broke their protocol",
+                   .gravity = 9,
+                   .title = "Node {node} fails"}},
+      .applies = [](const scenario::Scenario&) { return true; },
+      .make = make<Crashes>};
+}
+
+}  // namespace hearsay::checks

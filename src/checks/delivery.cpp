@@ -1,0 +1,96 @@
+// In the end, every node that is up must have every version that a node acknowledged.
+
+#include <fmt/format.h>
+
+#include <vector>
+
+#include "base/shown.hpp"
+#include "checks/blame.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Delivery final : public Check {
+ public:
+  explicit Delivery(const Context& context) : context_(context), holdings_(context.history.holdings()) {}
+
+  void observe(const history::Record&) override {}
+
+  /// While faults may act, a node may still show what it need not show.
+  Tick settles() const override {
+    const history::History& history = context_.history;
+    if (holdings_.acknowledged() == 0) return kNever;
+    for (NodeId node = 0; node < history.nodes(); ++node) {
+      const Tick blind_until = holdings_.holder(node).blind_until;
+      const Tick since = history.phase().phase < history::Phase::wait ? 0 : blind_until;
+      if (history.is_up(node) && (blind_until == kNever || holdings_.lacks_any(node, since))) return kNever;
+    }
+    return 0;
+  }
+
+  void conclude(measure::Programs& found) const override {
+    if (!context_.history.phase().is_whole) return;
+    found.unanswered = context_.scenario.publish.versions - holdings_.acknowledged();
+    const bool is_sum = workload::kind_of(context_.scenario).is_sum();  // the check "sum" tells what is wrong
+    const Blame blame(context_);
+    const std::vector<NodeId> witnesses = context_.history.witnesses();
+    std::vector<NodeId> blind;  // one for each version that is not judged
+    for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
+      if (!holdings_.is_acknowledged(slot)) continue;
+      const history::Holdings::Lack lack = holdings_.lack_of(slot, witnesses);
+      if (!lack.is_judged()) blind.push_back(*lack.unsure);
+      if (lack.sure.empty() || is_sum) continue;
+      found.lacking += lack.sure.size();
+      if (lack.is_held || lack.unsure)
+        found.add(kMissing, blame.why_missing(slot, lack.sure));
+      else
+        found.add(kGone, blame.why_gone(slot));
+    }
+    if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
+    if (holdings_.acknowledged() == blind.size()) return;
+    found.measure(kGone);
+    found.measure(kMissing);
+  }
+
+ private:
+  measure::Finding unseen(NodeId node, std::size_t versions) const {
+    const Tick since = holdings_.holder(node).blind_until;
+    return {.text = fmt::format(
+                "not judged: {} that node {} did not show; \"read\" follows it anew since {}, and cannot "
+                "see what it had by then. A \"read\" with \"every\" can",
+                shown_count(versions, "version"), node, shown_time(since)),
+            .flaw = kUnseen,
+            .node = node,
+            .at = since};
+  }
+
+  Context context_;
+  const history::Holdings& holdings_;
+};
+
+}  // namespace
+
+Kind delivery() {
+  return {.name = "delivery",
+          .figures = {{.name = kGone,
+                       .meaning = "versions that a node acknowledged, and that no node has in the end",
+                       .gravity = 2,
+                       .may_mend = true,
+                       .is_loss = true,
+                       .story = Figure::Story::version,
+                       .title = "Version {version} is gone"},
+                      {.name = kMissing,
+                       .meaning = "versions that some nodes have in the end, and others that are up lack",
+                       .gravity = 1,
+                       .may_mend = true,
+                       .is_loss = true,
+                       .story = Figure::Story::version,
+                       .title = "Node {node} lacks version {version}"}},
+          .applies = [](const scenario::Scenario& scenario) { return scenario.publish.versions > 0; },
+          .make = make<Delivery>};
+}
+
+}  // namespace hearsay::checks

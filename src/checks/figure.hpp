@@ -1,0 +1,60 @@
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "measure/outcome.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::checks {
+
+/// A check declares each of its figures once. Expectations, reports, baselines, stores and the page look it
+/// up by name.
+struct Figure {
+  enum class Unit : std::uint8_t { count, time };
+
+  /// Which part of a tally is the figure, within a run and over several runs.
+  enum class Total : std::uint8_t { sum, greatest };
+
+  /// When it must be 0, unless the scenario expects something else. More is worse for every figure.
+  enum class Zero : std::uint8_t {
+    never,           ///< it only measures
+    without_faults,  ///< only `try` demands that
+    always,          ///< it counts its findings, and each of them is a failure
+  };
+
+  /// What the story of a finding follows.
+  enum class Story : std::uint8_t { version, moment, members };
+
+  std::string_view name;     ///< in expectations. Stores keep it, so it never changes
+  std::string_view meaning;  ///< one line for the reference. Empty: it only serves another figure
+  Unit unit = Unit::count;
+  Total total = Total::sum;
+  Zero zero = Zero::always;
+
+  /// Of several failures, the gravest is told first, since it may have caused the others.
+  int gravity = 0;
+  bool may_mend = false;  ///< a longer quiet time might mend it
+  bool is_loss = false;   ///< it counts versions that did not arrive, which best effort allows under faults
+
+  Story story = Story::moment;
+  std::string_view title = {};  ///< of a finding; {node} and {version} stand for its own
+
+  // Of a figure that is not always 0.
+  std::string_view label = {};     ///< in tables
+  std::string_view each = {};      ///< what a time is measured after: "kill"
+  std::string_view none = {};      ///< why a run may have no such time
+  std::string_view censored = {};  ///< why all of its times may be broken off
+  std::string_view per = {};       ///< the figure that has the time in which a count was taken
+  Duration (*precision)(const scenario::Scenario& scenario) =
+      nullptr;  ///< by how much a time may be too long
+
+  std::int64_t value_of(const measure::Tally& tally) const {
+    return total == Total::sum ? tally.sum : tally.greatest;
+  }
+
+  /// Whether tables show it, and `check` and `compare` compare it. For the others, they have an expectation.
+  bool is_compared() const { return !label.empty(); }
+};
+
+}  // namespace hearsay::checks

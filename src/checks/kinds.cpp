@@ -1,0 +1,94 @@
+#include "checks/kinds.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "workload/kinds.hpp"
+
+namespace hearsay::checks {
+
+const std::vector<Kind>& kinds() {
+// Declares the function of a check, and calls it.
+#define ROW(name)       \
+  [] {                  \
+    extern Kind name(); \
+    return name();      \
+  }()
+  static const std::vector<Kind> table = {ROW(delivery), ROW(sum),        ROW(monotonic), ROW(crashes),
+                                          ROW(answers),  ROW(membership), ROW(retries),   ROW(maelstrom)};
+#undef ROW
+  return table;
+}
+
+bool applies(const Kind& kind, const scenario::Scenario& scenario) {
+  if (scenario.programs.command.empty()) return false;
+  return kind.applies != nullptr ? kind.applies(scenario)
+                                 : std::ranges::count(workload::kind_of(scenario).checks, kind.name) > 0;
+}
+
+const std::vector<const Figure*>& figures() {
+  static const std::vector<const Figure*> all = [] {
+    std::vector<const Figure*> named;
+    for (const Kind& kind : kinds())
+      for (const Figure& figure : kind.figures)
+        if (!figure.meaning.empty()) named.push_back(&figure);
+    return named;
+  }();
+  return all;
+}
+
+const Figure* figure_named(std::string_view name) {
+  const auto found = std::ranges::find(figures(), name, &Figure::name);
+  return found == figures().end() ? nullptr : *found;
+}
+
+std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario) {
+  for (const Kind& kind : kinds())
+    if (std::ranges::count(kind.figures, figure.name, &Figure::name) > 0 && !applies(kind, scenario))
+      return kind.needs;
+  return "";
+}
+
+std::vector<std::string_view> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario) {
+  std::vector<std::string_view> names;
+  for (const Kind& kind : kinds())
+    for (const Figure& figure : kind.figures)
+      if (figure.zero == zero && applies(kind, scenario)) names.push_back(figure.name);
+  return names;
+}
+
+std::vector<measure::Finding> failures_in(const measure::Programs& found) {
+  std::vector<measure::Finding> all;
+  for (const measure::Finding& finding : found.findings)
+    if (const Figure* figure = figure_named(finding.figure);
+        figure != nullptr && figure->zero == Figure::Zero::always)
+      all.push_back(finding);
+  std::ranges::stable_sort(all, {},
+                           [](const measure::Finding& each) { return -figure_named(each.figure)->gravity; });
+  return all;
+}
+
+Checks::Checks(const scenario::Scenario& scenario, history::History& history) {
+  for (const Kind& kind : kinds())
+    if (applies(kind, scenario)) history.tell(*all_.emplace_back(kind.make({scenario, history})));
+}
+
+Tick Checks::settles() const {
+  Tick latest = 0;
+  for (auto check = all_.begin(); check != all_.end() && latest != kNever; ++check)
+    latest = std::max(latest, (*check)->settles());
+  return latest;
+}
+
+void Checks::conclude(measure::Programs& found) const {
+  found.figures.resize(1);
+  for (const auto& check : all_) check->conclude(found);
+  for (const Figure* figure : figures()) {
+    if (figure->zero != Figure::Zero::always) continue;
+    const std::uint64_t count = found.count_of(figure->name);
+    if (count > 0 || found.figures.front().contains(figure->name))
+      found.measure(figure->name).add(static_cast<std::int64_t>(count));
+  }
+}
+
+}  // namespace hearsay::checks

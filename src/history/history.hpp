@@ -1,0 +1,86 @@
+#pragma once
+
+// The history of a run of programs. Clients, transports and faults add records, and checks observe them. It
+// does not keep the records, but only what several observers need to know.
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "history/holdings.hpp"
+#include "history/outages.hpp"
+#include "history/quotes.hpp"
+#include "history/record.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::history {
+
+class History {
+ public:
+  /// In virtual time, computing takes no time.
+  History(const scenario::Scenario& scenario, bool is_virtual);
+
+  /// Each observer hears all later records, in the order in which the observers came. It must outlive them.
+  void tell(Observer& observer) { observers_.push_back(&observer); }
+
+  /// Takes a record in, and then tells it. An observer may add a record while it hears one.
+  void add(const Record& record);
+
+  bool is_virtual() const { return is_virtual_; }
+
+  /// The latest change of the phase.
+  const PhaseChange& phase() const { return phase_; }
+  bool has_begun() const { return phase_.phase != Phase::start; }
+
+  /// How many operations have been invoked.
+  std::uint64_t operations() const { return operations_; }
+
+  // ---- Nodes.
+
+  NodeId nodes() const { return static_cast<NodeId>(states_.size()); }
+
+  /// Whether a node is ready, and takes requests.
+  bool is_up(NodeId node) const { return states_[node] == State::up; }
+  bool is_starting(NodeId node) const { return states_[node] == State::starting; }
+  bool is_any_starting() const { return std::ranges::find(states_, State::starting) != states_.end(); }
+
+  /// The nodes that are up, and whose versions are known.
+  std::vector<NodeId> witnesses() const;
+
+  bool believes_alive(NodeId node, NodeId about) const {
+    return beliefs_[std::size_t{node} * nodes() + about];
+  }
+  bool do_all_believe_all() const { return believed_ == std::size_t{nodes()} * (nodes() - 1); }
+
+  const Holdings& holdings() const { return holdings_; }
+  const Outages& outages() const { return outages_; }
+
+  // ---- For the sentences of findings.
+
+  /// Quotes the last line that the node logged from `from` to `to`, as the end of a sentence; or returns "".
+  std::string logged(NodeId node, Tick from, Tick to) const;
+
+  /// Null if there is none.
+  const Hint* hint(NodeId node, Hint::About about) const;
+
+ private:
+  enum class State : std::uint8_t { down, starting, up };
+
+  void take(const NodeChange& change);
+  void believe(NodeId node, NodeId about, bool is_alive);
+
+  bool is_virtual_;
+  std::vector<Observer*> observers_;
+  PhaseChange phase_ = {0, Phase::start};
+  std::uint64_t operations_ = 0;
+  std::vector<State> states_;
+  std::vector<bool> beliefs_;
+  std::size_t believed_ = 0;
+  Holdings holdings_;
+  Outages outages_;
+  Quotes quotes_;
+  std::vector<Hint> hints_;
+};
+
+}  // namespace hearsay::history

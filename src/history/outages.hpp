@@ -1,0 +1,50 @@
+#pragma once
+
+// What faults did: when nodes did not work, and when their messages were lost.
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "history/record.hpp"
+
+namespace hearsay::history {
+
+class Outages {
+ public:
+  /// A time in which a node did not work.
+  struct Absence {
+    NodeChange::What why;
+    Fate by;
+    Tick from;
+    Tick until = kNever;
+  };
+
+  /// `faults` has the names of the faults.
+  Outages(NodeId nodes, std::vector<std::string> faults) : absences_(nodes), faults_(std::move(faults)) {}
+
+  void observe(const Record& record);
+
+  /// The first absence of a node that had not ended at `since`; null: there is none.
+  const Absence* absence(NodeId node, Tick since, bool or_pause = false) const;
+
+  /// `"crash" killed it at 5s`, or `it crashed at 5s`. `whom` replaces "it".
+  std::string text_of(const Absence& absence, const std::string& whom = "it") const;
+
+  /// What the fault that took most did to the messages of a node in a span of time: `"split" took 12 messages
+  /// to node 4 from 3s to 9s`. Empty: no fault took any.
+  enum class Way { to, from };
+  std::string losses(NodeId node, Way way, Tick since, Tick until = kNever) const;
+
+  /// The name of a fault, in quotes.
+  std::string name_of(Fate fault) const;
+
+ private:
+  std::vector<std::vector<Absence>> absences_;                                // by node
+  std::map<std::tuple<NodeId, Way, std::size_t>, std::vector<Tick>> losses_;  // by fault, in order of time
+  std::vector<std::string> faults_;
+};
+
+}  // namespace hearsay::history

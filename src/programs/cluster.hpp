@@ -1,0 +1,185 @@
+#pragma once
+
+// The machines of a run, on one clock. Each has a folder, a log, the program of its node, and perhaps a
+// network stack.
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/random.hpp"
+#include "host/guard.hpp"
+#include "host/net/directory.hpp"
+#include "host/net/stack.hpp"
+#include "host/node.hpp"
+#include "programs/log.hpp"
+#include "run/nodes.hpp"
+#include "scenario/placeholders.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::programs {
+
+class Cluster {
+ public:
+  struct Options {
+    /// With this, programs run in virtual time. Each function that lets one run may then throw
+    /// host::NotVirtual, or host::Abandoned once `is_abandoned` returns true.
+    std::optional<Key> randomness = {};
+    std::function<bool()> is_abandoned = {};
+
+    /// Each machine has a network stack, and all that a program writes is its log. Without this, programs
+    /// talk on standard input and output, and log to standard error.
+    bool has_network = false;
+    bool shares_machine = false;    ///< one program on one machine holds all nodes
+    bool traps_all_writes = false;  ///< so that any node can be stopped at a write
+    bool may_hang = false;          ///< a program that never pauses has a bug; else it needs real time
+    std::vector<std::string> environment = {};
+    std::map<std::string, std::string> files = {};  ///< for the folder of each node, with placeholders
+  };
+
+  /// Hears what programs do. For a shared machine, `node` is the first.
+  class Listener {
+   public:
+    virtual ~Listener() = default;
+
+    virtual void wrote(NodeId /*node*/, std::string /*line*/) {}
+    virtual void logged(NodeId /*node*/, std::string_view /*line*/, bool /*is_about_reads*/) {}
+
+    /// It has worked without having got a line. In real time that is known only if it wrote something.
+    virtual void woke(NodeId /*node*/) {}
+
+    /// Its program has ended by itself.
+    virtual void ended(NodeId /*node*/, const std::string& /*how*/) {}
+  };
+
+  /// How a listener hears that a program hangs.
+  static constexpr std::string_view kHangs = "computed for seconds without a pause";
+
+  Cluster(scenario::Programs programs, NodeId nodes, Options options);
+
+  // ---- Time.
+
+  /// The time since construction. Virtual time advances only in `wait`.
+  Tick now() const;
+  bool is_virtual() const { return options_.randomness.has_value(); }
+
+  /// Lets time pass until a program has something to do, but not beyond `until`. In real time it may return
+  /// earlier.
+  void wait(Tick until);
+
+  /// This instant is the run's time 0. Until then, the run's time counts from the start.
+  void begin();
+  Tick began() const { return began_; }
+  Tick run_time() const { return now() - began_; }
+
+  // ---- Machines.
+
+  NodeId nodes() const { return nodes_; }
+  const host::net::Directory& directory() const { return directory_; }
+  std::vector<host::net::Stack*> stacks() const;
+  host::net::Stack& stack(NodeId node) const { return *of(node).stack; }
+  Log& log(NodeId node) const { return *of(node).log; }
+
+  /// The nodes that run on the machine of a node are those from it until this one.
+  NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
+
+  /// What the placeholders of a node stand for.
+  scenario::Filling filling(NodeId node, Version version = 0) const;
+
+  /// What faults did to the nodes. A pause stops only the node's program. A skew changes the clock of its
+  /// commands, too, and works only in virtual time.
+  run::Nodes& faults() { return faults_; }
+  const run::Nodes& faults() const { return faults_; }
+  void pause(NodeId node);
+  void resume(NodeId node);
+
+  // ---- Programs.
+
+  /// The command with which the node starts the next time. It may have placeholders.
+  void set_command(NodeId node, std::string command) { of(node).command = std::move(command); }
+
+  /// Writes the node's files, and starts its program; in virtual time only `after` some time.
+  void start(NodeId node, Duration after = 0);
+
+  /// Ends the program. `wipe`: its folder is empty when it starts again.
+  void kill(NodeId node, bool wipe);
+
+  /// Whether the program runs, or is about to start.
+  bool runs(NodeId node) const { return of(node).runs; }
+
+  /// The node's latest program. It must have had one.
+  host::Node& program(NodeId node) const { return *of(node).program; }
+
+  /// The program of each machine; null: it is down.
+  std::vector<host::Node*> programs() const;
+
+  /// Gives the node a line, which has no line end. `is_read`: it is the read of a client.
+  void send(NodeId node, std::string_view line, bool is_read = false);
+
+  /// Lets the programs work that have something to do. Returns the steps of work.
+  std::uint64_t run(Listener& listener);
+
+  /// Tells the lines that programs have logged, and that `run` has not told yet.
+  void flush_logs(Listener& listener);
+
+  /// Asks all programs to end, by SIGTERM or by the end of their input, and gives them this long. No packet
+  /// passes between machines any more.
+  void stop(Duration within, Listener& listener);
+  void stop(Duration within);
+
+  /// The processor time that all programs have used.
+  Duration work() const;
+
+  /// Starts a short command on the machine of a node. It runs until it first rests.
+  std::unique_ptr<host::Node> command(NodeId node, std::string_view line, Version version);
+
+  /// When such a command next has something to do; `let_work` lets it do that.
+  Tick next(NodeId node, const host::Node& program) const;
+  void let_work(NodeId node, host::Node& program) const;
+
+ private:
+  struct Machine {
+    std::unique_ptr<host::net::Stack> stack;
+    std::unique_ptr<Log> log;
+    std::string folder;
+    std::string command;
+    std::unique_ptr<host::Node> program = {};
+    bool runs = false;
+    Tick starts = kNever;       // in virtual time, until it has started
+    std::uint64_t started = 0;  // how many programs and commands it has had
+    std::size_t lines = 0;      // that it got since it last worked
+    std::size_t reads = 0;      // among these
+  };
+
+  NodeId first_of(NodeId node) const { return options_.shares_machine ? 0 : node; }
+  Machine& of(NodeId node) { return all_[first_of(node)]; }
+  const Machine& of(NodeId node) const { return all_[first_of(node)]; }
+  host::Setup setup_of(NodeId node, std::string_view line, Version version, bool is_client) const;
+  Tick clock_of(NodeId node) const;
+  Tick next(NodeId node) const;
+  void wait_for_files(Duration most) const;
+  bool let_work(NodeId node);
+  std::uint64_t run(NodeId node, Listener& listener);
+  void tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
+
+  scenario::Programs programs_;
+  NodeId nodes_;
+  Options options_;
+  Tick virtual_now_ = 0;
+  Tick began_ = 0;
+  int at_once_ = 0;  // how often programs have run since time last advanced
+  std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
+  host::Folder folder_;
+  run::Nodes faults_;
+  host::net::Directory directory_;
+  std::vector<Machine> all_;
+};
+
+}  // namespace hearsay::programs

@@ -1,0 +1,115 @@
+#include "programs/maelstrom/probe.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include "host/errors.hpp"
+#include "host/guard.hpp"
+#include "programs/maelstrom/guess.hpp"
+#include "programs/maelstrom/probed_cluster.hpp"
+#include "programs/time_modes.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+/// Most programs answer at once, and many never answer a request of another workload. So only a program that
+/// seems to solve nothing gets as much time as Maelstrom's clients give it.
+constexpr Duration kShortPatience = kSecond;
+constexpr Duration kLongPatience = 5 * kSecond;
+
+/// A node did not answer "init".
+struct NoStart {
+  Silence why;
+};
+
+class Probe {
+ public:
+  Probe(const Unknown& program, bool is_virtual) : program_(program), is_virtual_(is_virtual) {}
+
+  /// Throws NoStart, host::NotVirtual or host::Abandoned.
+  Found find() {
+    if (!program_.workload.empty()) {
+      ProbedCluster cluster(program_, is_virtual_, kShortPatience);
+      start(cluster);
+      return {.workloads = {program_.workload}};
+    }
+    std::vector<Guess> guesses = programs::guesses();
+    for (Guess& guess : guesses) attempt(guess, kShortPatience);
+    if (std::ranges::count(guesses, Fit::read_right, &Guess::fit) == 0)
+      for (Guess& guess : guesses) attempt(guess, kLongPatience);
+    std::vector<std::string> workloads = best_of(guesses);
+    if (workloads.empty()) return {.why_not = why_none()};
+    return {.workloads = std::move(workloads)};
+  }
+
+ private:
+  struct Failure {
+    std::string workloads;
+    std::string why;
+  };
+
+  void start(ProbedCluster& cluster) const {
+    if (!cluster.start()) throw NoStart{cluster.why_silent(program_.command)};
+  }
+
+  void attempt(Guess& guess, Duration patience) {
+    ProbedCluster cluster(program_, is_virtual_, patience);
+    start(cluster);
+    guess.fit = fit_of(*guess.kind, cluster);
+    if (guess.fit != Fit::none || patience != kLongPatience) return;
+    const std::string why = cluster.why_silent("it").text;
+    if (!failures_.empty() && failures_.back().why == why)
+      failures_.back().workloads += fmt::format(" or {}", guess.kind->name);
+    else
+      failures_.push_back({std::string(guess.kind->name), why});
+  }
+
+  std::string why_none() const {
+    std::string text = fmt::format(
+        "{} speaks Maelstrom's protocol, but solves no workload that Hearsay has; others, such as echo, "
+        "unique-ids and kafka, cannot be tested",
+        program_.command);
+    for (const Failure& failure : failures_)
+      text += fmt::format("\n  as {}, {}", failure.workloads, failure.why);
+    return text;
+  }
+
+  const Unknown& program_;
+  bool is_virtual_;
+  std::vector<Failure> failures_;
+};
+
+/// Virtual time must not be what a program is refused for. So a program that does not start in it gets a
+/// second chance in real time, unless what it wrote shows its mistake.
+Found probe_in_any_time(const Unknown& program) {
+  bool started = false;
+  try {
+    return Probe(program, true).find();
+  } catch (const NoStart& no_start) {
+    if (no_start.why.is_certain) throw;
+  } catch (const host::NotVirtual&) {
+    started = true;  // the first run says why it needs real time
+  }
+  Found found = Probe(program, false).find();
+  if (!started) time_modes().needs_real(program.command, "the program did not start in virtual time");
+  return found;
+}
+
+}  // namespace
+
+Found probe(const Unknown& program) {
+  std::signal(SIGPIPE, SIG_IGN);
+  const host::NothingLeft nothing_left;
+  try {
+    return probe_in_any_time(program);
+  } catch (const NoStart& no_start) {
+    return {.why_not = no_start.why.text};
+  } catch (const host::Abandoned&) {
+    return {.interrupted = true};
+  }
+}
+
+}  // namespace hearsay::programs

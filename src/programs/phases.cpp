@@ -1,0 +1,181 @@
+#include "programs/phases.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+#include "faults/heal.hpp"
+#include "host/errors.hpp"
+#include "programs/timeout.hpp"
+#include "programs/world.hpp"
+#include "run/finish.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+class Phases {
+ public:
+  Phases(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript, Tick open_until)
+      : scenario_(scenario),
+        observer_(observer),
+        pace_(transport_of(scenario).pace(scenario)),
+        last_(scenario::last_deadline(scenario)),
+        world_(scenario, observer, transcript) {
+    if (const std::optional<faults::Outage> outage = faults::outage(scenario))
+      calm_since_ = std::min(outage->heals, last_);
+    lasts_until_ = std::max(calm_since_, scenario.run.length);
+    const bool never_ends = std::ranges::any_of(scenario.faults, faults::has_no_end);
+    if (never_ends && (!pace_.is_watched || scenario::has_members(scenario)))
+      lasts_until_ = std::max(lasts_until_, open_until);
+    if (never_ends ||
+        std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.window.every != 0; }))
+      calm_since_ = last_;
+  }
+
+  OneRun run() {
+    try {
+      for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read})
+        if (goes_on() && (pace_.always_reads_last || !pace_.is_watched || phase == &Phases::start ||
+                          phase == &Phases::load || !is_settled_))
+          (this->*phase)();
+    } catch (const host::Abandoned&) {
+      interrupted_ = true;
+    }
+    std::string why_blind = goes_on() ? world_.client().why_blind() : "";
+    measure::Outcome outcome = world_.finish(interrupted_, goes_on(), std::min(calm_since_, now()));
+    if (outcome.programs.value().count_of(checks::kCrashes) > 0) why_blind.clear();
+    return {std::move(outcome), std::move(why_blind)};
+  }
+
+ private:
+  Tick now() const { return world_.now(); }
+  bool goes_on() { return !interrupted_ && !floods_ && !world_.found().cut_short; }
+
+  /// Goes on until `end`, or until the time that `may_end` returns.
+  void step_until(Tick end, auto may_end) {
+    for (Tick until = 0; goes_on() && (until = std::min(end, may_end())) > now();) {
+      world_.step(until);
+      watch();
+    }
+  }
+  void step_until(Tick end) {
+    step_until(end, [] { return kNever; });
+  }
+
+  /// The same for what programs must answer. In real time, they get longer than `most` while they compute.
+  void await(Duration most, auto may_end) {
+    Timeout timeout(most, now());
+    const auto work = [this] { return world_.cluster().is_virtual() ? 0 : world_.cluster().work(); };
+    step_until(kNever,
+               [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
+  }
+
+  /// Call this after each step.
+  void watch() {
+    if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
+      world_.found().cut_short = world_.found().work > *budget;
+    if (const std::uint64_t on_their_way = world_.transport().flood(); on_their_way > 0) {
+      note(fmt::format("the nodes flood each other: {} messages are on their way at {}", on_their_way,
+                       shown_time(now())),
+           checks::kFlood, kInitiator);
+      floods_ = true;
+    }
+    interrupted_ = observer_.interrupted();
+    const auto real = std::chrono::steady_clock::now();
+    if (real < next_progress_) return;
+    next_progress_ = real + std::chrono::milliseconds(100);
+    observer_.progress(run::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
+  }
+
+  void note(const std::string& text, const measure::Flaw& flaw, NodeId node) {
+    world_.history().add(measure::Finding{
+        .text = text, .flaw = flaw, .node = node, .at = now(), .figure = std::string(checks::kCrashes)});
+  }
+
+  void start() {
+    workload::Client& client = world_.client();
+    world_.start_all();
+    await(scenario_.programs.start_within + (world_.cluster().is_virtual() ? World::kStartsWithin : 0),
+          [&] { return client.forms(); });
+    if (!goes_on()) return;
+    if (client.forms() > now()) throw CannotRun(client.why_not_formed());
+    world_.begin();
+  }
+
+  void load() {
+    const auto may_end = [this] {
+      if (!world_.is_calm_until(last_)) return kNever;
+      if (pace_.is_watched) return std::max(lasts_until_, world_.settles());
+      return world_.generator().is_done() && !world_.history().is_any_starting() ? lasts_until_ : kNever;
+    };
+    step_until(last_, may_end);
+    is_settled_ = may_end() <= now();
+  }
+
+  void heal() { world_.heal(); }
+
+  /// Gives the nodes time to repair what they lost. A node that was killed late may still be starting after
+  /// that. One that never gets ready has a bug.
+  void wait() {
+    history::History& history = world_.history();
+    if (pace_.is_watched) {
+      history.add(history::PhaseChange{now(), history::Phase::wait});
+      step_until(now() + pace_.quiet, [this] {
+        return scenario_.faults.empty() && world_.client().is_blind() ? 0 : world_.settles();
+      });
+      is_settled_ = world_.settles() <= now();
+    } else {
+      while (goes_on() && world_.transport().last_arrival() == kNever) step_until(now() + kSecond);
+      step_until(world_.transport().last_arrival());
+      history.add(history::PhaseChange{now(), history::Phase::wait, now() + pace_.quiet});
+      step_until(history.phase().until);
+    }
+    await(scenario_.programs.start_within, [&] { return history.is_any_starting() ? kNever : 0; });
+    for (NodeId node = 0; goes_on() && node < history.nodes(); ++node)
+      if (history.is_starting(node)) note(world_.client().why_not_back(node), checks::kNoRestart, node);
+  }
+
+  /// A node that gives no answer, or an error, is asked again.
+  void read() {
+    constexpr int kLastReads = 3;
+    constexpr Duration kBusy = kSecond;  // a node that needs longer to answer has too many messages to read
+    workload::Client& client = world_.client();
+    world_.history().add(history::PhaseChange{now(), history::Phase::read});
+    for (int tries = 0; tries < kLastReads && goes_on() && (tries == 0 || !client.has_last_answers());
+         ++tries) {
+      const Tick asked = now();
+      client.ask_last();
+      await(workload::kClientWaits, [&] { return client.has_last_answers() ? 0 : kNever; });
+      world_.found().busy |= !world_.cluster().is_virtual() && now() - asked > kBusy;
+    }
+    if (goes_on()) client.end_last_read();
+  }
+
+  const scenario::Scenario& scenario_;
+  run::Observer& observer_;
+  Pace pace_;
+  Tick last_;  // the load ends then at the latest
+  World world_;
+  Tick lasts_until_ = 0;  // and not before this
+  Tick calm_since_ = 0;
+  std::chrono::steady_clock::time_point next_progress_;
+  bool interrupted_ = false;
+  bool floods_ = false;
+  bool is_settled_ = false;
+};
+
+}  // namespace
+
+OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
+                Tick open_until) {
+  return Phases(scenario, observer, transcript, open_until).run();
+}
+
+}  // namespace hearsay::programs

@@ -1,0 +1,29 @@
+#pragma once
+
+// The phases of a run: the cluster forms, clients work under faults, the faults end, a quiet time passes, and
+// a last read decides. If nodes are watched, a phase ends early once all is well and no fault is to come.
+
+#include <string>
+
+#include "measure/outcome.hpp"
+#include "programs/transcript.hpp"
+#include "run/observer.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::programs {
+
+struct OneRun {
+  measure::Outcome outcome;
+
+  /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
+  std::string why_blind = {};
+};
+
+/// Runs the programs of a scenario. If `transcript` is null, time is real. Else time is virtual, `transcript`
+/// gets what nodes write, and this throws host::NotVirtual if a program cannot have virtual time. Throws
+/// CannotRun if the cluster does not form. Faults that have no end stay open until `open_until`, unless the
+/// run can end once all versions are everywhere.
+OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
+                Tick open_until = kNever);
+
+}  // namespace hearsay::programs

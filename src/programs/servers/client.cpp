@@ -1,0 +1,195 @@
+#include "programs/servers/client.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <variant>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "host/errors.hpp"
+
+namespace hearsay::programs {
+
+ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history)
+    : programs_(scenario.programs),
+      server_(programs_.server.value()),
+      cluster_(cluster),
+      history_(history),
+      requests_(server_, cluster),
+      startup_(server_, cluster, requests_, [this](NodeId node) {
+        history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
+      }) {
+  if (scenario.publish.versions > 0)
+    watchers_.push_back(&versions_.emplace(server_, cluster, requests_, history).watcher());
+  if (server_.members)
+    watchers_.push_back(&members_.emplace(*server_.members, cluster, requests_, history).watcher());
+}
+
+void ServerClient::observe(const history::Record& record) {
+  if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+  const auto* line = std::get_if<history::LogLine>(&record);
+  if (line == nullptr) return;
+  for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node)
+    startup_.hear(node, line->text);
+  for (Watcher* watcher : watchers_) watcher->hear(scenario::Ask::Form::log, line->node, line->text);
+}
+
+void ServerClient::hear_wire(NodeId node, std::string_view bytes) {
+  if (versions_) versions_->watcher().hear(scenario::Ask::Form::wire, node, bytes);
+}
+
+void ServerClient::take(const history::NodeChange& change) {
+  if (change.what == history::NodeChange::What::starts) startup_.started(change.node);
+  if (change.what == history::NodeChange::What::ready)
+    for (Watcher* watcher : watchers_) watcher->start(change.node);
+  if (!change.goes_down()) return;
+  if (!history_.has_begun()) refuse_start(change);
+  requests_.cancel(change.node);
+  startup_.went_down(change.node);
+  if (versions_) versions_->went_down(change.node);
+  if (members_) members_->watcher().stop(change.node);
+}
+
+Tick ServerClient::next() const {
+  Tick next = std::min(requests_.next(), startup_.next());
+  for (const Watcher* watcher : watchers_) next = std::min(next, watcher->next());
+  return next == kNever ? kNever : next - cluster_.began();
+}
+
+std::uint64_t ServerClient::work() {
+  for (Watcher* watcher : watchers_) watcher->act();
+  return requests_.work();
+}
+
+// ---- The cluster forms.
+
+/// What programs tried to reach outside of the cluster, as the end of a sentence. Empty: nothing.
+std::string ServerClient::outside() const {
+  std::set<std::string> all;
+  for (const host::net::Stack* stack : cluster_.stacks())
+    all.insert(stack->outside().begin(), stack->outside().end());
+  std::vector<std::string_view> shown(all.begin(), all.end());
+  shown.resize(std::min(shown.size(), host::net::Stack::kMostOutside));
+  return all.empty()
+             ? ""
+             : fmt::format("; programs tried to reach {} outside of the cluster, which Hearsay refused",
+                           listed(shown, "and"));
+}
+
+void ServerClient::refuse_start(const history::NodeChange& crash) const {
+  if (crash.what == history::NodeChange::What::hung)
+    throw host::NotVirtual(fmt::format("node {} {}", crash.node, crash.how));
+  const bool is_missing = crash.how == "exited with status 127" || crash.how == "exited with status 126";
+  throw CannotRun(fmt::format("{}node {} {} before {}{}{}",
+                              is_missing ? "\"command\" in [nodes] cannot be started: " : "", crash.node,
+                              crash.how, crash.was_up ? "the cluster had formed" : "it was ready", outside(),
+                              cluster_.log(crash.node).tail()));
+}
+
+Tick ServerClient::forms() const {
+  for (const Watcher* watcher : watchers_)
+    if (watcher->saw_an_end())
+      throw CannotRun(
+          fmt::format("the answer to {} in [nodes] has ended, so it cannot be followed; to ask again and "
+                      "again, add every = \"500ms\"",
+                      quote(watcher->key())));
+  if (!startup_.is_set_up() || (members_ && !history_.do_all_believe_all())) return kNever;
+  return versions_ ? versions_->may_begin() : 0;
+}
+
+std::string ServerClient::why_not_formed() const {
+  const std::string within = format_duration(programs_.start_within) + outside();
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (!history_.is_up(node))
+      return fmt::format("node {} was not ready within {}: {}{}", node, within, startup_.why_not_ready(node),
+                         startup_.lines_of(node));
+  if (!startup_.is_set_up())
+    return fmt::format("\"setup\" in [nodes] did not end within {}{}", within, cluster_.log(0).tail());
+  if (members_ && !history_.do_all_believe_all())
+    return fmt::format("the cluster did not form within {}: {}", within, members_->why_apart());
+  return versions_.value().watcher().why_nothing("a version");
+}
+
+std::string ServerClient::why_not_back(NodeId node) const {
+  return fmt::format("node {} was not ready after a restart: {}{}", node, startup_.why_not_ready(node),
+                     cluster_.log(node).last_words());
+}
+
+// ---- The end.
+
+void ServerClient::ask_last() {
+  if (versions_) versions_->ask_last();
+}
+
+void ServerClient::end_last_read() {
+  using About = history::Silence::About;
+  if (versions_) {
+    for (const NodeId node : versions_->mute()) history_.add(history::Silence{node, About::versions});
+    if (versions_->has_read()) note_mute(versions_->mute(), versions_->watcher());
+  }
+  if (!members_) return;
+  for (const NodeId node : members_->mute()) history_.add(history::Silence{node, About::members});
+  note_mute(members_->mute(), members_->watcher());
+}
+
+void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher) {
+  for (const NodeId node : nodes)
+    history_.add(measure::Finding{
+        .text = fmt::format("node {} does not answer {} in the end: {}{}", node, quote(watcher.key()),
+                            watcher.failure(node).empty() ? "no answer came" : watcher.failure(node),
+                            cluster_.log(node).last_words()),
+        .flaw = checks::kReadUnanswered,
+        .node = node,
+        .at = cluster_.run_time(),
+        .figure = std::string(checks::kCrashes)});
+}
+
+void ServerClient::conclude(measure::Programs& found) const {
+  const auto is_never_seen = [](const measure::Finding& each) {
+    return each.flaw.kind == checks::kNeverSeenDead.kind;
+  };
+  if (members_ && std::ranges::any_of(found.findings, is_never_seen))
+    if (const std::string doubt = members_->watcher().doubt_of_gone(); !doubt.empty())
+      found.add(checks::kWarning, {.text = doubt, .flaw = checks::kUnseenDeath});
+  if (const std::string text = outside(); !text.empty())
+    found.add(checks::kWarning, {.text = text.substr(2), .flaw = checks::kOutside});
+}
+
+/// No packet passes while the servers stop. So a version that shows up in a log then has waited in a buffer.
+/// A buffer that is written when it is full cuts a line in two.
+void ServerClient::stop_servers(const measure::Programs& found) {
+  if (found.lacking == 0 || server_.read.value().form != scenario::Ask::Form::log)
+    return cluster_.stop(programs_.stop_within);
+  const auto refuse = [](NodeId node, std::string_view how) {
+    throw CannotRun(fmt::format(
+        "the log of node {} is buffered: {}. Make the server write each line at once, for example with "
+        "`stdbuf -oL` before the command, or let \"read\" use \"http\" or \"send\"",
+        node, how));
+  };
+  const history::Holdings& holdings = history_.holdings();
+  std::map<NodeId, Slot> held;
+  for (const NodeId node : history_.witnesses()) {
+    held[node] = holdings.holder(node).held;
+    if (!cluster_.program(node).standard().untaken().empty() &&
+        holdings.lacks_any(node, holdings.holder(node).blind_until))
+      refuse(node, "it ends in the middle of a line");
+  }
+  struct LastLines final : Cluster::Listener {
+    explicit LastLines(Watcher& of_read) : watcher(of_read) {}
+    void logged(NodeId node, std::string_view line, bool) override {
+      watcher.hear(scenario::Ask::Form::log, node, line);
+    }
+    Watcher& watcher;
+  } last_lines(versions_.value().watcher());
+  cluster_.stop(std::max(programs_.stop_within, kSecond), last_lines);
+  for (const auto& [node, before] : held)
+    if (holdings.holder(node).held > before)
+      refuse(node, "versions showed up in it only when the server was stopped");
+}
+
+}  // namespace hearsay::programs

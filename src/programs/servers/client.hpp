@@ -1,0 +1,66 @@
+#pragma once
+
+// The client of servers. It does what the description in [nodes] says, and turns the answers into records.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "programs/servers/members.hpp"
+#include "programs/servers/startup.hpp"
+#include "programs/servers/versions.hpp"
+#include "workload/client.hpp"
+
+namespace hearsay::programs {
+
+class ServerClient final : public workload::Client {
+ public:
+  /// The scenario must describe a server. All arguments must outlive the client.
+  ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history);
+
+  /// Bytes that the network delivered to a node.
+  void hear_wire(NodeId node, std::string_view bytes);
+
+  /// Adds the warnings that may explain the findings.
+  void conclude(measure::Programs& found) const;
+
+  /// Stops the servers. Throws CannotRun if versions seem to be lacking only because a log is buffered.
+  void stop_servers(const measure::Programs& found);
+
+  void observe(const history::Record& record) override;
+  Tick forms() const override;
+  std::string why_not_formed() const override;
+  std::string why_not_back(NodeId node) const override;
+  Tick next() const override;
+  void prepare() override { startup_.act(); }
+  void invoke(const history::Operation& operation) override { versions_.value().write(operation); }
+  std::uint64_t work() override;
+  bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
+  void ask_last() override;
+  bool has_last_answers() const override {
+    return !versions_ || (!versions_->has_open_writes() && versions_->mute().empty());
+  }
+  void end_last_read() override;
+  bool is_blind() const override { return versions_ && !versions_->has_read(); }
+  std::string why_blind() const override { return versions_ ? versions_->why_nothing() : ""; }
+
+ private:
+  void take(const history::NodeChange& change);
+  void refuse_start(const history::NodeChange& crash) const;
+  void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);
+  std::string outside() const;
+
+  const scenario::Programs& programs_;
+  const scenario::Server& server_;
+  Cluster& cluster_;
+  history::History& history_;
+  Requests requests_;
+  Startup startup_;
+  std::optional<Versions> versions_;
+  std::optional<Members> members_;
+  std::vector<Watcher*> watchers_;  // of those two
+};
+
+}  // namespace hearsay::programs

@@ -1,0 +1,197 @@
+#include "programs/servers/requests.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <optional>
+#include <system_error>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+
+namespace hearsay::programs {
+
+void Requests::tell(std::string_view key, const scenario::Ask& ask, NodeId node, Version version,
+                    Duration timeout, Done done) {
+  requests_.push_back({key, &ask, node, version, timeout, std::move(done)});
+  if (!ask.match.empty())
+    requests_.back().must_fit = &patterns_.try_emplace(ask.match, ask.match).first->second;
+}
+
+void Requests::listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
+                      Line line, Done done) {
+  requests_.push_back({key, &ask, node, 0, timeout, std::move(done), std::move(line)});
+}
+
+void Requests::cancel(NodeId node) {
+  requests_.remove_if([node](const Request& request) { return request.node == node; });
+}
+
+Tick Requests::next() const {
+  Tick next = kNever;
+  for (const Request& request : requests_) {
+    if (request.began == kNever) return cluster_.now();
+    next = std::min(
+        {next, request.gives_up(), request.command ? cluster_.next(request.node, *request.command) : kNever});
+  }
+  return next;
+}
+
+std::uint64_t Requests::work() {
+  for (auto request = requests_.begin(); request != requests_.end();) {
+    try {
+      if (request->began == kNever)
+        begin(*request);
+      else if (!request->command)
+        work_on_socket(*request);
+      else if (cluster_.next(request->node, *request->command) <= cluster_.now())
+        work_on_command(*request, false);
+    } catch (const host::NotVirtual& why) {
+      throw host::NotVirtual(fmt::format("the command of {} cannot have virtual time, since {}",
+                                         quote(request->key), why.what()));
+    }
+    if (!request->is_over && request->gives_up() <= cluster_.now()) give_up(*request);
+    if (request->is_over) {
+      request->command.reset();
+      request->socket.reset();
+      request->done(request->failure);
+      request = requests_.erase(request);
+    } else {
+      ++request;
+    }
+  }
+  return std::exchange(steps_, 0);
+}
+
+void Requests::begin(Request& request) {
+  constexpr std::uint64_t kStepsOfCommand = 100;  // it costs as much as so many wakings of a server
+  request.began = cluster_.now();
+  ++steps_;
+  if (request.ask->form != scenario::Ask::Form::run) return connect(request);
+  steps_ += kStepsOfCommand;
+  request.command = cluster_.command(request.node, request.ask->text, request.version);
+  work_on_command(request, true);
+}
+
+// ---- Commands.
+
+void Requests::work_on_command(Request& request, bool has_run) {
+  host::Node& command = *request.command;
+  if (!has_run) cluster_.let_work(request.node, command);
+  ++steps_;
+  while (const std::optional<std::string> line = command.standard().take_line()) hear(request, *line);
+  request.partial = command.standard().untaken();
+  const std::string how = command.ending();
+  if (how.empty()) return;
+  end(request, how == host::Node::kSucceeded ? "" : "it " + how);
+  if (how == "exited with status 127" || how == "exited with status 126")
+    throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
+                                request.failure));
+}
+
+// ---- Connections.
+
+void Requests::connect(Request& request) {
+  const scenario::Ask& ask = *request.ask;
+  const std::uint16_t port = ask.port != 0 ? ask.port : scenario::port_of_node(server_, request.node);
+  host::net::Stack& stack = cluster_.stack(request.node);
+  const std::optional<host::net::Address> to = stack.listener_at(port);
+  if (!to) return end(request, fmt::format("nothing listens on TCP port {}", port));
+  request.socket = stack.open(host::net::Protocol::tcp, !to->is_v4(), true);
+  if (!request.socket) return end(request, "its machine has too many sockets");
+  const scenario::Filling with = cluster_.filling(request.node, request.version);
+  request.unsent = scenario::filled(ask.text, with);
+  if (ask.form == scenario::Ask::Form::http) {
+    request.http = std::make_unique<HttpAnswer>(ask.text.starts_with("HEAD "));
+    request.unsent = http_request(request.unsent, to->text(), scenario::filled(ask.body, with));
+  }
+  if (const int error = request.socket->connect(*to); error != 0 && error != -EINPROGRESS)
+    return end(request, std::generic_category().message(-error));
+  work_on_socket(request);
+}
+
+void Requests::work_on_socket(Request& request) {
+  constexpr std::size_t kAtOnce = 65'536;
+  if (request.socket->is_connecting()) return;
+  for (std::int64_t sent = 1; !request.unsent.empty() && sent > 0;) {
+    sent = request.socket->send(request.unsent);
+    request.unsent.erase(0, static_cast<std::size_t>(std::max<std::int64_t>(sent, 0)));
+  }
+  while (!request.is_over) {
+    const host::net::Socket::Received received = request.socket->receive(kAtOnce);
+    if (received.error == -EAGAIN) return;
+    if (received.error != 0)
+      return end(request, "the connection broke: " + std::generic_category().message(-received.error));
+    if (request.http)
+      take_http(request, received.bytes);
+    else if (received.bytes.empty())
+      end(request, "");
+    else
+      take(request, received.bytes);
+    if (!request.is_over && !request.http && request.must_fit != nullptr &&
+        (request.fits || request.must_fit->is_in(request.partial)))
+      end(request, "");
+  }
+}
+
+void Requests::take_http(Request& request, std::string_view bytes) {
+  HttpAnswer& http = *request.http;
+  const std::string body = http.take(bytes);
+  const bool is_refused = http.status() != 0 && http.status() / 100 != 2;
+  if (is_refused) request.line = {};  // the text of an error is no state
+  take(request, body);
+  if (request.is_over) return;
+  if (http.is_whole())
+    end(request, is_refused ? fmt::format("the answer has status {}", http.status()) : "");
+  else if (bytes.empty())
+    end(request, "the server closed the connection before its answer was whole");
+  else if (!http.mistake().empty())
+    end(request, fmt::format("the answer is not HTTP/1 ({}): {}", http.mistake(), shown(bytes)));
+}
+
+// ---- Answers.
+
+void Requests::take(Request& request, std::string_view bytes) {
+  for (std::size_t end = bytes.find('\n'); end != std::string_view::npos; end = bytes.find('\n')) {
+    hear(request, request.partial.append(bytes.substr(0, end)));
+    request.partial.clear();
+    bytes.remove_prefix(end + 1);
+  }
+  request.partial += bytes;
+  if (request.partial.size() > kMostLine) end(request, "a line of the answer is longer than 16 MiB");
+}
+
+void Requests::hear(Request& request, std::string_view line) {
+  constexpr std::size_t kMostSaid = 400;
+  if (line.ends_with('\r')) line.remove_suffix(1);
+  if (!trimmed(line).empty()) request.said = line.substr(0, kMostSaid);
+  request.fits = request.fits || (request.must_fit != nullptr && request.must_fit->is_in(line));
+  if (request.line) request.line(line);
+}
+
+void Requests::end(Request& request, const std::string& failure) {
+  if (!failure.empty()) request.line = {};  // its last line may be cut
+  if (!request.partial.empty()) hear(request, std::exchange(request.partial, {}));
+  request.is_over = true;
+  request.failure = failure;
+  if (failure.empty() && request.must_fit != nullptr && !request.fits)
+    request.failure = request.said.empty() ? "the answer is empty, and does not fit \"match\""
+                                           : "no line of the answer fits \"match\"";
+  if (!request.failure.empty() && !request.said.empty())
+    request.failure += "; its last line is " + shown(request.said);
+}
+
+void Requests::give_up(Request& request) {
+  const std::string within = format_duration(request.timeout);
+  if (request.command) return end(request, "it did not end within " + within);
+  if (request.http) return end(request, "no whole answer came within " + within);
+  end(request, (request.must_fit != nullptr ? "no line that fits \"match\" came within "
+                                            : "the server did not close the connection within ") +
+                   within);
+}
+
+}  // namespace hearsay::programs

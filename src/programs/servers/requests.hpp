@@ -1,0 +1,96 @@
+#pragma once
+
+// The requests of clients to servers. Each runs a command, makes a request of HTTP, or sends bytes over TCP.
+// It acts inside the machine of its node, so no fault on messages hits it.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "programs/cluster.hpp"
+#include "programs/servers/http_client.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::programs {
+
+class Requests {
+ public:
+  /// How long a client waits for an answer.
+  static constexpr Duration kTimeout = 5 * kSecond;
+  static constexpr std::size_t kMostLine = std::size_t{16} << 20;  ///< a longer line fails the request
+
+  /// Both must outlive this object.
+  Requests(const scenario::Server& server, Cluster& cluster) : server_(server), cluster_(cluster) {}
+
+  /// `failure` is empty if the request succeeded. Else it says why not, for the words "… failed: ". `Done` is
+  /// called once, in `work`, unless the request is cancelled. It may make new requests.
+  using Done = std::function<void(const std::string& failure)>;
+  using Line = std::function<void(std::string_view line)>;
+
+  /// A request that must be acknowledged. A command must exit with 0, and HTTP must answer 2xx. If there is a
+  /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
+  /// must close the connection. The ask must outlive the request. `key` names it in errors.
+  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, Version version, Duration timeout,
+            Done done);
+
+  /// A request whose answer is wanted, line by line. `timeout` may be kNever.
+  void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout, Line line,
+              Done done);
+
+  /// Ends the requests to a node. Do not call this from `Done` or `Line`.
+  void cancel(NodeId node);
+
+  /// When `work` is next needed, besides after each work of a server.
+  Tick next() const;
+
+  /// Lets the requests go on. Returns the steps of work. Throws CannotRun if a command does not exist.
+  std::uint64_t work();
+
+ private:
+  struct Request {
+    std::string_view key;
+    const scenario::Ask* ask;
+    NodeId node;
+    Version version;
+    Duration timeout;
+    Done done;
+    Line line = {};
+    const scenario::Pattern* must_fit = nullptr;
+
+    Tick began = kNever;
+    std::unique_ptr<host::Node> command = {};
+    std::shared_ptr<host::net::Socket> socket = {};
+    std::unique_ptr<HttpAnswer> http = {};
+    std::string unsent = {};
+    std::string partial = {};  // the last line of the answer, without its end
+    std::string said = {};     // the last line that had any text, for errors
+    bool fits = false;
+    bool is_over = false;
+    std::string failure = {};
+
+    Tick gives_up() const { return timeout == kNever ? kNever : began + timeout; }
+  };
+
+  void begin(Request& request);
+  void connect(Request& request);
+  void work_on_command(Request& request, bool has_run);
+  void work_on_socket(Request& request);
+  static void take(Request& request, std::string_view bytes);
+  static void take_http(Request& request, std::string_view bytes);
+  static void hear(Request& request, std::string_view line);
+  static void end(Request& request, const std::string& failure);
+  static void give_up(Request& request);
+
+  const scenario::Server& server_;
+  Cluster& cluster_;
+  std::list<Request> requests_;
+  std::map<std::string, scenario::Pattern> patterns_;
+  std::uint64_t steps_ = 0;
+};
+
+}  // namespace hearsay::programs

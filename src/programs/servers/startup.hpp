@@ -1,0 +1,73 @@
+#pragma once
+
+// How servers get ready, and are set up.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "programs/servers/near_lines.hpp"
+#include "programs/servers/requests.hpp"
+
+namespace hearsay::programs {
+
+class Startup {
+ public:
+  /// `ready` is called when a node has got ready. All arguments must outlive this object.
+  Startup(const scenario::Server& server, Cluster& cluster, Requests& requests,
+          std::function<void(NodeId)> ready);
+
+  /// The server of a node is about to start, or went down.
+  void started(NodeId node) { nodes_[node] = {.is_starting = true, .due = cluster_.now()}; }
+  void went_down(NodeId node) { nodes_[node] = {}; }
+
+  /// A line of the node's log.
+  void hear(NodeId node, std::string_view line);
+
+  /// When `act` next has something to do, besides after each work of a server.
+  Tick next() const;
+
+  /// Looks who is ready. When all first are, it runs `setup`; if that fails, a later `Requests::work` throws
+  /// CannotRun. A node that restarts gets its `setup` again, unless only the first node has one. That may
+  /// fail.
+  void act();
+
+  bool is_ready(NodeId node) const { return nodes_[node].is_ready; }
+  bool is_starting(NodeId node) const { return nodes_[node].is_starting; }
+  bool is_set_up() const { return has_set_up_ && setups_ == 0; }
+
+  /// The end of a sentence which says why a node that is starting is not ready.
+  std::string why_not_ready(NodeId node) const;
+
+  /// The end of an error with the lines that came close to the pattern of `ready`, or else with the node's
+  /// log.
+  std::string lines_of(NodeId node) const;
+
+ private:
+  struct Node {
+    bool is_starting = false;
+    bool is_ready = false;
+    bool has_told = false;  // that it is ready
+    Tick due = kNever;      // when it is asked next
+    std::string failure = {};
+  };
+
+  bool asks() const { return server_.ready && !log_pattern_; }
+  bool listens(NodeId node) const;
+  void ask(const scenario::Ask& ready, NodeId node);
+  void set_up(NodeId node, bool must_succeed);
+
+  Cluster& cluster_;
+  const scenario::Server& server_;
+  Requests& requests_;
+  std::function<void(NodeId)> ready_;
+  std::optional<scenario::Pattern> log_pattern_;
+  NearLines lines_;
+  std::vector<Node> nodes_;
+  bool has_set_up_ = false;
+  NodeId setups_ = 0;  // that are open, and must succeed
+};
+
+}  // namespace hearsay::programs

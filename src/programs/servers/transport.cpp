@@ -1,0 +1,111 @@
+// The transport of servers: each node is a machine on a virtual network, and faults see its packets.
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <variant>
+
+#include "programs/servers/client.hpp"
+#include "programs/servers/wires.hpp"
+#include "programs/transport.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+class Packets final : public Transport {
+ public:
+  explicit Packets(const Parts& parts)
+      : cluster_(parts.cluster),
+        ledger_(parts.ledger),
+        client_(parts.scenario, parts.cluster, parts.history),
+        wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {}
+
+  workload::Client& client() override { return client_; }
+
+  void observe(const history::Record& record) override {
+    if (const auto* change = std::get_if<history::PhaseChange>(&record);
+        change != nullptr && change->phase == history::Phase::load)
+      wires_.begin(cluster_.now());
+  }
+
+  Tick next() const override {
+    const Tick next = wires_.next();
+    return next == kNever ? kNever : next - cluster_.began();
+  }
+  void advance() override { wires_.advance(cluster_.now()); }
+  void deliver() override { wires_.deliver(cluster_.now()); }
+  void collect() override { wires_.collect(cluster_.now()); }
+
+  void set_slow(NodeId node, faults::Slowness& by, bool is_slow) override {
+    is_slow ? wires_.slow(node, by, cluster_.now()) : wires_.unslow(node, by, cluster_.now());
+  }
+
+  std::uint64_t flood() const override {
+    constexpr std::uint64_t kMostOnTheirWay = 200'000;
+    return ledger_.messages().in_flight > kMostOnTheirWay ? ledger_.messages().in_flight : 0;
+  }
+
+  void conclude(measure::Programs& found) const override { client_.conclude(found); }
+  void stop_programs(const measure::Programs& found) override { client_.stop_servers(found); }
+
+  /// Nobody can read the packets, so versions may have travelled together.
+  void complete(measure::Outcome& outcome) const override {
+    outcome.unit = measure::Unit::run;
+    outcome.trace_digest = wires_.digest();
+  }
+
+ private:
+  Wires::Hooks hooks(const Parts& parts) {
+    using What = history::Message::What;
+    history::History& history = parts.history;
+    Wires::Hooks hooks = {.is_up = [this](NodeId node) { return cluster_.runs(node); },
+                          .arrived =
+                              [this, &history](NodeId from, NodeId to) {
+                                history.add(history::Message{cluster_.run_time(), from, to, What::delivered});
+                              },
+                          .lost =
+                              [this, &history](NodeId from, NodeId to, std::size_t fault) {
+                                history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
+                                                             static_cast<Fate>(fault + 1)});
+                              },
+                          .inspector = &parts.inspector};
+    if (scenario::form_of_read(parts.scenario) == "wire")
+      hooks.payload = [this](NodeId to, std::string_view bytes) { client_.hear_wire(to, bytes); };
+    return hooks;
+  }
+
+  Cluster& cluster_;
+  const measure::Ledger& ledger_;
+  ServerClient client_;
+  Wires wires_;
+};
+
+/// A proxy of the real machine cannot be reached from here. Python buffers output that goes to a pipe.
+void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options) {
+  const scenario::Server& server = scenario.programs.server.value();
+  options.has_network = true;
+  options.shares_machine = server.one_process;
+  options.may_hang = true;
+  options.environment = {"no_proxy=*", "NO_PROXY=*", "PYTHONUNBUFFERED=1"};
+  options.files = server.files;
+}
+
+/// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
+Pace pace_of_servers(const scenario::Scenario& scenario) {
+  return {
+      .is_watched = true, .quiet = scenario.clients.quiet.value_or(180 * kSecond), .always_reads_last = true};
+}
+
+}  // namespace
+
+TransportKind packets() {
+  return {.world = "servers",
+          .needs_virtual_time = "a server runs only in virtual time, so that it opens no real port",
+          .equip = equip_servers,
+          .pace = pace_of_servers,
+          .make = [](const Parts& parts) -> std::unique_ptr<Transport> {
+            return std::make_unique<Packets>(parts);
+          }};
+}
+
+}  // namespace hearsay::programs

@@ -1,0 +1,140 @@
+#include "programs/servers/watcher.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+bool needs_requests(const scenario::Ask& ask) {
+  return ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::wire;
+}
+
+}  // namespace
+
+Watcher::Watcher(std::string_view key, const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
+                 Hooks hooks)
+    : key_(key),
+      ask_(ask),
+      cluster_(cluster),
+      requests_(requests),
+      hooks_(std::move(hooks)),
+      match_(ask.match),
+      nodes_(cluster.nodes()) {
+  if (!ask.gone.empty()) gone_.emplace(ask.gone);
+}
+
+void Watcher::start(NodeId node) {
+  if (needs_requests(ask_))
+    nodes_[node].due = cluster_.now();
+  else
+    follow(node, cluster_.now());
+}
+
+void Watcher::stop(NodeId node) {
+  nodes_[node] = {};
+  follow(node, kNever);
+}
+
+void Watcher::follow(NodeId node, Tick since) {
+  if (!follows()) return;
+  nodes_[node].since = since;
+  if (hooks_.follows) hooks_.follows(node);
+}
+
+void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text) {
+  while (form == ask_.form && !text.empty()) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    take_line(node, line);
+  }
+}
+
+Tick Watcher::due(NodeId node) const {
+  const Tick due = nodes_[node].due;
+  return due == kNever || follows() || !hooks_.wants || hooks_.wants(node) ? due : kNever;
+}
+
+Tick Watcher::next() const {
+  Tick next = kNever;
+  for (NodeId node = 0; node < nodes_.size(); ++node) next = std::min(next, due(node));
+  return next;
+}
+
+void Watcher::act() {
+  for (NodeId node = 0; node < nodes_.size(); ++node)
+    if (due(node) <= cluster_.now()) ask(node);
+}
+
+void Watcher::ask(NodeId node) {
+  Watched& watched = nodes_[node];
+  watched.due = kNever;
+  watched.answer = {.node = node, .is_whole = true, .asked = cluster_.now()};
+  follow(node, cluster_.now());
+  if (follows()) watched.failure.clear();
+  requests_.listen(
+      key_, ask_, node, follows() ? kNever : Requests::kTimeout,
+      [this, node](std::string_view line) { take_line(node, line); },
+      [this, node](const std::string& failure) { ended(node, failure); });
+}
+
+void Watcher::take_line(NodeId node, std::string_view line) {
+  constexpr std::size_t kMostFound = 100;  // bytes; no version and no name of a node is longer
+  lines_.add(line);
+  std::vector<std::string_view> found = gone_ ? gone_->all_in(line) : std::vector<std::string_view>();
+  Matches change = {.node = node, .is_gone = !found.empty(), .asked = cluster_.now()};
+  saw_gone_ |= change.is_gone;
+  if (found.empty()) found = match_.all_in(line);
+  if (found.empty()) return;
+  last_found_ = found.back().substr(0, kMostFound);
+  for (const std::string_view each : found)
+    (follows() ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMostFound));
+  if (follows()) hooks_.saw(change);
+}
+
+void Watcher::ended(NodeId node, const std::string& failure) {
+  constexpr Duration kToFollowAgain = kSecond;
+  Watched& watched = nodes_[node];
+  watched.due = cluster_.now() + (follows() ? kToFollowAgain : ask_.every);
+  follow(node, kNever);
+  watched.failure = failure;
+  if (!failure.empty())
+    last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
+  else if (follows())
+    saw_an_end_ = true;
+  else
+    hooks_.saw(watched.answer);
+}
+
+std::string Watcher::doubt_of_gone() const {
+  if (!gone_ || saw_gone_) return "";
+  const std::string best = lines_.best_for(ask_.gone);
+  return fmt::format("the pattern \"gone\" in [nodes], '{}', has fit no line, so it may be wrong{}",
+                     shortened(ask_.gone), best.empty() ? "" : "; this line came closest: " + shown(best));
+}
+
+std::string Watcher::why_nothing(std::string_view wanted) const {
+  const std::string pattern =
+      fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(ask_.match));
+  if (!last_found_.empty())
+    return fmt::format("{} finds {}, which is not {}{}", pattern, shown(last_found_), wanted,
+                       match_.groups() == 0 ? "; put parentheses around the part that is" : "");
+  if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }) ||
+      (lines_.empty() && !last_failure_.empty()))
+    return last_failure_;
+  if (!lines_.empty()) return pattern + " fits no line" + lines_.closest_to(ask_.match);
+  if (ask_.form == scenario::Ask::Form::wire)
+    return "no datagram and no body of an HTTP request reached any node";
+  if (ask_.form != scenario::Ask::Form::log)
+    return fmt::format("all answers to {} in [nodes] are empty", quote(key_));
+  return "the log is empty: the server writes it to a file, or buffers it; `stdbuf -oL` before the command "
+         "may help";
+}
+
+}  // namespace hearsay::programs

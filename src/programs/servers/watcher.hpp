@@ -1,0 +1,98 @@
+#pragma once
+
+// Watches all nodes for `read` or `members`. With `every`, it asks again and again, and each answer is a
+// node's whole state. Else it follows the log, the wire, or one endless answer, and each line is a change.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "programs/servers/near_lines.hpp"
+#include "programs/servers/requests.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::programs {
+
+/// What the patterns found in one answer or line.
+struct Matches {
+  NodeId node = 0;
+  std::vector<std::string> found = {};
+  bool is_whole = false;
+  bool is_gone = false;  ///< `gone` found it, not `match`
+  Tick asked = 0;        ///< on the clock of the machines
+};
+
+class Watcher {
+ public:
+  struct Hooks {
+    std::function<void(const Matches&)> saw;
+    std::function<bool(NodeId)> wants = {};    ///< whether a node is worth asking again; empty: it always is
+    std::function<void(NodeId)> follows = {};  ///< `follows_since` has changed; may be empty
+  };
+
+  /// All arguments must outlive the watcher. `key` names the ask in errors.
+  Watcher(std::string_view key, const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
+          Hooks hooks);
+
+  std::string_view key() const { return key_; }
+  bool follows() const { return ask_.every == 0; }
+
+  /// The node is ready, or went down. Its requests are cancelled by others.
+  void start(NodeId node);
+  void stop(NodeId node);
+
+  /// A line of the node's log, or bytes that the network delivered to it.
+  void hear(scenario::Ask::Form form, NodeId node, std::string_view text);
+
+  /// When `act` next has something to ask.
+  Tick next() const;
+  void act();
+
+  /// Since when it has followed the node without a gap; kNever: it does not now.
+  Tick follows_since(NodeId node) const { return nodes_[node].since; }
+
+  /// Why the last request to the node failed; empty: it did not.
+  const std::string& failure(NodeId node) const { return nodes_[node].failure; }
+
+  /// Whether an answer that it follows has come to a proper end.
+  bool saw_an_end() const { return saw_an_end_; }
+
+  /// The sentence of an error which says why it has found nothing useful, with lines that came close.
+  std::string why_nothing(std::string_view wanted) const;
+
+  /// A sentence which says that `gone` has never found anything. Empty if it has, or if there is no such
+  /// pattern.
+  std::string doubt_of_gone() const;
+
+ private:
+  struct Watched {
+    Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
+    Tick since = kNever;
+    std::string failure = {};
+    Matches answer = {};
+  };
+
+  Tick due(NodeId node) const;
+  void follow(NodeId node, Tick since);
+  void ask(NodeId node);
+  void take_line(NodeId node, std::string_view line);
+  void ended(NodeId node, const std::string& failure);
+
+  std::string_view key_;
+  const scenario::Ask& ask_;
+  const Cluster& cluster_;
+  Requests& requests_;
+  Hooks hooks_;
+  scenario::Pattern match_;
+  std::optional<scenario::Pattern> gone_;
+  std::vector<Watched> nodes_;
+  NearLines lines_;
+  std::string last_found_;
+  std::string last_failure_;
+  bool saw_an_end_ = false;
+  bool saw_gone_ = false;
+};
+
+}  // namespace hearsay::programs

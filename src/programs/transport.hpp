@@ -1,0 +1,105 @@
+#pragma once
+
+// A transport carries what nodes send each other, through the faults, and brings its own client. Only
+// transports know what kind of program runs: maelstrom/ has one, and servers/ the other.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "faults/node_control.hpp"
+#include "history/history.hpp"
+#include "measure/ledger.hpp"
+#include "programs/cluster.hpp"
+#include "programs/event_log.hpp"
+#include "programs/inspector.hpp"
+#include "programs/transcript.hpp"
+#include "run/network.hpp"
+#include "workload/client.hpp"
+#include "workload/generator.hpp"
+
+namespace hearsay::programs {
+
+/// What the world lends a transport. All of it outlives the transport.
+struct Parts {
+  const scenario::Scenario& scenario;
+  Cluster& cluster;
+  history::History& history;
+  const workload::Generator& generator;
+  run::Network& network;
+  measure::Ledger& ledger;
+  EventLog& events;
+  Inspector& inspector;
+  faults::NodeControl& control;
+  Transcript* transcript;  ///< gets what nodes write; null in real time
+};
+
+/// It hears all records, so it knows when the run begins and when nodes change. All times are those of the
+/// run.
+class Transport : public history::Observer {
+ public:
+  virtual workload::Client& client() = 0;
+
+  /// When something next arrives, at the earliest; kNever: nothing is under way.
+  virtual Tick next() const = 0;
+
+  /// In each step, the world calls `advance`, lets faults act, calls `deliver`, lets nodes and clients work,
+  /// and calls `collect`.
+  virtual void advance() {}
+  virtual void deliver() = 0;
+  virtual void collect() {}
+
+  /// See Cluster::Listener.
+  virtual void wrote(NodeId /*node*/, std::string /*line*/) {}
+  virtual void woke(NodeId /*node*/) {}
+
+  /// Whether these bytes, which a node writes, answer a client.
+  virtual bool is_answer(NodeId /*node*/, std::string_view /*bytes*/) const { return false; }
+
+  /// A fault has added a slowness to the node, or removed it.
+  virtual void set_slow(NodeId node, faults::Slowness& by, bool is_slow) = 0;
+
+  /// When all has arrived that is under way now; kNever: faults still hold some of it. A run asks this only
+  /// if its nodes are not watched.
+  virtual Tick last_arrival() const { return 0; }
+
+  /// How many messages are on their way, if that is more than any machine could carry for long; else 0.
+  virtual std::uint64_t flood() const = 0;
+
+  /// After the checks: adds what only the transport and its client know.
+  virtual void conclude(measure::Programs& /*found*/) const {}
+
+  /// Ends the programs of a whole run. Throws CannotRun if that shows their description to be wrong.
+  virtual void stop_programs(const measure::Programs& found) = 0;
+
+  /// Adds what it has measured.
+  virtual void complete(measure::Outcome& outcome) const = 0;
+};
+
+/// How the phases of a run go for a kind of program.
+struct Pace {
+  /// Clients see all the time what nodes hold, so the run ends once all is well. Otherwise only the last read
+  /// tells, after the whole quiet time.
+  bool is_watched;
+  bool reads_may_help = false;  ///< watching may make a program converge, so a run without it must pass, too
+  Duration quiet;               ///< between the end of the faults and the last read
+  bool always_reads_last = false;
+  bool always_repeats = false;
+};
+
+struct TransportKind {
+  std::string_view world;  ///< what results call it
+
+  /// Why its programs cannot run in real time; empty: they can.
+  std::string_view needs_virtual_time = {};
+
+  /// Adds what its programs need.
+  void (*equip)(const scenario::Scenario& scenario, Cluster::Options& options);
+  Pace (*pace)(const scenario::Scenario& scenario);
+  std::unique_ptr<Transport> (*make)(const Parts& parts);
+};
+
+const TransportKind& transport_of(const scenario::Scenario& scenario);
+
+}  // namespace hearsay::programs

@@ -1,0 +1,92 @@
+#include "workload/generator.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <variant>
+
+namespace hearsay::workload {
+namespace {
+
+constexpr std::uint64_t kUsualReads = 1'000;  // a read of a set costs as much as all writes before it
+constexpr Duration kLatestRead =
+    2 * kSecond;  // a later one is dropped: unanswered reads must not hold up writes
+
+}  // namespace
+
+using history::Operation;
+
+Generator::Generator(const scenario::Scenario& scenario, const history::History& history)
+    : scenario_(scenario),
+      history_(history),
+      key_(scenario.seed, "entries"),
+      next_client_(scenario.cluster.nodes),
+      free_(std::min(clients_of(scenario), scenario.cluster.nodes)),
+      reads_(scenario.clients.reads.value_or(std::min(scenario_.publish.versions, kUsualReads))) {
+  for (std::uint32_t i = 0; i < clients_of(scenario); ++i) free_[i % free_.size()].push_back(next_client_++);
+  for (std::uint32_t i = 0; i < reads_.size(); ++i)
+    reads_[i] = static_cast<double>(scenario_.publish.versions) * key_.block(i, 1, 0, 0)[0] * 0x1p-32;
+  std::ranges::sort(reads_, std::greater<>());
+}
+
+bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < written_ + 1.0; }
+
+Tick Generator::due() const {
+  if (!history_.has_begun() || is_stopped_ || written_ == scenario_.publish.versions) return kNever;
+  return reads_next() ? static_cast<Tick>(reads_.back() * static_cast<double>(scenario_.publish.interval))
+                      : (written_ + Tick{1}) * scenario_.publish.interval;
+}
+
+/// The first node from `first` on that is up and has a free client.
+std::optional<NodeId> Generator::free_node(NodeId first) const {
+  for (std::size_t i = 0; i < free_.size(); ++i)
+    if (const auto node = static_cast<NodeId>((first + i) % free_.size());
+        !free_[node].empty() && history_.is_up(node))
+      return node;
+  return {};
+}
+
+Tick Generator::next() const {
+  const Tick gives_up = waiting_.empty() ? kNever : waiting_.begin()->second.invoked + kClientWaits;
+  return std::min(gives_up, due() != kNever && free_node(0) ? due() : kNever);
+}
+
+/// A write without an answer may still happen. So Maelstrom replaces its client by a new one.
+void Generator::give_up(Tick now) {
+  while (!waiting_.empty() && waiting_.begin()->second.invoked + kClientWaits <= now) {
+    const Operation open = waiting_.extract(waiting_.begin()).mapped();
+    free_[open.node].push_back(open.writes() ? next_client_++ : open.client);
+  }
+}
+
+std::optional<Operation> Generator::take(Tick now) {
+  give_up(now);
+  while (reads_next() && due() < now - kLatestRead) reads_.pop_back();
+  if (due() > now) return {};
+  const bool reads = reads_next();
+  const Block drawn = reads ? key_.block(static_cast<std::uint32_t>(reads_.size()), 2, 0, 0)
+                            : key_.block(written_ + 1, 0, 0, 0);
+  const std::optional<NodeId> node = free_node(drawn[0]);
+  if (!node) return {};
+  Operation operation = {.function = reads ? Operation::Function::read : Operation::Function::write,
+                         .node = *node,
+                         .client = free_[*node].front(),
+                         .number = history_.operations() + 1,
+                         .invoked = now};
+  free_[*node].pop_front();
+  if (reads) {
+    reads_.pop_back();
+  } else {
+    operation.version = ++written_;
+    operation.value = value_of(kind_of(scenario_), scenario_, operation.version);
+  }
+  return waiting_[operation.number] = operation;
+}
+
+void Generator::observe(const history::Record& record) {
+  const auto* operation = std::get_if<Operation>(&record);
+  if (operation != nullptr && operation->result != Operation::Result::open &&
+      waiting_.erase(operation->number) > 0)
+    free_[operation->node].push_back(operation->client);
+}
+
+}  // namespace hearsay::workload

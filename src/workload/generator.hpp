@@ -1,0 +1,65 @@
+#pragma once
+
+// When clients write and read, and which client does. As in Maelstrom, a client always asks the same node,
+// has one open request, and gives up on it after some time. A request waits until a client is free.
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "base/random.hpp"
+#include "history/history.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::workload {
+
+/// How long a client waits for an answer.
+inline constexpr Duration kClientWaits = 5 * kSecond;
+
+/// How long Maelstrom waits, after its clients are done, before the last read.
+inline constexpr Duration kMaelstromWaits = 10 * kSecond;
+
+class Generator final : public history::Observer {
+ public:
+  /// Both must outlive it.
+  Generator(const scenario::Scenario& scenario, const history::History& history);
+
+  void observe(const history::Record& record) override;
+
+  /// When `take` next has something to do.
+  Tick next() const;
+
+  /// The operation that is due, if a client is free for it. Invoke it before you call this again.
+  std::optional<history::Operation> take(Tick now);
+
+  /// Drops the operations that are left.
+  void stop() { is_stopped_ = true; }
+
+  /// Whether clients have sent all their requests, and wait for no answer.
+  bool is_done() const { return due() == kNever && waiting_.empty(); }
+
+ private:
+  bool reads_next() const;
+  Tick due() const;
+  std::optional<NodeId> free_node(NodeId first) const;
+  void give_up(Tick now);
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  Key key_;
+  std::uint32_t next_client_;
+  std::vector<std::deque<std::uint32_t>> free_;          // clients, by node; only nodes that have clients
+  std::map<std::uint64_t, history::Operation> waiting_;  // by number
+  std::vector<double> reads_;  // each after how many writes, with a fraction; the next is last
+  Slot written_ = 0;
+  bool is_stopped_ = false;
+};
+
+/// How many clients a scenario has.
+inline std::uint32_t clients_of(const scenario::Scenario& scenario) {
+  return scenario.clients.count.value_or(scenario.cluster.nodes);
+}
+
+}  // namespace hearsay::workload

@@ -1,0 +1,110 @@
+#include "checks/beliefs.hpp"
+
+#include <gtest/gtest.h>
+
+#include "checks/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+/// Three nodes that see each other at time 0. Times are in seconds.
+class BeliefsOfThree : public ::testing::Test {
+ protected:
+  BeliefsOfThree() {
+    for (NodeId node = 0; node < 3; ++node) {
+      beliefs_.ready(node, 0);
+      for (NodeId about = 0; about < 3; ++about) beliefs_.believes(node, about, true, 0);
+    }
+    beliefs_.look(0);
+    beliefs_.begin();
+  }
+
+  void believes(NodeId node, NodeId about, bool is_alive, Tick at) {
+    beliefs_.believes(node, about, is_alive, at * kSecond);
+    beliefs_.look(at * kSecond);
+  }
+
+  void cut_off(NodeId node, bool is_cut, Tick at) {
+    for (NodeId other = 0; other < 3; ++other)
+      if (other != node) beliefs_.set_cut(node, other, is_cut, at * kSecond);
+    beliefs_.look(at * kSecond);
+  }
+
+  measure::Tally figure(std::string_view name) {
+    found_ = {};
+    beliefs_.conclude(history::Outages(3, {}), {}, 500 * kSecond, found_);
+    return found_.measure(name);
+  }
+
+  Beliefs beliefs_{3};
+  measure::Programs found_;
+};
+
+TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
+  beliefs_.went_down(2, 10 * kSecond);
+  believes(0, 2, false, 12);
+  EXPECT_EQ(figure(kDetection).greatest, kNever);
+  EXPECT_EQ(found_.count_of(kMistaken), 1U);
+  believes(1, 2, false, 17);
+  EXPECT_EQ(figure(kDetection).greatest, 7 * kSecond);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 0);
+  EXPECT_TRUE(failures_in(found_).empty());
+}
+
+TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {
+  beliefs_.went_down(2, 10 * kSecond);
+  beliefs_.restarted(2, 13 * kSecond);
+  beliefs_.ready(2, 14 * kSecond);
+  believes(2, 0, true, 15);
+  believes(2, 1, true, 18);
+  EXPECT_EQ(figure(kDetection).count, 0U);
+  EXPECT_EQ(figure(kDetection).greatest_censored, 3 * kSecond);
+  EXPECT_EQ(figure(kMerge).greatest, 5 * kSecond);
+}
+
+TEST_F(BeliefsOfThree, AnOldSuspicionIsNoFalseDeathButDelaysTheMerge) {
+  cut_off(2, true, 10);
+  cut_off(2, false, 14);
+  EXPECT_EQ(figure(kMerge).greatest, 0);
+  EXPECT_EQ(beliefs_.settles(), 44 * kSecond);
+  believes(0, 2, false, 16);
+  EXPECT_EQ(figure(kMerge).greatest, kNever);
+  believes(0, 2, true, 20);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 0);
+  believes(0, 2, false, 44);
+  believes(0, 2, true, 50);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 1);
+  EXPECT_EQ(figure(kMerge).greatest, 6 * kSecond);
+  EXPECT_EQ(figure(kMerge).count, 1U);
+}
+
+TEST_F(BeliefsOfThree, APartitionExcusesOnlyTheNodesThatItSeparates) {
+  cut_off(2, true, 10);
+  believes(0, 2, false, 15);
+  believes(2, 1, false, 15);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 0);
+  believes(0, 1, false, 16);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 1);
+}
+
+TEST_F(BeliefsOfThree, APausedNodeIsNeitherReachableNorAwaited) {
+  beliefs_.set_paused(1, true, 5 * kSecond);
+  believes(0, 1, false, 8);
+  beliefs_.went_down(2, 10 * kSecond);
+  believes(0, 2, false, 12);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 0);
+  EXPECT_EQ(figure(kDetection).greatest, 2 * kSecond);
+}
+
+TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
+  cut_off(2, true, 10);
+  believes(0, 2, false, 15);
+  cut_off(2, false, 20);
+  cut_off(1, true, 24);
+  EXPECT_EQ(figure(kMerge).count, 0U);
+  EXPECT_EQ(figure(kMerge).censored, 1U);
+  EXPECT_EQ(figure(kMerge).greatest_censored, 4 * kSecond);
+}
+
+}  // namespace
+}  // namespace hearsay::checks
