@@ -15,29 +15,30 @@ using history::Holdings;
 using history::Outages;
 
 Blame::Blame(const Context& context)
-    : scenario_(context.scenario),
-      history_(context.history),
+    : history_(context.history),
       holdings_(history_.holdings()),
       outages_(history_.outages()),
       hints_fit_(holdings_.hints_fit()),
       forgets_all_(forgets_all()) {}
 
+/// Clients of some workloads write another number than that of the version.
+std::string Blame::name_of(Slot slot) const {
+  const std::int64_t value = holdings_.write(slot).value;
+  return fmt::format("version {}{}", slot + 1, value == slot + 1 ? "" : fmt::format(" (value {})", value));
+}
+
 measure::Finding Blame::why_gone(Slot slot) const {
-  if (scenario_.programs.server) return of_opaque(slot, {}, true);
   const Holdings::Write& write = holdings_.write(slot);
   const Seen seen = what_was_seen(slot, write.node);
-  return finding(
-      fmt::format("node {} acknowledged version {} (value {}) at {}, and in the end no node has it: {}",
-                  write.node, slot + 1, slot, shown_time(write.acknowledged), seen.text),
-      seen, slot, write.node);
+  return finding(fmt::format("node {} acknowledged {} at {}, and in the end no node has it: {}", write.node,
+                             name_of(slot), shown_time(write.acknowledged), seen.text),
+                 seen, slot, write.node);
 }
 
 measure::Finding Blame::why_missing(Slot slot, const std::vector<NodeId>& lacking) const {
-  if (scenario_.programs.server) return of_opaque(slot, lacking, false);
   const NodeId node = first_to_lack(slot, lacking);
   const Seen seen = what_was_seen(slot, node);
-  std::string text =
-      fmt::format("node {} lacks version {} (value {}) in the end: {}", node, slot + 1, slot, seen.text);
+  std::string text = fmt::format("node {} lacks {} in the end: {}", node, name_of(slot), seen.text);
   if (lacking.size() == 2) text += "; another node lacks it, too";
   if (lacking.size() > 2) text += fmt::format("; {} other nodes lack it, too", lacking.size() - 1);
   return finding(text, seen, slot, node);
@@ -150,79 +151,45 @@ Blame::Seen Blame::never_told(Slot slot, NodeId node) const {
   return {fate + ", and nobody sent it again", kNotRetried, own.sender, own.missed, own.missed};
 }
 
+/// Where no message is known to have had the version, a loss shows only what may have happened.
 Blame::Seen Blame::unexplained(Slot slot, NodeId node) const {
   const Holdings::Write& write = holdings_.write(slot);
   Seen seen = {fmt::format("node {} acknowledged it at {}", write.node, shown_time(write.acknowledged)),
                kNotReached, write.node, write.asked, write.acknowledged};
-  const bool is_direct = !holdings_.use_services();
-  const Tick missed = holdings_.holder(node).missed;
-  if (is_direct && holdings_.holder(write.node).sent < write.asked) {
+  const Outages::Absence* writer = has_spread(slot) ? nullptr : outages_.absence(write.node, write.asked);
+  const Outages::Absence* absent = outages_.absence(node, write.asked, true);
+  const std::string losses = losses_of(slot, node);
+  const bool is_direct = holdings_.are_all_direct();
+  if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond)) {
+    seen.text += ", and " + outages_.text_of(*writer, "that node");
+  } else if (is_direct && holdings_.holder(write.node).sent < write.asked) {
     seen.text += ", and then sent nothing to any other node";
     seen.flaw = kNotSent;
   } else if (is_direct && hints_fit_ && !write.sent) {
     seen.text += ", and none of its messages had that value, though they had others";
     seen.flaw = kNotSent;
-  } else if (missed >= write.asked) {
-    seen.text += fmt::format(", and messages to node {} were lost until {}", node, shown_time(missed));
+  } else if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged)) {
+    seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node));
+    seen.flaw = kNotRecovered;
   } else {
-    seen.text += fmt::format(", and no message to node {} was lost after that", node);
+    seen.text +=
+        ", and " + (losses.empty() ? fmt::format("no message to node {} was lost after that", node) : losses);
   }
   return seen;
 }
 
-Blame::Seen Blame::not_reached(Slot slot, NodeId node) const {
-  const Holdings::Write& write = holdings_.write(slot);
-  NodeId holders = 0;
-  for (NodeId each = 0; each < holdings_.nodes(); ++each)
-    holders += holdings_.trail(slot, each).seen != kNever ? 1U : 0U;
-  const bool has_spread = holders > 1;
-  const std::string to = outages_.losses(node, Outages::Way::to, write.asked);
-  const std::string from = outages_.losses(write.node, Outages::Way::from, write.asked);
-  const std::string& losses = (has_spread && !to.empty()) || from.empty() ? to : from;
-  const Outages::Absence* absent = outages_.absence(node, write.asked, true);
-  const Outages::Absence* writer = has_spread ? nullptr : outages_.absence(write.node, write.asked);
-  if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond))
-    return {outages_.text_of(*writer, fmt::format("node {}", write.node)), kNotReached, write.node,
-            writer->from, writer->from};
-  if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged))
-    return {outages_.text_of(*absent, fmt::format("node {}", node)), kNotRecovered, node, absent->from,
-            absent->from};
-  if (!losses.empty()) return {losses, kNotRetried, write.node, write.asked, write.asked};
-  return {fmt::format("no fault took a message to node {} after that", node), kNotReached, write.node,
-          write.asked, write.asked};
+bool Blame::has_spread(Slot slot) const {
+  for (NodeId node = 0; node < holdings_.nodes(); ++node)
+    if (node != holdings_.write(slot).node && holdings_.trail(slot, node).seen != kNever) return true;
+  return false;
 }
 
-/// Where nobody can read the messages.
-measure::Finding Blame::of_opaque(Slot slot, const std::vector<NodeId>& lacking, bool is_gone) const {
+/// A version that no other node got was lost on its way out, not on its way in.
+std::string Blame::losses_of(Slot slot, NodeId node) const {
   const Holdings::Write& write = holdings_.write(slot);
-  const NodeId node = is_gone ? write.node : first_to_lack(slot, lacking);
-  const Holdings::Trail& own = holdings_.trail(slot, node);
-  const std::string acknowledged = shown_time(write.acknowledged);
-  const Outages::Absence* down =
-      own.had == kNever ? nullptr : outages_.absence(node, own.kept == kNever ? own.had : own.kept);
-  Seen seen = {};
-  if (own.lacked != kNever) {
-    seen = what_was_seen(slot, node);
-  } else if (down != nullptr) {
-    const bool is_back = down->until != kNever;
-    seen = {fmt::format("{}, and it {}", outages_.text_of(*down),
-                        is_back ? "came back without the version" : "is still down"),
-            is_back ? kNotRecovered : kNotReached, node, down->from, down->from};
-  } else if (node == write.node) {
-    seen = what_was_seen(slot, node);
-  } else {
-    seen = not_reached(slot, node);
-    seen.text = fmt::format(
-        "node {} acknowledged it at {}; {}; it did not arrive in the last {} without faults", write.node,
-        acknowledged, seen.text, shown_time(history_.phase().at - history_.phase().calm_since));
-  }
-  std::string text =
-      is_gone ? fmt::format("node {} acknowledged version {} at {}, and in the end no node has it: {}", node,
-                            slot + 1, acknowledged, seen.text)
-              : fmt::format("node {} lacks version {} in the end: {}", node, slot + 1, seen.text);
-  if (lacking.size() == 2) text += "; another node lacks it, too";
-  if (lacking.size() > 2) text += fmt::format("; {} other nodes lack it, too", lacking.size() - 1);
-  return {.text = text, .flaw = seen.flaw, .version = Version{slot} + 1, .node = node, .at = seen.to};
+  const std::string to = outages_.losses(node, Outages::Way::to, write.asked);
+  const std::string from = outages_.losses(write.node, Outages::Way::from, write.asked);
+  return (has_spread(slot) && !to.empty()) || from.empty() ? to : from;
 }
 
 }  // namespace hearsay::checks

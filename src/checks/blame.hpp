@@ -39,11 +39,11 @@ class Blame {
   Seen told_in_vain(Slot slot, NodeId node) const;
   Seen never_told(Slot slot, NodeId node) const;
   Seen unexplained(Slot slot, NodeId node) const;
-  measure::Finding of_opaque(Slot slot, const std::vector<NodeId>& lacking, bool is_gone) const;
-  Seen not_reached(Slot slot, NodeId node) const;
+  bool has_spread(Slot slot) const;
+  std::string losses_of(Slot slot, NodeId node) const;
+  std::string name_of(Slot slot) const;
   measure::Finding finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const;
 
-  const scenario::Scenario& scenario_;
   const history::History& history_;
   const history::Holdings& holdings_;
   const history::Outages& outages_;

@@ -92,8 +92,9 @@ void Holdings::take(const NodeChange& change) {
 
 void Holdings::take(const Message& message) {
   if (message.what == Message::What::sent) {
-    use_services_ |= message.to == kInitiator;
-    if (message.to != kInitiator) holders_[message.from].sent = message.at;
+    const bool is_direct = message.from != kInitiator && message.to != kInitiator;
+    are_all_direct_ &= is_direct;
+    if (is_direct) holders_[message.from].sent = message.at;
     doubts_hints_ |= message.is_doubtful;
     share_messages_ |= message.told.size() > 1;
     return;

@@ -115,9 +115,11 @@ class Holdings {
     return trail(slot, node).from == kInitiator ? node : trail(slot, node).from;
   }
 
-  /// Whether some message seemed to tell several versions, and whether some went to a service.
+  /// Whether some message seemed to tell several versions.
   bool share_messages() const { return share_messages_; }
-  bool use_services() const { return use_services_; }
+
+  /// Whether each message went from a known node to another, and none to a service.
+  bool are_all_direct() const { return are_all_direct_; }
 
  private:
   Trail& at(Slot slot, NodeId node) { return trails_[std::size_t{slot} * nodes() + node]; }
@@ -136,7 +138,7 @@ class Holdings {
   Change change_;
   bool doubts_hints_ = false;
   bool share_messages_ = false;
-  bool use_services_ = false;
+  bool are_all_direct_ = true;
 };
 
 }  // namespace hearsay::history

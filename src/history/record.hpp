@@ -117,7 +117,7 @@ struct LinkChange {
 /// A message or packet has left or ended. Its views are valid only while the record is told.
 struct Message {
   enum class What : std::uint8_t {
-    sent,  ///< only if the transport can read messages
+    sent,
     delivered,
     dropped,  ///< or damaged so that its receiver rejects it
     refused,  ///< its receiver was down
@@ -133,7 +133,7 @@ struct Message {
   std::span<const Slot> told = {};       ///< the versions that it seems to tell
   bool is_doubtful = false;              ///< it had other numbers, too, so these may be no versions
   std::string_view line = {};            ///< if it is delivered: the whole message as JSON
-  const nlohmann::json* body = nullptr;  ///< if it is sent
+  const nlohmann::json* body = nullptr;  ///< if it is sent, and the transport can read it
 };
 
 /// Its text is valid only while the record is told.

@@ -182,11 +182,11 @@ Tick Cluster::next(NodeId node) const {
 /// Without latency, programs that keep answering each other, or asking a service, would stop the clock.
 void Cluster::wait(Tick until) {
   if (!is_virtual()) return wait_for_files(std::clamp<Duration>(until - now(), 0, 100 * kMillisecond));
-  const int most_at_once = options_.has_network ? 1'000 : 200;
+  constexpr int kMostAtOnce = 1'000;
   constexpr Duration kToAnswer = 50;
   for (NodeId node = 0; node < all_.size(); ++node) until = std::min(until, next(node));
   at_once_ = until > virtual_now_ ? 0 : at_once_ + 1;
-  virtual_now_ = std::max(until, virtual_now_ + (at_once_ > most_at_once ? kToAnswer : 0));
+  virtual_now_ = std::max(until, virtual_now_ + (at_once_ > kMostAtOnce ? kToAnswer : 0));
 }
 
 /// Waits for programs that wrote something, or whose input has room again.

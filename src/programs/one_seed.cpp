@@ -159,7 +159,7 @@ class OneSeed {
   /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows.
   bool is_cheap(BufferedRun& failed) const {
     constexpr std::uint64_t kMostWork = 50'000;
-    return pace_.always_repeats || (failed.found().work <= kMostWork && !scenario_.clients.budget);
+    return failed.found().work <= kMostWork && !scenario_.clients.budget;
   }
 
   /// Throws CannotRun if clients see nothing even without faults.

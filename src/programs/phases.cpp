@@ -42,9 +42,7 @@ class Phases {
   OneRun run() {
     try {
       for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read})
-        if (goes_on() && (pace_.always_reads_last || !pace_.is_watched || phase == &Phases::start ||
-                          phase == &Phases::load || !is_settled_))
-          (this->*phase)();
+        if (goes_on()) (this->*phase)();
     } catch (const host::Abandoned&) {
       interrupted_ = true;
     }
@@ -116,7 +114,6 @@ class Phases {
       return world_.generator().is_done() && !world_.history().is_any_starting() ? lasts_until_ : kNever;
     };
     step_until(last_, may_end);
-    is_settled_ = may_end() <= now();
   }
 
   void heal() { world_.heal(); }
@@ -130,7 +127,6 @@ class Phases {
       step_until(now() + pace_.quiet, [this] {
         return scenario_.faults.empty() && world_.client().is_blind() ? 0 : world_.settles();
       });
-      is_settled_ = world_.settles() <= now();
     } else {
       while (goes_on() && world_.transport().last_arrival() == kNever) step_until(now() + kSecond);
       step_until(world_.transport().last_arrival());
@@ -168,7 +164,6 @@ class Phases {
   std::chrono::steady_clock::time_point next_progress_;
   bool interrupted_ = false;
   bool floods_ = false;
-  bool is_settled_ = false;
 };
 
 }  // namespace

@@ -84,8 +84,6 @@ struct Pace {
   bool is_watched;
   bool reads_may_help = false;  ///< watching may make a program converge, so a run without it must pass, too
   Duration quiet;               ///< between the end of the faults and the last read
-  bool always_reads_last = false;
-  bool always_repeats = false;
 };
 
 struct TransportKind {

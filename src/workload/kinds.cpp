@@ -57,7 +57,7 @@ bool is_timed(const Kind& kind, const scenario::Scenario& scenario) {
 }
 
 std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version) {
-  if (!kind.deltas) return version - 1;
+  if (!kind.deltas) return kind.first_value + version - 1;
   const auto [least, most] = *kind.deltas;
   if (has_distinct_deltas(kind, scenario))
     return (std::int64_t{1} << (version - 1)) * (least < 0 && version % 2 == 0 ? -1 : 1);

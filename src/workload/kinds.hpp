@@ -33,6 +33,7 @@ struct Kind {
   Words words = {};                           ///< empty: Maelstrom has no such workload
   Version usual_versions = 50;                ///< that a scenario of `try` publishes
   std::optional<Deltas> deltas = {};          ///< nothing: nodes hold the values themselves, not their sum
+  std::int64_t first_value = 0;               ///< of a set: what clients write for version 1
   std::vector<std::string_view> checks = {};  ///< by name; besides those that apply to all programs
 
   bool is_sum() const { return deltas.has_value(); }

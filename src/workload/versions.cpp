@@ -4,6 +4,6 @@
 
 namespace hearsay::workload {
 
-Kind versions() { return {.name = scenario::kWorkloadOfServers, .usual_versions = 20}; }
+Kind versions() { return {.name = scenario::kWorkloadOfServers, .usual_versions = 20, .first_value = 1}; }
 
 }  // namespace hearsay::workload

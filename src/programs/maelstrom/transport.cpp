@@ -192,11 +192,10 @@ class Lines final : public Transport {
 Pace pace_of_lines(const scenario::Scenario& scenario) {
   const std::optional<Duration>& quiet = scenario.clients.quiet;
   if (!workload::is_timed(workload::kind_of(scenario), scenario))
-    return {.is_watched = false, .quiet = quiet.value_or(workload::kMaelstromWaits), .always_repeats = true};
+    return {.is_watched = false, .quiet = quiet.value_or(workload::kMaelstromWaits)};
   return {.is_watched = true,
           .reads_may_help = true,
-          .quiet = std::max(scenario.publish.deadline, quiet.value_or(0)),
-          .always_repeats = true};
+          .quiet = std::max(scenario.publish.deadline, quiet.value_or(0))};
 }
 
 }  // namespace

@@ -59,6 +59,10 @@ class Packets final : public Transport {
     using What = history::Message::What;
     history::History& history = parts.history;
     Wires::Hooks hooks = {.is_up = [this](NodeId node) { return cluster_.runs(node); },
+                          .sent =
+                              [this, &history](NodeId from, NodeId to) {
+                                history.add(history::Message{cluster_.run_time(), from, to, What::sent});
+                              },
                           .arrived =
                               [this, &history](NodeId from, NodeId to) {
                                 history.add(history::Message{cluster_.run_time(), from, to, What::delivered});
@@ -92,8 +96,7 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
 Pace pace_of_servers(const scenario::Scenario& scenario) {
-  return {
-      .is_watched = true, .quiet = scenario.clients.quiet.value_or(180 * kSecond), .always_reads_last = true};
+  return {.is_watched = true, .quiet = scenario.clients.quiet.value_or(180 * kSecond)};
 }
 
 }  // namespace

@@ -36,7 +36,8 @@ class Wires {
     /// A packet for a node that is down counts as failed. Its machine takes it all the same.
     std::function<bool(NodeId node)> is_up = {};
 
-    /// From time 0 on: a packet arrived at a node that is up.
+    /// From time 0 on: a packet left, and a packet arrived at a node that is up.
+    std::function<void(NodeId from, NodeId to)> sent = {};
     std::function<void(NodeId from, NodeId to)> arrived = {};
 
     /// A fault took a packet, a request or a response. `fault` is an index into the evidence.
