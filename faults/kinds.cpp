@@ -119,10 +119,12 @@ const std::vector<Kind>& kinds() {
   return table;
 }
 
-const Kind& kind_of(const scenario::Fault& rule) {
+const Kind& kind_of(const scenario::Fault& rule) { return kind_named(rule.kind); }
+
+const Kind& kind_named(std::string_view name) {
   for (const Kind& kind : kinds())
-    if (kind.known.declaration.name == rule.kind) return kind;
-  HEARSAY_CHECK(false, "no such kind of fault: " + rule.kind);
+    if (kind.known.declaration.name == name) return kind;
+  HEARSAY_CHECK(false, "no such kind of fault: " + std::string(name));
 }
 
 std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name) {

@@ -13,7 +13,8 @@ namespace hearsay::faults {
 /// All kinds, sorted by name.
 const std::vector<Kind>& kinds();
 
-/// The kind of a rule. It must be in the table.
+/// The kind with this name, or that of a rule. It must be in the table.
+const Kind& kind_named(std::string_view name);
 const Kind& kind_of(const scenario::Fault& rule);
 
 /// The drawing with this name, and its kind. Both are null if there is none.

@@ -42,6 +42,7 @@ struct Figure {
 
   // Of a figure that is not always 0.
   std::string_view label = {};     ///< in tables
+  std::string_view in_row = {};    ///< in a row of `try`: what took the time, or one of what is counted
   std::string_view each = {};      ///< what a time is measured after: "kill"
   std::string_view none = {};      ///< why a run may have no such time
   std::string_view censored = {};  ///< why all of its times may be broken off

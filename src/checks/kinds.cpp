@@ -68,6 +68,12 @@ std::vector<measure::Finding> failures_in(const measure::Programs& found) {
   return all;
 }
 
+std::uint64_t losses_in(const measure::Programs& found) {
+  std::uint64_t count = 0;
+  for (const Figure* figure : figures()) count += figure->is_loss ? found.count_of(figure->name) : 0;
+  return count;
+}
+
 Checks::Checks(const scenario::Scenario& scenario, history::History& history) {
   for (const Kind& kind : kinds())
     if (applies(kind, scenario)) history.tell(*all_.emplace_back(kind.make({scenario, history})));

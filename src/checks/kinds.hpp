@@ -29,6 +29,9 @@ std::vector<std::string_view> figures_that_are(Figure::Zero zero, const scenario
 /// The findings that are failures unless the scenario expects something else, the gravest first.
 std::vector<measure::Finding> failures_in(const measure::Programs& found);
 
+/// How many findings tell of a version that did not arrive.
+std::uint64_t losses_in(const measure::Programs& found);
+
 /// The checks of one run.
 class Checks {
  public:

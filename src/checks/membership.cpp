@@ -79,6 +79,7 @@ Kind membership() {
           {wait({.name = kDetection,
                  .meaning = "the longest time from a kill until all nodes that are up see it",
                  .title = "The slowest detection of a kill",
+                 .in_row = "all see the kill",
                  .each = "kill",
                  .none = "no node was killed",
                  .censored = "each killed node restarted before all had seen it dead"}),
@@ -87,6 +88,7 @@ Kind membership() {
                 .meaning =
                     "the longest time from a healing or a restart until all nodes that are up see each other",
                 .title = "The slowest merge",
+                .in_row = "all see all again",
                 .each = "healing",
                 .none = "no partition healed, and no node came back",
                 .censored = "the next fault came before all nodes saw each other"}),
@@ -96,6 +98,7 @@ Kind membership() {
             .story = Story::members,
             .title = "The first false death",
             .label = "false deaths",
+            .in_row = "false death",
             .per = kWatched},
            {.name = kMistaken,
             .meaning = "nodes about which others are still wrong in the end",

@@ -95,40 +95,18 @@ bool is_installed(const std::string& program) {
   return false;
 }
 
-const scenario::Table* table_in(const scenario::Table& table, std::string_view key) {
-  const scenario::Member* member = table.find(key);
-  return member == nullptr ? nullptr : member->node.as<scenario::Table>();
-}
-
-questions::Subject subject_in(const scenario::Scenario& scenario) {
-  const scenario::Programs& programs = scenario.programs;
-  questions::Subject subject = {programs.command, programs.workload};
-  if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) subject.keys = *nodes;
-  for (const std::string_view key : {"command", "speaks", "workload", "logs"}) subject.keys.erase(key);
-  if (const scenario::Table* cluster = table_in(*scenario.written, "cluster")) {
-    if (cluster->find("nodes") != nullptr) subject.nodes = scenario.cluster.nodes;
-    if (const scenario::Table* groups = table_in(*cluster, "groups")) subject.groups = *groups;
-  }
-  if (!programs.groups.empty() || !subject.groups.members.empty()) subject.nodes = scenario.cluster.nodes;
-  subject.is_best_effort = std::ranges::any_of(scenario.expectations, [](const scenario::Expectation& each) {
-    return each.that.starts_with("missing") && each.severity == scenario::Severity::warn;
-  });
-  if (const auto& server = programs.server)
-    subject.server = {scenario.publish.versions > 0, server->members.has_value(), server->one_process};
-  return subject;
-}
-
 questions::Subject subject_of_file(const std::string& path) {
   const scenario::Scenario scenario = load({own_or_example(path)}, std::vector<std::string>()).front();
   if (scenario.programs.command.empty())
     throw InputError(
         fmt::format("{0} has no [nodes], so there is no program to try; to run its model: {1} run {0}",
                     shell_word(path), program_name()));
-  return subject_in(scenario);
+  return questions::subject_of(scenario);
 }
 
 questions::Subject shipped_subject(std::string_view name) {
-  return subject_in(runner::load_text(std::string(shipped_description(name)), std::string(name), {}));
+  return questions::subject_of(
+      runner::load_text(std::string(shipped_description(name)), std::string(name), {}));
 }
 
 /// The user's path takes the place of the program's name, also where the program is its own client.

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "programs/servers/first_look.hpp"
-#include "questions/try/attempt.hpp"
+#include "questions/try/subject.hpp"
 
 namespace hearsay::cli {
 

@@ -14,17 +14,22 @@
 #include "cli/exit_code.hpp"
 #include "cli/variants.hpp"
 #include "measure/journal.hpp"
-#include "questions/shrink.hpp"
 #include "report/journal.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "verdict/failure.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-/// Returns the outcome; nothing if interrupted.
-std::optional<measure::Outcome> run_and_keep(OwnFolder& folder, const std::string& file) {
+struct KeptRun {
+  std::vector<verdict::Failure> failures;
+  bool has_real_time;
+};
+
+/// Returns nothing if interrupted.
+std::optional<KeptRun> run_and_keep(OwnFolder& folder, const std::string& file) {
   const scenario::Scenario scenario = load({file}, Overrides()).at(0);
   Recorded recorded;
   runner::LocalRunner local;
@@ -39,7 +44,7 @@ std::optional<measure::Outcome> run_and_keep(OwnFolder& folder, const std::strin
            {scenario, *run.outcome, verdict::judge(scenario, *run.outcome),
             program_name() + " run " + shell_file(file)},
            recorded);
-  return run.outcome;
+  return KeptRun{verdict::failures_of(scenario, *run.outcome), run.outcome->lag.has_value()};
 }
 
 }  // namespace
@@ -77,26 +82,26 @@ void TrialOutputs::add_to(CLI::App& command) {
 }
 
 void TrialOutputs::keep_failure(const std::string& toml, report::Tried& tried) const {
-  std::optional<measure::Outcome> outcome;
+  std::optional<KeptRun> kept;
   try {
     OwnFolder folder(folder_);
     std::string story;
     for (const std::string& line : tried.story) story += "# " + printable(line) + '\n';
     const std::string file = folder.write("scenario.toml", story + (story.empty() ? "" : "\n") + toml);
-    outcome = run_and_keep(folder, file);
+    kept = run_and_keep(folder, file);
   } catch (const CannotRun& error) {
     complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
   }
-  if (!outcome) return;
-  const std::optional<measure::Finding> flaw = questions::flaw_of(*outcome);
-  if (flaw) {
-    if (tried.kind.empty()) tried.kind = flaw->flaw.kind;
-    tried.log = flaw->log;
-    say(report::end_of_log(*flaw));
+  if (!kept) return;
+  if (!kept->failures.empty()) {
+    const measure::Finding& finding = kept->failures.front().finding;
+    if (tried.kind.empty()) tried.kind = finding.flaw.kind;
+    tried.log = finding.log;
+    say(report::end_of_log(finding));
   }
   tried.folder = folder_;
   say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", folder_));
-  if (outcome->lag) say("in real time no run repeats exactly, so that one may differ\n");
+  if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");
 }
 
 int TrialOutputs::conclude(const report::Tried& tried) const {

@@ -4,10 +4,10 @@
 #include <map>
 #include <utility>
 
-#include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
+#include "questions/draft.hpp"
 #include "questions/remedies.hpp"
-#include "questions/shrink.hpp"
+#include "questions/story.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -98,24 +98,46 @@ OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
   const auto outcome = runner::run_merged(runner, scenario, kSeeds);
   if (!outcome) return {};
   const auto lost = std::ranges::find(outcome->versions, measure::End::lost, &measure::VersionRecord::end);
-  if (const std::optional<measure::Finding> flaw = flaw_of(*outcome);
-      flaw && scenario.programs.server && lost == outcome->versions.end())
-    return {flaw->run, scenario.seed + flaw->run};
-  if (lost == outcome->versions.end()) return {kSeeds};
-  return {lost->run, scenario.seed + lost->run};
+  if (lost != outcome->versions.end()) return {lost->run, scenario.seed + lost->run};
+  const std::vector<measure::Finding> mistakes = checks::failures_in(outcome->programs.value());
+  if (mistakes.empty()) return {kSeeds};
+  return {mistakes.front().run, scenario.seed + mistakes.front().run};
 }
 
-/// Finds what else there is to say about a run that lost no version.
-void look_further(runner::Runner& runner, const Scenario& scenario, const measure::Outcome& outcome,
-                  Explanation& found) {
-  found.flaw = flaw_of(outcome);
-  if (found.flaw || found.has_real_time) return;
-  for (verdict::Judged& judged : verdict::judge(scenario, outcome).expectations)
-    if (judged.verdict == verdict::Verdict::fail) found.failing.push_back(std::move(judged));
-  if (!found.failing.empty()) return;
-  const OtherSeeds looked =
-      outcome.programs ? look_in_programs(runner, scenario) : look_in_simulation(runner, scenario);
-  if (!runner.interrupted()) found.other_seeds = looked;
+std::vector<verdict::Failure> failures_to_tell(const Scenario& scenario, const measure::Outcome& outcome) {
+  std::vector<verdict::Failure> all = verdict::failures_of(scenario, outcome);
+  const bool loses = !lost_in(outcome).empty();
+  std::erase_if(all, [&](const verdict::Failure& each) {
+    return loses && each.figure == nullptr && (each.is_loss || !outcome.programs);
+  });
+  return all;
+}
+
+Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::Failure& failure) {
+  const Draft draft = Draft(scenario).expect({failure.expectation});
+  Cause cause;
+  std::vector<Scenario> fewer;
+  std::vector<std::string> left_out;
+  for (std::size_t i = 0; i < draft.faults(); ++i)
+    if (std::optional<Scenario> without = Draft(draft).erase_fault(i).scenario()) {
+      fewer.push_back(*std::move(without));
+      left_out.push_back(scenario.faults.at(i).name);
+    }
+  const auto take = [&](std::size_t i, const runner::Runs& run) {
+    const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
+    if (outcome == nullptr) return true;
+    const bool fails =
+        verdict::judge(fewer[i], *outcome).expectations.front().verdict == verdict::Verdict::fail;
+    (fails ? cause.spares : cause.needs).push_back(left_out[i]);
+    return true;
+  };
+  runner::Watch watch;
+  runner.run_each(fewer, take, watch);
+  if (scenario.programs.command.empty() || failure.finding.node == kInitiator) return cause;
+  Story story;
+  runner::run_once(runner, draft.scenario().value(), &story);
+  cause.story = story.lines(scenario, failure.finding);
+  return cause;
 }
 
 }  // namespace
@@ -129,11 +151,18 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
   if (scenario.programs.command.empty() && scenario.world != "sim" && !runner.interrupted())
     if (const auto live = runner::run_merged(runner, scenario, 1, listener)) found.lost_live = lost_in(*live);
   if (runner.interrupted()) return {};
-  if (found.lost.empty())
-    look_further(runner, scenario, before, found);
-  else if (const auto flaw = flaw_of(before);
-           flaw && before.programs && (scenario.programs.server || flaw->figure == checks::kCrashes))
-    found.crash = flaw->text;
+  found.failures = failures_to_tell(scenario, before);
+  if (found.lost.empty() && !found.has_real_time) {
+    if (!found.failures.empty())
+      found.cause = cause_of(runner, scenario, found.failures.front());
+    else
+      found.other_seeds =
+          before.programs ? look_in_programs(runner, scenario) : look_in_simulation(runner, scenario);
+  }
+  if (runner.interrupted()) {
+    found.cause.reset();
+    found.other_seeds.reset();
+  }
   if (version) found.followed = follow(runner, scenario, *version);
   if (!found.lost.empty()) found.remedies = remedies(runner, scenario, before, listener);
   if (!found.remedies.empty()) found.usual = usual_rate(runner, scenario);

@@ -1,6 +1,6 @@
 #pragma once
 
-// Why versions were lost, and what would have saved them.
+// Why versions were lost or expectations broken, and what would have saved them.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@
 #include "page/recording.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
-#include "verdict/verdict.hpp"
+#include "verdict/failure.hpp"
 
 namespace hearsay::questions {
 
@@ -35,10 +35,17 @@ struct Followed {
   std::vector<MissedMessage> missed = {};
 };
 
-/// The search for a seed that loses versions.
+/// The search for a seed that loses versions, or in which a program makes a mistake.
 struct OtherSeeds {
   std::uint64_t seeds = 0;                  ///< how many of the next seeds lose nothing
   std::optional<std::uint64_t> loses = {};  ///< a seed that loses versions
+};
+
+/// What a failure needs, and how it comes about.
+struct Cause {
+  std::vector<std::string> needs = {};   ///< the run does not fail without any one of these faults
+  std::vector<std::string> spares = {};  ///< it still fails without any one of these
+  std::vector<std::string> story = {};   ///< only for programs
 };
 
 struct Explanation {
@@ -46,12 +53,11 @@ struct Explanation {
   std::vector<Version> lost = {};
   std::optional<std::vector<Version>> lost_live = {};  ///< of a scenario in the live world: what that lost
   bool has_real_time = false;  ///< programs ran in real time, so no run repeats exactly
-  std::string crash = {};      ///< if versions are lost: the first crash of a program
 
-  // If no version is lost, at most one of these three says more.
-  std::optional<measure::Finding> flaw = {};
-  std::vector<verdict::Judged> failing = {};
-  std::optional<OtherSeeds> other_seeds = {};
+  /// Broken expectations, the gravest first. Of those on lost versions, it has only a mistake of a program.
+  std::vector<verdict::Failure> failures = {};
+  std::optional<Cause> cause = {};             ///< of the first of these, if no version is lost
+  std::optional<OtherSeeds> other_seeds = {};  ///< if nothing is lost, and nothing fails
 
   std::optional<Followed> followed = {};
   std::vector<page::Remedy> remedies = {};

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "questions/chronicle.hpp"
+#include "questions/story.hpp"
 #include "runner/load.hpp"
 #include "tests/cli/process.hpp"
 
@@ -20,16 +20,16 @@ using ::testing::Not;
 class StoryOfAFailure : public ::testing::Test {
  protected:
   StoryOfAFailure() {
-    chronicle_.happened({.at = 0, .kind = measure::Event::Kind::learn, .version = 1, .from = kInitiator});
+    story_.happened({.at = 0, .kind = measure::Event::Kind::learn, .version = 1, .from = kInitiator});
   }
 
   void send(int second, NodeId from, NodeId to, Version version, bool is_dropped) {
-    chronicle_.happened({.at = second * kSecond,
-                         .version = version,
-                         .from = from,
-                         .to = to,
-                         .fate = is_dropped ? Fate{1} : kGoesOn,
-                         .type = "tell"});
+    story_.happened({.at = second * kSecond,
+                     .version = version,
+                     .from = from,
+                     .to = to,
+                     .fate = is_dropped ? Fate{1} : kGoesOn,
+                     .type = "tell"});
   }
 
   /// The story of node 9, which lacks version 1, in one line. It must fit the screen.
@@ -39,17 +39,17 @@ cluster.nodes = 25
 nodes.command = "./node"
 fault = [{ name = "cut", kind = "drop", probability = 0.5 }])",
                                                           "it", {});
-    const std::vector<std::string> lines = chronicle_.story(scenario, {.version = 1, .node = 9});
-    EXPECT_LE(lines.size(), questions::Chronicle::kMostLines);
+    const std::vector<std::string> lines = story_.lines(scenario, {.version = 1, .node = 9});
+    EXPECT_LE(lines.size(), questions::Story::kMostLines);
     std::string text;
     for (const std::string& line : lines) {
-      EXPECT_LE(line.size(), questions::Chronicle::kWidth) << line;
+      EXPECT_LE(line.size(), questions::Story::kWidth) << line;
       text += line.substr(line.find_first_not_of(' ')) + ' ';
     }
     return text;
   }
 
-  questions::Chronicle chronicle_;
+  questions::Story story_;
 };
 
 TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) {
@@ -72,7 +72,7 @@ TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
 
 TEST_F(StoryOfAFailure, LeavesRoomForMessagesAmongManyWrites) {
   for (Version version = 2; version <= 100; ++version)
-    chronicle_.happened({.kind = measure::Event::Kind::learn, .version = version, .from = kInitiator});
+    story_.happened({.kind = measure::Event::Kind::learn, .version = version, .from = kInitiator});
   send(1, 9, 0, 0, false);
   EXPECT_THAT(story(), HasSubstr("a client writes another version, 99 times"));
   EXPECT_THAT(story(), HasSubstr("node 9 sends"));
@@ -86,7 +86,7 @@ TEST_F(StoryOfAFailure, DoesNotNeedToSeeVersionsInMessages) {
 
 TEST_F(StoryOfAFailure, SplitsALongLineOfALog) {
   const std::string json(100, '{');
-  EXPECT_THAT(questions::Chronicle::paragraph("it logged " + json),
+  EXPECT_THAT(questions::Story::paragraph("it logged " + json),
               ::testing::ElementsAre("it logged", json.substr(0, 76), json.substr(76)));
 }
 

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-#include "questions/try/ladder.hpp"
+#include "questions/try/suite.hpp"
 #include "tests/support/build.hpp"
 
 namespace hearsay::questions {
@@ -35,10 +35,10 @@ TEST(Draws, AreValidScenariosWhoseFaultsHeal) {
         round % 7 < 3 ? std::optional(static_cast<NodeId>(round % 7 + 1)) : std::nullopt;
     const Subject subject = {"./node", round % 5 == 0 ? "g-counter" : "broadcast", nodes, round % 2 == 0};
     const scenario::Scenario drawn =
-        scenario_of(drawn_attempt(subject, seed_of_round(round / 66, round % 66)), subject);
+        scenario_of(drawn_test(subject, seed_of_round(round / 66, round % 66)), subject);
     expect_that_it_heals(drawn, subject.crash);
     EXPECT_EQ(drawn.cluster.nodes, nodes.value_or(std::max<NodeId>(drawn.cluster.nodes, 2)));
-    expect_that_it_heals(scenario_of(attempt_named(kMixed, subject, round), subject), subject.crash);
+    expect_that_it_heals(scenario_of(test_named(kMixed, subject, round), subject), subject.crash);
   }
 }
 
@@ -54,11 +54,11 @@ TEST(Draws, GetWiderTheLongerTheSearchGoesOn) {
   const auto seen_in = [](std::uint64_t rounds) {
     Seen seen;
     for (std::uint64_t round = 0; round < rounds; ++round) {
-      const Attempt attempt = drawn_attempt({"./node", "broadcast"}, seed_of_round(1, round));
-      seen.nodes.insert(attempt.nodes);
-      seen.writes = std::max(seen.writes, attempt.versions);
-      seen.quiet = std::max(seen.quiet, attempt.clients.quiet.value());
-      for (const PlannedFault& fault : attempt.faults) {
+      const TestCase test = drawn_test({"./node", "broadcast"}, seed_of_round(1, round));
+      seen.nodes.insert(test.nodes);
+      seen.writes = std::max(seen.writes, test.versions);
+      seen.quiet = std::max(seen.quiet, test.clients.quiet.value());
+      for (const PlannedFault& fault : test.faults) {
         seen.faults.insert(fault.name);
         seen.shortest = std::min(seen.shortest, fault.length.value());
         seen.longest = std::max(seen.longest, fault.length.value());
@@ -80,13 +80,14 @@ TEST(Draws, GetWiderTheLongerTheSearchGoesOn) {
 
 TEST(Draws, TakeTheGreatestSeed) {
   const Subject subject = {"./node", "g-set"};
-  EXPECT_NO_THROW(scenario_of(drawn_attempt(subject, seed_of_round(INT64_MAX, 999'999)), subject));
+  EXPECT_NO_THROW(scenario_of(drawn_test(subject, seed_of_round(INT64_MAX, 999'999)), subject));
 }
 
 TEST(Ladder, FitsEveryClusterSize) {
   for (const NodeId nodes : {1U, 2U, 3U, 4U, 25U}) {
     const Subject subject = {"./node", "broadcast", nodes, true};
-    for (const Attempt& rung : ladder(subject, 1)) EXPECT_EQ(scenario_of(rung, subject).cluster.nodes, nodes);
+    for (const TestCase& row : fixed_tests(subject, 1))
+      EXPECT_EQ(scenario_of(row, subject).cluster.nodes, nodes);
   }
 }
 

@@ -11,7 +11,7 @@
 #include "questions/check.hpp"
 #include "questions/explain.hpp"
 #include "questions/limit.hpp"
-#include "questions/shrink.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "runner/load.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
@@ -77,6 +77,31 @@ TEST(AskingForTheSmallest, KeepsWhatTheFailureNeeds) {
   EXPECT_FALSE(shrink(runner, lossy_program({"cluster.nodes=3"})));
 }
 
+TEST(AskingForTheSmallest, KeepsAnyExpectationAndRenumbersTheNodesOfItsFault) {
+  ScriptedRunner runner([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (std::ranges::count(scenario.faults, "cut", &scenario::Fault::name) > 0)
+      outcome.messages.sent = 1'000'000;
+    return outcome;
+  });
+  const Scenario large = runner::load_text(R"(
+cluster.nodes = 9
+nodes = { command = "./node", speaks = "maelstrom" }
+fault = [{ name = "loss", kind = "drop", probability = "10%" },
+         { name = "cut", kind = "partition", between = ["6..7", [8]], for = "5s" }]
+expect = [{ that = "messages.sent <= 1000" }])",
+                                           "large.toml", {});
+  const Smallest found = shrink(runner, large).value();
+  const Scenario small = runner::load_text(found.toml, "small.toml", {});
+  EXPECT_EQ(small.cluster.nodes, 2U);
+  EXPECT_THAT(scenario::names(small.faults), ElementsAre("cut"));
+  EXPECT_EQ(small.expectations.front().that, "messages.sent <= 1000");
+  EXPECT_EQ(found.story.back(), "messages.sent <= 1000 fails: it is 1000000.");
+  const Cause cause = explain(runner, large).value().cause.value();
+  EXPECT_THAT(cause.needs, ElementsAre("cut"));
+  EXPECT_THAT(cause.spares, ElementsAre("loss"));
+}
+
 // If all other nodes crash, one is left alone with all versions.
 TEST(AskingWhy, NamesACrashAndOffersNoRemedyThatCrashesMoreNodes) {
   ScriptedRunner runner([](const Scenario& scenario) {
@@ -88,7 +113,7 @@ TEST(AskingWhy, NamesACrashAndOffersNoRemedyThatCrashesMoreNodes) {
   });
   const Explanation found = explain(runner, lossy_program()).value();
   EXPECT_THAT(found.lost, ElementsAre(1, 2));
-  EXPECT_EQ(found.crash, "node 1 exited with status 3");
+  EXPECT_EQ(found.failures.at(0).text(), "node 1 exited with status 3");
   ASSERT_EQ(found.remedies.size(), 2U);
   EXPECT_EQ(found.remedies[0].with, "without \"loss\"");
   EXPECT_THAT(found.remedies[0].saves, ElementsAre(1, 2));

@@ -11,7 +11,7 @@
 
 #include "base/errors.hpp"
 #include "questions/try/draws.hpp"
-#include "questions/try/ladder.hpp"
+#include "questions/try/suite.hpp"
 #include "questions/try/try.hpp"
 #include "runner/load.hpp"
 #include "tests/questions/scripted_runner.hpp"
@@ -31,15 +31,16 @@ constexpr const char* kMembersByLog = "members = { log = 'up (.+)', gone = 'down
 constexpr const char* kVersionsByLog = "write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n";
 
 Subject server_with(const std::string& keys) {
-  const Scenario read = runner::load_text("[nodes]\ncommand = 'new'\nport = 80\n" + keys, "server", {});
-  const scenario::Server server = read.programs.server.value_or(scenario::Server());
-  Subject subject = {
-      .command = "new",
-      .workload = "broadcast",
-      .server = Subject::Server{server.write.has_value(), server.members.has_value(), server.one_process},
-      .keys = *read.written->find("nodes")->node.as<scenario::Table>()};
-  subject.keys.erase("command");
-  return subject;
+  return subject_of(runner::load_text("[nodes]\ncommand = 'new'\nport = 80\n" + keys, "server", {}));
+}
+
+std::string warning(const std::string& that) {
+  return "[[expect]]\nthat = '" + that + "'\nseverity = 'warn'\n";
+}
+
+Subject best_effort() {
+  return server_with(std::string(kMembersByLog) + kVersionsByLog + warning("missing == 0") +
+                     warning("gone == 0"));
 }
 
 Duration longest_of(const Scenario& scenario, const std::string& kind) {
@@ -81,18 +82,18 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
   for (Subject subject :
        {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
     for (const int variant : {0, 1, 2, 3}) {
-      const bool is_one = subject.server.value().one_process;
+      const bool is_one = subject.one_process;
       subject.crash = variant % 2 == 1 && !is_one;
       subject.from = variant > 1 && !is_one ? "old" : "";
       subject.nodes = variant == 3 ? std::optional<NodeId>(1) : std::nullopt;
-      std::vector<Attempt> all = ladder(subject, 7);
+      std::vector<TestCase> all = fixed_tests(subject, 7);
       for (std::uint64_t round = 0; round < 40; ++round)
-        all.push_back(drawn_attempt(subject, seed_of_round(7, round)));
-      for (const Attempt& attempt : all) {
-        EXPECT_NO_THROW(scenario_of(attempt, subject)) << toml_of(attempt, subject);
-        EXPECT_THAT(toml_of(attempt, subject), Not(HasSubstr("maelstrom")));
-        const bool kills = std::ranges::count(attempt.faults, "kill", &PlannedFault::kind) > 0;
-        EXPECT_FALSE(kills && attempt.versions > 0 && !subject.crash)
+        all.push_back(drawn_test(subject, seed_of_round(7, round)));
+      for (const TestCase& test : all) {
+        EXPECT_NO_THROW(scenario_of(test, subject)) << toml_of(test, subject);
+        EXPECT_THAT(toml_of(test, subject), Not(HasSubstr("maelstrom")));
+        const bool kills = std::ranges::count(test.faults, "kill", &PlannedFault::kind) > 0;
+        EXPECT_FALSE(kills && test.versions > 0 && !subject.crash)
             << "only --crash says that versions are stored";
       }
     }
@@ -105,7 +106,7 @@ TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
     if (scenario.name == "copies") outcome.faults[0].eligible = outcome.faults[0].hit = 0;
     return outcome;
   });
-  EXPECT_FALSE(trial.blame);
+  EXPECT_FALSE(trial.failure);
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_, Contains("+ dead node: all see the kill after 6.2s; no false death"));
   EXPECT_THAT(lines_,
@@ -121,7 +122,7 @@ TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
                 {.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
     return outcome;
   });
-  EXPECT_TRUE(trial.blame);
+  EXPECT_TRUE(trial.failure);
   EXPECT_THAT(lines_, ::testing::ElementsAre("x calm: without any fault, node 1 declared node 2 dead"));
 }
 
@@ -130,15 +131,33 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
     return server_outcome(scenario, longest_of(scenario, "partition") > 15 * kSecond ? 3 : 0);
   };
   const Trial promised = tried(loses);
-  ASSERT_TRUE(promised.blame);
-  EXPECT_FALSE(promised.blame->beyond);
-  plan_.subject.is_best_effort = true;
+  ASSERT_TRUE(promised.failure);
+  EXPECT_FALSE(promised.failure->beyond);
+  plan_.subject = best_effort();
   const Trial trial = tried(loses);
-  EXPECT_FALSE(trial.blame);
+  EXPECT_FALSE(trial.failure);
   EXPECT_THAT(lines_,
               Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
   ASSERT_TRUE(trial.loss);
   EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of 1")));
+}
+
+TEST_F(TryServers, KeepsTheExpectationsOnFindingsEachWithItsSeverity) {
+  plan_.subject = server_with(std::string(kMembersByLog) + kVersionsByLog + warning("missing == 0") +
+                              warning("crashes == 0") + "[[expect]]\nthat = 'detection <= 1ms'\n");
+  EXPECT_THAT(plan_.subject.left_out, ::testing::ElementsAre("detection <= 1ms"));
+  const auto with = [](const char* figure) {
+    return [figure](const Scenario& scenario) {
+      Outcome outcome = server_outcome(scenario);
+      if (scenario.name == "loss")
+        add_finding(outcome, figure, {.text = "it went wrong", .flaw = {"wrong", ""}});
+      return outcome;
+    };
+  };
+  EXPECT_FALSE(tried(with("missing")).failure);
+  EXPECT_FALSE(tried(with("crashes")).failure);
+  EXPECT_THAT(lines_, Contains("! loss: it went wrong"));
+  EXPECT_TRUE(tried(with("gone")).failure);
 }
 
 TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
@@ -149,7 +168,7 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
         add_finding(outcome, "mistaken", {.text = "they stay apart", .flaw = {"never-merges", "try again"}});
       return outcome;
     });
-    EXPECT_EQ(trial.blame.has_value(), needed == kNever);
+    EXPECT_EQ(trial.failure.has_value(), needed == kNever);
   }
   EXPECT_THAT(lines_,
               Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
@@ -189,27 +208,27 @@ TEST_F(TryServers, ReleasesThatFormNoClusterTogetherFailButOneThatCannotStartIsA
       return server_outcome(scenario);
     };
   };
-  EXPECT_TRUE(tried(refusing([](const auto& releases) { return releases.size() == 2; })).blame);
+  EXPECT_TRUE(tried(refusing([](const auto& releases) { return releases.size() == 2; })).failure);
   EXPECT_EQ(lines_.back(), "x old and new: the cluster did not form; each release passes alone");
   EXPECT_THROW(tried(refusing([](const auto& releases) { return releases.contains("old"); })), CannotRun);
 }
 
 TEST_F(TryServers, EvenBestEffortMustDeliverWithoutFaults) {
-  plan_.subject.is_best_effort = true;
-  EXPECT_TRUE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).blame);
+  plan_.subject = best_effort();
+  EXPECT_TRUE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).failure);
 }
 
 TEST_F(TryServers, TheSearchOfTwoReleasesMixesUpgradesAndGoesBack) {
   const Subject subject = {.command = "new", .workload = "broadcast", .from = "old"};
   std::set<std::string> seen;
   for (std::uint64_t round = 0; round < 33; ++round) {
-    const Scenario run = scenario_of(drawn_attempt(subject, seed_of_round(1, round)), subject);
+    const Scenario run = scenario_of(drawn_test(subject, seed_of_round(1, round)), subject);
     EXPECT_EQ(releases_in(run).size(), 2);
     const auto roll = std::ranges::find(run.faults, "upgrade", &scenario::Fault::kind);
     seen.insert(roll == run.faults.end() ? "stays" : "to " + roll->get<std::string>("command"));
   }
   EXPECT_THAT(seen, ::testing::ElementsAre("stays", "to new", "to old"));
-  EXPECT_THROW(attempt_named("upgrade", {"new", "broadcast"}, 1), InputError);
+  EXPECT_THROW(test_named("upgrade", {"new", "broadcast"}, 1), InputError);
 }
 
 }  // namespace

@@ -13,7 +13,7 @@
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "questions/try/draws.hpp"
-#include "questions/try/ladder.hpp"
+#include "questions/try/suite.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {
@@ -50,8 +50,9 @@ class Try : public ::testing::Test, protected TryListener {
   static Duration quiet_of(const Scenario& scenario) { return scenario.clients.quiet.value_or(kUsualQuiet); }
 
   /// The two durations or numbers of a line "survives … A, fails from B … on".
-  static std::pair<std::string, std::string> bounds_in(const Blame& blame, const std::string& begin) {
-    for (const std::string& line : blame.thresholds) {
+  static std::pair<std::string, std::string> bounds_in(const Counterexample& failure,
+                                                       const std::string& begin) {
+    for (const std::string& line : failure.thresholds) {
       if (!line.starts_with(begin)) continue;
       const std::string fails = line.substr(line.find("from ") + 5);
       return {line.substr(begin.size(), line.find_first_of(" ,", begin.size()) - begin.size()),
@@ -88,7 +89,7 @@ TEST_F(Try, AShardNeedsVirtualTime) {
 
 TEST_F(Try, PassesAProgramThatLosesNothing) {
   const Trial trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
-  EXPECT_FALSE(trial.blame);
+  EXPECT_FALSE(trial.failure);
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_EQ(trial.runs, 8U + 33U);
   EXPECT_EQ(lines_.front(), "+ calm: all 50 versions on all nodes, half of them within 5ms");
@@ -104,16 +105,16 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
       });
       return outcome_with(scenario, is_two_way && longest(scenario, "partition") > most ? 1 : 0);
     });
-    const Blame& blame = trial.blame.value();
-    const auto [survives, fails] = bounds_in(blame, "survives a partition of ");
+    const Counterexample& failure = trial.failure.value();
+    const auto [survives, fails] = bounds_in(failure, "survives a partition of ");
     EXPECT_THAT(parse_duration(survives).value(),
                 ::testing::AllOf(::testing::Le(most), ::testing::Ge(most * 8 / 10)));
     EXPECT_THAT(parse_duration(fails).value(),
                 ::testing::AllOf(::testing::Gt(most), ::testing::Le(most * 5 / 4)));
-    EXPECT_EQ(blame.beyond.value().empty(), most < 20 * kSecond);
-    EXPECT_GE(blame.waited, 300 * kSecond);
-    const Attempt again = attempt_named(blame.attempt.name, plan_.subject, blame.attempt.seed);
-    EXPECT_EQ(toml_of(again, plan_.subject), toml_of(blame.attempt, plan_.subject))
+    EXPECT_EQ(failure.beyond.value().empty(), most < 20 * kSecond);
+    EXPECT_GE(failure.waited, 300 * kSecond);
+    const TestCase again = test_named(failure.test.name, plan_.subject, failure.test.seed);
+    EXPECT_EQ(toml_of(again, plan_.subject), toml_of(failure.test, plan_.subject))
         << "the seed repeats the run";
   }
 }
@@ -122,10 +123,10 @@ TEST_F(Try, SaysHowManyNodesItTakes) {
   const auto script = [](const Scenario& scenario) {
     return outcome_with(scenario, scenario.cluster.nodes > 5 ? 1 : 0);
   };
-  EXPECT_THAT(tried(script).blame.value().thresholds,
+  EXPECT_THAT(tried(script).failure.value().thresholds,
               ElementsAre("fails without any fault", "survives 5 nodes, fails from 6 nodes on"));
   plan_.subject.nodes = 3;
-  EXPECT_FALSE(tried(script).blame);
+  EXPECT_FALSE(tried(script).failure);
   for (const Scenario& scenario : started_) EXPECT_EQ(scenario.cluster.nodes, 3U);
 }
 
@@ -133,7 +134,7 @@ TEST_F(Try, SaysHowManyWritesItTakes) {
   const Trial trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, scenario.publish.versions > 300 ? 1 : 0);
   });
-  const auto [survives, fails] = bounds_in(trial.blame.value(), "survives ");
+  const auto [survives, fails] = bounds_in(trial.failure.value(), "survives ");
   EXPECT_THAT(std::stoi(survives), ::testing::AllOf(::testing::Le(300), ::testing::Ge(240)));
   EXPECT_THAT(std::stoi(fails), ::testing::AllOf(::testing::Gt(300), ::testing::Le(375)));
 }
@@ -142,20 +143,20 @@ TEST_F(Try, FindsAProgramThatForgetsWhenItIsLeftAlone) {
   const Trial trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, quiet_of(scenario) > 100 * kSecond ? 1 : 0);
   });
-  EXPECT_THAT(trial.blame.value().thresholds, Contains(HasSubstr("survives a quiet time of ")));
+  EXPECT_THAT(trial.failure.value().thresholds, Contains(HasSubstr("survives a quiet time of ")));
 }
 
 TEST_F(Try, SaysThatMaelstromHasNoWrongClocks) {
   const Trial trial = tried(
       [](const Scenario& scenario) { return outcome_with(scenario, longest(scenario, "skew") > 0 ? 1 : 0); });
-  EXPECT_EQ(trial.blame.value().beyond, "Maelstrom has no fault like \"clock\"");
+  EXPECT_EQ(trial.failure.value().beyond, "Maelstrom has no fault like \"clock\"");
 }
 
 TEST_F(Try, WaitsForASlowProgramAndSaysHowLong) {
   const Trial trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, quiet_of(scenario) < 60 * kSecond ? 5 : 0);
   });
-  EXPECT_FALSE(trial.blame);
+  EXPECT_FALSE(trial.failure);
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_.front(),
               HasSubstr("+ calm: all versions on all nodes, but only after more than 40s and at most 80s"));
@@ -172,8 +173,8 @@ TEST_F(Try, WaitsLongerThanFiveMinutesWhileThatShowsProgress) {
       return outcome;
     };
   };
-  EXPECT_FALSE(tried(one_version_each(200 * kSecond)).blame);
-  EXPECT_TRUE(tried(one_version_each(2'000 * kSecond)).blame);
+  EXPECT_FALSE(tried(one_version_each(200 * kSecond)).failure);
+  EXPECT_TRUE(tried(one_version_each(2'000 * kSecond)).failure);
 }
 
 TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
@@ -182,7 +183,7 @@ TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
     if (outcome.programs->lacking > 0) add_finding(outcome, "crashes", {.text = "node 1 exited"});
     return outcome;
   });
-  EXPECT_TRUE(trial.blame);
+  EXPECT_TRUE(trial.failure);
   EXPECT_THAT(lines_, ElementsAre("x calm: node 1 exited"));
 }
 
@@ -198,7 +199,7 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
     if (outcome.programs->cut_short) outcome.versions.clear();
     return outcome;
   });
-  EXPECT_FALSE(trial.blame);
+  EXPECT_FALSE(trial.failure);
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_, Contains(HasSubstr("is left out: it needs real time")).Times(1));
   EXPECT_THAT(lines_.back(), HasSubstr("24 more ended without a verdict"));
@@ -212,12 +213,12 @@ TEST_F(Try, GivesUpOnNodesThatNeverComeToRest) {
     outcome.versions.clear();
     return outcome;
   });
-  EXPECT_FALSE(trial.blame);
+  EXPECT_FALSE(trial.failure);
   EXPECT_THAT(trial.untested, ElementsAre("calm"));
   EXPECT_THAT(lines_, ElementsAre(HasSubstr("the nodes do not come to rest")));
 }
 
-TEST_F(Try, LeavesARungUntestedUntilTheSearchHitsWithItsFault) {
+TEST_F(Try, LeavesARowUntestedUntilTheSearchHitsWithItsFault) {
   const auto script = [](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     if (scenario.name == "partition") outcome.faults[0].hit = 0;
@@ -234,7 +235,7 @@ TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {
     if (!scenario.faults.empty()) outcome.programs->add("", {.text = "reads go back", .flaw = {"back", ""}});
     return outcome;
   });
-  EXPECT_FALSE(trial.blame);
+  EXPECT_FALSE(trial.failure);
   EXPECT_THAT(lines_, Contains(::testing::StartsWith("!")).Times(1));
   EXPECT_THAT(lines_, Contains("! loss: reads go back"));
 }

@@ -124,12 +124,20 @@ void say_remedies(const questions::Explanation& found, const ExplainOptions& opt
         "push-pull also sends messages when nothing is new, so it costs more if you publish less often");
 }
 
-std::string where_any_is_lost(const questions::OtherSeeds& looked, const ExplainOptions& options) {
-  if (!looked.loses) return fmt::format("the next {} seeds lose none either\n", looked.seeds);
+std::string where_any_fails(const questions::OtherSeeds& looked, bool has_versions,
+                            const ExplainOptions& options) {
+  if (!looked.loses)
+    return has_versions
+               ? fmt::format("no version is lost; the next {} seeds lose none either\n", looked.seeds)
+               : fmt::format(
+                     "nothing goes wrong; in the next {} seeds, too, all beliefs are right in the end\n",
+                     looked.seeds);
   Overrides with_seed = options.overrides;
   with_seed.seed = looked.loses;
-  return fmt::format("seed {} loses some: {} explain {}{}\n", *looked.loses, program_name(),
-                     shell_file(options.path), with_seed.options());
+  return fmt::format("{}: {} explain {}{}\n",
+                     has_versions ? fmt::format("no version is lost; seed {} loses some", *looked.loses)
+                                  : fmt::format("nothing goes wrong, but with seed {}", *looked.loses),
+                     program_name(), shell_file(options.path), with_seed.options());
 }
 
 /// Says how a live run differs from the simulation. All other explanations are about the simulation.
@@ -142,36 +150,29 @@ void say_live(const Scenario& scenario, const std::vector<Version>& live, const 
                         scenario.world, some_versions(live)));
 }
 
-/// For a scenario that has only members.
-void say_membership(const questions::Explanation& found, const ExplainOptions& options) {
-  if (found.flaw) options.outputs.say_line(found.flaw->text);
-  for (const verdict::Judged& judged : found.failing)
-    options.outputs.say_line(fmt::format("{} fails: {}", judged.that, judged.why));
-  if (!found.other_seeds) return;
-  Overrides with_seed = options.overrides;
-  with_seed.seed = found.other_seeds->loses;
-  options.outputs.say(
-      with_seed.seed
-          ? fmt::format("nothing goes wrong, but with seed {}: {} explain {}{}\n", *with_seed.seed,
-                        program_name(), shell_file(options.path), with_seed.options())
-          : fmt::format("nothing goes wrong; in the next {} seeds, too, all beliefs are right in the end\n",
-                        found.other_seeds->seeds));
+void say_cause(const questions::Cause& cause, const Outputs& outputs) {
+  const auto any_of = [](const std::vector<std::string>& faults) {
+    return listed(std::vector<std::string_view>(faults.begin(), faults.end()), "or");
+  };
+  if (!cause.needs.empty())
+    outputs.say_line(fmt::format("without {}, the run does not fail like this", any_of(cause.needs)));
+  if (!cause.spares.empty()) outputs.say_line(fmt::format("without {}, it still does", any_of(cause.spares)));
+  if (!cause.story.empty()) outputs.say(fmt::format("\n{}\n", fmt::join(cause.story, "\n")));
 }
 
-void say_losses(const questions::Explanation& found, const ExplainOptions& options) {
+void say_failures(const questions::Explanation& found, const ExplainOptions& options) {
   const Outputs& outputs = options.outputs;
+  const bool all_arrive = found.lost.empty() && found.versions > 0;
   if (!found.lost.empty())
     outputs.say_line(fmt::format("{} of {} versions {} lost: {}", found.lost.size(), found.versions,
                                  found.lost.size() == 1 ? "is" : "are", some_versions(found.lost)));
-  else if (found.flaw)
-    outputs.say_line("no version is lost, but " + found.flaw->text);
   else if (found.other_seeds)
-    outputs.say("no version is lost; " + where_any_is_lost(*found.other_seeds, options));
-  else if (found.failing.empty())
-    outputs.say_line("no version is lost");
-  for (const verdict::Judged& judged : found.failing)
-    outputs.say_line(fmt::format("no version is lost, but {} fails: {}", judged.that, judged.why));
-  if (!found.crash.empty()) outputs.say_line(found.crash);
+    outputs.say(where_any_fails(*found.other_seeds, all_arrive, options));
+  else if (found.failures.empty())
+    outputs.say_line(all_arrive ? "no version is lost" : "nothing goes wrong");
+  for (const verdict::Failure& failure : found.failures)
+    outputs.say_line((all_arrive ? "no version is lost, but " : "") + failure.text());
+  if (found.cause) say_cause(*found.cause, outputs);
   if (found.has_real_time)
     outputs.say_line("in real time no run repeats exactly: some differences are only chance");
 }
@@ -191,7 +192,7 @@ int explain(const ExplainOptions& options) {
   const auto found = questions::explain(local, scenario, options.version, progress_line());
   if (!found) return kInterrupted;
   if (found->lost_live) say_live(scenario, *found->lost_live, found->lost, options.outputs);
-  scenario.publish.versions == 0 ? say_membership(*found, options) : say_losses(*found, options);
+  say_failures(*found, options);
   if (found->followed) say_followed(scenario, *found->followed, options);
   say_remedies(*found, options);
   return runner::interrupted() ? kInterrupted : kPass;
@@ -201,8 +202,8 @@ int explain(const ExplainOptions& options) {
 
 void add_explain(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ExplainOptions>();
-  CLI::App& command =
-      *app.add_subcommand("explain", "Tell why versions were lost, and what would have saved them");
+  CLI::App& command = *app.add_subcommand(
+      "explain", "Tell why versions were lost or an expectation fails, and what would have helped");
   command.add_option("scenario", options->path, "A scenario file")->type_name("FILE")->required();
   command
       .add_option("--version", options->version,

@@ -19,7 +19,7 @@
 #include "cli/shell_command.hpp"
 #include "cli/subject.hpp"
 #include "protocol/protocols.hpp"
-#include "questions/try/ladder.hpp"
+#include "questions/try/suite.hpp"
 #include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
@@ -114,7 +114,7 @@ struct InitOptions {
   std::string name = kFile;
   std::string like;
   std::string node;
-  std::string rung;  // empty: "loss"
+  std::string row;  // empty: "loss"
   SubjectOptions subject;
   std::uint64_t seed = 1;
 };
@@ -124,13 +124,13 @@ std::string text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
   const std::string file = options.name == "-" ? kFile : options.name;
   try {
-    if (options.rung.empty() && is_plain_node(command)) refuse_server(command);
+    if (options.row.empty() && is_plain_node(command)) refuse_server(command);
     const std::optional<Probed> probed = probe_subject(command, options.subject);
     if (!probed) throw runner::Interrupted();
-    const std::string rung = options.rung.empty() ? "loss" : options.rung;
-    return questions::toml_of(questions::attempt_named(rung, probed->subject, options.seed), probed->subject);
+    const std::string row = options.row.empty() ? "loss" : options.row;
+    return questions::toml_of(questions::test_named(row, probed->subject, options.seed), probed->subject);
   } catch (const UnknownServer& server) {
-    if (!options.rung.empty() || !options.subject.from.empty()) throw;
+    if (!options.row.empty() || !options.subject.from.empty()) throw;
     return description_to_edit(command, server.ports, file);
   }
 }
@@ -175,12 +175,12 @@ void add_init(CLI::App& app, int&) {
       ->type_name("PRESET")
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);
-  const std::vector<std::string> rungs = questions::attempt_names();
+  const std::vector<std::string> rows = questions::test_names();
   command
-      .add_option("--with", options->rung,
-                  fmt::format("Which test of `try` to write: {}", fmt::join(rungs, ", ")))
+      .add_option("--with", options->row,
+                  fmt::format("Which test of `try` to write: {}", fmt::join(rows, ", ")))
       ->type_name("TEST")
-      ->transform(CLI::IsMember(rungs, CLI::ignore_case).description(""))
+      ->transform(CLI::IsMember(rows, CLI::ignore_case).description(""))
       ->needs(node);
   command.add_flag("--crash", options->subject.crash, "Random faults also kill nodes, as with `try --crash`")
       ->needs(node);

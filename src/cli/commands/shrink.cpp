@@ -14,7 +14,7 @@
 #include "cli/load.hpp"
 #include "cli/print.hpp"
 #include "cli/variants.hpp"
-#include "questions/shrink.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 
@@ -34,9 +34,7 @@ int shrink(const ShrinkOptions& options) {
   const auto found = questions::shrink(local, scenarios.front(), progress_line());
   if (runner::interrupted()) return kInterrupted;
   if (!found) {
-    const bool has_programs = !scenarios.front().programs.command.empty();
-    complain(fmt::format("{}: {} with seed {}; shrink looks for nothing else\n", options.path,
-                         has_programs ? "no version is missing, and no node crashes" : "no version is lost",
+    complain(fmt::format("{}: no expectation fails, and no version is lost with seed {}\n", options.path,
                          scenarios.front().seed));
     return kInconclusive;
   }

@@ -27,7 +27,7 @@
 #include "host/guard.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "questions/maelstrom.hpp"
-#include "questions/shrink.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
@@ -224,7 +224,8 @@ class Tests {
   void examine() {
     constexpr Duration kToShrink = 7 * kSecond;
     const std::optional<questions::Smallest> smallest =
-        can_shrink_ ? questions::shrink(local_, loaded(), progress_line(), kToShrink) : std::nullopt;
+        can_shrink_ ? questions::shrink(local_, loaded(), progress_line(), {.most = kToShrink})
+                    : std::nullopt;
     if (runner::interrupted()) return;
     if (smallest) {
       tried_.story = smallest->story;

@@ -8,100 +8,87 @@
 #include <utility>
 
 #include "base/random.hpp"
-#include "questions/try/ingredients.hpp"
+#include "questions/try/profile.hpp"
 #include "questions/try/releases.hpp"
-#include "questions/try/servers.hpp"
 
 namespace hearsay::questions {
 namespace {
 
-/// The main faults of the runs of a lap. The first run has none.
-constexpr std::array<std::array<std::string_view, 2>, kRoundsOfALap> kMainFaults = {{{},
-                                                                                     {"split"},
-                                                                                     {"alone"},
-                                                                                     {"copies", "late"},
-                                                                                     {"one way"},
-                                                                                     {"delays"},
-                                                                                     {"bridge"},
-                                                                                     {"freeze"},
-                                                                                     {"loss"},
-                                                                                     {"clock"},
-                                                                                     {"alone", "disorder"}}};
-
-/// The ranges of a lap.
-struct Width {
-  Duration fault;
-  Duration begin;  ///< of the main fault
-  Duration quiet;
-  std::uint64_t writes;
-  std::uint64_t budget;
-};
-
-constexpr std::uint64_t kMostDrawnWrites = 1'000;
-
-/// The last one stays.
-constexpr std::array kWidths = {Width{24 * kSecond, 2 * kSecond, 60 * kSecond, 250, 25'000},
-                                Width{60 * kSecond, 5 * kSecond, 120 * kSecond, 500, 40'000},
-                                Width{120 * kSecond, 10 * kSecond, 180 * kSecond, kMostDrawnWrites, 60'000},
-                                Width{120 * kSecond, 30 * kSecond, 300 * kSecond, kMostDrawnWrites, 100'000},
-                                Width{120 * kSecond, 60 * kSecond, 300 * kSecond, kMostDrawnWrites, 200'000}};
+using faults::Draw;
 
 constexpr std::uint64_t kRounds = 1'000'000;  // of one seed
 
-const Width& width_of(std::uint64_t seed) {
-  return kWidths.at(std::min<std::size_t>(seed % kRounds / kMainFaults.size(), kWidths.size() - 1));
+const FaultMenu& menu_for(const Subject& subject) {
+  return subject.one_process ? subject.profile->faults_of_one_process : subject.profile->faults;
+}
+
+const Lap& ranges_of(const Subject& subject, std::uint64_t seed) {
+  const std::vector<Lap>& laps = subject.profile->laps;
+  return laps.at(std::min<std::size_t>(seed % kRounds / menu_for(subject).mains.size(), laps.size() - 1));
 }
 
 /// Draws one run of the search. Its cost grows with nodes, writes and time. So a run goes far in only one of
 /// them, until the search is at its widest.
 class Round {
  public:
-  explicit Round(std::uint64_t seed)
-      : draw_(hearsay::Key(seed, "search")),
+  Round(const Subject& subject, std::uint64_t seed)
+      : subject_(subject),
+        profile_(*subject.profile),
+        menu_(menu_for(subject)),
+        draw_(hearsay::Key(seed, "search")),
         round_(seed % kRounds),
-        lap_(round_ / kMainFaults.size()),
-        width_(width_of(seed)),
-        attempt_{
-            .name = std::string(kSearch), .about = "A run of the search of `hearsay try`.", .seed = seed} {}
+        lap_(round_ / menu_.mains.size()),
+        width_(ranges_of(subject, seed)),
+        test_{.name = std::string(kSearch), .about = "A run of the search of `hearsay try`.", .seed = seed} {}
 
-  Attempt draw(const Subject& subject) {
-    draw_cluster(subject.nodes);
+  TestCase draw() {
+    draw_cluster(subject_.nodes);
     // A kill falls after an answer only if nodes are busy. So every third run has just kills and dense
     // writes.
-    const bool has_only_kills = subject.crash && round_ % 3 == 1;
+    const bool has_only_kills = subject_.crash && round_ % 3 == 1;
     if (has_only_kills)
-      end_ = draw_.time("dense", 100 * kMillisecond, 500 * kMillisecond);
+      end_ = draw_.time("dense", profile_.turn / 10, profile_.turn / 2);
     else
       draw_faults();
-    draw_clients();
+    draw_writes();
+    if (profile_.has_clients) draw_clients();
     if (has_only_kills) draw_kills(1, end_);
-    if (subject.crash && !has_only_kills)
+    if (subject_.crash && !has_only_kills)
       draw_kills(draw_.one_of<std::uint64_t>("kills", {0, 1, 1, 2}), draw_length());
-    attempt_.needs_virtual_time = true;
-    return std::move(attempt_);
+    // A kill loses versions, unless the program stores them. Only --crash says that it does.
+    const bool kills_member =
+        !subject_.crash && subject_.has_members && !subject_.one_process && draw_.one_in(4, "kills");
+    if (kills_member) draw_kills(1, draw_length());
+    if (kills_member || !subject_.has_versions) test_.versions = 0;
+    if (profile_.never_rests) test_.length = end_;
+    test_.needs_virtual_time = true;
+    return std::move(test_);
   }
 
  private:
-  bool has_many_writes() const { return round_ % 3 == 2; }
-  bool has_many_nodes() const { return round_ % 15 == 7; }
-  bool has_burst() const { return round_ % 9 == 8; }  // many writes at once, to few nodes
-  bool is_widest() const { return lap_ + 1 >= kWidths.size(); }
+  bool has_many_writes() const { return profile_.has_extremes && round_ % 3 == 2; }
+  bool has_many_nodes() const { return profile_.has_extremes && round_ % 15 == 7; }
+  bool has_burst() const {
+    return profile_.has_extremes && round_ % 9 == 8;
+  }  // many writes at once, to few nodes
+  bool is_widest() const { return lap_ + 1 >= profile_.laps.size(); }
   const std::array<std::string_view, 2>& main_faults() const {
-    return kMainFaults.at(round_ % kMainFaults.size());
+    return menu_.mains.at(round_ % menu_.mains.size());
   }
 
   void draw_cluster(std::optional<NodeId> nodes) {
     // Without faults, a large cluster is cheap.
     const std::uint64_t least = main_faults()[0].empty() && !is_widest() ? 7
                                 : main_faults()[0] == "bridge"           ? 3
-                                                                         : 2;
-    const std::uint64_t most = least == 7 || is_widest() || draw_.one_in(4, "large") ? 9 : 5;
-    attempt_.nodes =
+                                                                         : profile_.least_nodes;
+    const std::uint64_t most =
+        least == 7 || is_widest() || draw_.one_in(4, "large") ? width_.nodes : kUsualNodes;
+    test_.nodes =
         nodes.value_or(has_many_nodes() ? 25 : static_cast<NodeId>(draw_.number("nodes", least, most)));
-    if (has_burst() && !nodes && !is_widest()) attempt_.nodes = static_cast<NodeId>(least);
-    attempt_.topology = draw_.one_of("topology", {"", "", "", "line", "tree2", "tree4", "total"});
-    attempt_.latency =
-        draw_.one_of("latency", {kFastLinks, kFastLinks, "1ms", "20ms", "1ms..100ms", "100ms"});
+    if (has_burst() && !nodes && !is_widest()) test_.nodes = static_cast<NodeId>(least);
+    if (profile_.has_extremes)
+      test_.topology = draw_.one_of("topology", {"", "", "", "line", "tree2", "tree4", "total"});
+    test_.latency = draw_.one_of("latency", {kFastLinks, kFastLinks, "1ms", "20ms", "1ms..100ms", "100ms"});
   }
 
   /// What survives a long fault mostly survives a short one. So most faults are long.
@@ -119,11 +106,11 @@ class Round {
     const Duration length = draw_length();
     end_ = at + length;
     for (const std::string_view name : main_faults())
-      if (!name.empty()) attempt_.faults.push_back(planned(name, draw_, at, length));
-    const std::size_t more = lap_ == 0 || attempt_.faults.empty() ? 0 : draw_.number("more", 0, 2);
-    for (const std::string_view name : other_ingredients(draw_, more, attempt_.faults)) {
+      if (!name.empty()) test_.faults.push_back(planned(name, draw_, at, length));
+    const std::size_t more = lap_ == 0 || test_.faults.empty() ? 0 : draw_.number("more", 0, 2);
+    for (const std::string_view name : other_faults(draw_, menu_.others, more, test_.faults)) {
       const Draw own = draw_.of(name);
-      attempt_.faults.push_back(
+      test_.faults.push_back(
           planned(name, draw_, own.time("at", kMillisecond, end_), own.any_time("for", length)));
     }
   }
@@ -134,55 +121,59 @@ class Round {
     for (std::uint64_t kill = kills; kill > 0; --kill) {
       const Draw own = draw_.of(fmt::format("kill {}", kill));
       const std::uint64_t write =
-          own.one_in(3, "last") ? attempt_.versions : own.number("write", 1, attempt_.versions);
-      const Duration at = std::max<Duration>(attempt_.interval * static_cast<Duration>(write) - 1, 1);
-      attempt_.faults.push_back(planned("crash", own, at, own.any_time("down", most_down)));
-      if (kill > 1) attempt_.faults.back().name = "other crash";
+          own.one_in(3, "last") ? test_.versions : own.number("write", 1, test_.versions);
+      const Duration at = std::max<Duration>(test_.interval * static_cast<Duration>(write) - 1, 1);
+      test_.faults.push_back(planned(profile_.kill, own, at, own.any_time("down", most_down)));
+      if (kill > 1) test_.faults.back().name = "other crash";
     }
   }
 
   /// The writes end during the faults, or after them: a later write may repair a loss, or reveal it.
-  void draw_clients() {
-    attempt_.versions = has_many_writes()
-                            ? draw_.number("writes", width_.writes / 2, width_.writes)
-                            : draw_.number("writes", 4 * std::min<std::uint64_t>(attempt_.nodes, 5), 40);
+  void draw_writes() {
+    test_.versions = has_many_writes() ? draw_.number("writes", width_.writes / 2, width_.writes)
+                                       : draw_.number("writes", 4 * std::min<std::uint64_t>(test_.nodes, 5),
+                                                      profile_.has_extremes ? 40 : width_.writes);
     const Duration writing = end_ / 100 * static_cast<Duration>(draw_.number("writing", 60, 130));
-    const Duration interval = writing / static_cast<Duration>(attempt_.versions);
-    attempt_.interval = interval < kMillisecond ? interval : interval / kMillisecond * kMillisecond;
-    scenario::Clients& clients = attempt_.clients;
-    clients.timed = false;
-    clients.count = attempt_.nodes * static_cast<std::uint32_t>(draw_.number("clients", 1, 4));
+    const Duration interval = writing / static_cast<Duration>(test_.versions);
+    test_.interval = interval < kMillisecond ? interval : interval / kMillisecond * kMillisecond;
     if (has_burst()) {
-      attempt_.versions = draw_.number("burst", kMostDrawnWrites / 2, kMostDrawnWrites);
-      attempt_.interval = 0;
-      clients.count = static_cast<std::uint32_t>(attempt_.versions);
+      test_.versions = draw_.number("burst", profile_.laps.back().writes / 2, profile_.laps.back().writes);
+      test_.interval = 0;
     }
-    clients.reads = draw_.one_in(5, "no reads") ? 0 : std::min<std::uint64_t>(attempt_.versions, 100);
     const bool waits_long = main_faults()[0].empty() || (lap_ > 2 && draw_.one_in(5, "waits"));
-    clients.quiet =
-        waits_long ? draw_.time("quiet", width_.quiet / 2, width_.quiet) / kSecond * kSecond : kUsualQuiet;
+    test_.clients.quiet =
+        std::max(profile_.quiet,
+                 waits_long ? draw_.time("quiet", width_.quiet / 2, width_.quiet) / kSecond * kSecond : 0);
   }
 
+  void draw_clients() {
+    scenario::Clients& clients = test_.clients;
+    clients.timed = false;
+    clients.count = static_cast<std::uint32_t>(has_burst() ? test_.versions
+                                                           : test_.nodes * draw_.number("clients", 1, 4));
+    clients.reads = draw_.one_in(5, "no reads") ? 0 : std::min<std::uint64_t>(test_.versions, 100);
+  }
+
+  const Subject& subject_;
+  const Profile& profile_;
+  const FaultMenu& menu_;
   Draw draw_;
   std::uint64_t round_;
   std::uint64_t lap_;
-  const Width& width_;
-  Attempt attempt_;
+  const Lap& width_;
+  TestCase test_;
   Duration end_ = 0;  // of the main fault
 };
 
 }  // namespace
 
-std::vector<PlannedFault> mixture(std::uint64_t seed, bool crash) {
-  const Draw draw(hearsay::Key(seed, "mixture"));
-  std::vector<std::string_view> names = other_ingredients(draw, draw.number("faults", 2, 4), {});
-  if (crash) names.back() = "crash";
-  std::vector<PlannedFault> faults;
-  faults.reserve(names.size());
-  for (const std::string_view name : names)
-    faults.push_back(planned(name, draw, draw.of(name).time("at", 100 * kMillisecond, 600 * kMillisecond),
-                             draw.of(name).time("for", 200 * kMillisecond, 1'500 * kMillisecond)));
-  return faults;
+std::vector<std::string_view> other_faults(const Draw& draw, std::span<const std::string_view> names,
+                                           std::size_t count, const std::vector<PlannedFault>& faults) {
+  std::vector<std::string_view> drawn;
+  for (const NodeId index : draw.of("others").shuffled(static_cast<NodeId>(names.size())))
+    if (drawn.size() < count && std::ranges::count(faults, names[index], &PlannedFault::name) == 0)
+      drawn.push_back(names[index]);
+  return drawn;
 }
 
 std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round) {
@@ -192,12 +183,14 @@ std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round) {
 
 std::uint64_t round_of_seed(std::uint64_t seed) { return seed % kRounds; }
 
-Attempt drawn_attempt(const Subject& subject, std::uint64_t seed) {
-  Attempt attempt = subject.server ? drawn_for_servers(subject, seed) : Round(seed).draw(subject);
-  if (!subject.from.empty()) mix_releases(attempt, subject);
-  return attempt;
+TestCase drawn_test(const Subject& subject, std::uint64_t seed) {
+  TestCase test = Round(subject, seed).draw();
+  if (!subject.from.empty()) mix_releases(test, subject);
+  return test;
 }
 
-std::uint64_t budget_of_round(std::uint64_t seed) { return width_of(seed).budget; }
+std::uint64_t budget_of_round(const Subject& subject, std::uint64_t seed) {
+  return ranges_of(subject, seed).budget;
+}
 
 }  // namespace hearsay::questions

@@ -5,18 +5,19 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 #include <vector>
 
-#include "questions/try/attempt.hpp"
+#include "questions/try/test_case.hpp"
 
 namespace hearsay::questions {
 
 inline constexpr std::string_view kSearch = "search";
-inline constexpr std::size_t kRoundsOfALap = 11;
 
-/// Two to four short faults that also work in real time. If `crash`, one of them kills nodes.
-std::vector<PlannedFault> mixture(std::uint64_t seed, bool crash);
+/// `count` of the `names` that `faults` does not have.
+std::vector<std::string_view> other_faults(const faults::Draw& draw, std::span<const std::string_view> names,
+                                           std::size_t count, const std::vector<PlannedFault>& faults);
 
 /// The seed of a run of the search. `round` counts the runs from 0. The last six digits of the result say how
 /// far the search has come, so the seed alone describes the run.
@@ -25,9 +26,9 @@ std::uint64_t round_of_seed(std::uint64_t seed);
 
 /// The run of the search with this seed. The search goes in laps. Each lap has one run for each main fault,
 /// and draws from wider ranges than the lap before it.
-Attempt drawn_attempt(const Subject& subject, std::uint64_t seed);
+TestCase drawn_test(const Subject& subject, std::uint64_t seed);
 
-/// The steps of work that the run with this seed may take.
-std::uint64_t budget_of_round(std::uint64_t seed);
+/// The steps of work that the run with this seed may take; 0: that depends on its length.
+std::uint64_t budget_of_round(const Subject& subject, std::uint64_t seed);
 
 }  // namespace hearsay::questions

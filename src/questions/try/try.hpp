@@ -9,8 +9,8 @@
 
 #include "base/shard.hpp"
 #include "base/time.hpp"
-#include "questions/shrink.hpp"
-#include "questions/try/attempt.hpp"
+#include "questions/shrink/shrink.hpp"
+#include "questions/try/test_case.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
@@ -49,12 +49,12 @@ class TryListener : public runner::Listener {
 };
 
 /// The first failure, and how much it takes.
-struct Blame {
-  Attempt attempt;                           ///< as it ran, but without a budget
+struct Counterexample {
+  TestCase test;                             ///< as it ran, but without a budget
   std::vector<std::string> thresholds = {};  ///< "survives a partition of 9s, fails from 11s on"
   std::optional<std::string> beyond = {};    ///< what Maelstrom would not do; empty: it can do all of this
   std::optional<Duration> waited = {};  ///< the longest quiet time after which versions were still missing
-  std::string also = {};                ///< a later rung that fails, too, and that Maelstrom can do
+  std::string also = {};                ///< a later row that fails, too, and that Maelstrom can do
   std::optional<Smallest> smallest = {};
   std::string kind = {};  ///< of the flaw
   bool has_run = true;    ///< false: the cluster did not form, so the scenario throws CannotRun
@@ -64,15 +64,15 @@ struct Trial {
   std::uint64_t runs = 0;         ///< that were judged
   bool has_virtual_time = false;  ///< else each run takes seconds, and there is no search
   std::vector<std::string> untested =
-      {};  ///< rungs without a verdict, whose faults the search did not test either
-  std::optional<Blame> blame = {};
+      {};  ///< rows without a verdict, whose faults the search did not test either
+  std::optional<Counterexample> failure = {};
 
-  /// Without a blame: the first run in which a program that does not promise delivery lost versions.
-  std::optional<Blame> loss = {};
+  /// Without a failure: the first run in which a program that does not promise delivery lost versions.
+  std::optional<Counterexample> loss = {};
 };
 
-/// Runs the program on each rung of the ladder. Then searches until a run fails, or the time is over. After
-/// an interruption, the result is incomplete. Throws what a run of the ladder threw.
+/// Runs the program on each fixed test. Then searches until a run fails, or the time is over. After
+/// an interruption, the result is incomplete. Throws what the run of a fixed test threw.
 Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener);
 
 }  // namespace hearsay::questions

@@ -1,9 +1,9 @@
-#include "questions/chronicle.hpp"
+#include "questions/story.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <cctype>
 #include <compare>
 #include <cstdint>
 #include <cstdlib>
@@ -17,7 +17,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "report/characters.hpp"
 #include "report/table.hpp"
 #include "workload/kinds.hpp"
@@ -66,16 +66,14 @@ struct Passage {
   bool has_same_versions = true;
 };
 
-/// These last to the end of a run.
-const std::array kOfMembers = {&checks::kNeverSeenDead, &checks::kStaysDead, &checks::kNeverMerges};
-
-class Story {
+class Narration {
  public:
-  Story(const scenario::Scenario& scenario, const std::vector<Event>& events, const measure::Finding& flaw)
+  Narration(const scenario::Scenario& scenario, const std::vector<Event>& events,
+            const measure::Finding& flaw)
       : scenario_(scenario), events_(events), version_(flaw.version), node_(flaw.node) {
-    const bool is_of_members = std::ranges::count(kOfMembers, flaw.flaw.kind,
-                                                  [](const measure::Flaw* each) { return each->kind; }) > 0;
-    if (version_ == 0 && !is_of_members) end_ = flaw.at;
+    const checks::Figure* const figure = checks::figure_named(flaw.figure);
+    const bool lasts = figure != nullptr && figure->story == checks::Figure::Story::members;
+    if (version_ == 0 && !lasts) end_ = flaw.at;
     if (scenario.programs.command.empty()) find_who_lacks();
     for (const Event& event : events) {
       if (event.kind == Event::Kind::down || event.kind == Event::Kind::up)
@@ -96,7 +94,7 @@ class Story {
     std::size_t essential = 0;
     for (const Passage& passage : all)
       essential += passage.weight == Weight::essential ? lines_of(passage).size() : 0;
-    if (essential >= Chronicle::kMostLines) all = passages(true);
+    if (essential >= Story::kMostLines) all = passages(true);
     const std::vector<bool> is_kept = choose(all);
     std::vector<std::string> lines;
     std::size_t left_out = 0;
@@ -236,9 +234,8 @@ class Story {
     for (const std::size_t i : order) {
       lines += lines_of(all[i]).size();
       const Weight weight = all[i].weight;
-      const bool is_aside =
-          weight == Weight::none && node_ != kInitiator && all.size() >= Chronicle::kMostLines;
-      if (weight != Weight::essential && (lines >= Chronicle::kMostLines || is_aside)) break;
+      const bool is_aside = weight == Weight::none && node_ != kInitiator && all.size() >= Story::kMostLines;
+      if (weight != Weight::essential && (lines >= Story::kMostLines || is_aside)) break;
       is_kept[i] = true;
     }
     return is_kept;
@@ -253,8 +250,8 @@ class Story {
     std::string text = sentence(passage);
     if (passage.times > 1) text += fmt::format(", {} times", passage.times);
     if (time_of(passage.last) != time_of(passage.first->at)) text += " until " + time_of(passage.last);
-    std::istringstream wrapped(fmt::format("{:>7}  {}", time_of(passage.first->at),
-                                           report::wrapped(text, kIndent, Chronicle::kWidth)));
+    std::istringstream wrapped(
+        fmt::format("{:>7}  {}", time_of(passage.first->at), report::wrapped(text, kIndent, Story::kWidth)));
     std::vector<std::string> lines;
     for (std::string line; std::getline(wrapped, line);) lines.push_back(line);
     return lines;
@@ -320,9 +317,23 @@ class Story {
   std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
 };
 
+std::string sentence_of(std::string text) {
+  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  return text + '.';
+}
+
 }  // namespace
 
-std::vector<std::string> Chronicle::paragraph(std::string_view text) {
+std::vector<std::string> Story::of(const scenario::Scenario& scenario,
+                                   const verdict::Failure& failure) const {
+  std::vector<std::string> all = lines(scenario, failure.finding);
+  std::string end = failure.is_mistake() ? sentence_of(failure.text()) : failure.text() + '.';
+  if (!failure.finding.flaw.should.empty()) end += ' ' + sentence_of(failure.finding.flaw.should);
+  std::ranges::move(paragraph(end), std::back_inserter(all));
+  return all;
+}
+
+std::vector<std::string> Story::paragraph(std::string_view text) {
   std::istringstream wrapped(report::wrapped(text, 0, kWidth));
   std::vector<std::string> lines;
   for (std::string line; std::getline(wrapped, line);) {
@@ -337,7 +348,7 @@ std::vector<std::string> Chronicle::paragraph(std::string_view text) {
   return lines;
 }
 
-void Chronicle::happened(const Event& event) {
+void Story::happened(const Event& event) {
   constexpr std::size_t kMost = 200'000;
   const bool is_needed = is_send(event)
                              ? event.from != kInitiator
@@ -348,9 +359,9 @@ void Chronicle::happened(const Event& event) {
   if (is_whole_) events_.push_back(event);
 }
 
-std::vector<std::string> Chronicle::story(const scenario::Scenario& scenario,
-                                          const measure::Finding& flaw) const {
-  std::vector<std::string> lines = Story(scenario, events_, flaw).lines();
+std::vector<std::string> Story::lines(const scenario::Scenario& scenario,
+                                      const measure::Finding& flaw) const {
+  std::vector<std::string> lines = Narration(scenario, events_, flaw).lines();
   if (!is_whole_)
     lines.push_back(fmt::format("{:>7}  (the run is long: this story ends at {})", "",
                                 format_duration(events_.back().at / kMillisecond * kMillisecond)));

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "measure/outcome.hpp"
-#include "questions/try/attempt.hpp"
+#include "questions/try/test_case.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
@@ -19,17 +19,17 @@ struct Waited {
   };
 
   End end;
-  Duration quiet;            ///< of the run that decided
-  Duration too_short;        ///< the longest quiet time that failed
-  bool has_progress;         ///< more time brought more versions
-  measure::Outcome outcome;  ///< of the run that decided
+  Duration quiet;      ///< of the run that decided
+  Duration too_short;  ///< the longest quiet time that failed
+  bool has_progress;   ///< more time brought more versions
+  TestResult result;   ///< of the run that decided
   std::uint64_t runs = 0;
 };
 
-/// `failed` is the outcome of `attempt`, in virtual time. Waits five minutes where `budget` allows, and
+/// `failed` is the result of `test`, in virtual time. Waits five minutes where `budget` allows, and
 /// longer while that shows progress or costs little. `budget`: the steps of work that waiting may add to each
 /// run.
-Waited wait_longer(runner::Runner& runner, const Subject& subject, const Attempt& attempt,
-                   measure::Outcome failed, std::uint64_t budget);
+Waited wait_longer(runner::Runner& runner, const Subject& subject, const TestCase& test, TestResult failed,
+                   std::uint64_t budget);
 
 }  // namespace hearsay::questions

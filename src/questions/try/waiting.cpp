@@ -1,4 +1,4 @@
-#include "questions/try/patience.hpp"
+#include "questions/try/waiting.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -16,30 +16,30 @@ constexpr std::uint64_t kCheapWork = 8'000;
 
 class Waiting {
  public:
-  Waiting(runner::Runner& runner, const Subject& subject, const Attempt& attempt, measure::Outcome failed,
+  Waiting(runner::Runner& runner, const Subject& subject, const TestCase& test, TestResult failed,
           std::uint64_t budget)
       : runner_(runner),
         subject_(subject),
-        attempt_(attempt),
-        first_(attempt.clients.quiet.value_or(kUsualQuiet)),
+        test_(test),
+        first_(test.clients.quiet.value_or(kUsualQuiet)),
         waited_{Waited::End::fails, first_, first_, false, std::move(failed)} {
-    attempt_.clients.timed = false;
-    attempt_.clients.budget = budget + 2 * last().work;
+    test_.clients.timed = false;
+    test_.clients.budget = budget + 2 * last().work;
   }
 
   Waited run() {
-    if (last().count_of("crashes") > 0 || lacking() == 0) return std::move(waited_);
+    if (lacking() == 0) return std::move(waited_);
     bool is_progressing = false;
     while (const std::optional<Duration> quiet = next_quiet(is_progressing)) {
-      std::optional<measure::Outcome> outcome = run_with(*quiet);
-      if (!outcome) break;
-      is_progressing = lacking_in(subject_, *outcome) < lacking();
+      std::optional<TestResult> result = run_with(*quiet);
+      if (!result) break;
+      is_progressing = result->lacking() < lacking();
       waited_.has_progress |= is_progressing;
-      waited_.outcome = *std::move(outcome);
+      waited_.result = *std::move(result);
       waited_.quiet = *quiet;
-      if (!fails(subject_, waited_.outcome)) return agreed();
+      if (!waited_.result.fails()) return agreed();
       waited_.too_short = *quiet;
-      if (last().count_of("crashes") > 0 || lacking() == 0) return std::move(waited_);
+      if (lacking() == 0) return std::move(waited_);
     }
     if (is_progressing || waited_.quiet == first_ || runner_.interrupted())
       waited_.end = Waited::End::unknown;
@@ -47,12 +47,12 @@ class Waiting {
   }
 
  private:
-  const measure::Programs& last() const { return waited_.outcome.programs.value(); }
-  std::uint64_t lacking() const { return lacking_in(subject_, waited_.outcome); }
+  const measure::Programs& last() const { return waited_.result.found(); }
+  std::uint64_t lacking() const { return waited_.result.lacking(); }
 
   /// The quiet time that `work` steps pay for, at the pace of the last run.
   Duration paid_by(std::uint64_t work) const {
-    const auto busy = static_cast<double>(busy_until(attempt_));
+    const auto busy = static_cast<double>(busy_until(test_));
     const double share =
         static_cast<double>(work) / static_cast<double>(std::max<std::uint64_t>(last().work, 1));
     const double quiet = share * (busy + static_cast<double>(waited_.quiet)) - busy;
@@ -63,10 +63,10 @@ class Waiting {
   std::optional<Duration> next_quiet(bool is_progressing) const {
     const Duration now = waited_.quiet;
     // A node that backs off may wait some times as long as the faults lasted.
-    const Duration full = std::max({kFullWait, 3 * busy_until(attempt_), 3 * first_});
+    const Duration full = std::max({kFullWait, 3 * busy_until(test_), 3 * first_});
     const Duration wanted =
         std::max({full, is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});
-    Duration quiet = std::min(wanted, paid_by(attempt_.clients.budget.value_or(0) * 9 / 10));
+    Duration quiet = std::min(wanted, paid_by(test_.clients.budget.value_or(0) * 9 / 10));
     if (now == first_) quiet = std::max({quiet, kLeastWait, 2 * now});
     const bool completes = now < full && quiet >= full;
     const Duration unit = (quiet > 120 * kSecond ? 60 : 15) * kSecond;
@@ -75,14 +75,14 @@ class Waiting {
   }
 
   /// Nothing if the run was cut short.
-  std::optional<measure::Outcome> run_with(Duration quiet) {
-    attempt_.clients.quiet = quiet;
+  std::optional<TestResult> run_with(Duration quiet) {
+    test_.clients.quiet = quiet;
     runner::Watch watch;
-    runner::Runs run = runner_.run({scenario_of(attempt_, subject_)}, watch);
+    const runner::Runs run = runner_.run({scenario_of(test_, subject_)}, watch);
     const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
     if (outcome == nullptr || outcome->programs.value().cut_short) return {};
     ++waited_.runs;
-    return std::move(run.outcome);
+    return TestResult(test_, subject_, *outcome);
   }
 
   /// Finds out how long it takes, within a factor of two.
@@ -90,25 +90,25 @@ class Waiting {
     waited_.end = Waited::End::agrees;
     while (2 * waited_.too_short < waited_.quiet) {
       const Duration quiet = 2 * waited_.too_short;
-      const std::optional<measure::Outcome> outcome = run_with(quiet);
-      if (!outcome) break;
-      (fails(subject_, *outcome) ? waited_.too_short : waited_.quiet) = quiet;
+      const std::optional<TestResult> result = run_with(quiet);
+      if (!result) break;
+      (result->fails() ? waited_.too_short : waited_.quiet) = quiet;
     }
     return std::move(waited_);
   }
 
   runner::Runner& runner_;
   const Subject& subject_;
-  Attempt attempt_;
+  TestCase test_;
   Duration first_;  // the quiet time of the run that failed
   Waited waited_;
 };
 
 }  // namespace
 
-Waited wait_longer(runner::Runner& runner, const Subject& subject, const Attempt& attempt,
-                   measure::Outcome failed, std::uint64_t budget) {
-  return Waiting(runner, subject, attempt, std::move(failed), budget).run();
+Waited wait_longer(runner::Runner& runner, const Subject& subject, const TestCase& test, TestResult failed,
+                   std::uint64_t budget) {
+  return Waiting(runner, subject, test, std::move(failed), budget).run();
 }
 
 }  // namespace hearsay::questions

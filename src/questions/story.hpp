@@ -8,11 +8,12 @@
 #include "measure/event.hpp"
 #include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
+#include "verdict/failure.hpp"
 
 namespace hearsay::questions {
 
 /// Records the events of a small run, and tells the story of its failure.
-class Chronicle final : public measure::EventSink {
+class Story final : public measure::EventSink {
  public:
   static constexpr std::size_t kWidth = 76;
   static constexpr std::size_t kMostLines = 16;
@@ -23,7 +24,10 @@ class Chronicle final : public measure::EventSink {
   /// What happened to the node and the version of `flaw`, in the order of time, in about kMostLines lines of
   /// at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but never
   /// a dropped message that would have brought the version to the node.
-  std::vector<std::string> story(const scenario::Scenario& scenario, const measure::Finding& flaw) const;
+  std::vector<std::string> lines(const scenario::Scenario& scenario, const measure::Finding& flaw) const;
+
+  /// These lines, and then the failure, with what a correct program does.
+  std::vector<std::string> of(const scenario::Scenario& scenario, const verdict::Failure& failure) const;
 
   /// `text` in lines of at most kWidth columns. Splits a word that is longer, such as JSON from a log.
   static std::vector<std::string> paragraph(std::string_view text);

@@ -1,0 +1,41 @@
+#pragma once
+
+// The options of `hearsay try`, and where they end and those of the program begin.
+
+#include <CLI/CLI.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/kept_run.hpp"
+#include "cli/shards.hpp"
+#include "cli/subject.hpp"
+#include "runner/local.hpp"
+
+namespace hearsay::cli {
+
+struct TryOptions {
+  SubjectOptions subject;
+  std::uint64_t seed = 1;
+  std::optional<Duration> time;  // to look for failures
+  std::vector<std::string> command;
+  TrialOutputs outputs;
+  std::uint32_t jobs = runner::processors();
+  ShardOptions shards;
+  std::string store;
+  bool keeps_failure = true;
+  bool has_late_options = false;
+};
+
+/// The command for the shell. Throws InputError.
+std::string tried_command(const std::vector<std::string>& words);
+
+/// The options that the user gave, as text.
+std::string options_of(const TryOptions& options);
+
+/// Takes the program from the words that are left, and checks what CLI11 cannot. Throws InputError.
+void complete_options(TryOptions& options, const CLI::App& command);
+
+}  // namespace hearsay::cli

@@ -1,0 +1,22 @@
+#pragma once
+
+// Which failure must remain while a scenario changes.
+
+#include <optional>
+#include <vector>
+
+#include "verdict/failure.hpp"
+
+namespace hearsay::questions {
+
+/// The failure of a run that is worth shrinking or explaining: the gravest broken expectation. One run cannot
+/// decide a rate, so a lost or a slow version stands for it. If no expectation is broken, a lost version or a
+/// mistake of a program will do. Nothing if there is none.
+std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario,
+                                          const measure::Outcome& outcome);
+
+/// What a scenario must expect to fail by this failure, and to allow what the old one allowed.
+std::vector<scenario::Expectation> expectations_for(const verdict::Failure& target,
+                                                    const scenario::Scenario& scenario);
+
+}  // namespace hearsay::questions

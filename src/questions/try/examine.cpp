@@ -1,0 +1,95 @@
+// Lets the shrinker examine what `hearsay try` has found, and puts its thresholds into words.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/units.hpp"
+#include "questions/try/profile.hpp"
+#include "questions/try/tester.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+constexpr Duration kToExamine = 14 * kSecond;
+
+/// The faults of the test that the failure needs, as short as they may be.
+std::vector<PlannedFault> mildest_faults(const TestCase& test, const Smallest& found) {
+  std::vector<PlannedFault> faults = test.faults;
+  std::erase_if(faults,
+                [&](const PlannedFault& fault) { return std::ranges::count(found.faults, fault.name) == 0; });
+  for (PlannedFault& fault : faults)
+    if (const auto own = std::ranges::find(found.thresholds, fault.name, &Threshold::fault);
+        own != found.thresholds.end())
+      fault.length = own->fails;
+  return faults;
+}
+
+std::string length_in_words(const Threshold& threshold, const TestCase& test, std::string_view verb) {
+  const std::string& noun = std::ranges::find(test.faults, threshold.fault, &PlannedFault::name)->noun;
+  const std::string what = noun + (noun.starts_with("a ") ? " of" : " for");
+  const std::string fails = format_duration(threshold.fails);
+  if (threshold.passes)
+    return fmt::format("survives {} {}, {} from {} on", what, format_duration(*threshold.passes), verb,
+                       fails);
+  return fmt::format("{} with {} {}{}", verb, what, fails,
+                     threshold.is_least ? "" : "; less may be enough: no shorter one was seen to pass");
+}
+
+/// Says "survives" only of a run that passed. Empty if there is nothing to say.
+std::string in_words(const Threshold& threshold, const TestCase& test, std::string_view verb) {
+  if (threshold.of == Threshold::Of::length) return length_in_words(threshold, test, verb);
+  if (!threshold.passes) return "";
+  switch (threshold.of) {
+    case Threshold::Of::latency:
+      return fmt::format("survives a latency of {}, {} with {}", kFastLinks, verb, test.latency);
+    case Threshold::Of::quiet:
+      return fmt::format("survives a quiet time of {}, {} from {} on", format_duration(*threshold.passes),
+                         verb, format_duration(threshold.fails));
+    case Threshold::Of::deltas:
+      return fmt::format("survives deltas that all differ, {} with 0 to 4", verb);
+    default:
+      return fmt::format("survives {0} {1}, {2} from {3} {1} on", *threshold.passes,
+                         threshold.of == Threshold::Of::nodes ? "nodes" : "writes", verb, threshold.fails);
+  }
+}
+
+std::vector<std::string> thresholds_in_words(const Smallest& found, const TestCase& test,
+                                             std::string_view verb) {
+  std::vector<std::string> lines;
+  if (found.faults.empty()) lines.push_back(fmt::format("{} without any fault", verb));
+  for (const Threshold& threshold : found.thresholds) lines.push_back(in_words(threshold, test, verb));
+  std::erase(lines, "");
+  return lines;
+}
+
+}  // namespace
+
+void examine_failure(Tester& tester, Counterexample& failure) {
+  const Subject& subject = tester.subject;
+  TestCase test = failure.test;
+  test.clients.quiet = test.clients.quiet.value_or(kUsualQuiet);
+  test.clients.timed = test.clients.timed && !failure.waited;  // else only the timed run may fail
+  test.clients.budget = 2 * tester.failed_work + kWorkToWaitAgain;
+  failure.smallest = shrink(tester.runner, scenario_of(test, subject), tester.listener,
+                            {.most = kToExamine, .keeps_nodes = subject.nodes.has_value()});
+  if (!failure.smallest) return;
+  failure.thresholds = thresholds_in_words(*failure.smallest, test, "fails");
+  if (subject.profile->beyond != nullptr && subject.from.empty())
+    failure.beyond = subject.profile->beyond(mildest_faults(test, *failure.smallest));
+}
+
+void examine_loss(Tester& tester, Counterexample& loss) {
+  const ShrinkPlan plan = {
+      .most = kToExamine, .keeps_nodes = tester.subject.nodes.has_value(), .only_thresholds = true};
+  Subject promising = tester.subject;
+  promising.expectations = expectations_of(tester.subject, true, false);
+  if (const auto found = shrink(tester.runner, scenario_of(loss.test, promising), tester.listener, plan))
+    loss.thresholds = thresholds_in_words(*found, loss.test, "loses versions");
+  loss.test.clients.budget.reset();
+}
+
+}  // namespace hearsay::questions

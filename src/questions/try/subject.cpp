@@ -1,0 +1,74 @@
+#include "questions/try/subject.hpp"
+
+#include <fmt/format.h>
+
+#include <string_view>
+
+#include "checks/kinds.hpp"
+#include "questions/try/profile.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using Zero = checks::Figure::Zero;
+
+const scenario::Table* table_in(const scenario::Table& table, std::string_view key) {
+  const scenario::Member* member = table.find(key);
+  return member == nullptr ? nullptr : member->node.as<scenario::Table>();
+}
+
+const checks::Figure* figure_of(const scenario::Expectation& expectation) {
+  return verdict::parse_condition(expectation.that, expectation.where, {}).figure;
+}
+
+void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
+  const std::vector<verdict::Condition> conditions = verdict::conditions(scenario);
+  std::vector<std::string_view> of_calm = checks::figures_that_are(Zero::without_faults, scenario);
+  for (std::size_t i = 0; i < conditions.size(); ++i) {
+    const scenario::Expectation& each = scenario.expectations[i];
+    const checks::Figure* const figure = each.during.empty() ? conditions[i].figure : nullptr;
+    if (figure == nullptr || figure->zero != Zero::always) subject.left_out.push_back(each.that);
+    if (figure == nullptr || figure->zero == Zero::never) continue;
+    std::erase(of_calm, figure->name);
+    if (figure->zero != Zero::always || each.that != fmt::format("{} == 0", figure->name) ||
+        each.severity != scenario::Severity::fail)
+      subject.expectations.push_back(each);
+  }
+  for (const std::string_view name : of_calm)
+    subject.expectations.push_back({.that = fmt::format("{} == 0", name), .where = {}});
+}
+
+}  // namespace
+
+Subject subject_of(const scenario::Scenario& scenario) {
+  const scenario::Programs& programs = scenario.programs;
+  Subject subject = {.command = programs.command,
+                     .workload = programs.workload,
+                     .profile = &profile_of(programs.transport),
+                     .has_versions = scenario.publish.versions > 0,
+                     .has_members = scenario::has_members(scenario),
+                     .one_process = scenario::has_one_process(scenario)};
+  if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) subject.keys = *nodes;
+  for (const std::string_view key : {"command", "speaks", "workload", "logs"}) subject.keys.erase(key);
+  if (const scenario::Table* cluster = table_in(*scenario.written, "cluster")) {
+    if (cluster->find("nodes") != nullptr) subject.nodes = scenario.cluster.nodes;
+    if (const scenario::Table* groups = table_in(*cluster, "groups")) subject.groups = *groups;
+  }
+  if (!programs.groups.empty() || !subject.groups.members.empty()) subject.nodes = scenario.cluster.nodes;
+  sort_expectations(scenario, subject);
+  return subject;
+}
+
+std::vector<scenario::Expectation> expectations_of(const Subject& subject, bool has_faults,
+                                                   bool has_versions) {
+  std::vector<scenario::Expectation> all = subject.expectations;
+  std::erase_if(all, [&](const scenario::Expectation& each) {
+    const checks::Figure& figure = *figure_of(each);
+    if (figure.is_loss) return !has_versions || (!has_faults && each.severity == scenario::Severity::warn);
+    return has_faults && figure.zero == Zero::without_faults;
+  });
+  return all;
+}
+
+}  // namespace hearsay::questions

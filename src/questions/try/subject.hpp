@@ -1,0 +1,45 @@
+#pragma once
+
+// The program that `hearsay try` tests, and what the user has said about the test.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "scenario/scenario.hpp"
+
+namespace hearsay::questions {
+
+struct Profile;
+
+/// The profile for programs that speak Maelstrom's protocol.
+const Profile& usual_profile();
+
+struct Subject {
+  std::string command;  ///< for the shell
+  std::string workload;
+  std::optional<NodeId> nodes = {};  ///< nothing: five in the fixed rows, and the search draws the number
+  bool crash = false;                ///< also kill nodes
+  std::string from = {};             ///< the command of the old release; empty: there is only one release
+
+  // What a file says.
+  const Profile* profile = &usual_profile();
+  bool has_versions = true;
+  bool has_members = false;
+  bool one_process = false;
+  scenario::Table keys = {};    ///< the other keys of [nodes]
+  scenario::Table groups = {};  ///< [cluster.groups]
+  std::vector<scenario::Expectation> expectations =
+      {};                                  ///< on findings; without those that all programs have
+  std::vector<std::string> left_out = {};  ///< expectations that hold only for the file's own faults
+};
+
+/// The program of a scenario.
+Subject subject_of(const scenario::Scenario& scenario);
+
+/// What a run expects besides what all programs must hold. Without faults, even best effort must deliver, and
+/// no node may seem dead.
+std::vector<scenario::Expectation> expectations_of(const Subject& subject, bool has_faults,
+                                                   bool has_versions);
+
+}  // namespace hearsay::questions

@@ -1,0 +1,76 @@
+#include "verdict/failure.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "checks/kinds.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+bool is_about_loss(const Condition& condition) {
+  if (condition.figure != nullptr) return condition.figure->is_loss;
+  const bool wants_few =
+      condition.comparison != Comparison::at_least && condition.comparison != Comparison::above;
+  return condition.metric == Metric::lost
+             ? wants_few
+             : condition.metric == Metric::commit_rate && !condition.within && !wants_few;
+}
+
+/// A check of programs may know why a version is lost.
+measure::Finding first_loss(const measure::Outcome& outcome) {
+  if (outcome.programs)
+    for (const measure::Finding& finding : checks::failures_in(*outcome.programs))
+      if (checks::figure_named(finding.figure)->is_loss) return finding;
+  const auto lost = std::ranges::find(outcome.versions, measure::End::lost, &measure::VersionRecord::end);
+  if (lost == outcome.versions.end()) return {};
+  return {
+      .run = lost->run,
+      .text = fmt::format("version {} reaches {} of {} nodes", lost->version, lost->holding, lost->required)};
+}
+
+measure::Finding finding_for(const Condition& condition, const measure::Outcome& outcome) {
+  if (condition.figure != nullptr && outcome.programs) {
+    const std::vector<measure::Finding> all = outcome.programs->findings_of(condition.figure->name);
+    return all.empty() ? measure::Finding() : all.front();
+  }
+  if (is_about_loss(condition)) return first_loss(outcome);
+  if (condition.metric != Metric::commit_latency || outcome.versions.empty()) return {};
+  const auto slowest =
+      std::ranges::max_element(outcome.versions, {}, [](const measure::VersionRecord& version) {
+        return version.committed == kNever ? kNever : version.committed - version.published;
+      });
+  return {.run = slowest->run, .version = slowest->version};
+}
+
+}  // namespace
+
+bool Failure::is_mistake() const {
+  return !finding.text.empty() && (figure == nullptr || figure->zero == checks::Figure::Zero::always);
+}
+
+std::string Failure::text() const {
+  return is_mistake() ? finding.text : fmt::format("{} fails: {}", expectation.that, why);
+}
+
+std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Scenario& scenario,
+                                 const measure::Outcome& outcome) {
+  const std::vector<Condition> expected = conditions(scenario);
+  std::vector<Failure> all;
+  for (std::size_t i = 0; i < expected.size(); ++i)
+    if (judgement.expectations[i].verdict == Verdict::fail)
+      all.push_back({scenario.expectations[i], expected[i].figure, is_about_loss(expected[i]),
+                     judgement.expectations[i].why, finding_for(expected[i], outcome)});
+  std::ranges::stable_sort(all, {}, [](const Failure& each) {
+    return std::tuple(each.warns(), each.figure == nullptr ? 0 : -each.figure->gravity, !each.is_loss);
+  });
+  return all;
+}
+
+std::vector<Failure> failures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
+  return failures_in(judge(scenario, outcome), scenario, outcome);
+}
+
+}  // namespace hearsay::verdict
