@@ -12,8 +12,8 @@
 #include "control/controlled.hpp"
 #include "live/control_server.hpp"
 #include "live/viewers.hpp"
+#include "page/feed.hpp"
 #include "page/recorder.hpp"
-#include "page/recording.hpp"
 #include "run/engine.hpp"
 #include "scenario/reader.hpp"
 

@@ -143,7 +143,7 @@ function drawChoice({ pen, top, width }, entry) {
 
 /** Ends the line of a node that lacks the version. @param {Sheet} sheet @param {Desk} desk */
 function drawLack(sheet, { finding, rows }) {
-  if (finding?.sort !== 'missing' || !finding.version) return;
+  if (finding?.figure !== 'missing' || !finding.version) return;
   const y = rows.height - 18 - sheet.top;
   writeParts(sheet, [[` lacks version ${finding.version} `, colours.fg, 650]], sheet.x(finding.node), y, 0);
 }

@@ -10,27 +10,9 @@ const MOST_EDGES = 4; // of faults, in a story
 export function gravest({ findings, run }) {
   const failed = run.expectations.filter(({ verdict }) => verdict === 'fail');
   return (
-    findings.find(({ sort }) => sort !== 'case' && sort !== 'warning') ??
-    findings.find(({ sort, kind }) => sort === 'case' && failed.some(({ that }) => that.startsWith(kind)))
+    findings.find((finding) => finding.is_mistake) ??
+    findings.find(({ figure }) => figure && failed.some(({ that }) => that.startsWith(figure)))
   );
-}
-
-/** @type {Record<string, string>} */
-const CASES = {
-  detection: 'The slowest detection of a kill',
-  merge: 'The slowest merge',
-  false_deaths: 'The first false death',
-};
-
-/** @param {Finding} finding */
-export function titleOf({ sort, kind, node, version }) {
-  const who = node < 0 ? 'The cluster' : `Node ${node}`;
-  if (sort === 'case') return CASES[kind] ?? kind;
-  if (sort === 'warning') return `A warning: ${kind}`;
-  if (sort === 'crash') return `${who} fails`;
-  if (sort === 'mistaken') return `${who} is wrong about who is alive`;
-  if (!version) return `${who} ends with a wrong result`;
-  return sort === 'gone' ? `Version ${version} is gone` : `${who} lacks version ${version}`;
 }
 
 /** @param {Journal} journal @param {Finding} finding @returns {Plot} */
@@ -38,7 +20,7 @@ export function plotOf(journal, finding) {
   /** @type {Plot} */
   const plot = { steps: new Map(), suspect: null };
   const life = journal.run.lives.find(({ id }) => id === finding.version);
-  if (life && finding.node >= 0 && finding.sort !== 'crash') plotLack(journal, plot, finding, life);
+  if (life && finding.node >= 0 && !(finding.is_mistake && finding.story === 'moment')) plotLack(journal, plot, finding, life);
   else plotMoment(journal, plot, finding);
   const time = plot.suspect?.at ?? finding.at_us ?? 0;
   const near = journal.edges.toSorted((a, b) => Math.abs(a.at - time) - Math.abs(b.at - time));
@@ -172,7 +154,8 @@ function plotUnreadable(plot, since, write, node) {
 }
 
 /** What a node got, lost and logged before a moment. @param {Journal} journal @param {Plot} plot @param {Finding} finding */
-function plotMoment(journal, plot, { node, at_us, sort }) {
+function plotMoment(journal, plot, { node, at_us, story, is_mistake }) {
+  const isOwnFault = is_mistake && story === 'moment';
   const at = at_us ?? journal.run.duration_us;
   const own = journal.sent.filter(
     (message) => message.at <= at && (message.from === node || message.to === node),
@@ -181,13 +164,13 @@ function plotMoment(journal, plot, { node, at_us, sort }) {
   const lost = own.filter(isLost).slice(-3);
   const when = at_us === null ? 'the run ends' : instant(at);
   const why = `The last message that n${node} gets until ${when}.`;
-  if (sort !== 'crash' && lost.length)
+  if (!isOwnFault && lost.length)
     suspect(plot, lost[lost.length - 1], `The last lost message of n${node} until ${when}.`);
   else if (got) suspect(plot, got, why);
   tell(plot, got, why);
   for (const message of lost) tell(plot, message, 'It is lost.');
   const lines = journal.logged.filter((line) => line.from === node && line.at <= at);
-  for (const line of lines.slice(sort === 'crash' ? -6 : -2)) tell(plot, line, '');
+  for (const line of lines.slice(isOwnFault ? -6 : -2)) tell(plot, line, '');
   if (at_us !== null)
     tell(plot, entryOf({ at, from: node, to: node, body: 'the moment of the finding' }), '');
 }

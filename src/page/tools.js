@@ -4,7 +4,7 @@ import { entryAt } from './arrows.js';
 import { arrange, chooseEntry, desk, filterBy, follow, LOGS, redraw, showFinding } from './desk.js';
 import { stepEntry, zoomBy } from './desk.js';
 import { byId, make } from './dom.js';
-import { gravest, titleOf } from './plot.js';
+import { gravest } from './plot.js';
 import { shortened } from './text.js';
 
 const MOST_TYPES = 200;
@@ -62,7 +62,7 @@ function listenToFilters({ findings, names, types, logged, run }) {
   const kinds = [...types.filter(Boolean).slice(0, MOST_TYPES).sort(), ...(logged.length ? [LOGS] : [])];
   offer(
     'finding',
-    findings.map((finding, i) => [i, titleOf(finding)]),
+    findings.map((finding, i) => [i, finding.title]),
     (i) => showFinding(findings[i ? Number(i) : -1]),
   );
   offer(

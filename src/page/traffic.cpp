@@ -1,6 +1,8 @@
 #include "page/traffic.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -9,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "checks/kinds.hpp"
 #include "faults/fault.hpp"
 #include "faults/limit.hpp"
 #include "faults/selection.hpp"
@@ -91,26 +94,39 @@ Json line_rows(const std::vector<Journal::Line>& lines) {
   return rows;
 }
 
-/// The gravest come first, and at most twenty of each sort.
+std::string title_of(const measure::Finding& finding, const checks::Figure* figure) {
+  if (figure == nullptr) return "A warning: " + finding.flaw.kind;
+  const bool lacks_version = figure->story == checks::Figure::Story::version && finding.version == 0;
+  const std::string title =
+      fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : figure->title),
+                  fmt::arg("node", finding.node), fmt::arg("version", finding.version));
+  const std::string nobody = fmt::format("Node {}", kInitiator);
+  return title.starts_with(nobody) ? "The cluster" + title.substr(nobody.size()) : title;
+}
+
+/// The gravest come first, and at most twenty of each figure.
 Json finding_objects(const measure::Programs& found) {
   constexpr std::size_t kMost = 20;
+  constexpr std::array kStories = {"version", "moment", "members"};
+  std::vector<const checks::Figure*> figures = checks::figures();
+  std::ranges::stable_sort(figures, {}, [](const checks::Figure* figure) { return -figure->gravity; });
+  figures.push_back(nullptr);
   Json all = Json::array();
-  const auto add = [&](const char* sort, const std::vector<measure::Finding>& findings) {
-    for (std::size_t i = 0; i < std::min(findings.size(), kMost); ++i) {
-      const measure::Finding& finding = findings[i];
-      all.push_back({{"sort", sort},
-                     {"kind", finding.flaw.kind},
-                     {"text", finding.text},
-                     {"should", finding.flaw.should},
-                     {"version", finding.version},
-                     {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
-                     {"at_us", finding.at == kNever ? Json() : Json(finding.at)}});
-    }
-  };
-  add("crash", found.findings_of("crashes"));
-  for (const char* figure : {"mistaken", "gone", "missing"}) add(figure, found.findings_of(figure));
-  for (const char* figure : {"detection", "merge", "false_deaths"}) add("case", found.findings_of(figure));
-  add("warning", found.findings_of(""));
+  for (const checks::Figure* figure : figures) {
+    std::vector<measure::Finding> findings = found.findings_of(figure == nullptr ? "" : figure->name);
+    findings.resize(std::min(findings.size(), kMost));
+    for (const measure::Finding& finding : findings)
+      all.push_back(
+          {{"figure", finding.figure},
+           {"is_mistake", figure != nullptr && figure->zero == checks::Figure::Zero::always},
+           {"story", figure == nullptr ? "moment" : kStories.at(static_cast<std::size_t>(figure->story))},
+           {"title", title_of(finding, figure)},
+           {"text", finding.text},
+           {"should", finding.flaw.should},
+           {"version", finding.version},
+           {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
+           {"at_us", finding.at == kNever ? Json() : Json(finding.at)}});
+  }
   return all;
 }
 

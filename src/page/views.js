@@ -5,7 +5,7 @@ import { showCaptions } from './captions.js';
 import { chooseEntry, desk, follow, goToTime, redraw, showFinding } from './desk.js';
 import { byId, make, refill } from './dom.js';
 import { drag } from './hands.js';
-import { gravest, titleOf } from './plot.js';
+import { gravest } from './plot.js';
 import { headline, verdictSentence } from './sentences.js';
 import { spellsOf } from './spells.js';
 import { changed, stage } from './stage.js';
@@ -36,7 +36,7 @@ export function startViews(run, traffic) {
   showView(); // the heading decides how much room the diagram has
   showFinding(finding);
   if (traffic.beliefs) startMembers(run, traffic.beliefs, finding);
-  if (traffic.beliefs && (finding ? /case|mistaken/.test(finding.sort) : !run.lives.length))
+  if (traffic.beliefs && (finding ? finding.story === 'members' : !run.lives.length))
     turnTo('members');
   openView();
   addEventListener('hashchange', openView);
@@ -100,7 +100,7 @@ export function showView() {
   const { finding } = desk;
   const whole = run.lives.length ? headline(run) : `A run of ${counted(run.nodes, 'node')}`;
   const all = view === 'members' ? 'Who believes whom alive' : whole;
-  byId('headline').textContent = finding ? titleOf(finding) : all;
+  byId('headline').textContent = finding ? finding.title : all;
   byId('summary').textContent = finding ? `${capital(finding.text)}.` : verdictSentence(run);
   if (view === 'members') showBeliefs(run, members.spells, members.time);
   else redraw();

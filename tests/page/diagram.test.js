@@ -103,7 +103,7 @@ test('among 100,000 messages the story is on the first screen, and fingers zoom 
 test('bodies, types and logs are text, and bytes are a dump', async () => {
   const evil = '<img src=x onerror=alert(1)></script>';
   const said = [evil, '\x00\xffA'].map((body) => ({ at: 1, from: 0, to: 1, type: evil, body }));
-  const crash = finding({ sort: 'crash', text: evil, at_us: 2000 });
+  const crash = finding({ figure: 'crashes', story: 'moment', text: evil, at_us: 2000 });
   const page = await openReport(talk(said, { lines: [[1500, 1, evil]], findings: [crash] }));
   await says(page, '#detail pre', /^00 ff 41 +··A$/);
   await page.getByRole('button', { name: 'n1 logs' }).click();
@@ -112,7 +112,7 @@ test('bodies, types and logs are text, and bytes are a dump', async () => {
 });
 
 test('servers show who believes what, and lead to the messages of that time', async () => {
-  const mistaken = finding({ sort: 'mistaken', version: 0, at_us: 120_000 });
+  const mistaken = finding({ figure: 'mistaken', story: 'members', version: 0, at_us: 120_000 });
   const page = await openReport(talk(SAID, { findings: [mistaken], beliefs: [[120_000, 1, 0, 0]] }));
   await says(page, '#wrong', 'At 120 ms, some nodes are wrongn1 believes n0 dead, though it is up.');
   assert.deepEqual(await barriers(page), []);

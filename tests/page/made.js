@@ -134,7 +134,8 @@ export function talk(said, changes = {}, more = {}) {
 
 /** Node 1 lacks version 1, which node 0 got at 100 ms. @param {Partial<Finding>} [changes] @returns {Finding} */
 export const finding = (changes = {}) => ({
-  ...{ sort: 'missing', kind: '', text: 'node 1 lacks it', should: '' },
+  ...{ figure: 'missing', is_mistake: true, story: 'version', title: 'Node 1 lacks version 1' },
+  ...{ text: 'node 1 lacks it', should: '' },
   ...{ version: 1, node: 1, at_us: null, ...changes },
 });
 

@@ -59,7 +59,7 @@ test('among servers, the story is when the node lost packets', () => {
 
 test('a crash is about the last message that the node got', () => {
   const said = [WRITE, NEWS, { ...NEWS, at: 104 }];
-  assert.deepEqual(storyWith(said, { sort: 'crash', version: 0, at_us: 105_000 }), [2, [2]]);
+  assert.deepEqual(storyWith(said, { story: 'moment', version: 0, at_us: 105_000 }), [2, [2]]);
 });
 
 test('beliefs are held against the truth, and a node that comes up believes nobody alive', () => {

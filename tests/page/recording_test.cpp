@@ -14,6 +14,7 @@
 
 #include "faults/kinds.hpp"
 #include "measure/journal.hpp"
+#include "page/feed.hpp"
 #include "page/file.hpp"
 #include "page/traffic.hpp"
 #include "protocol/protocols.hpp"

@@ -200,8 +200,10 @@ type Sending = [
   versions: number[], // that it seems to tell
 ];
 interface Finding {
-  sort: 'crash' | 'mistaken' | 'gone' | 'missing' | 'case' | 'warning';
-  kind: string;
+  figure: string; // empty: it is a warning
+  is_mistake: boolean; // false: a warning, or the worst case of a figure
+  story: 'version' | 'moment' | 'members';
+  title: string;
   text: string;
   should: string;
   version: number; // 0: none

@@ -1,0 +1,118 @@
+// The file of a search on many machines.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <exception>
+#include <string>
+#include <string_view>
+
+#include "base/errors.hpp"
+#include "base/shard.hpp"
+#include "report/result_object.hpp"
+#include "report/search.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using SearchJson = nlohmann::ordered_json;
+
+constexpr std::string_view kSchemaOfSearch = "hearsay/search/1";
+
+/// The place of a word in a list of words. Throws InputError.
+template <typename Words>
+std::size_t place_in(const Words& words, const SearchJson& word) {
+  const auto found = std::ranges::find(words, word.get<std::string>());
+  if (found == words.end()) throw InputError("it has an unknown result");
+  return static_cast<std::size_t>(found - words.begin());
+}
+
+/// Reads what `to_json` writes for a Tried.
+Tried tried_in(const SearchJson& json) {
+  using verdict::Verdict;
+  constexpr std::array<std::string_view, 3> kVerdictWords = {"pass", "fail", "inconclusive"};
+  constexpr std::array kVerdicts = {Verdict::pass, Verdict::fail, Verdict::inconclusive};
+  constexpr std::array<std::string_view, 4> kEnds = {"passed", "failed", "untested", "warning"};
+  Tried tried = {"try", json.at("program").get<std::string>()};
+  json.at("seed").get_to(tried.seed);
+  json.at("runs").get_to(tried.runs);
+  tried.verdict = kVerdicts.at(place_in(kVerdictWords, json.at("verdict")));
+  for (const SearchJson& row : json.at("rows"))
+    tried.rows.push_back({static_cast<Tried::Row::End>(place_in(kEnds, row.at("result"))),
+                          row.at("name").get<std::string>(), row.at("text").get<std::string>()});
+  if (tried.verdict != Verdict::fail) return tried;
+  const SearchJson& failure = json.at("failure");
+  failure.at("kind").get_to(tried.kind);
+  failure.at("thresholds").get_to(tried.thresholds);
+  failure.at("story").get_to(tried.story);
+  failure.at("log").get_to(tried.log);
+  failure.at("repeat").get_to(tried.repeat);
+  return tried;
+}
+
+Search search_in(const SearchJson& json) {
+  if (json.at("schema").get<std::string>() != kSchemaOfSearch)
+    throw InputError(fmt::format("its schema is not {}", kSchemaOfSearch));
+  const auto shard_of = [&](const SearchJson& number) {
+    const auto shard =
+        parse_shard(fmt::format("{}/{}", number.get<std::int64_t>(), json.at("shards").get<std::int64_t>()));
+    if (!shard) throw InputError("it has an impossible shard");
+    return *shard;
+  };
+  Search search = {json.at("program").get<std::string>(), json.at("options").get<std::string>(),
+                   json.at("seed").get<std::uint64_t>(), json.at("maker").get<std::string>(),
+                   shard_of(1).count};
+  for (const SearchJson& each : json.at("parts")) {
+    SearchPart& part = search.parts[shard_of(each.at("shard")).number];
+    each.at("rounds").get_to(part.rounds);
+    each.at("survived").get_to(part.survived);
+    part.spent = std::max<Duration>(0, each.at("spent_us").get<Duration>());
+    each.at("scenario").get_to(part.scenario);
+    part.is_finished = !each.at("result").is_null();
+    if (part.is_finished) part.tried = tried_in(each.at("result"));
+  }
+  return search;
+}
+
+}  // namespace
+
+std::string to_json(const Search& search) {
+  SearchJson parts = SearchJson::array();
+  for (const auto& [shard, part] : search.parts)
+    parts.push_back({{"shard", shard},
+                     {"rounds", part.rounds},
+                     {"survived", part.survived},
+                     {"spent_us", part.spent},
+                     {"result", part.is_finished ? SearchJson::parse(to_json(part.tried)) : SearchJson()},
+                     {"scenario", part.scenario}});
+  return json_text({{"schema", kSchemaOfSearch},
+                    {"program", search.program},
+                    {"options", search.options},
+                    {"seed", search.seed},
+                    {"maker", search.maker},
+                    {"shards", search.shards},
+                    {"parts", parts}});
+}
+
+Search parse_search(const std::string& json, const std::string& file) {
+  const auto refusal = [&](const std::exception& error) {
+    return InputError(fmt::format("{}: is not a part of a search, or is damaged: {}", file, error.what()));
+  };
+  const auto is_shallow = [](int depth, SearchJson::parse_event_t, SearchJson&) {
+    constexpr int kMostDepth = 16;
+    if (depth > kMostDepth) throw InputError("it is nested too deeply");
+    return true;
+  };
+  try {
+    return search_in(SearchJson::parse(json, is_shallow));
+  } catch (const SearchJson::exception& error) {
+    throw refusal(error);
+  } catch (const InputError& error) {
+    throw refusal(error);
+  }
+}
+
+}  // namespace hearsay::report
