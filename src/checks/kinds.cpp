@@ -14,8 +14,9 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(delivery), ROW(sum),        ROW(monotonic), ROW(crashes),
-                                          ROW(answers),  ROW(membership), ROW(retries),   ROW(maelstrom)};
+  static const std::vector<Kind> table = {ROW(delivery), ROW(sum),       ROW(monotonic),
+                                          ROW(crashes),  ROW(answers),   ROW(membership),
+                                          ROW(retries),  ROW(maelstrom), ROW(forbid)};
 #undef ROW
   return table;
 }

@@ -1,0 +1,35 @@
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+scenario::Scenario forbidding(const std::string& pattern) {
+  scenario::Scenario scenario = written_scenario();
+  scenario.programs.checks.parameters["forbid"] = pattern;
+  return scenario;
+}
+
+TEST(Forbid, CountsEachNodeOnceAndTellsTheFirstLineFirst) {
+  Written run(forbidding("panic|ERROR"));
+  run.add(history::LogLine{kSecond, 0, "all is well"});
+  run.add(history::LogLine{2 * kSecond, 2, "an ERROR"});
+  run.add(history::LogLine{3 * kSecond, 2, "a panic"});
+  run.add(history::LogLine{4 * kSecond, 1, "a panic"});
+  const measure::Programs found = run.end();
+  EXPECT_EQ(found.tally_of("forbidden").value().sum, 2);
+  EXPECT_EQ(failures_in(found).at(0).text, "node 2 logged a forbidden line at 2s: \"an ERROR\"");
+}
+
+TEST(Forbid, IsZeroIfNoLineFitsAndAbsentWithoutAPattern) {
+  Written run(forbidding("panic"));
+  run.add(history::LogLine{kSecond, 0, "all is well"});
+  EXPECT_EQ(run.end().tally_of("forbidden").value().sum, 0);
+  EXPECT_FALSE(Written().end().tally_of("forbidden"));
+}
+
+}  // namespace
+}  // namespace hearsay::checks
