@@ -30,7 +30,7 @@ TEST_F(ForbiddenLines, FailARun) {
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, AllOf(HasSubstr("forbidden == 0"), HasSubstr("logged a forbidden line at")));
   EXPECT_EQ(nlohmann::json::parse(
-                text_of(folder_.path("kept/result.json")))[0]["programs"]["findings"][0]["figure"],
+                text_of(folder_.path("kept/result.json")))["programs"]["findings"].back()["figure"],
             "forbidden");
 }
 
