@@ -122,7 +122,8 @@ void search_on_slurm(report::Search& search, const std::vector<std::string>& wor
                         .maker = search.maker,
                         .command = "try" + search.options,
                         .last_words = program,
-                        .options = options.sbatch},
+                        .options = options.sbatch,
+                        .inputs = {program_file(search.program, "")}},
                        tasks, progress_line());
 }
 

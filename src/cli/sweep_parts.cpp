@@ -160,11 +160,16 @@ bool merge_sweep(const std::vector<std::string>& parts, const std::string& path,
 void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& rows, store::Store& store,
                     const ShardOptions& options, bool quiet) {
   SweepTasks tasks(sweep, rows, store, options.tasks);
+  scenario::Scenario first = rows.front().scenario;
+  std::vector<std::string> inputs = first.files;
+  for (const std::string* command : scenario::commands_in(first))
+    inputs.push_back(program_file(*command, first.programs.folder));
   runner::run_on_slurm(
       {.name = options.job_name({sweep.command, sweep.path, sweep.maker, store.plan().scenario}),
        .maker = sweep.maker,
        .command = sweep.command,
-       .options = options.sbatch},
+       .options = options.sbatch,
+       .inputs = std::move(inputs)},
       tasks, progress_line(quiet));
 }
 

@@ -7,8 +7,10 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <map>
 #include <set>
+#include <sstream>
 #include <string_view>
 #include <system_error>
 #include <thread>
@@ -29,6 +31,7 @@ constexpr int kMostFailuresOfQueue = 5;
 // The shell outlives SIGTERM, so that Hearsay has the time to save its part.
 constexpr std::string_view kJobScript = R"(#!/bin/sh
 trap : TERM
+exec >>{here}/{folder}/"$SLURM_ARRAY_TASK_ID.log" 2>&1
 echo "machine ${{SLURMD_NODENAME:-$(uname -n)}}"
 export {variable}={maker}
 cd {here} && {hearsay} {command} --shard "$SLURM_ARRAY_TASK_ID/{shards}" \
@@ -49,12 +52,15 @@ TaskLog read_task_log(const std::string& path) {
   constexpr std::string_view kMachine = "machine ";
   constexpr std::string_view kExit = "exit code ";
   constexpr std::size_t kMostSaid = 1'000;
-  const std::set<std::string> unfit = {"64", "69", "126", "127"};
+  const std::set<std::string> unfit = {"64", "126", "127"};
   TaskLog log;
+  bool blames_machine = false;
   std::ifstream file(path);
   for (std::string line; std::getline(file, line);) {
     const bool is_exit = line.starts_with(kExit);
-    if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size()));
+    // Exit code 69 may also mean that one row cannot run anywhere.
+    if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size())) || blames_machine;
+    blames_machine |= line.find("this machine") != std::string::npos;
     if (log.machine.empty() && line.starts_with(kMachine))
       log.machine = line.substr(kMachine.size());
     else if (!trimmed(line).empty() && (!is_exit || log.said.empty()))
@@ -63,12 +69,27 @@ TaskLog read_task_log(const std::string& path) {
   return log;
 }
 
+/// Slurm expands each % in the path of a log, also in its folders. After a backslash it expands none.
+std::string pattern_of_logs(const std::string& folder) {
+  std::string pattern;
+  for (const char letter : std::filesystem::absolute(folder).string())
+    pattern.append(letter == '%' ? 2 : 1, letter);
+  return pattern.find('\\') == std::string::npos ? pattern + "/%a.log" : "/dev/null";
+}
+
+std::size_t hash_of_file(const std::string& path) {
+  std::ostringstream bytes;
+  bytes << std::ifstream(path, std::ios::binary).rdbuf();
+  return std::hash<std::string_view>()(bytes.view());
+}
+
 class JobArray {
  public:
   JobArray(const SlurmPlan& plan, SlurmWork& work, Listener& listener)
       : plan_(plan), work_(work), line_(listener), slurm_(plan.name) {}
 
   void run() {
+    for (const std::string& input : plan_.inputs) inputs_[input] = hash_of_file(input);
     queue_ = slurm_.queue();
     open_folder();
     if (!queue_.empty())
@@ -141,6 +162,7 @@ class JobArray {
     const bool has_news = collect(task);
     if (work_.is_done({task, shards_})) return false;
     if (!started_.contains(task)) return true;
+    mind_inputs();
     const TaskLog log = read_task_log(log_of(task));
     if (log.machine.empty())
       work_.notice(
@@ -163,13 +185,26 @@ class JobArray {
     try {
       return work_.collect({task, shards_}, part_of(task));
     } catch (const InputError& refused) {
+      std::filesystem::remove(part_of(task), error);
+      if (!interrupted()) mind_inputs();
       const std::string machine = read_task_log(log_of(task)).machine;
       if (machine.empty())
         work_.notice(refused.what());
       else
         leave_out(machine, refused.what());
-      std::filesystem::remove(part_of(task), error);
       return false;
+    }
+  }
+
+  /// Call this when a task has failed: no machine is to blame if the work itself has changed.
+  void mind_inputs() const {
+    for (const auto& [path, hash] : inputs_) {
+      if (hash_of_file(path) == hash) continue;
+      slurm_.cancel();
+      throw CannotRun(
+          fmt::format("{} has changed while tasks waited, so they are cancelled; undo the change to "
+                      "continue, or start a new sweep or search",
+                      path));
     }
   }
 
@@ -185,7 +220,7 @@ class JobArray {
     for (const std::string& option : options)
       if (option.starts_with(kExclude)) excluded = option + ",";
     if (!unfit_.empty()) options.push_back(fmt::format("{}{}", excluded, fmt::join(unfit_, ",")));
-    options.push_back("--output=" + file("%a.log"));
+    options.insert(options.end(), {"--open-mode=append", "--output=" + pattern_of_logs(plan_.name)});
     return options;
   }
 
@@ -270,7 +305,8 @@ class JobArray {
   std::set<std::uint32_t> started_;  // were in the queue while this command ran
   std::set<std::uint32_t> given_up_;
   std::map<std::uint32_t, int> failures_;
-  std::set<std::string> unfit_;  // machines
+  std::map<std::string, std::size_t> inputs_;  // the hash of each
+  std::set<std::string> unfit_;                // machines
 };
 
 }  // namespace

@@ -20,6 +20,7 @@ struct SlurmPlan {
   std::string command;  ///< for the shell: "sweep my.toml". Each task adds --shard, --store and --jobs
   std::string last_words = {};            ///< for the shell; they follow these options
   std::vector<std::string> options = {};  ///< of sbatch
+  std::vector<std::string> inputs = {};   ///< files that tasks read, and that must not change meanwhile
 };
 
 /// What the tasks work on.

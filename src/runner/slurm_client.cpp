@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <memory>
 #include <sstream>
+#include <string_view>
 #include <system_error>
 
 #include "base/errors.hpp"
@@ -48,6 +49,12 @@ std::string ask_slurm(std::vector<std::string> words) {
   pointers.reserve(words.size() + 1);
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
+  std::vector<char*> variables;  // those of squeue and scancel would narrow or widen which jobs they see
+  for (char** each = environ; *each != nullptr; ++each)
+    if (const std::string_view variable = *each;
+        !variable.starts_with("SQUEUE_") && !variable.starts_with("SCANCEL_"))
+      variables.push_back(*each);
+  variables.push_back(nullptr);
   const Printed out;
   const Printed errors;
   std::signal(SIGCHLD, SIG_DFL);  // if the signal is ignored, the exit code is lost
@@ -60,7 +67,7 @@ std::string ask_slurm(std::vector<std::string> words) {
   posix_spawnattr_init(&how);
   posix_spawnattr_setflags(&how, POSIX_SPAWN_SETPGROUP);
   pid_t child = 0;
-  const int error = posix_spawnp(&child, words[0].c_str(), &files, &how, pointers.data(), environ);
+  const int error = posix_spawnp(&child, words[0].c_str(), &files, &how, pointers.data(), variables.data());
   posix_spawnattr_destroy(&how);
   posix_spawn_file_actions_destroy(&files);
   if (error != 0)

@@ -202,7 +202,7 @@ for task in $tasks; do
     export SLURM_ARRAY_TASK_ID=$task SLURMD_NODENAME=$node
     . ./hook
     sh "$word"
-  ) >"${log%/*}/$task.log" 2>&1
+  ) >>"${log%/*}/$task.log" 2>&1
 done
 exit 0
 )sh";
@@ -247,7 +247,7 @@ TEST_F(OnSlurm, ATaskThatIsKilledOrRunsTwiceCountsOnce) {
 TEST_F(OnSlurm, AMachineWithAnotherProgramIsLeftOut) {
   use_a_program();
   folder_.write("same.py", kNodeThatKeepsAll);
-  folder_.write("hook", "cp same.py node.py; [ $node = n2 ] || echo >>node.py");
+  folder_.write("hook", R"([ $node = n2 ] || echo >>node.py; sh "$word"; cp same.py node.py; exit)");
   const Ended ended =
       here({"sweep", "it.toml", "--loss", "0,1%", "--on", "slurm", "--tasks", "2", "--sbatch=--exclude=n9"});
   EXPECT_EQ(ended.exit_code, 0);
@@ -257,10 +257,22 @@ TEST_F(OnSlurm, AMachineWithAnotherProgramIsLeftOut) {
 
 TEST_F(OnSlurm, APartOfAnotherScenarioIsNotMixedIn) {
   folder_.write("same.toml", text("it.toml"));
-  folder_.write("hook", "cp same.toml it.toml; [ $node = n2 ] || echo 'seed = 9' >>it.toml");
+  folder_.write("hook",
+                R"([ $node = n2 ] || echo 'seed = 9' >>it.toml; sh "$word"; cp same.toml it.toml; exit)");
   const Ended ended = here(in_three_tasks());
   EXPECT_THAT(ended.err, AllOf(HasSubstr("machine n1 is left out"), HasSubstr("seed = 9")));
   EXPECT_EQ(ended.out, csv_of_one_machine());
+}
+
+TEST_F(OnSlurm, NoMachineIsBlamedForAnEditOrForARowThatCannotRun) {
+  folder_.write("hook",
+                R"(echo "machine $node"; echo "cannot run here: a node exited"; echo "exit code 69"; exit)");
+  EXPECT_THAT(here(in_three_tasks()).err, HasSubstr("these tasks failed 3 times"));
+  folder_.write("hook", "echo '# more' >>it.toml; [ $task != 1 ] || sed -i '1i seed = 9' it.toml");
+  const Ended edited = here(in_three_tasks());
+  EXPECT_EQ(edited.exit_code, 69);
+  EXPECT_THAT(edited.err, HasSubstr("it.toml has changed while tasks waited"));
+  EXPECT_THAT(text("submitted"), ::testing::Not(HasSubstr("--exclude")));
 }
 
 TEST_F(OnSlurm, ATaskThatAlwaysFailsIsGivenUp) {
