@@ -2,7 +2,7 @@ name: Hearsay
 description: Does gossip still reach every node, as fast and as cheaply as before?
 inputs:
   arguments:
-    description: The arguments of hearsay, as in a shell. They begin with check, run, compare, try or test
+    description: The arguments of hearsay, as in a shell. They begin with check, run, compare, sweep, merge, try or test
     required: true
   inconclusive:
     description: Whether an inconclusive result makes the job "fail" or "pass"
@@ -51,4 +51,5 @@ runs:
           hearsay.xml
           hearsay.json
           hearsay-failure
+        include-hidden-files: true
         if-no-files-found: ignore

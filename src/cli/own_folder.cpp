@@ -46,7 +46,10 @@ std::string OwnFolder::why_not(const std::string& path) {
   while (!is_there(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
   if (!std::filesystem::is_directory(nearest, error)) return fmt::format("{} is no folder", nearest.string());
   if (access(nearest.c_str(), W_OK) != 0) return fmt::format("{} cannot be written", nearest.string());
-  if (is_there(path) && !std::filesystem::is_empty(path, error) && !is_there(path + "/" + kListOfFiles))
+  // An artifact of a CI job may lack hidden files. All files are then moved aside, and none is deleted.
+  const bool is_ours = is_there(path + "/" + kListOfFiles) ||
+                       (is_there(path + "/messages.jsonl") && is_there(path + "/result.json"));
+  if (is_there(path) && !std::filesystem::is_empty(path, error) && !is_ours)
     return "it has files that Hearsay did not write; name a new or an empty folder";
   return "";
 }

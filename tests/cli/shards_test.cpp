@@ -149,7 +149,7 @@ TEST_F(Shards, NeverReplaceAnotherFile) {
 TEST_F(Shards, RefuseBadOptions) {
   for (const char* shard : {"0/4", "5/4", "1", "1/", "-1/4", "1/4x", "1/10001"})
     EXPECT_THAT(sweep({"--shard", shard}).err, HasSubstr("takes K/N")) << shard;
-  for (const ShardWords& options : {ShardWords{"--shard", "1/2", "--csv", "-"},
+  for (const ShardWords& options : {ShardWords{"--shard", "1/2", "--gate"},
                                     {"--shard", "1/2", "--on", "slurm"},
                                     {"--tasks", "2"},
                                     {"--on", "slurm", "--sbatch=--array=1"}})

@@ -206,7 +206,8 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& rows, c
     if (part.store().has(shard.piece(own))) ++finished;
   options.rows.outputs.say_line(
       fmt::format("part {}: {} of its {} rows are in {}", to_string(shard), finished, own, options.store));
-  return filled == kPass && finished < own ? kInterrupted : filled;
+  const int shown = options.rows.outputs.any() ? show(part.store(), rows, 0, options.rows) : kPass;
+  return worse(filled == kPass && finished < own ? kInterrupted : filled, shown);
 }
 
 /// Returns the exit code.
@@ -264,9 +265,8 @@ bool has_rows_of_the_first_release(store::Store& store) {
 }
 
 int sweep(const SweepOptions& options, const std::string& program) {
-  if (options.shards.shard && (options.rows.outputs.any() || !options.rows.judging().empty()))
-    throw InputError(
-        "--shard writes only its part; give --gate, --reference and the formats to `hearsay merge`");
+  if (options.shards.shard && !options.rows.judging().empty())
+    throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
   std::vector<Variant> rows = read_rows(options);
   tell_old_keys(rows.front().scenario);
   const std::size_t reference = reference_of(rows, options.rows.reference);
