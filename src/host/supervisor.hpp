@@ -105,6 +105,7 @@ class Supervisor {
   void bear_silence();
   bool lets_time_pass();
   void mind_loops();
+  void mind_memory() const;
   void mind_caller() const;
   Nanos computed() const;
 

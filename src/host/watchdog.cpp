@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "host/errors.hpp"
+#include "host/limits.hpp"
+#include "host/net/stack.hpp"
 #include "host/supervisor.hpp"
 #include "host/system_calls.hpp"
 
@@ -57,11 +59,22 @@ Nanos Supervisor::computed() const {
   return sum;
 }
 
+void Supervisor::mind_memory() const {
+  std::uint64_t sum = 0;
+  for (const auto& process : machine_.processes) sum += memory_of(process->id());
+  if (sum > most_memory_of_node())
+    throw OutOfMemory(fmt::format("uses more than {} MiB of memory, which is half of what Hearsay has here",
+                                  most_memory_of_node() >> 20));
+}
+
 /// Looks once in many calls how long the node has computed since the first time that it looked.
 void Supervisor::mind_loops() {
   constexpr std::uint64_t kSome = 100;
+  constexpr std::uint64_t kForMemory = 256;
   constexpr std::uint64_t kMany = 10'000;
   if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");
+  if (machine_.network != nullptr && machine_.network->is_flooded()) throw Floods();
+  if (machine_.calls % kForMemory == 0) mind_memory();
   const std::uint64_t calls = machine_.calls - first_call_;
   if (calls % kSome == 0) mind_caller();
   if (calls % kMany != 0) return;
@@ -86,6 +99,7 @@ bool Supervisor::lets_time_pass() {
 /// Or it waits in a call that is not trapped.
 void Supervisor::bear_silence() {
   mind_caller();
+  mind_memory();
   const std::size_t written = machine_.standard.untaken().size();
   machine_.standard.drain();
   if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");

@@ -1,6 +1,7 @@
 // Real sockets within one node. The world outside has real time, so a node that reaches it cannot have
 // virtual time. On a virtual network, such a node is refused instead.
 
+#include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -11,8 +12,11 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "host/calls/files.hpp"
 #include "host/calls/table.hpp"
@@ -38,6 +42,28 @@ Answer on_socketpair(Call& call) {
   return give_pair(call, File::Kind::socket, pair, call.integer(1), 3);
 }
 
+/// One spelling for each file, whichever folder the process is in.
+std::string resolved(const Call& call, std::string path) {
+  constexpr std::string_view kSelf = "/proc/self/";
+  const std::string own = fmt::format("/proc/{}/", call.process.id());
+  if (path.starts_with(kSelf)) path.replace(0, kSelf.size(), own);
+  if (!path.starts_with('/')) path.insert(0, own + "cwd/");
+  std::error_code error;
+  const std::filesystem::path found = std::filesystem::weakly_canonical(path, error);
+  return error ? path : found.string();
+}
+
+/// Whether some socket or file has this path or abstract name.
+bool is_taken(const std::string& local) {
+  if (local[0] != 0) return access(local.c_str(), F_OK) == 0;
+  std::string ending = ' ' + local;
+  std::ranges::replace(ending, '\0', '@');
+  std::ifstream all("/proc/net/unix");
+  for (std::string line; std::getline(all, line);)
+    if (line.ends_with(ending)) return true;
+  return false;
+}
+
 /// The path or the abstract name in a sockaddr; empty: it is no local one.
 std::string local_address(const Call& call, std::uint64_t at, std::uint64_t given) {
   constexpr std::uint64_t kFamily = offsetof(sockaddr_un, sun_path);
@@ -47,16 +73,19 @@ std::string local_address(const Call& call, std::uint64_t at, std::uint64_t give
   call.process.read(at, &address, size);
   if (address.sun_family != AF_UNIX) return "";
   const bool is_abstract = address.sun_path[0] == 0;
-  return {address.sun_path, is_abstract ? size - kFamily : strnlen(address.sun_path, size - kFamily)};
+  if (is_abstract) return {address.sun_path, size - kFamily};
+  return resolved(call, {address.sun_path, strnlen(address.sun_path, size - kFamily)});
 }
 
 std::set<std::string>& own_sockets(const Call& call) {
   return call.machine.network != nullptr ? call.machine.network->paths() : call.machine.own_sockets;
 }
 
-/// Replaces the port by 0, so that parallel runs each get a free port and do not conflict.
+/// A name that is taken cannot be bound, so it stays that of another program. Replaces the port by 0, so that
+/// parallel runs each get a free port and do not conflict.
 Answer on_bind(Call& call) {
-  if (std::string local = local_address(call, call.argument(1), call.argument(2)); !local.empty())
+  if (std::string local = local_address(call, call.argument(1), call.argument(2));
+      !local.empty() && !is_taken(local))
     own_sockets(call).insert(std::move(local));
   const auto family = call.get<sa_family_t>(1);
   static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));

@@ -245,6 +245,7 @@ Socket::Received Socket::receive_datagram(std::size_t most, bool peeks) {
   const Packet& first = datagrams_.front();
   Received received = {0, first.bytes.substr(0, most), first.from, first.bytes.size()};
   if (peeks) return received;
+  if (received.size > most && !stack_.is_own(first.from)) stack_.truncation_ = {received.size, most};
   buffered_ -= received.size + kCostOfDatagram;
   datagrams_.pop_front();
   return received;

@@ -196,10 +196,9 @@ bool Stack::leaves(const Packet& packet) const {
 }
 
 void Stack::send(Packet packet) {
-  if (leaves(packet))
-    leaving_.push_back(std::move(packet));
-  else
-    looping_.push_back(std::move(packet));
+  if (!leaves(packet)) return looping_.push_back(std::move(packet));
+  if (packet.protocol == Protocol::udp) leaving_bytes_ += packet.bytes.size();
+  leaving_.push_back(std::move(packet));
 }
 
 void Stack::loop_back() {

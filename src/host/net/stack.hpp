@@ -29,6 +29,9 @@ class Stack {
  public:
   static constexpr std::size_t kMostSockets = 4'096;  ///< more fail with ENFILE
   static constexpr std::size_t kMostOutside = 16;
+  static constexpr std::size_t kMostLeaving = 200'000;
+  static constexpr std::size_t kMostLeavingBytes = std::size_t{64}
+                                                   << 20;  ///< of datagrams; TCP has its windows
 
   /// `directory` must outlive it. With `loops_out`, also the packets for this machine leave
   /// it, except those of clients. That serves a program which holds all its nodes.
@@ -46,7 +49,20 @@ class Stack {
 
   /// The packets that have left since the last call, in order. Each is for an existing machine:
   /// the one at `to`, or this one with `loops_out`.
-  std::vector<Packet> take_packets() { return std::exchange(leaving_, {}); }
+  std::vector<Packet> take_packets() {
+    leaving_bytes_ = 0;
+    return std::exchange(leaving_, {});
+  }
+
+  /// Whether so many packets wait for `take_packets` that their sender must be stopped.
+  bool is_flooded() const { return leaving_.size() > kMostLeaving || leaving_bytes_ > kMostLeavingBytes; }
+
+  /// The last datagram from another machine of which a program read only the beginning.
+  struct Truncation {
+    std::size_t size;
+    std::size_t read;
+  };
+  const std::optional<Truncation>& truncation() const { return truncation_; }
 
   void receive(const Packet& packet);
 
@@ -107,6 +123,8 @@ class Stack {
   std::uint64_t connections_made_ = 0;
   std::uint32_t ports_given_ = 0;
   std::vector<Packet> leaving_;
+  std::size_t leaving_bytes_ = 0;
+  std::optional<Truncation> truncation_;
   std::deque<Packet> looping_;
   bool is_looping_ = false;
   std::set<std::string> outside_;
