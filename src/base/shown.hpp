@@ -15,9 +15,13 @@
 namespace hearsay {
 
 /// What a program wrote, in quotes, and shortened to fit into a sentence.
-inline std::string shown(std::string_view text) {
-  constexpr std::size_t kMost = 200;
-  return '"' + printable(text.substr(0, kMost)) + '"' + (text.size() > kMost ? " and so on" : "");
+inline std::string shown(std::string_view text, std::size_t most = 200) {
+  return '"' + printable(text.substr(0, most)) + '"' + (text.size() > most ? " and so on" : "");
+}
+
+inline std::string capitalized(std::string text) {
+  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');
+  return text;
 }
 
 /// "1 read", "3 reads".

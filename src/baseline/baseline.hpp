@@ -20,8 +20,8 @@
 //   figures     the figures of checks in each run, by name; times are in microseconds
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// Only schema 5 has `figures`, and allows 0 versions. A file has that schema only if it needs it. Schema 4
-// called that key `members`.
+// A file has schema 5 only if it has programs. Only that has `figures`, and allows 0 versions. Schemas 3 and
+// 4 measured programs by an earlier method, and schema 4 called that key `members`.
 //
 // Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp). first_schema.hpp
 // describes schema 1. A block of an earlier schema stays as it is until it is measured again. In a file of
@@ -40,7 +40,7 @@ namespace hearsay::baseline {
 
 inline constexpr std::string_view kSchema = "hearsay/baseline/3";
 inline constexpr std::string_view kSchemaWithMembers = "hearsay/baseline/4";
-inline constexpr std::string_view kSchemaWithFigures = "hearsay/baseline/5";
+inline constexpr std::string_view kSchemaOfPrograms = "hearsay/baseline/5";
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.

@@ -24,19 +24,19 @@ using measure::Method;
 
 constexpr std::string_view kSchemas = "hearsay/baseline/";
 
-/// The number of a schema is that of the method that measured it, but schemas 4 and 5 have the method of
-/// schema 3.
+/// The number of a schema is that of the method that measured it, up to 3.
 Method method_of(const Object& object) {
   const std::string schema = object.text("schema");
-  if (schema == kSchemaWithMembers || schema == kSchemaWithFigures) return Method::present;
-  for (const Method method : {Method::first, Method::second, Method::present})
+  if (schema == kSchemaOfPrograms) return Method::present;
+  if (schema == kSchemaWithMembers) return Method::third;
+  for (const Method method : {Method::first, Method::second, Method::third})
     if (schema == fmt::format("{}{}", kSchemas, static_cast<int>(method))) return method;
   const std::string number = schema.starts_with(kSchemas) ? schema.substr(kSchemas.size()) : "";
   if (!number.empty() && number[0] != '0' && number.find_first_not_of("0123456789") == std::string::npos)
     object.refuse(
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
-                    quote(shortened(schema)), kSchemaWithFigures));
+                    quote(shortened(schema)), kSchemaOfPrograms));
   object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
                                       kSchema, quote(shortened(schema))));
 }
@@ -126,6 +126,8 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
               .commit = one_of(object, "commit", "all", "alive"),
               .keys = read_keys(object.object("keys")),
               .method = method};
+  if (method == Method::third && !object.has("time") && !object.has("acknowledged"))
+    block.method = Method::present;  // of a model
   if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
   block.figures = {.seed = object.number("seed", 0, kAny),
                    .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),

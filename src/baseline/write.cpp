@@ -77,9 +77,9 @@ class FolderLock {
 std::string to_text(const Baseline& baseline) {
   Json scenarios = Json::object();
   for (const auto& [name, block] : baseline) scenarios[name] = object(block);
-  const bool has_figures =
-      std::ranges::any_of(baseline, [](const auto& each) { return !each.second.figures.named.empty(); });
-  const Json all = {{"schema", has_figures ? kSchemaWithFigures : kSchema}, {"scenarios", scenarios}};
+  const bool has_programs = std::ranges::any_of(
+      baseline, [](const auto& each) { return each.second.earlier.empty() && !each.second.time.empty(); });
+  const Json all = {{"schema", has_programs ? kSchemaOfPrograms : kSchema}, {"scenarios", scenarios}};
   try {
     return all.dump(1) + '\n';
   } catch (const Json::type_error&) {

@@ -18,14 +18,18 @@ inline constexpr std::string_view kDetection = "detection";
 inline constexpr std::string_view kMerge = "merge";
 inline constexpr std::string_view kFalseDeaths = "false_deaths";
 inline constexpr std::string_view kMistaken = "mistaken";
+inline constexpr std::string_view kReturns = "returns";
+inline constexpr std::string_view kDeaths = "declared_deaths";
 
 class Beliefs {
  public:
   /// A node may be declared dead this long after it came back or was cut off: the suspicion may be older.
   static constexpr Duration kGrace = 30 * kSecond;
 
-  /// All nodes are starting, and believe nobody alive.
-  explicit Beliefs(NodeId nodes) : nodes_(nodes), pairs_(std::size_t{nodes} * nodes) {}
+  /// All nodes are starting, and believe nobody alive. `sees_only_news`: a read does not show what a
+  /// restarted node remembers, so that is unknown until the node tells it.
+  explicit Beliefs(NodeId nodes, bool sees_only_news = false)
+      : nodes_(nodes), pairs_(std::size_t{nodes} * nodes), sees_only_news_(sees_only_news) {}
 
   /// Time 0 has come. What nodes believed before does not count.
   void begin() { has_begun_ = true; }
@@ -50,13 +54,14 @@ class Beliefs {
   /// Call this when all changes of an instant are told.
   void look(Tick now);
 
-  /// From when on the run may end, unless something changes: all beliefs are right, and no old suspicion can
-  /// still come true. kNever: some belief is wrong.
+  /// From when on the run may end, unless something changes: all beliefs have been right for a while, so no
+  /// old suspicion or rumor can still come true. kNever: some belief is wrong.
   Tick settles() const;
 
   /// Adds the figures, and what is still wrong at `end`. The beliefs of nodes that are `mute` are not known.
+  /// No fault has acted since `calm_since`.
   void conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
-                measure::Programs& found) const;
+                measure::Programs& found, Tick calm_since = 0) const;
 
  private:
   static constexpr Tick kLongAgo = -kGrace;
@@ -80,6 +85,8 @@ class Beliefs {
     Tick declared = kNever;  // dead; kNever: not since the node started
     Tick healed = kLongAgo;
     Tick passed = kLongAgo;
+    bool is_known = true;
+    std::vector<Tick> returns = {};  // when it took the dead node for alive again
   };
 
   /// A wait, or a false death.
@@ -108,17 +115,22 @@ class Beliefs {
   void end_merge(Tick now);
   static void add(Case wait, bool is_broken_off, measure::Tally& times, std::optional<Case>& longest);
   measure::Finding mistake_about(NodeId about, const std::vector<NodeId>& nodes,
-                                 const history::Outages& outages, Tick end) const;
+                                 const history::Outages& outages, Tick end, Tick calm_since) const;
+  std::optional<measure::Finding> returns_of(NodeId about, Tick since, std::size_t least,
+                                             const history::Outages& outages) const;
   void add_cases(const Waits& waits, const history::Outages& outages, measure::Programs& found) const;
 
   std::vector<Node> nodes_;
   std::vector<Pair> pairs_;
+  bool sees_only_news_;
   std::size_t hindrances_ = 0;  // how many pairs are cut, and nodes paused
   bool has_begun_ = false;
   bool has_changed_ = true;
-  bool all_are_right_ = false;
+  Tick right_since_ = kNever;  // all beliefs
   std::optional<Case> merge_;  // since the last healing
   Waits waits_;
+  std::int64_t deaths_ = 0;
+  std::int64_t returns_ = 0;
   std::int64_t false_deaths_ = 0;
   std::optional<Case> first_false_death_;
 };

@@ -39,8 +39,8 @@ measure::Finding Blame::why_missing(Slot slot, const std::vector<NodeId>& lackin
   const NodeId node = first_to_lack(slot, lacking);
   const Seen seen = what_was_seen(slot, node);
   std::string text = fmt::format("node {} lacks {} in the end: {}", node, name_of(slot), seen.text);
-  if (lacking.size() == 2) text += "; another node lacks it, too";
-  if (lacking.size() > 2) text += fmt::format("; {} other nodes lack it, too", lacking.size() - 1);
+  if (lacking.size() == 2) text += ". Another node lacks it, too";
+  if (lacking.size() > 2) text += fmt::format(". {} other nodes lack it, too", lacking.size() - 1);
   return finding(text, seen, slot, node);
 }
 
@@ -101,8 +101,9 @@ Blame::Seen Blame::what_was_seen(Slot slot, NodeId node) const {
 Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
   const Holdings::Trail& own = holdings_.trail(slot, node);
   const bool took_write = node == holdings_.write(slot).node;
-  Seen seen = {fmt::format("it was killed {} after it {} the version", shown_time(own.killed - own.had),
-                           took_write ? "acknowledged" : "served"),
+  Seen seen = {fmt::format("{} killed it {} after it {} the version",
+                           outages_.name_of(outages_.absence(node, own.killed - 1)->by),
+                           shown_time(own.killed - own.had), took_write ? "acknowledged" : "served"),
                kNotRecovered, node, own.had, own.killed};
   if (!history_.is_up(node)) {
     seen.text += ", and is still down";
@@ -116,6 +117,8 @@ Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
     seen.text += ", and came back without it";
     if (took_write) seen.flaw = kAnswersEarly;
   }
+  if (seen.flaw.kind == kNotRecovered.kind && !holdings_.lack_of(slot, history_.witnesses()).is_held)
+    seen.flaw = kNotReached;
   return seen;
 }
 
@@ -133,7 +136,7 @@ Blame::Seen Blame::told_in_vain(Slot slot, NodeId node) const {
   }
   seen.text += ", but no read showed the version there";
   if (own.dropped > 0)
-    seen.text += fmt::format("; {} dropped {} with that value", outages_.name_of(own.by),
+    seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by),
                              shown_count(own.dropped, "other message"));
   else if (std::max(life.missed, holdings_.holder(own.from).missed) < own.told)
     seen.flaw = kNotKept;
@@ -170,7 +173,9 @@ Blame::Seen Blame::unexplained(Slot slot, NodeId node) const {
     seen.flaw = kNotSent;
   } else if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged)) {
     seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node));
-    seen.flaw = kNotRecovered;
+    if (absent->why != history::NodeChange::What::paused &&
+        holdings_.lack_of(slot, history_.witnesses()).is_held)
+      seen.flaw = kNotRecovered;
   } else {
     seen.text +=
         ", and " + (losses.empty() ? fmt::format("no message to node {} was lost after that", node) : losses);

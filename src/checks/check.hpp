@@ -21,6 +21,9 @@ class Check : public history::Observer {
   /// For a figure that is always 0, call `found.measure(name)` if the run could show it; its findings are
   /// then counted.
   virtual void conclude(measure::Programs& found) const = 0;
+
+  /// The same after the last writes, if the run had them. It counts its findings itself.
+  virtual void conclude_after(measure::Programs& /*found*/) const {}
 };
 
 /// What a check is made from. Both outlive it. The history has taken a record in before the check hears it.

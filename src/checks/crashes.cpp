@@ -27,11 +27,12 @@ class Crashes final : public Check {
     if (const auto* change = std::get_if<history::NodeChange>(&record);
         change != nullptr && !change->how.empty())
       findings_.push_back(
-          {.text = fmt::format("node {} {} at {}{}{}", change->node, change->how, shown_time(change->at),
+          {.text = fmt::format("node {} {} {}{}{}", change->node, change->how,
+                               history_.has_begun() ? "at " + shown_time(change->at) : "before clients began",
                                last_message(*change), change->last_words),
            .flaw = change->what == history::NodeChange::What::hung ? kHang : kCrash,
            .node = change->node,
-           .at = change->at,
+           .at = history_.has_begun() ? change->at : 0,
            .log = change->log,
            .figure = std::string(kCrashes)});
     const auto* operation = std::get_if<history::Operation>(&record);

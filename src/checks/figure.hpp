@@ -11,7 +11,11 @@ namespace hearsay::checks {
 /// A check declares each of its figures once. Expectations, reports, baselines, stores and the page look it
 /// up by name.
 struct Figure {
-  enum class Unit : std::uint8_t { count, time };
+  enum class Unit : std::uint8_t {
+    count,
+    time,
+    share,  ///< the mean of observations that are 0 or 1
+  };
 
   /// Which part of a tally is the figure, within a run and over several runs.
   enum class Total : std::uint8_t { sum, greatest };
@@ -50,8 +54,12 @@ struct Figure {
   Duration (*precision)(const scenario::Scenario& scenario) =
       nullptr;  ///< by how much a time may be too long
 
+  /// Of a share, this is the count; see `share_of`.
   std::int64_t value_of(const measure::Tally& tally) const {
     return total == Total::sum ? tally.sum : tally.greatest;
+  }
+  static double share_of(const measure::Tally& tally) {
+    return tally.count == 0 ? 0 : static_cast<double>(tally.sum) / static_cast<double>(tally.count);
   }
 
   /// Whether tables show it, and `check` and `compare` compare it. For the others, they have an expectation.

@@ -12,6 +12,7 @@ namespace hearsay::checks {
 inline constexpr std::string_view kGone = "gone";
 inline constexpr std::string_view kMissing = "missing";
 inline constexpr std::string_view kCrashes = "crashes";
+inline constexpr std::string_view kRefused = "refused";
 inline constexpr std::string_view kWarning;  ///< no figure
 
 inline const measure::Flaw kNotKept = {"not-kept",
@@ -60,6 +61,11 @@ inline const measure::Flaw kWrongSource = {"wrong-source", "a node should send m
 inline const measure::Flaw kUnknownDestination = {"unknown-destination",
                                                   "a node should send messages only to nodes that exist"};
 inline const measure::Flaw kFlood = {"flood", "a node should send a version on only if it did not know it"};
+inline const measure::Flaw kFloodOfOne = {"flood", "a node should wait before it sends a message again"};
+inline const measure::Flaw kTruncates = {"truncates",
+                                         "a node should have a buffer for the largest datagram of its peers"};
+inline const measure::Flaw kReadOnly = {"read-only",
+                                        "a node should take writes again once the faults are over"};
 inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
 inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
@@ -70,8 +76,14 @@ inline const measure::Flaw kNeverSeenDead = {"never-seen-dead",
 inline const measure::Flaw kStaysDead = {
     "stays-dead", "a node should refute a suspicion, and the others should take it back"};
 inline const measure::Flaw kNeverMerges = {"never-merges", "a node should try a lost peer again"};
+inline const measure::Flaw kHasty = {"hasty", "a node should not declare a peer dead that is only slow"};
+inline const measure::Flaw kComesBack = {"comes-back",
+                                         "a node should not take old news of a dead peer for a sign of life"};
 
 // These only warn.
+inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should fit only versions"};
+inline const measure::Flaw kNotFormed = {"not-formed",
+                                         "clients should begin only when the cluster has formed"};
 inline const measure::Flaw kUnseen = {"unseen", "a read should show all that a node has"};
 inline const measure::Flaw kUnseenDeath = {"unseen-death",
                                            "a pattern should fit the lines that tell of a death"};

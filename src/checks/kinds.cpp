@@ -8,15 +8,15 @@
 namespace hearsay::checks {
 
 const std::vector<Kind>& kinds() {
-// Declares the function of a check, and calls it.
+// Declares the function of a check, and calls it. A new row goes last: stores keep facts by their places.
 #define ROW(name)       \
   [] {                  \
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(delivery), ROW(sum),       ROW(monotonic),
-                                          ROW(crashes),  ROW(answers),   ROW(membership),
-                                          ROW(retries),  ROW(maelstrom), ROW(forbid)};
+  static const std::vector<Kind> table = {ROW(delivery), ROW(sum),        ROW(monotonic), ROW(crashes),
+                                          ROW(answers),  ROW(membership), ROW(retries),   ROW(maelstrom),
+                                          ROW(forbid),   ROW(writes)};
 #undef ROW
   return table;
 }
@@ -96,6 +96,10 @@ void Checks::conclude(measure::Programs& found) const {
     if (count > 0 || found.figures.front().contains(figure->name))
       found.measure(figure->name).add(static_cast<std::int64_t>(count));
   }
+}
+
+void Checks::conclude_after(measure::Programs& found) const {
+  for (const auto& check : all_) check->conclude_after(found);
 }
 
 }  // namespace hearsay::checks

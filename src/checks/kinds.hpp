@@ -42,6 +42,7 @@ class Checks {
   Tick settles() const;
 
   void conclude(measure::Programs& found) const;
+  void conclude_after(measure::Programs& found) const;
 
  private:
   std::vector<std::unique_ptr<Check>> all_;

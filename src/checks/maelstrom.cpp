@@ -19,7 +19,8 @@ class MaelstromFigures final : public Check {
 
   void observe(const history::Record& record) override {
     if (const auto* message = std::get_if<history::Message>(&record);
-        message != nullptr && message->what == history::Message::What::sent && message->at <= counts_until_)
+        message != nullptr && message->what == history::Message::What::sent && message->at <= counts_until_ &&
+        history_.phase().phase != history::Phase::idle)
       figures_.messages += message->to == kInitiator ? 2U : 1U;  // a service always answers
     if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
       if (change->phase == history::Phase::done) counts_until_ = change->at + workload::kMaelstromWaits;

@@ -15,7 +15,9 @@ constexpr std::string_view kWatched = "watched";
 
 class Membership final : public Check {
  public:
-  explicit Membership(const Context& context) : context_(context), beliefs_(context.history.nodes()) {}
+  explicit Membership(const Context& context)
+      : context_(context),
+        beliefs_(context.history.nodes(), scenario::period_of_members(context.scenario) == 0) {}
 
   void observe(const history::Record& record) override {
     if (const auto* step = std::get_if<history::Step>(&record)) beliefs_.look(step->at);
@@ -40,7 +42,7 @@ class Membership final : public Check {
   void conclude(measure::Programs& found) const override {
     const history::PhaseChange& end = context_.history.phase();
     if (!end.is_whole) return;
-    beliefs_.conclude(context_.history.outages(), mute_, end.at, found);
+    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
     found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 
@@ -101,11 +103,17 @@ Kind membership() {
             .in_row = "false death",
             .per = kWatched},
            {.name = kMistaken,
-            .meaning = "nodes about which others are still wrong in the end",
+            .meaning = "nodes about which others are still wrong in the end, or again and again",
             .gravity = 3,
             .may_mend = true,
             .story = Story::members,
             .title = "Node {node} is wrong about who is alive"},
+           {.name = kReturns,
+            .meaning =
+                "how often a node that had seen another one dead believed it alive again, though it was down",
+            .zero = Figure::Zero::never,
+            .story = Story::members},
+           {.name = kDeaths, .meaning = "", .zero = Figure::Zero::never},
            {.name = kWatched, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
       .applies = scenario::has_members,
       .needs = "nobody tells whom nodes believe alive; this needs a server with \"members\" in [nodes]",

@@ -110,25 +110,25 @@ class Sums final : public Check {
         .at = sum.read};
     if (const Slot unsure = holdings_.versions() - holdings_.acknowledged(); unsure > 0)
       finding.text +=
-          fmt::format("; the {} that nobody acknowledged cannot explain that", shown_count(unsure, "add"));
+          fmt::format(". The {} that nobody acknowledged cannot explain that", shown_count(unsure, "add"));
     const history::Holdings::Holder& life = holdings_.holder(node);
     if (only_grows_ && sum.value > static_cast<double>(all.most)) {
       finding.flaw = kCountsTwice;
     } else if (const history::Hint* suspicion = history_.hint(node, history::Hint::About::versions)) {
-      finding.text += "; " + suspicion->text;
+      finding.text += ". " + capitalized(suspicion->text);
       finding.flaw = suspicion->flaw;
     } else if (sum.fell != kNever && sum.value < sum.before) {
       finding.text +=
-          fmt::format("; its sum was {}, and had fallen at {}", sum.before, shown_time(sum.fell)) +
+          fmt::format(". Its sum was {}, and had fallen at {}", sum.before, shown_time(sum.fell)) +
           history_.logged(node, sum.fell, sum.fell);
       finding.flaw = kSumFalls;
       finding.at = sum.fell;
     } else if (life.killed != kNever) {
-      finding.text += fmt::format("; it was killed at {}{}", shown_time(life.killed),
+      finding.text += fmt::format(". It was killed at {}{}", shown_time(life.killed),
                                   life.wiped ? ", and its folder was wiped" : "");
       finding.at = life.killed;
     } else if (life.missed >= 0) {
-      finding.text += fmt::format("; messages to it were lost until {}", shown_time(life.missed));
+      finding.text += fmt::format(". Messages to it were lost until {}", shown_time(life.missed));
     }
     return finding;
   }

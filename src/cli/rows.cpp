@@ -130,9 +130,13 @@ std::size_t reference_of(const std::vector<Variant>& variants, const std::vector
 
 report::Row row_of(const Variant& variant, measure::Outcome outcome, std::optional<double> theory,
                    const std::string& command) {
-  verdict::Judgement judgement = verdict::judge(variant.scenario, outcome);
+  scenario::Scenario scenario = variant.scenario;
+  if (const std::size_t facts = outcome.facts.size() / std::max(outcome.runs, 1U);
+      facts > 0 && facts < scenario.expectations.size())
+    scenario.expectations.resize(facts);  // the release that stored the row lacked the later checks
+  verdict::Judgement judgement = verdict::judge(scenario, outcome);
   return {.settings = variant.settings,
-          .result = {variant.scenario, std::move(outcome), std::move(judgement), command},
+          .result = {std::move(scenario), std::move(outcome), std::move(judgement), command},
           .theory = theory};
 }
 

@@ -43,7 +43,9 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
                                 store.plan().rows.size()));
     if (method == measure::Method::first)
       lines.back() += " So this sweep has publish.retry = false in all rows.";
-    if (method != measure::Method::present)
+    if (method == measure::Method::third)
+      lines.back() += " Its commits and latencies of programs have another meaning than today.";
+    if (method < measure::Method::third)
       lines.back() += " Its coverage, and its figures of programs, may have another meaning than today.";
   }
   return lines;

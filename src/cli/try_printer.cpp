@@ -29,8 +29,16 @@ std::string command_to_repeat(const questions::TestCase& failed, const questions
   const Duration quiet = failed.clients.quiet.value_or(questions::kUsualQuiet);
   if (quiet != written.clients.quiet.value_or(questions::kUsualQuiet))
     settings += " --set clients.quiet=" + format_duration(quiet);
-  return fmt::format("{0} init --node {1} --with {2} - > try.toml && {0} run try.toml{3}", program_name(),
-                     shell_word(tried_command(options.command)), with, settings);
+  for (std::size_t i = 0; i < std::min(failed.faults.size(), written.faults.size()); ++i)
+    if (const questions::PlannedFault& fault = failed.faults[i];
+        fault.length && fault.length != written.faults[i].length)
+      settings +=
+          " --set " + shell_word(fmt::format("fault.{}.for={}", fault.name, format_duration(*fault.length)));
+  const std::string command = tried_command(options.command);
+  std::string file = "hearsay-repeat.toml";  // the shell empties it, so it must not be an input
+  while ((command + with).find(file) != std::string::npos) file.insert(file.rfind('.'), "-again");
+  return fmt::format("{0} init --node {1} --with {2} - > {4} && {0} run {4}{3}", program_name(),
+                     shell_word(command), with, settings, file);
 }
 
 void print_failure(const questions::Counterexample& failure, const TrialOutputs& outputs,

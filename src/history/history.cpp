@@ -54,7 +54,7 @@ std::vector<NodeId> History::witnesses() const {
 std::string History::logged(NodeId node, Tick from, Tick to) const {
   const Duration late = is_virtual_ ? 0 : 20 * kMillisecond;  // real work takes time
   const std::string line = quotes_.line(node, from, to + late);
-  return line.empty() ? "" : fmt::format("; node {} logged then: {}", node, shown(line));
+  return line.empty() ? "" : fmt::format(". Node {} logged then: {}", node, shown(line));
 }
 
 const Hint* History::hint(NodeId node, Hint::About about) const {

@@ -31,7 +31,8 @@ class History {
 
   /// The latest change of the phase.
   const PhaseChange& phase() const { return phase_; }
-  bool has_begun() const { return phase_.phase != Phase::start; }
+  bool has_begun() const { return phase_.phase >= Phase::load; }
+  bool has_formed() const { return phase_.phase != Phase::start; }
 
   /// How many operations have been invoked.
   std::uint64_t operations() const { return operations_; }
@@ -58,7 +59,8 @@ class History {
 
   // ---- For the sentences of findings.
 
-  /// Quotes the last line that the node logged from `from` to `to`, as the end of a sentence; or returns "".
+  /// Quotes the last line about some trouble that the node logged from `from` to `to`, as a further sentence;
+  /// or returns "".
   std::string logged(NodeId node, Tick from, Tick to) const;
 
   /// Null if there is none.

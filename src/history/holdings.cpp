@@ -26,7 +26,7 @@ void Holdings::begin() {
 }
 
 void Holdings::take(const Operation& operation) {
-  if (!operation.writes()) return;
+  if (!operation.writes() || operation.purpose != Purpose::load) return;
   if (operation.result == Operation::Result::open) {
     writes_.push_back({operation.node, operation.value, operation.invoked});
     trails_.resize(trails_.size() + nodes());

@@ -1,7 +1,7 @@
 #pragma once
 
-// Remembers the last line that each node logged at each moment. So a finding can quote what a node logged
-// when something went wrong: many programs log every message, and the end of such a log says nothing.
+// Remembers the lines in which nodes log some trouble. So a finding can quote what a node logged when
+// something went wrong. Many programs log every message, and such a line says nothing.
 
 #include <string>
 #include <vector>
@@ -12,22 +12,20 @@ namespace hearsay::history {
 
 class Quotes {
  public:
-  explicit Quotes(NodeId nodes) : moments_(nodes) {}
+  explicit Quotes(NodeId nodes) : lines_(nodes) {}
 
   void add(const LogLine& line);
 
-  /// The last line that the node logged from `from` to `to`, unless it is indented as in a stack trace. Empty
-  /// if there is none. What it logged about reads counts only if it logged nothing else.
+  /// The last such line that the node logged from `from` to `to`. Empty if there is none.
   std::string line(NodeId node, Tick from, Tick to) const;
 
  private:
-  struct Moment {
+  struct Line {
     Tick at;
-    bool is_about_reads;
-    std::string line = {};
+    std::string text;
   };
 
-  std::vector<std::vector<Moment>> moments_;  // by node
+  std::vector<std::vector<Line>> lines_;  // by node; the last one of each moment
 };
 
 }  // namespace hearsay::history

@@ -24,6 +24,7 @@ enum class Purpose : std::uint8_t {
   load,   ///< the generator wants it
   probe,  ///< to see what the node serves
   last,   ///< to see what it serves in the end
+  after,  ///< to see whether it still takes writes. Such a write is no version of the run
 };
 
 /// A request of a client. The history has it twice: when it is invoked, and when it is completed. It may
@@ -80,7 +81,7 @@ struct Silence {
   About about;
 };
 
-/// A node has changed its mind about another one. A node that starts believes nobody alive.
+/// A node has changed its mind about another one. What a node believes is unknown until a read shows it.
 struct Belief {
   Tick at;
   NodeId node;
@@ -155,12 +156,14 @@ struct Hint {
 };
 
 enum class Phase : std::uint8_t {
-  start,  ///< the cluster forms. Times count from the start, and begin anew at 0 with the next phase
+  start,  ///< the cluster forms
+  idle,   ///< clients have not begun. Times count from the start, and begin anew at 0 with the next phase
   load,
   done,  ///< clients have sent all, and wait for nothing. Faults may still act
   wait,  ///< the faults have ended
   read,
-  end,
+  end,    ///< checks conclude, and all figures are taken
+  after,  ///< clients write again
 };
 
 struct PhaseChange {
@@ -169,6 +172,7 @@ struct PhaseChange {
   Tick until = kNever;   ///< of a wait whose length is fixed
   Tick calm_since = 0;   ///< at the end: when a fault last acted
   bool is_whole = true;  ///< at the end: false if the run was broken off, so that lacks mean nothing
+  NodeId writers = 0;    ///< after it: how many nodes take writes in a run without faults
 };
 
 /// All records of one step of the run have been told.

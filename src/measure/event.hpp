@@ -47,6 +47,7 @@ struct Event {
   Marks marks = 0;             ///< send: the marks that faults set; deliver: kGarbled if it was rejected
   Tick left = 0;               ///< learn: when the message that told the version left
   std::string type = {};       ///< send: the "type" that a user's program gave the message
+  bool is_of_machine = false;  ///< send: the program was down, and its machine refused or closed a connection
 
   friend auto operator<=>(const Event&, const Event&) = default;
 };

@@ -141,16 +141,18 @@ void Ledger::up(NodeId node) {
 void Ledger::wiped(NodeId node) {
   lives_.put(node, lives_[node] + 1);
   released_at_wipe_.put(node, released());
-  for (const Slot slot : unreleased_) {
-    Entry& entry = entries_[slot];
-    if (entry.lacked_by(node)) continue;
-    recovery_.wiped(slot);
-    entry.holders -= entry.held.test(node) ? 1 : 0;
-    entry.held.clear(node);
-    if (!entry.overtaken.empty()) entry.overtaken.clear(node);
-    if (must_hold(node)) ++entry.lacking;
-    if (is_up(node) && recovery_.counts(slot)) recovery_.lack(1);
-  }
+  for (const Slot slot : unreleased_) forgot(slot, node);
+}
+
+void Ledger::forgot(Slot slot, NodeId node) {
+  Entry& entry = entries_[slot];
+  if (entry.lacked_by(node)) return;
+  recovery_.wiped(slot);
+  entry.holders -= entry.held.test(node) ? 1 : 0;
+  entry.held.clear(node);
+  if (!entry.overtaken.empty()) entry.overtaken.clear(node);
+  if (must_hold(node)) ++entry.lacking;
+  if (is_up(node) && recovery_.counts(slot)) recovery_.lack(1);
 }
 
 /// How many of the versions that count for recovery a node lacks.

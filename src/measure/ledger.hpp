@@ -54,6 +54,12 @@ class Ledger {
   void up(NodeId node);
   void wiped(NodeId node);
 
+  /// A node no longer holds a version that it held.
+  void forgot(Slot slot, NodeId node);
+
+  /// A node that is down begins or ceases to start. The cluster has not recovered meanwhile.
+  void starting(bool is_starting) { is_starting ? recovery_.lack(1) : recovery_.hold(1); }
+
   /// Call this when all changes of an instant are told. Returns the versions that this commits: the last node
   /// that lacked one may have gone down, or may have learned versions that overwrote it.
   std::vector<Slot> commit_due(Tick at);
@@ -61,6 +67,9 @@ class Ledger {
   /// Measures recovery from faults that begin at `begin`. `healed` will say when they have healed. Call this
   /// before a version is opened.
   void ask_recovery(Tick begin) { recovery_.ask(begin); }
+
+  /// Recovery does not wait for this version. Call it just before `healed`.
+  void excuse(Slot slot) { recovery_.settled(slot, -1); }
 
   /// Whether recovery is to be measured, and has not come yet.
   bool awaits_recovery() const { return recovery_.awaited(); }

@@ -7,7 +7,8 @@ namespace hearsay::measure {
 enum class Method {
   first = 1,   ///< the initiator never sent a version again; expectations judged the merged runs
   second = 2,  ///< coverage counted nodes when a version settled; a seed gave programs other runs
-  present = 3,
+  third = 3,   ///< for programs, a later kill took commits back, and writes fell in step with their timers
+  present = 4,
 };
 
 }  // namespace hearsay::measure

@@ -12,17 +12,18 @@ export const BELIEFS = /** @type {const} */ ({
 
 /**
  * What each node believed of each other one, by [about][node], as spells in µs. A node that is down believes
- * nothing, and it comes up believing nobody alive.
+ * nothing, and what it believes afterwards is unknown until a read shows it.
  * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @returns {Spell[][][]}
  */
 export function spellsOf({ nodes, outages }, beliefs) {
   const all = [...Array(nodes).keys()];
   const up = all.map(() => true);
-  const alive = all.map(() => all.map(() => true));
+  const alive = all.map(() => all.map(() => /** @type {boolean | null} */ (true)));
   const spells = all.map(() => all.map(() => /** @type {Spell[]} */ ([{ from: 0, state: 'alive' }])));
   /** @param {number} from @param {number} about @param {number} node */
   const note = (from, about, node) => {
-    const state = up[node] ? stateOfBelief(alive[about][node], up[about]) : null;
+    const believed = alive[about][node];
+    const state = up[node] && believed !== null ? stateOfBelief(believed, up[about]) : null;
     if (spells[about][node].at(-1)?.state !== state) spells[about][node].push({ from, state });
   };
   const turns = outages.flatMap(({ node, from, to }) =>
@@ -33,7 +34,7 @@ export function spellsOf({ nodes, outages }, beliefs) {
   )) {
     if (about < 0) up[node] = yes > 0;
     for (const other of about < 0 ? all : [about]) {
-      alive[other][node] = about >= 0 && yes > 0;
+      if (about >= 0 || !yes) alive[other][node] = about < 0 ? null : yes > 0;
       note(at, other, node);
       note(at, node, other);
     }

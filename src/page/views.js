@@ -36,8 +36,7 @@ export function startViews(run, traffic) {
   showView(); // the heading decides how much room the diagram has
   showFinding(finding);
   if (traffic.beliefs) startMembers(run, traffic.beliefs, finding);
-  if (traffic.beliefs && (finding ? finding.story === 'members' : !run.lives.length))
-    turnTo('members');
+  if (traffic.beliefs && (finding ? finding.story === 'members' : !run.lives.length)) turnTo('members');
   openView();
   addEventListener('hashchange', openView);
 }

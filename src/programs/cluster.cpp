@@ -11,6 +11,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "host/errors.hpp"
+#include "host/limits.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -103,6 +104,9 @@ void Cluster::start(NodeId node, Duration after) {
   Machine& machine = of(node);
   std::error_code error;
   std::filesystem::create_directories(machine.folder, error);
+  if (error)
+    throw CannotRun(
+        fmt::format("{}: the folder of node {} cannot be made: {}", machine.folder, node, error.message()));
   for (const auto& [name, text] : options_.files) {
     std::ofstream file(machine.folder + '/' + name, std::ios::binary);
     if (!(file << scenario::filled(text, filling(node)) << std::flush))
@@ -208,15 +212,18 @@ void Cluster::let_work(NodeId node, host::Node& program) const {
   program.run(is_virtual() ? std::max(clock_of(node), program.next()) : clock_of(node));
 }
 
-/// Returns false if the program hangs.
-bool Cluster::let_work(NodeId node) try {
+/// Returns what a program did that hangs; else nothing.
+std::string Cluster::let_work(NodeId node) try {
   if (std::exchange(all_[node].starts, kNever) != kNever)
     program(node).start(clock_of(node));
   else
     let_work(node, program(node));
-  return true;
+  return "";
+} catch (const host::OutOfMemory& why) {
+  throw CannotRun(fmt::format("node {} {}", node, why.what()));
 } catch (const host::NotVirtual& why) {
-  if (options_.may_hang && dynamic_cast<const host::NeverPauses*>(&why) != nullptr) return false;
+  if (const auto* hang = dynamic_cast<const host::NeverPauses*>(&why); hang != nullptr && options_.may_hang)
+    return hang->deed();
   throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
 }
 
@@ -230,7 +237,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   constexpr std::size_t kBytesOfStep = 1'000;
   Machine& machine = all_[node];
   host::Node& program = *machine.program;
-  const bool hangs = !let_work(node);
+  const std::string hang = let_work(node);
   std::optional<std::string> line = program.standard().take_line();
   std::uint64_t steps = is_virtual() || line ? 1 : 0;
   const auto tell = [&, is_about_reads = machine.lines > 0 && machine.reads == machine.lines](
@@ -247,13 +254,13 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   if (!machine.runs) return steps;  // the listener has killed it
   const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()
                                                                                 : "");
-  const std::string how = hangs ? std::string(kHangs) : program.ending();
+  const std::string how = hang.empty() ? program.ending() : hang;
   if (how.empty()) return steps;
   if (!rest.empty()) tell(rest);
   kill(node, false);
   machine.log->follow(true, tell);
   machine.log->remark(now(), fmt::format("(the server {})", how));
-  listener.ended(node, how);
+  listener.ended(node, how, !hang.empty());
   return steps;
 }
 
@@ -267,6 +274,23 @@ std::uint64_t Cluster::run(Listener& listener) {
 void Cluster::flush_logs(Listener& listener) {
   for (NodeId node = 0; node < all_.size(); ++node)
     log(node).follow(true, [&](std::string_view line) { tell_log(node, line, false, listener); });
+}
+
+void Cluster::check_room() const {
+  if (const std::string why = host::why_no_room(folder_.path()); !why.empty())
+    throw CannotRun(fmt::format(
+        "the temporary folder {} has no room for the files of nodes: {}; TMPDIR names another one",
+        std::filesystem::path(folder_.path()).parent_path().string(), why));
+}
+
+void Cluster::check_logs() const {
+  if (programs_.logs.empty()) return;
+  std::string why = host::why_no_room(programs_.logs);
+  for (const Machine& machine : all_)
+    if (!machine.log->flush() && why.empty()) why = "a write failed";
+  if (!why.empty())
+    throw CannotRun(fmt::format("{}: the logs cannot be written: {}; change \"logs\" in [nodes]",
+                                printable(programs_.logs), why));
 }
 
 Duration Cluster::work() const {

@@ -49,18 +49,15 @@ class Cluster {
    public:
     virtual ~Listener() = default;
 
-    virtual void wrote(NodeId /*node*/, std::string /*line*/) {}
+    virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
     virtual void logged(NodeId /*node*/, std::string_view /*line*/, bool /*is_about_reads*/) {}
 
     /// It has worked without having got a line. In real time that is known only if it wrote something.
     virtual void woke(NodeId /*node*/) {}
 
-    /// Its program has ended by itself.
-    virtual void ended(NodeId /*node*/, const std::string& /*how*/) {}
+    /// Its program has ended by itself, or was killed since it `hangs`: it never paused.
+    virtual void ended(NodeId /*node*/, const std::string& /*how*/, bool /*hangs*/) {}
   };
-
-  /// How a listener hears that a program hangs.
-  static constexpr std::string_view kHangs = "computed for seconds without a pause";
 
   Cluster(scenario::Programs programs, NodeId nodes, Options options);
 
@@ -134,6 +131,13 @@ class Cluster {
   void stop(Duration within, Listener& listener);
   void stop(Duration within);
 
+  /// Throws CannotRun if the folders of nodes or their logs have no room left. A program is not to blame for
+  /// that.
+  void check_room() const;
+
+  /// Throws CannotRun if a log that the scenario keeps could not be written.
+  void check_logs() const;
+
   /// The processor time that all programs have used.
   Duration work() const;
 
@@ -165,7 +169,7 @@ class Cluster {
   Tick clock_of(NodeId node) const;
   Tick next(NodeId node) const;
   void wait_for_files(Duration most) const;
-  bool let_work(NodeId node);
+  std::string let_work(NodeId node);
   std::uint64_t run(NodeId node, Listener& listener);
   void tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 

@@ -10,81 +10,130 @@
 namespace hearsay::programs {
 namespace {
 
-/// The faults healed at `healed`; kNever: not needed. The run ends at `end`.
-void tell_learnings(const Spread& spread, Tick healed, Tick end, measure::Ledger& ledger,
-                    run::Observer& observer, EventLog& events) {
-  using Kind = measure::Event::Kind;
-  const auto add_event = [&](Slot slot, NodeId from, NodeId node, Tick at) {
-    events.add({.at = at,
-                .kind = Kind::learn,
-                .version = ledger.version(slot),
-                .from = from,
-                .to = node,
-                .left = at});
-  };
-  Slot before_heal = 0;
-  for (Slot slot = 0; slot < spread.entries.size(); ++slot) {
-    const Tick published = ledger.record(slot).published;
-    if (spread.acknowledged[slot]) add_event(slot, kInitiator, spread.entries[slot], published);
-    if (published <= healed) ++before_heal;
-    // Recovery does not wait for a version that is not judged: it counts as over before any fault began.
-    if (!spread.acknowledged[slot] && healed != kNever) ledger.settle(slot, -1);
+class Replay {
+ public:
+  Replay(const scenario::Scenario& scenario, const Spread& spread, const Books& books)
+      : spread_(spread),
+        books_(books),
+        ledger_(books.ledger),
+        healed_(run::heal_of(scenario)),
+        is_timed_(workload::is_timed(workload::kind_of(scenario), scenario)),
+        states_(scenario.cluster.nodes, What::is_ready) {}
+
+  void run(Tick end) {
+    for (Slot slot = 0; slot < spread_.entries.size(); ++slot) {
+      if (spread_.acknowledged[slot])
+        add_learning({ledger_.record(slot).published, What::learns, spread_.entries[slot], slot});
+      if (ledger_.record(slot).published < healed_) ++before_heal_;
+    }
+    for (const Happening& each : spread_.happenings) {
+      if (each.at > now_) pass(each.at);
+      take(each);
+    }
+    pass(end + 1);
   }
-  for (const auto& [at, slot, node, from, earliest] : spread.learnings) {
-    if (from != kInitiator || !spread.acknowledged[slot]) add_event(slot, from, node, at);
-    if (healed <= at) ledger.healed(std::exchange(healed, kNever), before_heal);
-    const bool commits = ledger.learned(slot, node, at);
-    observer.learned(ledger.version(slot), at, ledger.holders(slot), commits);
-    if (commits) events.add({.at = at, .kind = Kind::commit, .version = ledger.version(slot)});
+
+ private:
+  using What = Happening::What;
+
+  /// Ends the present instant, and all others before `next`.
+  void pass(Tick next) {
+    if (std::exchange(has_changed_, false))
+      for (const Slot slot : ledger_.commit_due(now_)) note_commit(slot);
+    // Without timed reads, only the last one tells how far a late version had come.
+    for (; is_timed_ && due_ < ledger_.opened() && ledger_.deadline(due_) < next - 1; ++due_)
+      if (!ledger_.settled(due_)) ledger_.settle(due_, ledger_.deadline(due_));
+    if (healed_ < next) heal();
+    now_ = next;
   }
-  if (healed <= end) ledger.healed(healed, before_heal);
-}
+
+  /// Recovery does not wait for a version that is not judged.
+  void heal() {
+    for (Slot slot = 0; slot < before_heal_; ++slot)
+      if (!spread_.acknowledged[slot] || spread_.is_unseen[slot]) ledger_.excuse(slot);
+    ledger_.healed(std::exchange(healed_, kNever), before_heal_);
+  }
+
+  void take(const Happening& each) {
+    if (each.what == What::learns) return learn(each);
+    if (each.what == What::forgets) return ledger_.forgot(each.slot, each.node);
+    const What before = std::exchange(states_[each.node], each.what);
+    if (before == What::is_ready) ledger_.down(each.node);
+    if (before == What::starts) ledger_.starting(false);
+    if (each.what == What::is_ready) ledger_.up(each.node);
+    if (each.what == What::starts) ledger_.starting(true);
+    has_changed_ = true;
+  }
+
+  void learn(const Happening& each) {
+    if (each.is_told && (each.from != kInitiator || !spread_.acknowledged[each.slot])) add_learning(each);
+    const bool commits = ledger_.learned(each.slot, each.node, each.at);
+    books_.observer.learned(ledger_.version(each.slot), each.at, ledger_.holders(each.slot), commits);
+    if (commits) note_commit(each.slot);
+  }
+
+  void add_learning(const Happening& each) const {
+    books_.events.add({.at = each.at,
+                       .kind = measure::Event::Kind::learn,
+                       .version = ledger_.version(each.slot),
+                       .from = each.from,
+                       .to = each.node,
+                       .left = each.at});
+  }
+
+  void note_commit(Slot slot) {
+    books_.events.add({.at = now_, .kind = measure::Event::Kind::commit, .version = ledger_.version(slot)});
+    ledger_.settle(slot, now_);
+  }
+
+  const Spread& spread_;
+  const Books& books_;
+  measure::Ledger& ledger_;
+  Tick healed_;  // when the faults heal; kNever: that is not needed, or it is told
+  bool is_timed_;
+  std::vector<What> states_;  // the last change of each node
+  Slot before_heal_ = 0;
+  Slot due_ = 0;  // the first version whose deadline has not passed
+  Tick now_ = 0;
+  bool has_changed_ = false;
+};
 
 /// A read shows only that a node learned a version some time since its last read. So this gives each version
 /// the earliest time at which it may have committed within `deadline`. Returns the most by which a latency
 /// may be too long.
-Duration add_doubt(const Spread& spread, Duration deadline, std::vector<measure::VersionRecord>& versions) {
+Duration add_doubt(const Spread& spread, const measure::Ledger& ledger, Duration deadline,
+                   std::vector<measure::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
-  for (const Learning& learning : spread.learnings)
-    earliest[learning.slot] = std::max(earliest[learning.slot], learning.earliest);
+  for (const Happening& each : spread.happenings) {
+    if (each.what != Happening::What::learns || each.at > ledger.complete(each.slot)) continue;
+    earliest[each.slot] = std::max(earliest[each.slot], each.earliest);
+  }
   Duration precision = 0;
   for (measure::VersionRecord& version : versions) {
-    const Tick least = earliest[static_cast<Slot>(version.version - 1)];
-    const bool is_everywhere = version.required > 0 && version.holding == version.required;
-    if (!is_everywhere || least >= version.last_learned || least > version.published + deadline) continue;
-    version.earliest = least;
-    precision = std::max(precision, version.last_learned - least);
+    const auto slot = static_cast<Slot>(version.version - 1);
+    const Tick complete = ledger.complete(slot);
+    const bool is_by_kill = complete != kNever && complete > version.last_learned;
+    if (complete == kNever || is_by_kill || earliest[slot] >= complete ||
+        earliest[slot] > version.published + deadline)
+      continue;
+    version.earliest = earliest[slot];
+    precision = std::max(precision, complete - earliest[slot]);
   }
   return precision;
 }
 
 }  // namespace
 
-Spread spread_of(const scenario::Scenario& scenario, const history::History& history) {
-  const history::Holdings& holdings = history.holdings();
-  const std::vector<NodeId> witnesses = history.witnesses();
-  Spread spread = {.share_fate = workload::kind_of(scenario).is_sum() || holdings.share_messages() ||
-                                 (history.nodes() > 1 && !holdings.hints_fit())};
-  for (Slot slot = 0; slot < holdings.versions(); ++slot) {
-    spread.acknowledged.push_back(holdings.is_acknowledged(slot) &&
-                                  holdings.lack_of(slot, witnesses).is_judged());
-    spread.entries.push_back(holdings.write(slot).node);
-    for (const NodeId node : witnesses)
-      if (const history::Holdings::Trail& own = holdings.trail(slot, node); own.held)
-        spread.learnings.push_back({own.seen, slot, node, holdings.teller(slot, node), own.unseen});
-  }
-  std::ranges::sort(spread.learnings);
-  return spread;
-}
-
 measure::Outcome outcome_of(const scenario::Scenario& scenario, const Spread& spread, const Books& books,
                             Tick end, bool interrupted, measure::Programs found) {
-  tell_learnings(spread, run::heal_of(scenario), end, books.ledger, books.observer, books.events);
+  Replay(scenario, spread, books).run(end);
   measure::Outcome outcome = run::finish(scenario, books.network, books.ledger, end, interrupted);
   std::erase_if(outcome.versions, [&](const measure::VersionRecord& version) {
-    return found.cut_short || !spread.acknowledged[static_cast<Slot>(version.version - 1)];
+    const auto slot = static_cast<Slot>(version.version - 1);
+    return found.cut_short || !spread.acknowledged[slot] ||
+           (spread.is_unseen[slot] && version.committed == kNever);
   });
-  found.precision = add_doubt(spread, scenario.publish.deadline, outcome.versions);
+  found.precision = add_doubt(spread, books.ledger, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = found.precision;
   if (spread.share_fate) outcome.unit = measure::Unit::run;
   for (measure::VersionRecord& version : outcome.versions) {

@@ -33,9 +33,8 @@ void Log::begin(Tick now) {
 
 void Log::add(Tick now, std::string_view line) {
   constexpr std::size_t kKept = 4'000;  // enough for the stack traces of many threads
-  constexpr std::size_t kKeptOfLine = 400;
   if (last_.size() == kKept) last_.pop_front();
-  last_.emplace_back(line.substr(0, kKeptOfLine));
+  last_.emplace_back(line.substr(0, host::kMostWords));
   remark(now, line);
 }
 
@@ -72,6 +71,8 @@ void Log::write(Tick at, std::string_view line) {
   file_ << fmt::format("{:12.6f}  {}\n", static_cast<double>(at - began_) / kSecond, line);
 }
 
+bool Log::flush() { return !file_.is_open() || file_.flush().good(); }
+
 std::string Log::kept() const {
   return last_.empty() ? partial_ : fmt::format("{}\n{}", fmt::join(last_, "\n"), partial_);
 }
@@ -84,21 +85,26 @@ std::vector<std::string> Log::end() const {
 std::string Log::last_words() const {
   std::istringstream lines(kept());
   const std::string words = host::last_words_in(lines);
-  return words.empty() ? "" : "; its log ends: " + shown(words);
+  return words.empty() ? "" : "; its log ends: " + shown(words, host::kMostWords);
 }
 
 std::string Log::tail() const {
   constexpr std::size_t kShown = 8;
   if (last_.empty()) return "; its log is empty";
   std::string text = "; its log ends:";
-  for (std::size_t i = last_.size() - std::min(last_.size(), kShown); i < last_.size(); ++i)
-    text += quoted_line(last_[i]);
+  std::istringstream lines(kept());
+  const std::string words = host::last_words_in(lines);
+  const auto first = last_.end() - static_cast<std::ptrdiff_t>(std::min(last_.size(), kShown));
+  const auto has_words = [&](const std::string& line) { return !line.empty() && words.starts_with(line); };
+  if (!words.empty() && std::none_of(first, last_.end(), has_words))
+    text += quoted_line(words, host::kMostWords) + quoted_line("…");
+  for (auto line = first; line != last_.end(); ++line)
+    text += has_words(*line) ? quoted_line(*line, host::kMostWords) : quoted_line(*line);
   return text;
 }
 
-std::string quoted_line(std::string_view line) {
-  constexpr std::size_t kMost = 200;
-  return "\n  | " + printable(line.substr(0, kMost), "\t") + (line.size() > kMost ? "…" : "");
+std::string quoted_line(std::string_view line, std::size_t most) {
+  return "\n  | " + printable(line.substr(0, most), "\t") + (line.size() > most ? "…" : "");
 }
 
 }  // namespace hearsay::programs

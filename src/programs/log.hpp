@@ -49,8 +49,11 @@ class Log {
   /// The last lines, with the stack trace of a crash.
   std::vector<std::string> end() const;
 
-  /// The last lines, for an error: each on a new line, and indented.
+  /// The last lines for an error, and the one with the reason whole: each on a new line, and indented.
   std::string tail() const;
+
+  /// Returns whether the timed file has all its lines.
+  bool flush();
 
  private:
   void write(Tick at, std::string_view line);
@@ -67,6 +70,6 @@ class Log {
 };
 
 /// A line of a program as an error shows it: on a new line, indented, printable and short.
-std::string quoted_line(std::string_view line);
+std::string quoted_line(std::string_view line, std::size_t most = 200);
 
 }  // namespace hearsay::programs

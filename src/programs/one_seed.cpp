@@ -166,14 +166,8 @@ class OneSeed {
   void check_description(const BufferedRun& blind) {
     constexpr std::uint64_t kEnough = 3;
     if (scenario_.faults.empty()) throw CannotRun(blind.why_blind());
-    scenario::Scenario calm = scenario_;
-    calm.faults.clear();
-    calm.expectations.clear();
-    calm.run = {};
+    scenario::Scenario calm = without_faults(scenario_);
     calm.publish.versions = std::min(calm.publish.versions, kEnough);
-    calm.programs.logs.clear();
-    calm.programs.keeps_journal = false;
-    calm.programs.stop.reset();
     if (const std::string why = attempt(std::move(calm), observer_, kNever).why_blind(); !why.empty())
       throw CannotRun(why);
   }

@@ -46,10 +46,30 @@ class Phases {
     } catch (const host::Abandoned&) {
       interrupted_ = true;
     }
-    std::string why_blind = goes_on() ? world_.client().why_blind() : "";
-    measure::Outcome outcome = world_.finish(interrupted_, goes_on(), std::min(calm_since_, now()));
-    if (outcome.programs.value().count_of(checks::kCrashes) > 0) why_blind.clear();
-    return {std::move(outcome), std::move(why_blind)};
+    const bool is_whole = goes_on();
+    std::string why_blind = is_whole ? world_.client().why_blind() : "";
+    measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
+    measure::Programs& found = outcome.programs.value();
+    const bool has_crashed = found.count_of(checks::kCrashes) > 0;
+    try {
+      if (is_whole && !has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty())
+        write_again();
+    } catch (const host::Abandoned&) {
+      interrupted_ = true;
+    }
+    world_.finish(goes_on(), found);
+    return {std::move(outcome), has_crashed ? "" : std::move(why_blind)};
+  }
+
+  /// In place of `run`: how many nodes take a write.
+  NodeId count_writers() {
+    constexpr std::uint32_t kTries = 3;
+    start();
+    if (!goes_on()) return 0;
+    world_.heal();
+    world_.history().add(history::PhaseChange{now(), history::Phase::after});
+    step_until(kNever, [this] { return world_.last_writes().tries() >= kTries ? 0 : kNever; });
+    return world_.last_writes().takers();
   }
 
  private:
@@ -79,10 +99,8 @@ class Phases {
   void watch() {
     if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
       world_.found().cut_short = world_.found().work > *budget;
-    if (const std::uint64_t on_their_way = world_.transport().flood(); on_their_way > 0) {
-      note(fmt::format("the nodes flood each other: {} messages are on their way at {}", on_their_way,
-                       shown_time(now())),
-           checks::kFlood, kInitiator);
+    if (std::optional<measure::Finding> flood = world_.transport().flood()) {
+      note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node);
       floods_ = true;
     }
     interrupted_ = observer_.interrupted();
@@ -104,7 +122,9 @@ class Phases {
           [&] { return client.forms(); });
     if (!goes_on()) return;
     if (client.forms() > now()) throw CannotRun(client.why_not_formed());
-    world_.begin();
+    world_.history().add(history::PhaseChange{now(), history::Phase::idle});
+    if (world_.cluster().is_virtual()) step_until(now() + workload::idle_time(scenario_));
+    if (goes_on()) world_.begin();
   }
 
   void load() {
@@ -124,8 +144,12 @@ class Phases {
     history::History& history = world_.history();
     if (pace_.is_watched) {
       history.add(history::PhaseChange{now(), history::Phase::wait});
-      step_until(now() + pace_.quiet, [this] {
-        return scenario_.faults.empty() && world_.client().is_blind() ? 0 : world_.settles();
+      Tick right_since = kNever;
+      step_until(now() + pace_.quiet, [&] {
+        if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
+        const Tick settles = world_.settles();
+        right_since = settles == kNever ? kNever : std::min(right_since, now());
+        return settles == kNever ? kNever : std::max(settles, right_since + pace_.stays_right);
       });
     } else {
       while (goes_on() && world_.transport().last_arrival() == kNever) step_until(now() + kSecond);
@@ -154,6 +178,34 @@ class Phases {
     if (goes_on()) client.end_last_read();
   }
 
+  /// Some programs take writes only at a leader. So if a node refuses, a run without faults shows how many
+  /// must take them.
+  void write_again() {
+    history::History& history = world_.history();
+    if (scenario_.publish.versions == 0) return;
+    for (NodeId node = 0; node < history.nodes(); ++node)
+      if (!history.is_up(node)) return;
+    const workload::LastWrites& writes = world_.last_writes();
+    history.add(history::PhaseChange{now(), history::Phase::after});
+    step_until(kNever, [&] { return writes.tries() > 0 ? 0 : kNever; });
+    if (!goes_on() || writes.takers() == writes.nodes()) return;
+    const NodeId writers = writers_without_faults();
+    history.add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
+    step_until(now() + std::max(pace_.quiet, 2 * scenario_.publish.deadline),
+               [&] { return writes.takers() >= writers ? 0 : kNever; });
+  }
+
+  NodeId writers_without_faults() {
+    struct Quiet final : run::Observer {
+      explicit Quiet(run::Observer& of_run) : outer(of_run) {}
+      bool interrupted() override { return outer.interrupted(); }
+      run::Observer& outer;
+    } quiet(observer_);
+    const scenario::Scenario calm = without_faults(scenario_);
+    Transcript unused;
+    return Phases(calm, quiet, world_.cluster().is_virtual() ? &unused : nullptr, kNever).count_writers();
+  }
+
   const scenario::Scenario& scenario_;
   run::Observer& observer_;
   Pace pace_;
@@ -167,6 +219,16 @@ class Phases {
 };
 
 }  // namespace
+
+scenario::Scenario without_faults(scenario::Scenario scenario) {
+  scenario.faults.clear();
+  scenario.expectations.clear();
+  scenario.run = {};
+  scenario.programs.logs.clear();
+  scenario.programs.keeps_journal = false;
+  scenario.programs.stop.reset();
+  return scenario;
+}
 
 OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
                 Tick open_until) {

@@ -5,8 +5,10 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "faults/node_control.hpp"
 #include "history/history.hpp"
@@ -51,7 +53,7 @@ class Transport : public history::Observer {
   virtual void collect() {}
 
   /// See Cluster::Listener.
-  virtual void wrote(NodeId /*node*/, std::string /*line*/) {}
+  virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
   virtual void woke(NodeId /*node*/) {}
 
   /// Whether these bytes, which a node writes, answer a client.
@@ -64,8 +66,8 @@ class Transport : public history::Observer {
   /// if its nodes are not watched.
   virtual Tick last_arrival() const { return 0; }
 
-  /// How many messages are on their way, if that is more than any machine could carry for long; else 0.
-  virtual std::uint64_t flood() const = 0;
+  /// Who floods whom, if more is on its way than any machine could carry for long.
+  virtual std::optional<measure::Finding> flood() const = 0;
 
   /// After the checks: adds what only the transport and its client know.
   virtual void conclude(measure::Programs& /*found*/) const {}
@@ -84,6 +86,7 @@ struct Pace {
   bool is_watched;
   bool reads_may_help = false;  ///< watching may make a program converge, so a run without it must pass, too
   Duration quiet;               ///< between the end of the faults and the last read
+  Duration stays_right = 0;     ///< a watched run ends only when all has been well for so long
 };
 
 struct TransportKind {
@@ -97,6 +100,13 @@ struct TransportKind {
   Pace (*pace)(const scenario::Scenario& scenario);
   std::unique_ptr<Transport> (*make)(const Parts& parts);
 };
+
+/// The finding for a flood of `what`: "200000 messages". `sent` counts the messages of each node.
+measure::Finding flood_among_nodes(const std::string& what, const std::vector<std::uint64_t>& sent);
+
+/// In maelstrom/ and servers/.
+TransportKind lines();
+TransportKind packets();
 
 const TransportKind& transport_of(const scenario::Scenario& scenario);
 

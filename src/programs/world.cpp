@@ -40,11 +40,15 @@ World::World(const scenario::Scenario& scenario, run::Observer& observer, Transc
       history_(scenario, cluster_.is_virtual()),
       checks_(scenario, history_),
       generator_(scenario, history_),
+      last_writes_(scenario, history_),
+      timeline_(scenario, history_),
       transport_(transport_of(scenario).make({scenario, cluster_, history_, generator_, network_, ledger_,
                                               events_, inspector_, *this, transcript})),
       busy_kills_(scenario.seed, cluster_, *transport_),
       cuts_(scenario, network_.faults()) {
   history_.tell(generator_);
+  history_.tell(last_writes_);
+  history_.tell(timeline_);
   history_.tell(*this);
   history_.tell(*transport_);
   history_.tell(client());
@@ -81,7 +85,8 @@ void World::step(Tick until) {
   const bool has_begun = history_.has_begun();
   if (has_begun)
     until = std::min({until, faults.next_action(), busy_kills_.next(), next_cuts_, inspector_.next()});
-  cluster_.wait(cluster_.began() + std::min({until, transport_->next(), generator_.next(), client().next()}));
+  cluster_.wait(cluster_.began() + std::min({until, transport_->next(), generator_.next(),
+                                             last_writes_.next(), client().next()}));
   transport_->advance();
   for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
     faults.act(faults.next_action(), *this, true);
@@ -93,6 +98,7 @@ void World::step(Tick until) {
   client().prepare();
   while (const std::optional<history::Operation> operation = generator_.take(now()))
     client().invoke(*operation);
+  while (const std::optional<history::Operation> write = last_writes_.take(now())) client().invoke(*write);
   found_.work += client().work();
   transport_->collect();
   history_.add(history::Step{now()});
@@ -135,8 +141,9 @@ void World::logged(NodeId node, std::string_view line, bool is_about_reads) {
   history_.add(history::LogLine{now(), node, line, is_about_reads});
 }
 
-void World::ended(NodeId node, const std::string& how) {
-  const auto what = how == Cluster::kHangs ? NodeChange::What::hung : NodeChange::What::crashed;
+void World::ended(NodeId node, const std::string& how, bool hangs) {
+  cluster_.check_room();
+  const auto what = hangs ? NodeChange::What::hung : NodeChange::What::crashed;
   const Log& log = cluster_.log(node);
   history_.add(NodeChange{now(), node, what, kGoesOn, is_up(node), how, log.last_words(), log.end()});
   for (NodeId other = node + 1; other < cluster_.end_of_machine(node); ++other)
@@ -154,12 +161,12 @@ void World::observe(const history::Record& record) {
                  .from = belief->node,
                  .to = belief->about});
   if (const auto* change = std::get_if<NodeChange>(&record);
-      change != nullptr && (change->was_up || change->what == NodeChange::What::ready)) {
-    change->was_up ? ledger_.down(change->node) : ledger_.up(change->node);
+      change != nullptr && (change->was_up || change->what == NodeChange::What::ready))
     events_.add({.at = change->at, .kind = change->was_up ? Kind::down : Kind::up, .to = change->node});
-  }
   const auto* write = std::get_if<history::Operation>(&record);
-  if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open) return;
+  if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open ||
+      write->purpose != history::Purpose::load)
+    return;
   ledger_.open(write->version, write->invoked);
   network_.faults().unsettled();
   observer_.published(write->version);
@@ -223,22 +230,27 @@ void World::unslow(NodeId node, faults::Slowness& by) {
 
 // ---- The end.
 
-measure::Outcome World::finish(bool interrupted, bool is_whole, Tick calm_since) {
+measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_since) {
   const Tick end = history_.has_begun() ? now() : 0;
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{
       .at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_), .is_whole = is_whole});
-  const Spread spread = spread_of(scenario_, history_);
   checks_.conclude(found_);
   transport_->conclude(found_);
-  found_.journal = inspector_.finish();
-  if (is_whole) transport_->stop_programs(found_);
-  measure::Outcome outcome = outcome_of(scenario_, spread, {network_, ledger_, observer_, events_}, end,
-                                        interrupted, std::move(found_));
+  measure::Outcome outcome = outcome_of(scenario_, timeline_.spread(),
+                                        {network_, ledger_, observer_, events_}, end, interrupted, found_);
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
   transport_->complete(outcome);
   return outcome;
+}
+
+void World::finish(bool is_whole, measure::Programs& found) {
+  if (is_whole && history_.phase().phase == Phase::after) checks_.conclude_after(found);
+  found.journal = inspector_.finish();
+  if (!checks::failures_in(found).empty()) cluster_.check_room();
+  if (is_whole) transport_->stop_programs(found);
+  cluster_.check_logs();
 }
 
 }  // namespace hearsay::programs

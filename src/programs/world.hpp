@@ -12,8 +12,10 @@
 #include "checks/kinds.hpp"
 #include "faults/cuts.hpp"
 #include "programs/busy_kills.hpp"
+#include "programs/timeline.hpp"
 #include "programs/transport.hpp"
 #include "run/observer.hpp"
+#include "workload/last_writes.hpp"
 
 namespace hearsay::programs {
 
@@ -53,9 +55,15 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   const measure::Ledger& ledger() const { return ledger_; }
   measure::Programs& found() { return found_; }
 
-  /// Ends the run. Unless it `is_whole`, nobody judges what nodes lack. The windows of faults have been
-  /// closed since `calm_since`.
-  measure::Outcome finish(bool interrupted, bool is_whole, Tick calm_since);
+  /// Takes the figures and the findings of the run. Unless it `is_whole`, nobody judges what nodes lack. The
+  /// windows of faults have been closed since `calm_since`.
+  measure::Outcome conclude(bool interrupted, bool is_whole, Tick calm_since);
+
+  /// Steps after `conclude` make the last writes, once the phase says so.
+  const workload::LastWrites& last_writes() const { return last_writes_; }
+
+  /// Ends the run, and completes what it found.
+  void finish(bool is_whole, measure::Programs& found);
 
  private:
   void start(NodeId node, Duration after);
@@ -67,10 +75,10 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   void observe(const history::Record& record) override;
 
   // What programs do.
-  void wrote(NodeId node, std::string line) override { transport_->wrote(node, std::move(line)); }
+  void wrote(NodeId node, std::string&& line) override { transport_->wrote(node, std::move(line)); }
   void logged(NodeId node, std::string_view line, bool is_about_reads) override;
   void woke(NodeId node) override { transport_->woke(node); }
-  void ended(NodeId node, const std::string& how) override;
+  void ended(NodeId node, const std::string& how, bool hangs) override;
 
   // What faults may do.
   bool is_up(NodeId node) const override { return history_.is_up(node); }
@@ -95,6 +103,8 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   history::History history_;
   checks::Checks checks_;
   workload::Generator generator_;
+  workload::LastWrites last_writes_;
+  Timeline timeline_;
   std::unique_ptr<Transport> transport_;
   BusyKills busy_kills_;
   faults::Cuts cuts_;

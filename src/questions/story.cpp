@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <compare>
 #include <cstdint>
 #include <cstdlib>
@@ -15,6 +14,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/kinds.hpp"
@@ -206,15 +206,19 @@ class Narration {
   std::vector<const Event*> in_order() const {
     std::vector<const Event*> order;
     std::set<Fate> closes;
-    for (const Event& event : events_)
+    std::set<std::pair<NodeId, Tick>> downs;
+    for (const Event& event : events_) {
       if (event.kind == Event::Kind::close) closes.insert(event.fate);
+      if (event.kind == Event::Kind::down) downs.emplace(event.to, event.at);
+    }
     for (const Event& event : events_) {
       const bool is_always = event.kind == Event::Kind::open && event.at <= 0 && !closes.contains(event.fate);
       if (event.at <= end_ && !is_always && (event.kind != Event::Kind::learn || is_write(event)))
         order.push_back(&event);
     }
-    std::ranges::stable_sort(order, {}, [](const Event* event) {
-      return std::tuple(event->at, event->kind == Event::Kind::down, is_send(*event));
+    std::ranges::stable_sort(order, {}, [&](const Event* event) {
+      const bool is_back_at_once = event->kind == Event::Kind::up && downs.contains({event->to, event->at});
+      return std::tuple(event->at, is_back_at_once, event->kind == Event::Kind::down, is_send(*event));
     });
     return order;
   }
@@ -317,18 +321,13 @@ class Narration {
   std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
 };
 
-std::string sentence_of(std::string text) {
-  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
-  return text + '.';
-}
-
 }  // namespace
 
 std::vector<std::string> Story::of(const scenario::Scenario& scenario,
                                    const verdict::Failure& failure) const {
   std::vector<std::string> all = lines(scenario, failure.finding);
-  std::string end = failure.is_mistake() ? sentence_of(failure.text()) : failure.text() + '.';
-  if (!failure.finding.flaw.should.empty()) end += ' ' + sentence_of(failure.finding.flaw.should);
+  std::string end = failure.is_mistake() ? capitalized(failure.text()) + '.' : failure.text() + '.';
+  if (!failure.finding.flaw.should.empty()) end += ' ' + capitalized(failure.finding.flaw.should) + '.';
   std::ranges::move(paragraph(end), std::back_inserter(all));
   return all;
 }
@@ -351,7 +350,7 @@ std::vector<std::string> Story::paragraph(std::string_view text) {
 void Story::happened(const Event& event) {
   constexpr std::size_t kMost = 200'000;
   const bool is_needed = is_send(event)
-                             ? event.from != kInitiator
+                             ? event.from != kInitiator && !event.is_of_machine
                              : is_window(event) || is_belief(event) || event.kind == Event::Kind::learn ||
                                    event.kind == Event::Kind::down || event.kind == Event::Kind::up;
   if (!is_needed) return;

@@ -45,8 +45,10 @@ Json all_figures(const measure::Programs& programs) {
   Json all = Json::object();
   for (const checks::Figure* figure : checks::figures())
     if (const std::optional<measure::Tally> tally = programs.tally_of(figure->name))
-      all[std::string(figure->name)] =
-          figure->unit == checks::Figure::Unit::time ? times_object(*tally) : Json(figure->value_of(*tally));
+      all[std::string(figure->name)] = figure->unit == checks::Figure::Unit::time ? times_object(*tally)
+                                       : figure->unit == checks::Figure::Unit::share
+                                           ? Json(checks::Figure::share_of(*tally))
+                                           : Json(figure->value_of(*tally));
   return all;
 }
 

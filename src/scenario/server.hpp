@@ -31,6 +31,7 @@ struct Ask {
   Duration every = 0;      ///< ask again and again: each answer is the whole state; 0: follow one answer
   bool on_first = false;   ///< of `setup` and `write`: only node 0 is asked
   Location where = {};
+  bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
 };
 
 struct Server {

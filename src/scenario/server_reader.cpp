@@ -106,6 +106,7 @@ class AskReader {
     refuse_unless("gone", ask_.every == 0,
                   "cannot be combined with \"every\": a node that an answer lacks is gone");
     if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
+    ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";
     if (key_ != "members") return;
     if (ask_.match.empty())
       report(
@@ -172,7 +173,8 @@ void add_default_asks(Server& server, const Location& where) {
                    .text = "GET /versions",
                    .match = R"("[^"]*"\s*:\s*-?[\d.]+|(\d+))",  // not the 3 of {"node": 3}
                    .every = 100 * kMillisecond,
-                   .where = where};
+                   .where = where,
+                   .takes_any_number = true};
 }
 
 /// Looks at the words in braces of each text.

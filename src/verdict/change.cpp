@@ -322,7 +322,7 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
   const auto versions_before = static_cast<double>(before.versions);
   const auto versions_now = static_cast<double>(now.versions);
   const bool has_versions = before.versions > 0 && now.versions > 0;
-  if (has_versions)
+  if (has_versions && before.has_commits)
     comparing.share("commit_rate", before.committed, now.committed, versions_before, versions_now);
   if (has_versions && !before.reached.empty())
     comparing.share("coverage", before.reached, now.reached, versions_before * before.nodes,

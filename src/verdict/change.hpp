@@ -53,7 +53,8 @@ struct Figures {
   /// kNever for never.
   std::map<std::string, Row> named = {};
 
-  bool paired = true;  ///< a seed gives the same faults and choices today as it did for these runs
+  bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
+  bool has_commits = true;  ///< `committed` means the same today
 
   std::size_t runs() const { return committed.size(); }
 };

@@ -17,6 +17,26 @@ bool is_about(std::string_view that, std::initializer_list<std::string_view> met
 
 std::vector<std::string> keep_comparable(Figures& figures, const Measuring& measuring) {
   if (measuring.method == measure::Method::present) return {};
+  if (measuring.method == measure::Method::third) {
+    if (!measuring.of_programs) return {};
+    figures = {.seed = figures.seed,
+               .nodes = figures.nodes,
+               .versions = figures.versions,
+               .committed = figures.committed,
+               .acknowledged = figures.acknowledged,
+               .facts = figures.facts,
+               .named = figures.named,
+               .paired = false,
+               .has_commits = !measuring.kills};
+    std::erase_if(figures.facts, [&](const auto& fact) {
+      return is_about(fact.first, {"commit", "coverage", "recovery", "messages"}) ||
+             (measuring.kills && is_about(fact.first, {"lost"}));
+    });
+    if (figures.versions == 0) return {};
+    std::vector<std::string> names = {"nodes reached", "latency", "recovery", "messages"};
+    if (measuring.kills) names.insert(names.begin(), "commit rate");
+    return names;
+  }
   if (measuring.of_programs) {
     figures = {.seed = figures.seed,
                .nodes = figures.nodes,

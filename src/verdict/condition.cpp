@@ -225,7 +225,7 @@ BoundKind bound_kind(const Condition& condition) {
   const auto is_ratio = [&](const MessageField& field) {
     return condition.metric == Metric::messages && field.name == condition.field && !field.whole;
   };
-  if (condition.metric == Metric::commit_rate || condition.metric == Metric::coverage) {
+  if (condition.is_share()) {
     return {parse_share, "a share such as 99% or 0.99"};
   }
   if (condition.is_time()) {

@@ -54,6 +54,7 @@ std::optional<double> observed_figure(const Condition& condition, const Outcome&
   const std::optional<measure::Tally> tally =
       outcome.programs ? outcome.programs->tally_of(condition.figure->name) : std::nullopt;
   if (!tally) return {};
+  if (condition.is_share()) return checks::Figure::share_of(*tally);
   const double value = or_infinite(std::max(condition.figure->value_of(*tally), tally->greatest_censored));
   return tally->count > 0 || value > condition.bound ? std::optional(value) : std::nullopt;
 }

@@ -64,7 +64,7 @@ std::string in_words(const Condition& condition, double observed) {
   if (std::isinf(observed) && condition.figure != nullptr) return "infinite";
   if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition));
   if (condition.is_time()) return time_beside(condition.bound, static_cast<Duration>(observed));
-  if (condition.metric == Metric::coverage) return rounded_share(observed);
+  if (condition.is_share()) return rounded_share(observed);
   return fmt::format("{:.15g}", observed);
 }
 

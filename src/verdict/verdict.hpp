@@ -55,6 +55,10 @@ struct Condition {
     return metric == Metric::commit_latency || metric == Metric::recovery || metric == Metric::staleness ||
            (figure != nullptr && figure->unit == checks::Figure::Unit::time);
   }
+  bool is_share() const {
+    return metric == Metric::commit_rate || metric == Metric::coverage ||
+           (figure != nullptr && figure->unit == checks::Figure::Unit::share);
+  }
   /// Whether it is judged statistically, as a rate. All other conditions are judged as observed.
   bool is_rate() const { return metric == Metric::commit_rate || quantile > 0; }
 };

@@ -11,7 +11,27 @@ constexpr std::uint64_t kUsualReads = 1'000;  // a read of a set costs as much a
 constexpr Duration kLatestRead =
     2 * kSecond;  // a later one is dropped: unanswered reads must not hold up writes
 
+/// A fault with times of its own may aim at one write, so writes then keep theirs.
+bool has_jitter(const scenario::Scenario& scenario) {
+  const auto may_aim = [](const scenario::Fault& fault) {
+    return fault.window.at != 0 || fault.window.length != kNever || fault.window.every != 0 ||
+           fault.effect == scenario::Effect::stops;
+  };
+  return is_timed(kind_of(scenario), scenario) && std::ranges::none_of(scenario.faults, may_aim);
+}
+
 }  // namespace
+
+Duration idle_time(const scenario::Scenario& scenario) {
+  constexpr Duration kUnit = 5 * kSecond;  // the periods of most timers divide it
+  constexpr Duration kMost = kMinute;
+  constexpr std::uint64_t kGoldenRatio = 0x9E3779B97F4A7C15;
+  if (scenario.publish.versions == 0 || !is_timed(kind_of(scenario), scenario)) return 0;
+  const Duration units = has_jitter(scenario) ? 1 : (scenario.publish.interval + kUnit - 1) / kUnit;
+  const auto range = static_cast<std::uint64_t>(std::clamp(units * kUnit, kUnit, kMost));
+  return static_cast<Duration>(
+      scaled(range, static_cast<std::uint32_t>((scenario.seed - 1) * kGoldenRatio >> 32)));
+}
 
 using history::Operation;
 
@@ -19,6 +39,7 @@ Generator::Generator(const scenario::Scenario& scenario, const history::History&
     : scenario_(scenario),
       history_(history),
       key_(scenario.seed, "entries"),
+      has_jitter_(has_jitter(scenario)),
       next_client_(scenario.cluster.nodes),
       free_(std::min(clients_of(scenario), scenario.cluster.nodes)),
       reads_(scenario.clients.reads.value_or(std::min(scenario_.publish.versions, kUsualReads))) {
@@ -28,12 +49,17 @@ Generator::Generator(const scenario::Scenario& scenario, const history::History&
   std::ranges::sort(reads_, std::greater<>());
 }
 
-bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < written_ + 1.0; }
+/// After how many intervals the next write is due.
+double Generator::place_of_write() const {
+  return written_ + 1.0 - (has_jitter_ ? key_.block(written_ + 1, 3, 0, 0)[0] * 0x1p-32 : 0);
+}
+
+bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < place_of_write(); }
 
 Tick Generator::due() const {
   if (!history_.has_begun() || is_stopped_ || written_ == scenario_.publish.versions) return kNever;
-  return reads_next() ? static_cast<Tick>(reads_.back() * static_cast<double>(scenario_.publish.interval))
-                      : (written_ + Tick{1}) * scenario_.publish.interval;
+  return static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
+                           static_cast<double>(scenario_.publish.interval));
 }
 
 /// The first node from `first` on that is up and has a free client.

@@ -41,6 +41,7 @@ class Generator final : public history::Observer {
   bool is_done() const { return due() == kNever && waiting_.empty(); }
 
  private:
+  double place_of_write() const;
   bool reads_next() const;
   Tick due() const;
   std::optional<NodeId> free_node(NodeId first) const;
@@ -49,6 +50,7 @@ class Generator final : public history::Observer {
   const scenario::Scenario& scenario_;
   const history::History& history_;
   Key key_;
+  bool has_jitter_;  // each write falls anywhere in its interval, and not at its end
   std::uint32_t next_client_;
   std::vector<std::deque<std::uint32_t>> free_;          // clients, by node; only nodes that have clients
   std::map<std::uint64_t, history::Operation> waiting_;  // by number
@@ -56,6 +58,10 @@ class Generator final : public history::Observer {
   Slot written_ = 0;
   bool is_stopped_ = false;
 };
+
+/// How long clients wait after the cluster has formed. Else their writes would fall in step with the timers
+/// of a program. Consecutive seeds spread evenly over the range, and seed 1 does not wait.
+Duration idle_time(const scenario::Scenario& scenario);
 
 /// How many clients a scenario has.
 inline std::uint32_t clients_of(const scenario::Scenario& scenario) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -104,6 +105,44 @@ TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
   EXPECT_EQ(figure(kMerge).count, 0U);
   EXPECT_EQ(figure(kMerge).censored, 1U);
   EXPECT_EQ(figure(kMerge).greatest_censored, 4 * kSecond);
+}
+
+TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
+  beliefs_.went_down(2, 10 * kSecond);
+  for (const NodeId node : {0U, 1U}) believes(node, 2, false, 12);
+  EXPECT_EQ(beliefs_.settles(), 42 * kSecond) << "what is right must stay right";
+  for (const Tick at : {40, 60}) {
+    believes(0, 2, true, at);
+    believes(0, 2, false, at + 1);
+    EXPECT_EQ(figure(kReturns).sum, at == 40 ? 1 : 2);
+    EXPECT_EQ(found_.findings_of(at == 40 ? kWarning : kMistaken).at(0).flaw.kind, "comes-back");
+    EXPECT_EQ(failures_in(found_).empty(), at == 40);
+  }
+}
+
+TEST_F(BeliefsOfThree, AYoungMistakeIsNotSaidToStay) {
+  believes(0, 1, false, 499);
+  figure(kMistaken);
+  EXPECT_EQ(found_.findings_of(kMistaken).at(0).flaw.kind, "hasty");
+}
+
+TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
+  beliefs_ = Beliefs(3, true);
+  for (NodeId node = 0; node < 3; ++node) {
+    beliefs_.ready(node, 0);
+    for (NodeId about = 0; about < 3; ++about) believes(node, about, true, 0);
+  }
+  beliefs_.begin();
+  beliefs_.went_down(2, 10 * kSecond);
+  beliefs_.restarted(2, 11 * kSecond);
+  beliefs_.ready(2, 11 * kSecond);
+  beliefs_.look(11 * kSecond);
+  believes(2, 0, true, 14);
+  EXPECT_EQ(figure(kMerge).greatest, 3 * kSecond);
+  EXPECT_EQ(found_.count_of(kMistaken), 0U);
+  believes(2, 1, false, 15);
+  figure(kMistaken);
+  EXPECT_EQ(found_.count_of(kMistaken), 1U);
 }
 
 }  // namespace

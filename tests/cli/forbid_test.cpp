@@ -29,8 +29,8 @@ TEST_F(ForbiddenLines, FailARun) {
   const Ended ended = command("run", split(), {"--keep", "kept"});
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, AllOf(HasSubstr("forbidden == 0"), HasSubstr("logged a forbidden line at")));
-  EXPECT_EQ(nlohmann::json::parse(
-                text_of(folder_.path("kept/result.json")))["programs"]["findings"].back()["figure"],
+  EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("kept/result.json")))["programs"]["findings"]
+                .back()["figure"],
             "forbidden");
 }
 
@@ -55,7 +55,7 @@ TEST_F(ForbiddenLines, AreKeptInAStoreAndABaseline) {
   const Ended report = hearsay({"report", "it.db", "--json", "-"}, {.folder = folder_.path("")});
   EXPECT_EQ(nlohmann::json::parse(report.out)[1]["programs"], swept[1]["programs"]);
   EXPECT_EQ(swept[1]["programs"]["findings"].back()["kind"], "forbidden-line");
-  ASSERT_EQ(command("check", calm(), {"--baseline", "it.json", "--update", "--repeat", "16"}).exit_code, 0);
+  ASSERT_EQ(command("check", calm(), {"--baseline", "it.json", "--update", "--repeat", "24"}).exit_code, 0);
   const Ended worse = command("check", calm(), {"--baseline", "it.json", "--loss", "100%"});
   EXPECT_EQ(worse.exit_code, 1);
   EXPECT_THAT(worse.out, HasSubstr("forbidden == 0"));

@@ -85,11 +85,11 @@ TEST_F(Membership, FindingsNameWhatIsWrong) {
   };
   EXPECT_THAT(
       finding("trusts", kill()),
-      AllOf(HasSubstr("never-seen-dead"), HasSubstr("node 0 still believes it alive; so does 1 other node")));
+      AllOf(HasSubstr("never-seen-dead"), HasSubstr("node 0 still believes it alive. So does 1 other node")));
   EXPECT_THAT(finding("resents", split()),
               AllOf(HasSubstr("stays-dead"), HasSubstr("node 0 declared node 2 dead at ")));
   EXPECT_THAT(finding("shuns", split()),
-              AllOf(HasSubstr("never-merges"), HasSubstr("split"), HasSubstr("no packet has passed")));
+              AllOf(HasSubstr("never-merges"), HasSubstr("split"), HasSubstr("No packet has passed")));
   EXPECT_THAT(command("shrink", members("shuns", split())).out,
               AllOf(HasSubstr("for = \"4s\""), HasSubstr("believes node 1 dead"),
                     HasSubstr("The cluster never merges")));

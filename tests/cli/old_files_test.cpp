@@ -109,6 +109,20 @@ TEST_F(OldFiles, OfAProgramOnlyWhatItLosesIsCompared) {
   EXPECT_EQ(check("python3 " HEARSAY_SOURCE_DIR "/examples/flawed.py selfish")["check"]["verdict"], "fail");
 }
 
+// That release took all commits back when a node died, and its latencies fell in step with the timers of the
+// program.
+TEST_F(OldFiles, FiguresOfProgramsThatHadAnotherMeaningRaiseNoAlarm) {
+  const Json result = json_of({"check", "killed.toml", "--baseline", "killed-3.json", "--set",
+                               std::string("nodes.command=") + HEARSAY_EXAMPLE_NODE})[0];
+  EXPECT_EQ(result["check"]["verdict"], "pass") << result["check"];
+  EXPECT_THAT(subjects(result),
+              ::testing::UnorderedElementsAre("acknowledged", "gone == 0", "missing == 0", "crashes == 0"));
+  EXPECT_THAT(result["check"]["told"].dump(), HasSubstr("commit rate, nodes reached, latency"));
+  const Json rows = json_of({"report", "killed-6.db"});
+  EXPECT_EQ(rows[0]["verdict"], "pass") << "the store has no facts for later checks";
+  EXPECT_EQ(rows[0]["expectations"].size(), 3U);
+}
+
 TEST_F(OldFiles, ABaselineInRealTimeNeedsNoWorldOnTheCommandLine) {
   std::string live = text("baseline-1.json");
   folder_.write("live.json", live.replace(live.find("\"sim\""), 5, "\"live\""));

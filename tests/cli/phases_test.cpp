@@ -100,10 +100,10 @@ TEST(RunsOfPrograms, AreCutShortByTheirBudget) {
   EXPECT_EQ(run.programs()["cut_short"], true);
 }
 
-TEST(RunsOfPrograms, QuoteTheLogOfTheMomentThatMatters) {
+TEST(RunsOfPrograms, QuoteNoLineOfALogThatTellsOfNoTrouble) {
   const std::string said = run_quirky("tells-nobody").first("missing");
   EXPECT_THAT(said, HasSubstr("(value 0)"));
-  EXPECT_THAT(said, HasSubstr("logged then: \"got broadcast 0\""));
+  EXPECT_THAT(said, ::testing::Not(HasSubstr("got broadcast 0")));
 }
 
 }  // namespace

@@ -46,7 +46,7 @@ Ended run_program(const std::string& command, const std::string& more = "") {
 std::string unwrapped(const std::string& printed) {
   std::string text;
   for (const std::string& line : lines_of(printed))
-    text += line.substr(std::min(line.find_first_not_of(' '), line.size())) + ' ';
+    text += line.substr(std::min(line.find_first_not_of(" #"), line.size())) + ' ';
   return text;
 }
 

@@ -38,7 +38,7 @@ TEST_F(Servers, SpeakOurOwnProtocolByDefault) {
   EXPECT_EQ(result["versions"]["committed"], 10);
   EXPECT_EQ(result["programs"]["read"], "http");
   EXPECT_GT(result["commit_latency_ms"]["max"], 2'500) << "version 3 waits for the partition to heal";
-  EXPECT_LT(result["duration_ms"], 11'000) << "the run ends when all is well";
+  EXPECT_LT(result["duration_ms"], 21'000) << "the run ends when all has been well for ten seconds";
 }
 
 TEST_F(Servers, AreWrittenAndReadByEachForm) {
@@ -63,10 +63,11 @@ TEST_F(Servers, BlameNamesTheFaultTheNodesAndTheTimes) {
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(
       ended.out,
-      AllOf(ContainsRegex(
-                "missing == 0 .*it is 3: node . lacks version 3 in the end: node . acknowledged it at 3s; "
-                "\"split\" took [0-9]+ messages (to|of) node 2 from 3"),
-            HasSubstr("repeats exactly under this seed")));
+      AllOf(
+          ContainsRegex(
+              "missing == 0 .*it is 3: node . lacks version 3 in the end: node . acknowledged it at 3s, and "
+              "\"split\" took [0-9]+ messages (to|of) node 2 from 3"),
+          HasSubstr("repeats exactly under this seed")));
 }
 
 TEST_F(Servers, ASeedGivesTheSamePackets) {
@@ -79,8 +80,8 @@ TEST_F(Servers, ASeedGivesTheSamePackets) {
 TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
   const Ended polled = command("run", server("once", crash()));
   EXPECT_EQ(polled.exit_code, 1);
-  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 in the end: \"crash\" killed it at 2.5s and "
-                                    "wiped its folder, and it came back without"));
+  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 in the end: \"crash\" killed it 1.4s after it "
+                                    "served the version, and its folder was wiped"));
   const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
   EXPECT_THAT(followed.out, AllOf(HasSubstr("8 published: 8 committed"),
@@ -98,7 +99,8 @@ TEST_F(Servers, AWriteThatIsNotAcknowledgedIsNotJudged) {
 
 TEST_F(Servers, ACrashIsNamedWithItsLastWords) {
   EXPECT_THAT(command("run", server("crashes")).out,
-              HasSubstr("exited with status 1 at 3s; its log ends: \"ValueError: three is too many\""));
+              ::testing::ContainsRegex(
+                  "exited with status 1 at 2.[0-9]+s; its log ends: \"ValueError: three is too many\""));
 }
 
 TEST_F(Servers, LogsHaveVirtualTimesAndTheEndThatSigtermGives) {

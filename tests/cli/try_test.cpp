@@ -45,7 +45,8 @@ TEST(TryCommand, PrintsACommandThatRepeatsAFailureOfTheSearch) {
   const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
   const Ended tried = hearsay({"try", "--workload", "broadcast", "--for", "2m", node});
   EXPECT_EQ(tried.exit_code, 1) << tried.out << tried.err;
-  EXPECT_THAT(tried.out, HasSubstr("--with search --workload broadcast --seed 1000000 - > try.toml"));
+  EXPECT_THAT(tried.out,
+              HasSubstr("--with search --workload broadcast --seed 1000000 - > hearsay-repeat.toml"));
   const std::string file = folder.path("try.toml");
   hearsay({"init", "--node", node, "--with", "search", "--workload", "broadcast", "--seed", "1000000", file});
   EXPECT_EQ(hearsay({"run", file}).exit_code, 1);

@@ -47,6 +47,33 @@ TEST(WorkloadClients, WriteFromZeroAndReadOnlyAmongTheWrites) {
   EXPECT_EQ(cluster.next(), kNever) << "a quiet time needs no steps";
 }
 
+TEST(WorkloadClients, WriteAnywhereInAnIntervalUnlessAFaultMayAimAtAWrite) {
+  scenario::Scenario scenario = played_scenario("broadcast", 400);
+  scenario.clients.timed = true;
+  const auto mean_place = [&] {
+    Played cluster(scenario);
+    cluster.run_until(10 * kSecond);
+    double sum = 0;
+    for (const Played::Written& write : cluster.written)
+      sum += static_cast<double>(write.at) / (10 * kMillisecond) - static_cast<double>(write.value);
+    return sum / 400;
+  };
+  EXPECT_NEAR(mean_place(), 0.5, 0.05);
+  scenario.faults.emplace_back().window.at = kSecond;
+  EXPECT_DOUBLE_EQ(mean_place(), 1);
+}
+
+TEST(WorkloadClients, BeginAtAllPhasesOfATimerInFewSeeds) {
+  scenario::Scenario scenario = played_scenario("broadcast", 1);
+  EXPECT_EQ(workload::idle_time(scenario), 0);
+  scenario.clients.timed = true;
+  EXPECT_EQ(workload::idle_time(scenario), 0) << "seed 1 finds what goes wrong in a new cluster";
+  std::map<Duration, int> seconds;
+  for (scenario.seed = 1; scenario.seed <= 8; ++scenario.seed)
+    ++seconds[workload::idle_time(scenario) / kSecond];
+  EXPECT_EQ(seconds.size(), 5U);
+}
+
 TEST(WorkloadClients, GoOnWhenRequestsGetNoAnswerAndOnlyWarn) {
   Played cluster(played_scenario("broadcast", 10));
   cluster.alters = [](const Played::Asked& request, Json& answer) {

@@ -25,7 +25,7 @@ while True:
   nodes.set_command(0, "python3 -c '" + program + "'");
   nodes.start(0);
   struct Clock final : Cluster::Listener {
-    void wrote(NodeId, std::string line) override {
+    void wrote(NodeId, std::string&& line) override {
       const Tick shown = std::stoll(line);
       EXPECT_LE(std::abs(shown - std::exchange(last, shown) - 1000), 2) << "the clock never jumps";
       ++lines;

@@ -12,11 +12,11 @@
 
 #include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
-#include "programs/learnings.hpp"
 #include "programs/maelstrom/client.hpp"
 #include "programs/maelstrom/hints.hpp"
 #include "programs/maelstrom/protocol.hpp"
 #include "programs/maelstrom/services.hpp"
+#include "programs/timeline.hpp"
 
 namespace hearsay::programs {
 
@@ -49,6 +49,7 @@ class Played {
 
   explicit Played(scenario::Scenario scenario) : scenario_(std::move(scenario)) {
     history.tell(generator_);
+    history.tell(timeline_);
     history.tell(client);
     for (NodeId node = 0; node < history.nodes(); ++node) start(node);
     history.add(history::PhaseChange{0, history::Phase::load});
@@ -120,7 +121,7 @@ class Played {
                                  told.versions, false, line});
   }
 
-  Spread spread() const { return spread_of(scenario_, history); }
+  Spread spread() const { return timeline_.spread(); }
   bool has_settled() const { return checks_.settles() <= now_; }
 
  private:
@@ -173,6 +174,7 @@ class Played {
  private:
   checks::Checks checks_{scenario_, history};
   workload::Generator generator_{scenario_, history};
+  Timeline timeline_{scenario_, history};
 
  public:
   MaelstromClient client{scenario_,

@@ -11,8 +11,6 @@
 namespace hearsay::programs {
 namespace {
 
-using ::testing::HasSubstr;
-
 Json ask_to_write(int value) { return {{"type", "write"}, {"key", "k"}, {"value", value}}; }
 Json ask_to_read() { return {{"type", "read"}, {"key", "k"}}; }
 

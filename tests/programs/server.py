@@ -28,7 +28,7 @@ def stop(*_):
 
 
 def tell(told):
-    for peer in peers:
+    for peer in [] if "shares" in quirks or "shy" in quirks and time.monotonic() < born + 3 else peers:
         if "shuns" not in quirks or peer in alive or peer not in heard:
             udp.sendto(" ".join(map(str, told)).encode(), (peer, 8000))
 
@@ -43,9 +43,20 @@ def learn(version):
             subscriber.send(b"news %d\r\n" % version)
 
 
+def refuses(version):
+    return ("picky" in quirks and version % 2 == 0 or "leads" in quirks and not address.endswith(".1")
+            or "sulks" in quirks and has_seen_a_death)
+
+
 def write(version):
+    while "floods" in quirks:
+        udp.sendto(bytes(1400), (peers[0], 8000))
+    if "shares" in quirks:
+        with open("shared", "a") as file:
+            print(version, file=file)
     learn(version)
-    tell([version])
+    if "ticks" not in quirks:
+        tell([version])
 
 
 def answer(client, text):
@@ -53,9 +64,13 @@ def answer(client, text):
     words = text.split()
     if "HTTP/1.1" in words:
         head, _, body = text.partition("\r\n\r\n")
-        if head.startswith("PUT /gossip "):
+        if head.startswith("PUT /gossip ") and refuses(int(body)):
+            client.send(b"HTTP/1.1 503 Busy\r\nContent-Length: 8\r\n\r\ntoo busy")
+        elif head.startswith("PUT /gossip "):
             write(int(body))
             client.send(b"HTTP/1.1 204 No Content\r\n\r\n")
+        elif head.startswith("GET /zipped "):
+            client.send(b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\n1")
         elif head.startswith("GET /versions "):
             whole = b'{"node": 2, "versions": %s}' % str(sorted(versions)).encode()
             chunks = b"".join(b"1\r\n%c\r\n" % byte for byte in whole)
@@ -82,11 +97,14 @@ clients = []
 if "phones" in quirks:
     socket.socket().connect_ex(("127.0.0.1", 443))
 log("listening")
-due = time.monotonic()
+if "stale" in quirks:
+    learn(7)
+born = due = time.monotonic()
+has_seen_a_death = False
 while True:
     for ready in select.select([udp, listener] + clients, [], [], max(due - time.monotonic(), 0))[0]:
         if ready is udp:
-            data, (peer, _) = udp.recvfrom(65000)
+            data, (peer, _) = udp.recvfrom(3 if "narrow" in quirks else 65000)
             if peer not in alive and not ("resents" in quirks and peer in heard):
                 alive.add(peer)
                 log(f"{peer} is alive")
@@ -102,8 +120,13 @@ while True:
                 ready.close()
     if time.monotonic() >= due:
         due = time.monotonic() + 0.5
+        for line in open("shared") if os.path.exists("shared") else []:
+            learn(int(line))
+        if "invents" in quirks and versions:
+            learn(777)
         tell([] if "once" in quirks else sorted(versions))
         for peer in sorted(alive):
             if time.monotonic() - heard[peer] > timeout and "trusts" not in quirks:
                 alive.remove(peer)
                 log(f"{peer} is dead")
+                has_seen_a_death = True

@@ -43,7 +43,7 @@ TEST(Sets, PassIfAllNodesServeAll) {
     const measure::Programs found = cluster.finish();
     EXPECT_FALSE(fails(found)) << name;
     EXPECT_THAT(found.findings_of(checks::kWarning), IsEmpty());
-    EXPECT_EQ(cluster.spread().learnings.size(), 30U);
+    EXPECT_EQ(cluster.spread().happenings.size(), 30U);
   }
 }
 
@@ -95,13 +95,14 @@ TEST(Sets, TellANodeThatForgetsAllFromOneThatAnswersEarly) {
 TEST(Sets, BlameTheSenderOfTheOnlyMessageThatWasDropped) {
   OneLacks run;
   run.cluster.send(0, 1, {{"value", 0}}, 1);
-  run.cluster.history.add(history::LogLine{20 * kMillisecond, 0, "sent it"});
-  run.cluster.history.add(history::LogLine{kSecond, 0, "idle"});
+  run.cluster.history.add(history::LogLine{20 * kMillisecond, 0, "cannot send"});
+  run.cluster.history.add(history::LogLine{20 * kMillisecond, 0, "all is well"});
+  run.cluster.history.add(history::LogLine{kSecond, 0, "another error"});
   const measure::Finding finding = run.finding();
   EXPECT_EQ(finding.flaw.kind, "not-retried");
   EXPECT_EQ(finding.node, 1U);
   EXPECT_THAT(finding.text, AllOf(HasSubstr("\"loss\" dropped the only message"),
-                                  HasSubstr("node 0 logged then: \"sent it\"")));
+                                  HasSubstr("Node 0 logged then: \"cannot send\"")));
 }
 
 TEST(Sets, BlameANodeThatSentNothing) { EXPECT_EQ(OneLacks().finding().flaw.kind, "not-sent"); }
@@ -150,7 +151,7 @@ TEST(Sets, HaveTheFiguresOfMaelstrom) {
 }
 
 /// A timed run of one version, which node 1 serves from 3 s on.
-Learning learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
+Happening learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
   scenario::Scenario scenario = OneLacks::scenario();
   scenario.clients.timed = true;
   Played cluster(scenario);
@@ -162,15 +163,15 @@ Learning learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
   cluster.run_until(60 * kSecond);
   EXPECT_TRUE(cluster.has_settled());
   reads = cluster.asked.size();
-  return cluster.spread().learnings.at(1);
+  return cluster.spread().happenings.at(1);
 }
 
 TEST(Sets, ReachANodeWhenItServesThemAndKnowHowExactThatIs) {
   std::size_t reads = 0;
-  const Learning stirred = learning_at_three_seconds(true, reads);
+  const Happening stirred = learning_at_three_seconds(true, reads);
   EXPECT_EQ(stirred.earliest, 3 * kSecond);
   EXPECT_LE(stirred.at, 3'060 * kMillisecond);
-  const Learning polled = learning_at_three_seconds(false, reads);
+  const Happening polled = learning_at_three_seconds(false, reads);
   EXPECT_LT(polled.earliest, 3 * kSecond);
   EXPECT_GE(polled.at, 3 * kSecond);
   EXPECT_LE(polled.at - polled.earliest, 3 * kSecond / 8);

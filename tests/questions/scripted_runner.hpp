@@ -84,7 +84,7 @@ inline measure::Outcome outcome_with(const scenario::Scenario& scenario, std::ui
     programs.add("missing",
                  {.text = "node 0 lacks a version", .flaw = {"lacks", ""}, .version = version, .node = 0});
   }
-  for (const char* figure : {"gone", "missing", "crashes"})
+  for (const char* figure : {"gone", "missing", "crashes", "read_only"})
     programs.measure(figure).add(static_cast<std::int64_t>(programs.count_of(figure)));
   for (const scenario::Fault& fault : scenario.faults)
     outcome.faults.push_back(

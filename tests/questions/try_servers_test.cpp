@@ -172,7 +172,7 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
   }
   EXPECT_THAT(lines_,
               Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
-  EXPECT_THAT(lines_, Contains("x partition: they stay apart; try again"));
+  EXPECT_THAT(lines_, Contains("x partition: they stay apart. Try again"));
 }
 
 std::set<std::string> releases_in(Scenario scenario) {

@@ -124,7 +124,8 @@ TEST_F(Try, SaysHowManyNodesItTakes) {
     return outcome_with(scenario, scenario.cluster.nodes > 5 ? 1 : 0);
   };
   EXPECT_THAT(tried(script).failure.value().thresholds,
-              ElementsAre("fails without any fault", "survives 5 nodes, fails from 6 nodes on"));
+              ElementsAre("fails without any fault",
+                          "survives 5 nodes, fails from 6 nodes on; if it is meant for 5, add --nodes 5"));
   plan_.subject.nodes = 3;
   EXPECT_FALSE(tried(script).failure);
   for (const Scenario& scenario : started_) EXPECT_EQ(scenario.cluster.nodes, 3U);
@@ -218,15 +219,19 @@ TEST_F(Try, GivesUpOnNodesThatNeverComeToRest) {
   EXPECT_THAT(lines_, ElementsAre(HasSubstr("the nodes do not come to rest")));
 }
 
-TEST_F(Try, LeavesARowUntestedUntilTheSearchHitsWithItsFault) {
-  const auto script = [](const Scenario& scenario) {
-    Outcome outcome = outcome_with(scenario);
-    if (scenario.name == "partition") outcome.faults[0].hit = 0;
-    return outcome;
-  };
-  EXPECT_THAT(tried(script).untested, IsEmpty());
+TEST_F(Try, AimsAFaultAtRareTrafficAndSaysIfItStillHitsNothing) {
   plan_.rounds = 0;
-  EXPECT_THAT(tried(script).untested, ElementsAre("partition"));
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    outcome.duration = kMinute;
+    if (scenario.name == "copies" ||
+        (scenario.name == "partition" && longest(scenario, "partition") < kMinute))
+      outcome.faults[0].hit = 0;
+    return outcome;
+  });
+  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(lines_, Contains(::testing::StartsWith("+ partition")));
+  EXPECT_THAT(lines_, Contains("- copies: no node noticed the fault: it hit no message"));
 }
 
 TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {

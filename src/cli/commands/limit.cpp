@@ -128,7 +128,7 @@ void add_limit(CLI::App& app, int& exit_code) {
       ->type_name("RANGE");
   command
       .add_option("--until", options->search.until,
-                  "The condition, on a rate or a latency; for servers also one like 'false_deaths == 0'; "
+                  "The condition, on a rate or a latency; for programs also one like 'false_deaths == 0'; "
                   "default: 'commit_rate >= 99%'")
       ->type_name("CONDITION");
   options->overrides.add_simulated_to(command);

@@ -1,11 +1,13 @@
 #include <fmt/format.h>
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/parameter.hpp"
+#include "checks/kinds.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/keys.hpp"
 #include "cli/output.hpp"
@@ -140,6 +142,19 @@ void list_protocols() {
   list_presets();
 }
 
+void list_checks() {
+  constexpr std::array kUnits = {"a count", "a time", "a share"};
+  report::Table table({{"figure", report::Align::left},
+                       {"unit", report::Align::left},
+                       {"expected", report::Align::left},
+                       {"is", report::Align::left}});
+  for (const checks::Figure* figure : checks::figures())
+    table.add({std::string(figure->name), kUnits.at(static_cast<std::size_t>(figure->unit)),
+               figure->zero == checks::Figure::Zero::always ? "== 0" : "", std::string(figure->meaning)});
+  const Outputs out;
+  out.say(table.text("", out.style().width));
+}
+
 /// A format, as `hearsay list` shows it.
 struct Listed {
   std::string_view name;
@@ -191,10 +206,12 @@ void list_keys() {
 }  // namespace
 
 void add_list(CLI::App& app, int&) {
-  CLI::App& command = *app.add_subcommand("list", "List faults, protocols, keys and formats");
+  CLI::App& command = *app.add_subcommand("list", "List faults, checks, protocols, keys and formats");
   command.require_subcommand(1);
   command.add_subcommand("faults", "Kinds of faults, with parameters, units, defaults, worlds")
       ->callback(list_faults);
+  command.add_subcommand("checks", "The figures of programs that expectations may name")
+      ->callback(list_checks);
   command
       .add_subcommand("protocols", "Gossip protocols, with parameters, what they promise, and their sources")
       ->callback(list_protocols);

@@ -50,7 +50,7 @@ void MaelstromClient::take(const history::NodeChange& change) {
   if (!change.goes_down()) return;
   if (history_.is_virtual() && change.last_words.find("no new privileges") != std::string::npos)
     throw host::NotVirtual("it runs sudo");
-  if (!history_.has_begun() && !change.is_killed())
+  if (!history_.has_formed() && !change.was_up && !change.is_killed())
     throw CannotRun(fmt::format("node {} {} before it answered \"{}\"{}", node, change.how, rpc_.owed(node),
                                 change.last_words));
   for (const Operation& open : rpc_.forget(node)) complete(open, Operation::Result::unknown);
@@ -176,7 +176,7 @@ void MaelstromClient::complete(Operation operation, Operation::Result result, st
 }
 
 void MaelstromClient::hear_write(const Operation& write, const Json& body) {
-  if (is_last_read())
+  if (is_last_read() && write.purpose == Purpose::load)
     return complete(write, Operation::Result::unknown);  // the last reads may have come before it
   const std::string type = type_of(body);
   const std::string written = std::string(kind_.words.write) + "_ok";

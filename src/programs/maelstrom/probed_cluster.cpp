@@ -104,7 +104,7 @@ void ProbedCluster::carry(NodeId to, std::string line) {
   underway_.push_back({cluster_.now() + kMillisecond, to, std::move(line)});
 }
 
-void ProbedCluster::wrote(NodeId node, std::string line) {
+void ProbedCluster::wrote(NodeId node, std::string&& line) {
   const Json message = parse(line);
   if (!message.contains("body") || !message.value("dest", Json()).is_string())
     return hear_nonsense(node, line);

@@ -56,8 +56,8 @@ class ProbedCluster final : public Candidate, private Cluster::Listener {
   void request(NodeId node, Json body);
   bool await(const std::string& type, Duration most);
   void flow(Duration most);
-  void wrote(NodeId node, std::string line) override;
-  void ended(NodeId node, const std::string& how) override { nodes_[node].symptoms.ended = how; }
+  void wrote(NodeId node, std::string&& line) override;
+  void ended(NodeId node, const std::string& how, bool) override { nodes_[node].symptoms.ended = how; }
   void hear_answer(NodeId node, const Json& body);
   void hear_nonsense(NodeId node, const std::string& line);
   void carry(NodeId to, std::string line);

@@ -61,6 +61,13 @@ class ServiceLinks {
   std::uint64_t sent() const { return sent_; }
   std::uint64_t in_flight() const { return under_way_.size(); }
 
+  /// The node and the service between which most is under way. Something must be.
+  std::pair<NodeId, std::string> busiest() const {
+    std::map<std::pair<NodeId, std::string>, std::uint64_t> counts;
+    for (const auto& [at, call] : under_way_) ++counts[{call.node, call.service}];
+    return std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; })->first;
+  }
+
  private:
   struct Call {
     NodeId node;

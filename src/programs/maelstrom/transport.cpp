@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "checks/flaws.hpp"
 #include "programs/maelstrom/client.hpp"
 #include "programs/maelstrom/hints.hpp"
@@ -51,7 +53,7 @@ class Lines final : public Transport {
     if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
     const auto* change = std::get_if<history::PhaseChange>(&record);
     if (change != nullptr && change->phase == history::Phase::load)
-      for (Links::Message& message : std::exchange(early_, {})) links_.send(std::move(message), now());
+      for (auto& [due, message] : std::exchange(early_, {})) links_.send(std::move(message), now());
     for (NodeId node = 0;
          change != nullptr && change->phase == history::Phase::end && node < cluster_.nodes(); ++node)
       if (const std::optional<measure::Finding> seen = services_.suspicion(node))
@@ -60,18 +62,21 @@ class Lines final : public Transport {
 
   Tick next() const override {
     const Tick of_services = service_links_.next();
+    if (is_idle() && !early_.empty()) return std::min(early_.front().first, of_services);
     return std::min(links_.next(), of_services == kNever ? kNever : of_services - cluster_.began());
   }
 
   void deliver() override {
     if (history_.has_begun()) links_.deliver(now());
+    for (; is_idle() && !early_.empty() && early_.front().first <= now(); early_.pop_front())
+      cluster_.send(early_.front().second.to, with_id(early_.front().second.line, next_id_++));
     service_links_.deliver(cluster_.now(), [this](const std::string& service, NodeId node, const Json& body) {
       cluster_.send(node, line_of(service, name_of(node), body, next_id_++));
       client_.stirred(node);
     });
   }
 
-  void wrote(NodeId node, std::string line) override {
+  void wrote(NodeId node, std::string&& line) override {
     if (parts_.transcript != nullptr) parts_.transcript->push_back({now(), node, line});
     client_.spoke(node);
     Envelope envelope = open_envelope(line, node, cluster_.nodes());
@@ -98,13 +103,20 @@ class Lines final : public Transport {
 
   /// Nodes that answer each message with several others soon send that much. Messages to a paused node also
   /// wait, but grow slowly.
-  std::uint64_t flood() const override {
+  std::optional<measure::Finding> flood() const override {
     constexpr std::uint64_t kMostSlowly = 2'000'000;
     const std::uint64_t nodes = cluster_.nodes();
     const std::uint64_t most = 1'000 * nodes + 20 * nodes * nodes * parts_.scenario.publish.versions;
-    const std::uint64_t on_their_way = parts_.ledger.messages().in_flight + service_links_.in_flight();
+    const std::uint64_t between = parts_.ledger.messages().in_flight + early_.size();
+    const std::uint64_t on_their_way = between + service_links_.in_flight();
     const auto seconds = static_cast<std::uint64_t>(std::max<Tick>(now(), 0) / kSecond);
-    return on_their_way > std::max(most, std::min(most * (1 + seconds), kMostSlowly)) ? on_their_way : 0;
+    if (on_their_way <= std::max(most, std::min(most * (1 + seconds), kMostSlowly))) return {};
+    if (2 * between > on_their_way) return flood_among_nodes(shown_count(on_their_way, "message"), sent_);
+    const auto [node, service] = service_links_.busiest();
+    return measure::Finding{
+        .text = fmt::format("node {} floods {}: {} messages are on their way", node, service, on_their_way),
+        .flaw = checks::kFloodOfOne,
+        .node = node};
   }
 
   void conclude(measure::Programs& found) const override { found.service_messages = service_links_.sent(); }
@@ -118,6 +130,7 @@ class Lines final : public Transport {
 
  private:
   Tick now() const { return cluster_.run_time(); }
+  bool is_idle() const { return history_.phase().phase == history::Phase::idle; }
 
   void take(const history::NodeChange& change) {
     using What = history::NodeChange::What;
@@ -132,8 +145,10 @@ class Lines final : public Transport {
     cluster_.send(node, line_of(client, name_of(node), body, next_id_++), type_of(body) == "read");
   }
 
-  /// Before time 0 a message waits, since its receiver may need longer to start.
+  /// While the cluster forms, a message waits, since its receiver may need longer to start. Until time 0, no
+  /// fault or count sees it.
   void send(NodeId from, Envelope envelope, std::string line) {
+    ++sent_[from];
     Told told = told_by(envelope.body, from, kind_, history_.holdings());
     history_.add(history::Message{.at = now(),
                                   .from = from,
@@ -147,7 +162,9 @@ class Lines final : public Transport {
     if (history_.has_begun())
       links_.send(std::move(message), now());
     else
-      early_.push_back(std::move(message));
+      early_.emplace_back(
+          now() + latency_.of(key_.block(static_cast<std::uint32_t>(sent_[from]), from, 0, 0)[0]),
+          std::move(message));
   }
 
   void add_to_journal(const std::string& from, const std::string& to, const Json& body, Duration takes) {
@@ -164,7 +181,7 @@ class Lines final : public Transport {
   /// Notes only the first mistake of a node. Kills a node that makes thousands of them.
   void blame(NodeId node, const std::string& what, const measure::Flaw& flaw) {
     constexpr std::uint32_t kMost = 10'000;
-    if (++mistakes_[node] == kMost && !history_.has_begun())
+    if (++mistakes_[node] == kMost && !history_.has_formed())
       throw CannotRun(fmt::format("node {} {}", node, what));
     if (mistakes_[node] == kMost) parts_.control.kill(node, false);
     if (mistakes_[node] == 1)
@@ -184,7 +201,10 @@ class Lines final : public Transport {
   Links links_;
   ServiceLinks service_links_;  // on the clock of the cluster: nodes may ask before time 0
   std::uint64_t next_id_ = 0;   // of a message that a node gets
-  std::vector<Links::Message> early_;
+  std::deque<std::pair<Tick, Links::Message>> early_;  // before time 0, with when they are due
+  RandomDuration latency_{parts_.scenario.network.latency.value_or(DurationModel{})};
+  Key key_{parts_.scenario.seed, "early messages"};
+  std::vector<std::uint64_t> sent_ = std::vector<std::uint64_t>(cluster_.nodes());
   std::vector<std::uint32_t> mistakes_;  // how many each node made
 };
 

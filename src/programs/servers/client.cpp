@@ -25,13 +25,16 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
         history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
       }) {
   if (scenario.publish.versions > 0)
-    watchers_.push_back(&versions_.emplace(server_, cluster, requests_, history).watcher());
+    watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
   if (server_.members)
     watchers_.push_back(&members_.emplace(*server_.members, cluster, requests_, history).watcher());
 }
 
 void ServerClient::observe(const history::Record& record) {
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+  if (const auto* change = std::get_if<history::PhaseChange>(&record);
+      change != nullptr && change->phase == history::Phase::end)
+    add_hints();
   const auto* line = std::get_if<history::LogLine>(&record);
   if (line == nullptr) return;
   for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node)
@@ -48,11 +51,11 @@ void ServerClient::take(const history::NodeChange& change) {
   if (change.what == history::NodeChange::What::ready)
     for (Watcher* watcher : watchers_) watcher->start(change.node);
   if (!change.goes_down()) return;
-  if (!history_.has_begun()) refuse_start(change);
+  if (!history_.has_formed()) refuse_start(change);
   requests_.cancel(change.node);
   startup_.went_down(change.node);
   if (versions_) versions_->went_down(change.node);
-  if (members_) members_->watcher().stop(change.node);
+  if (members_) members_->went_down(change.node);
 }
 
 Tick ServerClient::next() const {
@@ -122,6 +125,33 @@ std::string ServerClient::why_not_back(NodeId node) const {
 
 // ---- The end.
 
+void ServerClient::add_hints() {
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const auto& cut = cluster_.stack(node).truncation())
+      history_.add(history::Hint{
+          node, history::Hint::About::versions,
+          fmt::format("its buffer cut off datagrams: it read only {} of {} bytes", cut->read, cut->size),
+          checks::kTruncates});
+}
+
+/// How many writes were lost, if these are the first ones, all later ones arrived, and no fault took
+/// anything. Else 0.
+Slot ServerClient::lost_at_first() const {
+  const history::Holdings& holdings = history_.holdings();
+  const std::vector<NodeId> witnesses = history_.witnesses();
+  Slot lost = 0;
+  Slot arrived = 0;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (holdings.holder(node).missed >= 0 || history_.outages().absence(node, -1, true) != nullptr) return 0;
+  for (Slot slot = 0; slot < holdings.versions(); ++slot) {
+    if (!holdings.is_acknowledged(slot)) continue;
+    const bool is_lost = !holdings.lack_of(slot, witnesses).sure.empty();
+    if (is_lost && arrived > 0) return 0;
+    ++(is_lost ? lost : arrived);
+  }
+  return arrived > 0 ? lost : 0;
+}
+
 void ServerClient::ask_last() {
   if (versions_) versions_->ask_last();
 }
@@ -156,6 +186,13 @@ void ServerClient::conclude(measure::Programs& found) const {
   if (members_ && std::ranges::any_of(found.findings, is_never_seen))
     if (const std::string doubt = members_->watcher().doubt_of_gone(); !doubt.empty())
       found.add(checks::kWarning, {.text = doubt, .flaw = checks::kUnseenDeath});
+  if (const Slot lost = found.lacking == 0 ? 0 : lost_at_first(); lost > 0)
+    found.add(checks::kWarning,
+              {.text = fmt::format(
+                   "only the first {} lost, and no fault took anything. The cluster may not have formed yet: "
+                   "\"ready\" or \"setup\" in [nodes] can make clients wait",
+                   lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
+               .flaw = checks::kNotFormed});
   if (const std::string text = outside(); !text.empty())
     found.add(checks::kWarning, {.text = text.substr(2), .flaw = checks::kOutside});
 }

@@ -50,6 +50,8 @@ class ServerClient final : public workload::Client {
   void take(const history::NodeChange& change);
   void refuse_start(const history::NodeChange& crash) const;
   void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);
+  void add_hints();
+  Slot lost_at_first() const;
   std::string outside() const;
 
   const scenario::Programs& programs_;

@@ -10,7 +10,8 @@
 namespace hearsay::programs {
 
 std::string http_request(std::string_view line, std::string_view host, std::string_view body) {
-  std::string text = fmt::format("{} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n", line, host);
+  std::string text = fmt::format(
+      "{} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nAccept-Encoding: identity\r\n", line, host);
   if (!body.empty()) {
     const bool is_json = trimmed(body).starts_with('{') || trimmed(body).starts_with('[');
     text += fmt::format("Content-Type: {}\r\n", is_json ? "application/json" : "text/plain");
@@ -26,6 +27,16 @@ struct HttpAnswer::Parser {
   bool is_whole = false;
   unsigned status = 0;
   std::string body;
+  std::string field;  // of the head, with its value after a colon
+  std::string encoding;
+
+  void end_field() {
+    constexpr std::string_view kEncoding = "content-encoding:";
+    const std::string lower = lower_case(std::exchange(field, {}));
+    if (lower.starts_with(kEncoding) &&
+        trimmed(std::string_view(lower).substr(kEncoding.size())) != "identity")
+      encoding = lower.substr(kEncoding.size());
+  }
 
   static Parser& of(http_parser* state) { return *static_cast<Parser*>(state->data); }
 };
@@ -35,7 +46,18 @@ HttpAnswer::HttpAnswer(bool is_to_head) : parser_(std::make_unique<Parser>()) {
   http_parser_init(&parser_->state, HTTP_RESPONSE);
   parser_->state.data = parser_.get();
   parser_->is_to_head = is_to_head;
+  parser_->settings.on_header_field = [](http_parser* state, const char* bytes, std::size_t size) {
+    if (Parser::of(state).field.find(':') != std::string::npos) Parser::of(state).end_field();
+    Parser::of(state).field.append(bytes, size);
+    return 0;
+  };
+  parser_->settings.on_header_value = [](http_parser* state, const char* bytes, std::size_t size) {
+    std::string& field = Parser::of(state).field;
+    field.append(field.find(':') == std::string::npos ? ":" : "").append(bytes, size);
+    return 0;
+  };
   parser_->settings.on_headers_complete = [](http_parser* state) {
+    Parser::of(state).end_field();
     if (state->status_code >= kFirstFinal) Parser::of(state).status = state->status_code;
     return Parser::of(state).is_to_head ? 1 : 0;
   };
@@ -59,6 +81,8 @@ std::string HttpAnswer::take(std::string_view bytes) {
 bool HttpAnswer::is_whole() const { return parser_->is_whole; }
 
 unsigned HttpAnswer::status() const { return parser_->status; }
+
+const std::string& HttpAnswer::encoding() const { return parser_->encoding; }
 
 std::string HttpAnswer::mistake() const {
   const auto error = static_cast<http_errno>(parser_->state.http_errno);

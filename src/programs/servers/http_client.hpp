@@ -27,6 +27,9 @@ class HttpAnswer {
   /// 0: the head has not come yet.
   unsigned status() const;
 
+  /// How the body is compressed; empty: it is not.
+  const std::string& encoding() const;
+
   /// Why the bytes are no answer of HTTP/1; empty: so far they are.
   std::string mistake() const;
 

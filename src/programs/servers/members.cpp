@@ -33,10 +33,16 @@ void Members::see(const Matches& matches) {
       is_named[*about] = has_found_ = true;
   for (NodeId about = 0; about < cluster_.nodes(); ++about) {
     const bool is_alive = is_named[about] && !matches.is_gone;
-    if ((matches.is_whole || is_named[about]) && about != matches.node &&
-        history_.believes_alive(matches.node, about) != is_alive)
+    if ((!matches.is_whole && !is_named[about]) || about == matches.node) continue;
+    const bool is_first = told_.emplace(matches.node, about).second;
+    if (history_.believes_alive(matches.node, about) != is_alive || is_first)
       history_.add(history::Belief{cluster_.run_time(), matches.node, about, is_alive});
   }
+}
+
+void Members::went_down(NodeId node) {
+  watcher_.stop(node);
+  std::erase_if(told_, [node](const auto& each) { return each.first == node; });
 }
 
 std::vector<NodeId> Members::mute() const {

@@ -2,7 +2,9 @@
 
 // Watches whom servers believe alive.
 
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "history/history.hpp"
@@ -18,6 +20,8 @@ class Members {
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
 
+  void went_down(NodeId node);
+
   /// The nodes whose last answer failed.
   std::vector<NodeId> mute() const;
 
@@ -30,7 +34,8 @@ class Members {
   const Cluster& cluster_;
   history::History& history_;
   Watcher watcher_;
-  bool has_found_ = false;  // any node
+  std::set<std::pair<NodeId, NodeId>> told_;  // who has told of whom, since it started
+  bool has_found_ = false;                    // any node
 };
 
 }  // namespace hearsay::programs

@@ -142,6 +142,9 @@ void Requests::take_http(Request& request, std::string_view bytes) {
   HttpAnswer& http = *request.http;
   const std::string body = http.take(bytes);
   const bool is_refused = http.status() != 0 && http.status() / 100 != 2;
+  if (!is_refused && !http.encoding().empty() && (request.line || request.must_fit != nullptr))
+    return end(request, fmt::format("the answer has the encoding {}, though Hearsay asked for plain bytes",
+                                    shown(http.encoding())));
   if (is_refused) request.line = {};  // the text of an error is no state
   take(request, body);
   if (request.is_over) return;

@@ -1,7 +1,8 @@
 #pragma once
 
 // The requests of clients to servers. Each runs a command, makes a request of HTTP, or sends bytes over TCP.
-// It acts inside the machine of its node, so no fault on messages hits it.
+// It acts inside the machine of its node, so faults on messages hit only what a command sends to other
+// machines.
 
 #include <cstddef>
 #include <cstdint>

@@ -2,9 +2,14 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <variant>
 
+#include <fmt/format.h>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "programs/servers/client.hpp"
 #include "programs/servers/wires.hpp"
 #include "programs/transport.hpp"
@@ -16,7 +21,7 @@ class Packets final : public Transport {
  public:
   explicit Packets(const Parts& parts)
       : cluster_(parts.cluster),
-        ledger_(parts.ledger),
+        holdings_(parts.history.holdings()),
         client_(parts.scenario, parts.cluster, parts.history),
         wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {}
 
@@ -40,13 +45,20 @@ class Packets final : public Transport {
     is_slow ? wires_.slow(node, by, cluster_.now()) : wires_.unslow(node, by, cluster_.now());
   }
 
-  std::uint64_t flood() const override {
-    constexpr std::uint64_t kMostOnTheirWay = 200'000;
-    return ledger_.messages().in_flight > kMostOnTheirWay ? ledger_.messages().in_flight : 0;
+  std::optional<measure::Finding> flood() const override {
+    constexpr std::uint64_t kMostMebibytes = 512;
+    if (wires_.packets_under_way() > host::net::Stack::kMostLeaving)
+      return flood_among_nodes(shown_count(wires_.packets_under_way(), "packet"), wires_.sent_by());
+    if (wires_.bytes_under_way() > kMostMebibytes << 20)
+      return flood_among_nodes(fmt::format("more than {} MiB", kMostMebibytes), wires_.sent_by());
+    return {};
   }
 
   void conclude(measure::Programs& found) const override { client_.conclude(found); }
-  void stop_programs(const measure::Programs& found) override { client_.stop_servers(found); }
+  void stop_programs(const measure::Programs& found) override {
+    refuse_shared_data();
+    client_.stop_servers(found);
+  }
 
   /// Nobody can read the packets, so versions may have travelled together.
   void complete(measure::Outcome& outcome) const override {
@@ -55,6 +67,18 @@ class Packets final : public Transport {
   }
 
  private:
+  /// A node cannot know a version of another one unless some packet came.
+  void refuse_shared_data() const {
+    for (NodeId node = 0; cluster_.stacks().size() > 1 && node < holdings_.nodes(); ++node)
+      for (Slot slot = 0; !wires_.is_addressed(node) && slot < holdings_.versions(); ++slot)
+        if (holdings_.write(slot).node != node && holdings_.trail(slot, node).seen != kNever)
+          throw CannotRun(fmt::format(
+              "node {} shows version {}, which was written at node {}, though no packet was ever sent to it. "
+              "So nodes share a file "
+              "or a Unix socket, where no fault can hit. Give each its own, in the folder {{dir}}",
+              node, slot + 1, holdings_.write(slot).node));
+  }
+
   Wires::Hooks hooks(const Parts& parts) {
     using What = history::Message::What;
     history::History& history = parts.history;
@@ -79,7 +103,7 @@ class Packets final : public Transport {
   }
 
   Cluster& cluster_;
-  const measure::Ledger& ledger_;
+  const history::Holdings& holdings_;
   ServerClient client_;
   Wires wires_;
 };
@@ -96,7 +120,9 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
 Pace pace_of_servers(const scenario::Scenario& scenario) {
-  return {.is_watched = true, .quiet = scenario.clients.quiet.value_or(180 * kSecond)};
+  return {.is_watched = true,
+          .quiet = scenario.clients.quiet.value_or(180 * kSecond),
+          .stays_right = 10 * kSecond};
 }
 
 }  // namespace

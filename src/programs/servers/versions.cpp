@@ -8,6 +8,10 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
 
 namespace hearsay::programs {
 
@@ -22,11 +26,11 @@ const scenario::Ask& given(const std::optional<scenario::Ask>& ask) {
 
 }  // namespace
 
-Versions::Versions(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
                    history::History& history)
     : cluster_(cluster),
-      write_(given(server.write)),
-      read_(given(server.read)),
+      write_(given(scenario.programs.server.value().write)),
+      read_(given(scenario.programs.server.value().read)),
       requests_(requests),
       history_(history),
       watcher_("read", read_, cluster, requests,
@@ -34,13 +38,21 @@ Versions::Versions(const scenario::Server& server, const Cluster& cluster, Reque
                 .wants =
                     [this](NodeId node) {
                       const history::Holdings& holdings = history_.holdings();
-                      return holdings.holder(node).held < holdings.versions() || answered_[node] < last_from_;
+                      return holdings.holder(node).held < holdings.versions() ||
+                             answered_[node] < last_from_ || needs_first_read(node);
                     },
                 .follows =
                     [this](NodeId node) {
                       history_.add(history::Subscription{node, followed_from(node)});
                     }}),
-      answered_(cluster.nodes(), -1) {}
+      answered_(cluster.nodes(), -1),
+      is_damaged_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
+                  0) {}
+
+bool Versions::needs_first_read(NodeId node) const {
+  return !history_.has_formed() && !watcher_.follows() && !read_.takes_any_number && answered_[node] < 0 &&
+         watcher_.failure(node).empty();
+}
 
 Tick Versions::followed_from(NodeId node) const {
   constexpr Duration kToSubscribe = 100 * kMillisecond;
@@ -50,8 +62,8 @@ Tick Versions::followed_from(NodeId node) const {
 
 Tick Versions::may_begin() const {
   Tick latest = 0;
-  for (NodeId node = 0; watcher_.follows() && node < cluster_.nodes(); ++node)
-    latest = std::max(latest, followed_from(node));
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    latest = std::max(latest, watcher_.follows() ? followed_from(node) : needs_first_read(node) ? kNever : 0);
   return latest;
 }
 
@@ -60,23 +72,23 @@ Tick Versions::may_begin() const {
 /// The write of a client never passes the network, so `wire` cannot see it.
 void Versions::write(const Operation& operation) {
   history_.add(open_[operation.number] = operation);
-  requests_.tell("write", write_, operation.node, operation.version, Requests::kTimeout,
-                 [this, operation](const std::string& failure) {
-                   const NodeId node = operation.node;
-                   complete(operation.number,
-                            failure.empty() ? Operation::Result::ok : Operation::Result::failed, failure);
-                   if (failure.empty()) {
-                     if (read_.form == scenario::Ask::Form::wire)
-                       history_.add(history::Sample{
-                           cluster_.run_time(), node, {static_cast<Slot>(operation.version - 1)}, false});
-                     return;
-                   }
-                   cluster_.log(node).remark(
-                       cluster_.now(),
-                       fmt::format("(the write of version {} failed: {})", operation.version, failure));
-                   if (refusal_.empty())
-                     refusal_ = fmt::format("on node {}: {}{}", node, failure, cluster_.log(node).tail());
-                 });
+  requests_.tell(
+      "write", write_, operation.node, operation.version, Requests::kTimeout,
+      [this, operation](const std::string& failure) {
+        const NodeId node = operation.node;
+        complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
+                 failure);
+        if (failure.empty()) {
+          if (read_.form == scenario::Ask::Form::wire && operation.purpose == history::Purpose::load)
+            history_.add(history::Sample{
+                cluster_.run_time(), node, {static_cast<Slot>(operation.version - 1)}, false});
+          return;
+        }
+        cluster_.log(node).remark(
+            cluster_.now(), fmt::format("(the write of version {} failed: {})", operation.version, failure));
+        if (refusal_.empty())
+          refusal_ = fmt::format("on node {}: {}{}", node, failure, cluster_.log(node).tail());
+      });
 }
 
 void Versions::complete(std::uint64_t number, Operation::Result result, const std::string& error) {
@@ -101,9 +113,11 @@ void Versions::see(const Matches& matches) {
   for (const std::string& text : matches.found) {
     Version version = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
-    if (error == std::errc{} && end == text.data() + text.size() && version > 0 &&
-        version <= history_.holdings().versions())
+    if (error == std::errc::invalid_argument || end != text.data() + text.size()) continue;
+    if (version > 0 && version <= history_.holdings().versions())
       sample.versions.push_back(static_cast<Slot>(version - 1));
+    else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
+      note_stray(matches.node, text);
   }
   has_read_ |= !sample.versions.empty();
   if (matches.is_whole) {
@@ -111,6 +125,32 @@ void Versions::see(const Matches& matches) {
     sample.unchanged_until = std::exchange(answered_[matches.node], matches.asked) - cluster_.began();
   }
   history_.add(std::move(sample));
+}
+
+/// A number that nobody wrote.
+void Versions::note_stray(NodeId node, const std::string& number) {
+  if (history_.phase().phase >= history::Phase::end || std::exchange(has_stray_, true)) return;
+  if (!read_.takes_any_number && history_.holdings().versions() == 0)
+    throw CannotRun(
+        fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
+                    "run: keep that in the folder {{dir}}. "
+                    "Or the pattern of \"read\" in [nodes], '{}', also fits other numbers",
+                    node, number, shortened(read_.match)));
+  measure::Finding finding = {.text = fmt::format("node {} shows version {} at {}, which nobody wrote", node,
+                                                  number, shown_time(cluster_.run_time())),
+                              .flaw = checks::kWrongValue,
+                              .node = node,
+                              .at = cluster_.run_time(),
+                              .figure = std::string(is_damaged_ ? checks::kWarning : checks::kCrashes)};
+  if (read_.takes_any_number)
+    finding = {.text = fmt::format(
+                   "\"read\" takes any number for a version, and node {} showed {}, which nobody had "
+                   "written. Hearsay ignores that, but a "
+                   "smaller one would pass for a version: give \"read\" a \"match\" that fits only versions",
+                   node, number),
+               .flaw = checks::kStrayNumber,
+               .node = node};
+  history_.add(std::move(finding));
 }
 
 void Versions::ask_last() {

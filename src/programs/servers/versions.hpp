@@ -14,14 +14,15 @@ namespace hearsay::programs {
 
 class Versions {
  public:
-  /// The server must have `write` and `read`. All arguments must outlive this object.
-  Versions(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+  /// Its server must have `write` and `read`. All arguments must outlive this object.
+  Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
            history::History& history);
 
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
 
-  /// From when on time 0 may come: a subscription needs a moment. kNever: some node is not followed yet.
+  /// From when on time 0 may come: a subscription needs a moment, and a read must show what nodes begin with.
+  /// kNever: some node is not followed yet.
   Tick may_begin() const;
 
   void write(const history::Operation& operation);
@@ -44,6 +45,8 @@ class Versions {
  private:
   void complete(std::uint64_t number, history::Operation::Result result, const std::string& error);
   void see(const Matches& matches);
+  void note_stray(NodeId node, const std::string& number);
+  bool needs_first_read(NodeId node) const;
   Tick followed_from(NodeId node) const;
 
   const Cluster& cluster_;
@@ -54,6 +57,8 @@ class Versions {
   Watcher watcher_;
   std::map<std::uint64_t, history::Operation> open_;  // by number
   std::vector<Tick> answered_;                        // by node: when the last read was sent that it answered
+  bool is_damaged_;                                   // a fault may turn a version into another number
+  bool has_stray_ = false;
   bool has_read_ = false;
   Tick last_from_ = -1;
   std::string refusal_;  // why the first write failed

@@ -50,7 +50,9 @@ Wires::Wires(const scenario::Scenario& scenario, std::vector<host::net::Stack*> 
       journal_(hooks_.inspector),
       slow_(scenario.cluster.nodes),
       inbox_(slow_),
-      sent_((std::size_t{scenario.cluster.nodes} + 1) * scenario.cluster.nodes * kSeriesOfLink) {}
+      sent_((std::size_t{scenario.cluster.nodes} + 1) * scenario.cluster.nodes * kSeriesOfLink),
+      sent_by_(scenario.cluster.nodes),
+      is_addressed_(scenario.cluster.nodes) {}
 
 /// Holds and the inbox count from time 0, like all that faults see.
 Tick Wires::next() const {
@@ -103,7 +105,9 @@ void Wires::send(Packet packet, Tick now) {
   digest_.add(hash_of_packet(packet), static_cast<std::uint64_t>(now));
   const std::optional<Link> between = link_of(packet);
   const Link link = between.value_or(Link{kInitiator, 0});
-  const bool is_judged = between && now >= began_ && !packet.is_of_client;
+  ++sent_by_[link.from == kInitiator ? link.to : link.from];
+  is_addressed_[link.to] = true;
+  const bool is_judged = between && now >= began_;
   Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
   if (journal_.is_on()) journal_.capture(packet, now);
   if (packet.protocol == host::net::Protocol::tcp) {
@@ -206,7 +210,8 @@ void Wires::note_sent(const Batch& batch) {
                .marks = batch.marks(0),
                .type = unit == Traffic::Unit::datagram  ? "udp"
                        : unit == Traffic::Unit::request ? "http"
-                                                        : "tcp"});
+                                                        : "tcp",
+               .is_of_machine = batch.from()[0] != kInitiator && !is_up(batch.from()[0])});
 }
 
 void Wires::leave(const Batch& batch, Tick now) {
@@ -233,6 +238,7 @@ void Wires::enqueue(const Arrival& arrival, Tick at) {
     Tick& last = last_arrival_[{packet.from, packet.to}];
     at = last = std::max(last, at);
   }
+  bytes_under_way_ += packet.bytes.size();
   under_way_.emplace(at, arrival);
 }
 
@@ -252,10 +258,11 @@ void Wires::deliver(Tick now) {
     const auto [at, arrival] = *under_way_.begin();
     under_way_.erase(under_way_.begin());
     const auto& [packet, link] = carried_[arrival.what];
+    bytes_under_way_ -= packet.bytes.size();
     if (const auto last = last_arrival_.find({packet.from, packet.to});
         last != last_arrival_.end() && last->second <= at)
       last_arrival_.erase(last);
-    if (slow_.attends(link.to) || packet.is_of_client)
+    if (slow_.attends(link.to))
       take_in(arrival, now);
     else
       inbox_.put(link.to, now - began_, arrival);

@@ -6,6 +6,7 @@
 // All times are those of the machines' clock, which starts before the run's time 0. At each instant, call
 // `advance`, let faults act, call `deliver`, let nodes and clients work, and call `collect`.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -80,6 +81,15 @@ class Wires {
   const Digest& digest() const { return digest_; }
   std::uint64_t packets() const { return packets_; }
 
+  /// How many packets each node has sent, and whether any was ever sent to a node.
+  const std::vector<std::uint64_t>& sent_by() const { return sent_by_; }
+  bool is_addressed(NodeId node) const { return is_addressed_[node]; }
+
+  std::uint64_t packets_under_way() const {
+    return std::max<std::uint64_t>(under_way_.size(), ledger_.messages().in_flight);
+  }
+  std::uint64_t bytes_under_way() const { return bytes_under_way_; }
+
  private:
   using Packet = host::net::Packet;
   using Way = std::pair<host::net::Address, host::net::Address>;  // from, to
@@ -136,6 +146,9 @@ class Wires {
   run::Nodes slow_;
   run::Inbox<Arrival> inbox_;
   std::vector<Round> sent_;  // how many, by link and series
+  std::vector<std::uint64_t> sent_by_;
+  std::vector<bool> is_addressed_;
+  std::uint64_t bytes_under_way_ = 0;
   Batch batch_;
   Digest digest_;
   std::uint64_t packets_ = 0;

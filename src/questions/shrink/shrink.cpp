@@ -21,14 +21,14 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   const auto begin = std::chrono::steady_clock::now();
   Draft draft(scenario);
   const scenario::Scenario first = draft.scenario().value();
-  const measure::Outcome outcome = runner::run_once(runner, first);
+  const measure::Outcome outcome = plan.outcome ? *plan.outcome : runner::run_once(runner, first);
   const std::optional<verdict::Failure> target =
       runner.interrupted() ? std::nullopt : target_of(first, outcome);
   if (!target) return {};
   Shrinker shrinker(runner, listener, draft.expect(expectations_for(*target, first)), *target);
   Smallest found;
   if (outcome.programs) {
-    shrinker.begin_stage(half_of(plan.most), true);
+    shrinker.begin_stage(half_of(plan.most), plan.allows_other_losses);
     found.thresholds = ease(shrinker, plan.keeps_nodes);
     found.faults = scenario::names(shrinker.scenario().faults);
   }

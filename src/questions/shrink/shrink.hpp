@@ -36,9 +36,11 @@ struct Smallest {
 };
 
 struct ShrinkPlan {
-  std::optional<Duration> most = {};  ///< it stops then, even if a smaller scenario may exist
-  bool keeps_nodes = false;           ///< while it finds the thresholds
-  bool only_thresholds = false;       ///< the result has no story
+  std::optional<Duration> most = {};             ///< it stops then, even if a smaller scenario may exist
+  bool keeps_nodes = false;                      ///< while it finds the thresholds
+  bool allows_other_losses = false;              ///< meanwhile, a lost version may get another cause
+  std::optional<measure::Outcome> outcome = {};  ///< of the scenario, if that is known; it saves a run
+  bool only_thresholds = false;                  ///< the result has no story
 };
 
 /// Makes a scenario smaller as long as it breaks the same expectation, with the same kind of finding: see

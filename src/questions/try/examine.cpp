@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/units.hpp"
@@ -40,7 +41,8 @@ std::string length_in_words(const Threshold& threshold, const TestCase& test, st
 }
 
 /// Says "survives" only of a run that passed. Empty if there is nothing to say.
-std::string in_words(const Threshold& threshold, const TestCase& test, std::string_view verb) {
+std::string in_words(const Threshold& threshold, const TestCase& test, std::string_view verb,
+                     bool has_faults) {
   if (threshold.of == Threshold::Of::length) return length_in_words(threshold, test, verb);
   if (!threshold.passes) return "";
   switch (threshold.of) {
@@ -51,9 +53,13 @@ std::string in_words(const Threshold& threshold, const TestCase& test, std::stri
                          verb, format_duration(threshold.fails));
     case Threshold::Of::deltas:
       return fmt::format("survives deltas that all differ, {} with 0 to 4", verb);
+    case Threshold::Of::nodes:
+      return fmt::format(
+          "survives {0} nodes, {1} from {2} nodes on{3}", *threshold.passes, verb, threshold.fails,
+          has_faults ? "" : fmt::format("; if it is meant for {0}, add --nodes {0}", *threshold.passes));
     default:
-      return fmt::format("survives {0} {1}, {2} from {3} {1} on", *threshold.passes,
-                         threshold.of == Threshold::Of::nodes ? "nodes" : "writes", verb, threshold.fails);
+      return fmt::format("survives {} writes, {} from {} writes on", *threshold.passes, verb,
+                         threshold.fails);
   }
 }
 
@@ -61,7 +67,8 @@ std::vector<std::string> thresholds_in_words(const Smallest& found, const TestCa
                                              std::string_view verb) {
   std::vector<std::string> lines;
   if (found.faults.empty()) lines.push_back(fmt::format("{} without any fault", verb));
-  for (const Threshold& threshold : found.thresholds) lines.push_back(in_words(threshold, test, verb));
+  for (const Threshold& threshold : found.thresholds)
+    lines.push_back(in_words(threshold, test, verb, !found.faults.empty()));
   std::erase(lines, "");
   return lines;
 }
@@ -74,17 +81,25 @@ void examine_failure(Tester& tester, Counterexample& failure) {
   test.clients.quiet = test.clients.quiet.value_or(kUsualQuiet);
   test.clients.timed = test.clients.timed && !failure.waited;  // else only the timed run may fail
   test.clients.budget = 2 * tester.failed_work + kWorkToWaitAgain;
-  failure.smallest = shrink(tester.runner, scenario_of(test, subject), tester.listener,
-                            {.most = kToExamine, .keeps_nodes = subject.nodes.has_value()});
+  failure.smallest =
+      shrink(tester.runner, scenario_of(test, subject), tester.listener,
+             {.most = kToExamine, .keeps_nodes = subject.nodes.has_value(), .allows_other_losses = true});
   if (!failure.smallest) return;
   failure.thresholds = thresholds_in_words(*failure.smallest, test, "fails");
+  if (failure.smallest->faults.empty() && !subject.nodes && test.nodes < kUsualNodes)
+    failure.thresholds.push_back(fmt::format(
+        "this run has {0} nodes, and calm passed with {1}; if the program needs {1}, add --nodes {1}",
+        test.nodes, kUsualNodes));
   if (subject.profile->beyond != nullptr && subject.from.empty())
     failure.beyond = subject.profile->beyond(mildest_faults(test, *failure.smallest));
 }
 
 void examine_loss(Tester& tester, Counterexample& loss) {
-  const ShrinkPlan plan = {
-      .most = kToExamine, .keeps_nodes = tester.subject.nodes.has_value(), .only_thresholds = true};
+  const ShrinkPlan plan = {.most = kToExamine,
+                           .keeps_nodes = tester.subject.nodes.has_value(),
+                           .allows_other_losses = true,
+                           .outcome = std::exchange(tester.loss, {}),
+                           .only_thresholds = true};
   Subject promising = tester.subject;
   promising.expectations = expectations_of(tester.subject, true, false);
   if (const auto found = shrink(tester.runner, scenario_of(loss.test, promising), tester.listener, plan))

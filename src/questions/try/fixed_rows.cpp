@@ -70,7 +70,7 @@ class FixedRows {
   /// Returns nothing if the other tests are not worth a run.
   std::optional<measure::Outcome> run_calm(const TestCase& test) {
     line_.say("trying " + test.name);
-    const measure::Outcome outcome = runner::run_once(tester_.runner, scenario_of(test, subject_));
+    measure::Outcome outcome = runner::run_once(tester_.runner, scenario_of(test, subject_));
     if (outcome.interrupted) return {};
     trial_.has_virtual_time = !outcome.lag;
     if (tester_.plan.shard && !trial_.has_virtual_time)
@@ -109,8 +109,8 @@ class FixedRows {
     if (rest > kLong) tester_.listener.takes_long(runner::in_words(rest));
   }
 
-  /// A test that fails needs further runs. So it waits until all tests have run, and those after it wait,
-  /// too.
+  /// A test that fails, or whose fault hits nothing, needs further runs. So it waits until all tests have
+  /// run, and those after it wait, too.
   void run_all(const std::vector<TestCase>& tests) {
     std::vector<std::pair<const TestCase*, TestResult>> waiting;
     std::exception_ptr thrown;
@@ -122,7 +122,7 @@ class FixedRows {
       }
       if (run.thrown || !run.outcome || run.outcome->interrupted) return false;
       TestResult result(tests[i], subject_, *std::move(run.outcome));
-      if (trial_.has_virtual_time && (!waiting.empty() || result.fails()))
+      if (trial_.has_virtual_time && (!waiting.empty() || result.fails() || misses(tests[i], result)))
         waiting.emplace_back(&tests[i], std::move(result));
       else
         judge(tests[i], result);
@@ -151,67 +151,89 @@ class FixedRows {
     }
   }
 
-  void judge(const TestCase& test, const TestResult& result) {
+  /// Whether the nodes sent messages, but the faults hit none.
+  static bool misses(const TestCase& test, const TestResult& result) {
+    const std::vector<measure::Evidence>& faults = result.outcome.faults;
+    return !test.faults.empty() && result.is_judged() && result.outcome.messages.sent > 0 &&
+           std::ranges::none_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
+  }
+
+  /// A program that rarely talks needs faults that last until it does. Returns nothing if the run has no
+  /// result.
+  std::optional<TestResult> run_aimed(TestCase& test, const TestResult& missed) {
+    line_.say(test.name + ": aiming at the traffic");
+    const Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
+    test.clients.budget = 4 * std::max(test.clients.budget.value_or(0), missed.found().work);
+    test.clients.quiet = std::max(test.clients.quiet.value_or(0), tester_.quiet);
+    for (PlannedFault& fault : test.faults) fault.length = std::max(fault.length.value_or(0), length);
+    runner::Watch watch;
+    const runner::Runs run = tester_.runner.run({scenario_of(test, subject_)}, watch);
+    const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
+    return outcome == nullptr ? std::nullopt : std::optional(TestResult(test, subject_, *outcome));
+  }
+
+  void judge(TestCase test, TestResult result) {
     ++trial_.runs;
+    std::optional<Waited> waited;
+    for (const bool may_aim : {true, false}) {
+      waited.reset();
+      if (result.fails() && trial_.has_virtual_time)
+        result = waited.emplace(tester_.wait_for(test, result)).result;
+      const bool has_other_traffic =
+          !test.if_idle.empty() &&
+          result.outcome.messages.sent >= static_cast<std::uint64_t>(result.outcome.duration / kSecond);
+      if (!may_aim || !trial_.has_virtual_time || result.fails() || !misses(test, result) ||
+          has_other_traffic)
+        break;
+      std::optional<TestResult> aimed = run_aimed(test, result);
+      if (!aimed) break;
+      result = *std::move(aimed);
+    }
     if (!result.fails()) {
-      judge_held(test, result);
-    } else if (trial_.has_virtual_time) {
-      judge_failed(test, result);
+      judge_held(test, result, waited);
+    } else if (waited && waited->end == Waited::End::unknown && waited->has_progress) {
+      tester_.tell(Kind::untested, test.name,
+                   fmt::format("not tested: after {} without faults, nodes were still catching up",
+                               format_duration(waited->quiet)));
+      tester_.undecided.push_back(test);
     } else {
       tester_.tell_failure(test, what_failed(result));
+      if (waited) tester_.note_failure(test, *waited);
       if (!trial_.failure) trial_.failure = Counterexample{test};
     }
     tester_.warn(test, result);
   }
 
-  void judge_held(const TestCase& test, const TestResult& result) {
+  /// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
+  void judge_held(TestCase test, const TestResult& result, const std::optional<Waited>& waited) {
     const std::vector<measure::Evidence>& faults = result.outcome.faults;
     const bool has_hit =
         std::ranges::any_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
-    const bool is_judged = result.is_judged();
-    if (is_judged && !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0) {
-      tester_.tell(Kind::untested, test.name, "nothing to break: nodes sent each other " + test.if_idle);
-    } else if (is_judged && result.loses_versions()) {
-      tester_.tell(Kind::warning, test.name, what_held(test, result));
-      tester_.note_pass(test, result);
-    } else if (is_judged && !test.faults.empty() && result.outcome.messages.sent == 0 && !has_hit) {
-      tester_.tell(Kind::untested, test.name, "nothing to break: nodes sent each other no messages");
-    } else if (result.judgement.verdict == verdict::Verdict::pass ||
-               (is_judged && test.name == kMixed && has_hit)) {
-      tester_.tell(Kind::passed, test.name, what_held(test, result));
-    } else {
-      tester_.tell(Kind::untested, test.name, "not tested: " + why_untested(result.judgement));
-      if (test.name != kMixed) tester_.undecided.push_back(test);
-    }
-  }
-
-  void judge_failed(const TestCase& test, const TestResult& result) {
-    const Waited waited = tester_.wait_for(test, result);
-    if (waited.end == Waited::End::agrees) {
-      judge_slow(test, waited);
-    } else if (waited.end == Waited::End::unknown && waited.has_progress) {
+    if (waited) test.clients.quiet = waited->quiet;
+    if (!result.is_judged() || result.found().busy) {
       tester_.tell(Kind::untested, test.name,
-                   fmt::format("not tested: after {} without faults, nodes were still catching up",
-                               format_duration(waited.quiet)));
-      tester_.undecided.push_back(test);
+                   "not tested: " + why_untested(result.judgement) + refusals_in(result));
+      if (test.name != kMixed) tester_.undecided.push_back(test);
+    } else if (!test.faults.empty() && !has_hit && !result.loses_versions()) {
+      const bool lacks_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
+      tester_.tell(Kind::untested, test.name,
+                   result.outcome.messages.sent == 0 ? "nothing to break: nodes sent each other no messages"
+                   : lacks_traffic ? "nothing to break: nodes sent each other " + test.if_idle
+                                   : "no node noticed the fault: it hit no message");
     } else {
-      tester_.tell_failure(test, what_failed(waited.result));
-      tester_.note_failure(test, waited);
+      const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(test, result);
+      tester_.tell(result.loses_versions() ? Kind::warning
+                   : is_idle               ? Kind::untested
+                                           : Kind::passed,
+                   test.name, waited ? how_it_held_late(test, *waited) : what_held(test, result));
+      if (waited || result.loses_versions()) tester_.note_pass(test, result);
     }
   }
 
-  void judge_slow(TestCase test, const Waited& waited) {
-    const TestResult& result = waited.result;
-    test.clients.quiet = waited.quiet;
-    tester_.tell(result.loses_versions() ? Kind::warning : Kind::passed, test.name,
-                 subject_.has_members || result.loses_versions()
-                     ? what_held(test, result) + "; all was well only " + how_late(waited)
-                     : "all versions on all nodes, but only " + how_late(waited));
-    tester_.note_pass(test, result);
-    const auto has_missed = [](const measure::Evidence& fault) { return fault.hit == 0; };
-    if (test.name != kMixed && std::ranges::any_of(result.outcome.faults, has_missed) &&
-        result.outcome.messages.sent > 0)
-      tester_.undecided.push_back(test);
+  std::string how_it_held_late(const TestCase& test, const Waited& waited) const {
+    if (subject_.has_members || waited.result.loses_versions())
+      return what_held(test, waited.result) + "; all was well only " + how_late(waited);
+    return "all versions on all nodes, but only " + how_late(waited) + refusals_in(waited.result);
   }
 
   Tester& tester_;

@@ -3,8 +3,6 @@
 namespace hearsay::questions {
 
 const Profile& profile_of(scenario::Transport transport) {
-  extern Profile maelstrom_profile();
-  extern Profile server_profile();
   static const std::array table = {maelstrom_profile(), server_profile()};
   return table.at(static_cast<std::size_t>(transport));
 }

@@ -54,6 +54,9 @@ struct Profile {
   bool has_extremes;           ///< some runs have very many nodes or writes, or another topology
 };
 
+Profile maelstrom_profile();
+Profile server_profile();
+
 const Profile& profile_of(scenario::Transport transport);
 
 }  // namespace hearsay::questions

@@ -8,8 +8,12 @@
 #include <string_view>
 #include <vector>
 
+#include "base/shown.hpp"
 #include "base/units.hpp"
+#include "checks/beliefs.hpp"
+#include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
+#include "faults/kinds.hpp"
 #include "report/result_tables.hpp"
 
 namespace hearsay::questions {
@@ -49,12 +53,30 @@ std::string of_figure(const checks::Figure& figure, const measure::Programs& fou
 
 }  // namespace
 
+bool goes_unnoticed(const TestCase& test, const TestResult& result) {
+  const auto silences = [](const PlannedFault& fault) {
+    const faults::Effect effect = faults::kind_named(fault.kind).known.effect;
+    return effect == faults::Effect::stops || effect == faults::Effect::pauses ||
+           effect == faults::Effect::separates;
+  };
+  const std::optional<measure::Tally> deaths = result.found().tally_of(checks::kDeaths);
+  return deaths && deaths->sum == 0 && std::ranges::any_of(test.faults, silences);
+}
+
+std::string refusals_in(const TestResult& result) {
+  const std::vector<measure::Finding> refused = result.found().findings_of(checks::kRefused);
+  return refused.empty() ? "" : ". " + capitalized(refused.front().text);
+}
+
 std::string what_held(const TestCase& test, const TestResult& result) {
   std::vector<std::string> parts;
   if (!result.outcome.versions.empty()) parts.push_back(of_versions(test, result.outcome));
   for (const checks::Figure* figure : checks::figures()) parts.push_back(of_figure(*figure, result.found()));
+  if (goes_unnoticed(test, result))
+    parts.emplace_back(test.versions == 0 ? "no node noticed the fault"
+                                          : "no node noticed that another one was away");
   std::erase(parts, "");
-  return fmt::format("{}", fmt::join(parts, "; "));
+  return fmt::format("{}{}", fmt::join(parts, "; "), refusals_in(result));
 }
 
 std::string how_late(const Waited& waited) {
@@ -71,8 +93,12 @@ std::string what_failed(const TestResult& result) {
     different.insert(finding.text);
   const bool advises = failure.figure->story == checks::Figure::Story::members;
   return first.text +
-         (different.size() == 1 ? "" : fmt::format("; {} more like this", different.size() - 1)) +
-         (advises ? "; " + first.flaw.should : "");
+         (different.size() == 1
+              ? ""
+              : fmt::format(". There {} like this", different.size() == 2
+                                                        ? "is 1 more"
+                                                        : fmt::format("are {} more", different.size() - 1))) +
+         (advises ? ". " + capitalized(first.flaw.should) : "");
 }
 
 std::string why_untested(const verdict::Judgement& judgement) {

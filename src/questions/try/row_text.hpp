@@ -13,6 +13,12 @@
 
 namespace hearsay::questions {
 
+/// Whether a fault silenced some node, and no other one ever declared it dead.
+bool goes_unnoticed(const TestCase& test, const TestResult& result);
+
+/// How many writes nodes acknowledged, and why not all, as further sentences. Empty if they acknowledged all.
+std::string refusals_in(const TestResult& result);
+
 /// Of a run that passed.
 std::string what_held(const TestCase& test, const TestResult& result);
 

@@ -174,7 +174,7 @@ TestResult::TestResult(const TestCase& test, const Subject& subject, measure::Ou
 bool TestResult::is_judged() const {
   return !outcome.versions.empty() ||
          std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
-           return figure->may_mend && !figure->is_loss && found().tally_of(figure->name);
+           return figure->story == checks::Figure::Story::members && found().tally_of(figure->name);
          });
 }
 

@@ -65,7 +65,10 @@ Waited Tester::wait_for(const TestCase& test, const TestResult& failed) {
 void Tester::note_pass(const TestCase& test, const TestResult& result) {
   for (const measure::Evidence& fault : result.outcome.faults)
     if (fault.hit > 0) survived.insert(fault.kind);
-  if (!trial.loss && result.loses_versions()) trial.loss = Counterexample{test};
+  if (trial.loss || !result.loses_versions()) return;
+  trial.loss = Counterexample{test};
+  loss = result.outcome;
+  loss->facts.clear();  // it is judged by other expectations
 }
 
 /// The runs that examine the failure keep the short quiet time, unless the program has shown that it is slow.

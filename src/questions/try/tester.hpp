@@ -24,10 +24,11 @@ struct Tester {
   const Subject& subject = plan.subject;
 
   Trial trial = {};
-  Duration quiet = kUsualQuiet;      ///< the longest that the program has needed
-  std::uint64_t calm_work = 0;       ///< of the run without faults
-  std::uint64_t work_of_second = 0;  ///< in that run
-  std::uint64_t failed_work = 0;     ///< of the run that failed first
+  Duration quiet = kUsualQuiet;               ///< the longest that the program has needed
+  std::uint64_t calm_work = 0;                ///< of the run without faults
+  std::uint64_t work_of_second = 0;           ///< in that run
+  std::uint64_t failed_work = 0;              ///< of the run that failed first
+  std::optional<measure::Outcome> loss = {};  ///< of `trial.loss`
   std::vector<TestCase> undecided = {};
   std::set<std::string> survived = {};  ///< the kinds of faults that hit in a run that passed
   std::set<std::string> warned = {};    ///< the kinds of warnings that were told

@@ -1,0 +1,160 @@
+// What is wrong with the beliefs in the end, in words.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "checks/beliefs.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+std::string kill_of(NodeId node, const history::Outages& outages) {
+  const history::Outages::Absence* down = outages.absence(node, kNever - 1);
+  return down == nullptr ? fmt::format("node {} is down", node)
+                         : outages.text_of(*down, fmt::format("node {}", node));
+}
+
+}  // namespace
+
+measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
+                                        const history::Outages& outages, Tick end, Tick calm_since) const {
+  const NodeId node = nodes.front();
+  const std::string others = nodes.size() == 1 ? ""
+                                               : fmt::format(". So {} {}", nodes.size() == 2 ? "does" : "do",
+                                                             shown_count(nodes.size() - 1, "other node"));
+  if (const Tick killed = nodes_[about].killed; !nodes_[about].runs)
+    return {
+        .text = fmt::format("a dead node is {}: {}, and {} later node {} still believes it alive{}",
+                            pair(node, about).returns.empty() ? "never seen dead" : "believed alive again",
+                            kill_of(about, outages), shown_time(end - killed), node, others),
+        .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
+        .node = node,
+        .at = killed};
+  const Pair& between = pair(node, about);
+  if (between.declared != kNever && between.declared > std::max(end - kGrace, calm_since))
+    return {.text = fmt::format("a live node is declared dead: node {} declared node {} dead at {}, when no "
+                                "fault had acted for {}{}",
+                                node, about, shown_time(between.declared),
+                                shown_time(between.declared - calm_since), others),
+            .flaw = kHasty,
+            .node = node,
+            .at = between.declared};
+  const Tick declared = between.declared == kNever ? nodes_[node].back : between.declared;
+  const Tick since = std::max({declared, between.healed, nodes_[about].back, nodes_[node].back});
+  const bool talks = between.passed > since + (end - since) / 2;
+  std::string text = talks ? "a live node is believed dead, and stays so: " : "the cluster never merges: ";
+  text += between.declared == kNever
+              ? fmt::format("node {} is back since {}, and at {} it still believes node {} dead{}", node,
+                            shown_time(declared), shown_time(end), about, others)
+              : fmt::format("node {} declared node {} dead at {}, and still believes that at {}{}", node,
+                            about, shown_time(declared), shown_time(end), others);
+  const Tick shortly_before = declared - kGrace;
+  const NodeId absent = between.declared == kNever ? node : about;
+  if (const history::Outages::Absence* absence = outages.absence(absent, shortly_before, true);
+      absence != nullptr && absence->from <= declared)
+    text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", absent));
+  else if (const std::string losses = outages.losses(about, history::Outages::Way::from, shortly_before);
+           !losses.empty())
+    text += ". " + losses;
+  text += talks ? ". Packets do pass between the two"
+                : fmt::format(". No packet has passed between the two since {}", shown_time(between.passed));
+  return {.text = text, .flaw = talks ? kStaysDead : kNeverMerges, .node = node, .at = declared};
+}
+
+/// Of the first node that has taken a dead one for alive again at least so often since that time.
+std::optional<measure::Finding> Beliefs::returns_of(NodeId about, Tick since, std::size_t least,
+                                                    const history::Outages& outages) const {
+  for (NodeId node = 0; node < count(); ++node) {
+    const std::vector<Tick>& times = pair(node, about).returns;
+    if (static_cast<std::size_t>(times.end() - std::ranges::lower_bound(times, since)) < least) continue;
+    const std::string when = times.size() == 1
+                                 ? "at " + shown_time(times.front())
+                                 : fmt::format("{} times, from {} to {}", times.size(),
+                                               shown_time(times.front()), shown_time(times.back()));
+    return measure::Finding{
+        .text = fmt::format("a dead node comes back: {}. Node {} saw that, but believed it alive again {}",
+                            kill_of(about, outages), node, when),
+        .flaw = kComesBack,
+        .node = node,
+        .at = times.front()};
+  }
+  return {};
+}
+
+void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, measure::Programs& found) const {
+  const auto add_case = [&](std::string_view figure, const Case& of, const std::string& text) {
+    found.add(figure, {.text = text, .flaw = {std::string(figure)}, .node = of.about, .at = of.from});
+  };
+  if (const std::optional<Case>& wait = waits.detection) {
+    const history::Outages::Absence* down = outages.absence(wait->about, wait->from - 1);
+    const std::string whom = fmt::format("node {}", wait->about);
+    const std::string kill = down == nullptr ? whom + " went down" : outages.text_of(*down, whom);
+    if (wait->node == kInitiator)
+      add_case(
+          kDetection, *wait,
+          fmt::format("{}. It restarted at {}, before all had seen that", kill, shown_time(wait->until)));
+    else if (wait->until == kNever)
+      add_case(kDetection, *wait, fmt::format("{}, and node {} never saw that", kill, wait->node));
+    else
+      add_case(
+          kDetection, *wait,
+          fmt::format("{}, and node {} saw that last, at {}", kill, wait->node, shown_time(wait->until)));
+  }
+  if (const std::optional<Case>& wait = waits.merge) {
+    std::string text = fmt::format("{} at {}, and ", wait->cause, shown_time(wait->from));
+    if (wait->until == kNever)
+      text += "the nodes never all saw each other again";
+    else if (wait->node == kInitiator)
+      text += fmt::format("the wait ended at {}", shown_time(wait->until));
+    else
+      text += fmt::format("node {} saw node {} only at {}", wait->node, wait->about, shown_time(wait->until));
+    add_case(kMerge, *wait, text);
+  }
+  if (const std::optional<Case>& death = first_false_death_) {
+    const std::string losses =
+        outages.losses(death->about, history::Outages::Way::from, death->from - kGrace, death->from);
+    add_case(kFalseDeaths, *death,
+             fmt::format("first node {} declared node {} dead at {}, though that was up and reachable{}{}",
+                         death->node, death->about, shown_time(death->from),
+                         losses.empty() ? "" : ". Before that, ", losses));
+  }
+}
+
+/// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
+/// warns.
+void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
+                       measure::Programs& found, Tick calm_since) const {
+  Waits waits = waits_;
+  std::optional<measure::Finding> warning;
+  for (NodeId about = 0; about < count(); ++about) {
+    std::vector<NodeId> nodes = wrong_about(about);
+    if (nodes_[about].is_awaited && !nodes.empty())
+      add({nodes.front(), about, nodes_[about].killed, kNever}, false, waits.detections, waits.detection);
+    std::erase_if(nodes, [&](NodeId node) { return std::ranges::count(mute, node) > 0; });
+    const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
+    if (const std::optional<measure::Finding> again = returns_of(about, calm_since + kGrace, 2, outages))
+      found.add(kMistaken, *again);
+    else if (!nodes.empty() && !is_starting)
+      found.add(kMistaken, mistake_about(about, nodes, outages, end, calm_since));
+    else if (!warning)
+      warning = returns_of(about, 0, 1, outages);
+  }
+  if (warning) found.add(kWarning, *warning);
+  if (merge_) add(*merge_, false, waits.merges, waits.merge);
+  found.measure(kDetection) = waits.detections;
+  found.measure(kMerge) = waits.merges;
+  found.measure(kFalseDeaths).add(false_deaths_);
+  found.measure(kDeaths).add(deaths_);
+  found.measure(kReturns).add(returns_);
+  found.measure(kMistaken);
+  add_cases(waits, outages, found);
+}
+
+}  // namespace hearsay::checks
