@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 
 namespace hearsay::host {
 namespace {

@@ -10,6 +10,7 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "host/errors.hpp"
 #include "host/limits.hpp"
 

@@ -62,7 +62,7 @@ test('a crash is about the last message that the node got', () => {
   assert.deepEqual(storyWith(said, { story: 'moment', version: 0, at_us: 105_000 }), [2, [2]]);
 });
 
-test('beliefs are held against the truth, and a node that comes up believes nobody alive', () => {
+test('beliefs are held against the truth, and those of a node that comes up are unknown', () => {
   const shown = run({
     nodes: 3,
     node_events: [
@@ -77,8 +77,5 @@ test('beliefs are held against the truth, and a node that comes up believes nobo
   assert.deepEqual(wrongAt(spells, 0), []);
   assert.deepEqual(wrongAt(spells, 1000), ['n0 n1 believe n2 alive, though it is down.']);
   assert.deepEqual(wrongAt(spells, 2000), ['n1 believes n2 alive, though it is down.']);
-  assert.deepEqual(wrongAt(spells, 6000), [
-    'n2 believes n1 dead, though it is up.',
-    'n0 believes n2 dead, though it is up.',
-  ]);
+  assert.deepEqual(wrongAt(spells, 6000), ['n0 believes n2 dead, though it is up.']);
 });
