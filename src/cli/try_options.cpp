@@ -5,6 +5,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "cli/arguments.hpp"
 #include "cli/described.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"

@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "cli/arguments.hpp"
 #include "cli/print.hpp"
 #include "cli/search_parts.hpp"
 #include "cli/shell_command.hpp"
