@@ -46,7 +46,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   found.story = story.of(shrinker.scenario(), failures.front());
   if (shrinker.is_over())
     found.story.emplace_back("The time ran out. `hearsay shrink` may find a smaller run.");
-  found.runs = shrinker.runs() + 2;
+  found.runs = shrinker.runs() + 1;
   return found;
 }
 

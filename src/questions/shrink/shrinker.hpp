@@ -54,7 +54,7 @@ class Shrinker {
   scenario::Scenario scenario_;
   verdict::Failure failure_;
   bool allows_other_losses_ = false;
-  std::uint32_t runs_ = 0;
+  std::uint32_t runs_ = 1;  // with the one that showed the failure
   runner::Stopwatch stopwatch_;
   runner::ProgressLine progress_;
   runner::TimeLimit limit_{
