@@ -63,6 +63,11 @@ class Writes final : public Check {
   /// Another node may have become the one that takes writes, so only their number counts.
   void conclude_after(measure::Programs& found) const override {
     const NodeId before = history_.phase().writers;
+    if (before == 0 && takers_.empty() && !errors_.empty())
+      found.add(kWarning,
+                {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
+                                     why(errors_.begin()->second)),
+                 .flaw = kWritesRefused});
     std::size_t lacking = before - std::min<std::size_t>(before, takers_.size());
     for (const auto& [node, error] : errors_) {
       if (lacking == 0 || takers_.contains(node)) continue;
@@ -71,14 +76,16 @@ class Writes final : public Check {
       found.add(kStaysReadOnly,
                 {.text = fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
                                      "faults {} take writes, and now {}",
-                                     node, shown_time(last_), error.empty() ? "no answer comes" : error,
-                                     shown_count(before, "node"), takers_.size()),
+                                     node, shown_time(last_), why(error), shown_count(before, "node"),
+                                     takers_.size()),
                  .flaw = kReadOnly,
                  .node = node});
     }
   }
 
  private:
+  static std::string why(const std::string& error) { return error.empty() ? "no answer comes" : error; }
+
   Context context_;
   const history::History& history_;
   std::uint64_t sent_ = 0;

@@ -66,6 +66,24 @@ TEST_F(Answers, ANumberThatNobodyWroteWarnsFailsOrIsAnError) {
               HasSubstr("the encoding \"gzip\""));
 }
 
+TEST_F(Answers, AServerThatTakesNoMoreWritesIsWarnedOfUnderFaultsToo) {
+  const Ended ended =
+      command("run", server("tires", kFromLog) + fault("loss", "drop", "probability = '10%'"));
+  EXPECT_EQ(ended.exit_code, 0);
+  EXPECT_THAT(ended.out, HasSubstr("no node takes the last writes, and none does without faults"));
+}
+
+TEST_F(Answers, WhatTheMachineLacksIsNoFailureOfTheProgram) {
+  const Ended eats =
+      hearsay({"run", folder_.write("it.toml", server("eats", kFromLog))}, {.most_memory = 100 << 20});
+  EXPECT_EQ(eats.exit_code, 69);
+  EXPECT_THAT(eats.err, HasSubstr("uses more than 50 MiB of memory"));
+  const Ended full =
+      hearsay({"run", folder_.write("it.toml", server("crashes", kFromLog))}, {.most_bytes = 4'096});
+  EXPECT_EQ(full.exit_code, 69);
+  EXPECT_THAT(full.err, HasSubstr("has no room for the files of nodes"));
+}
+
 TEST_F(Answers, RefusedWritesAreAFigureAndAWarning) {
   const Ended ended = command("run", server("picky", kFromLog));
   EXPECT_EQ(ended.exit_code, 0);

@@ -45,12 +45,14 @@ def learn(version):
 
 def refuses(version):
     return ("picky" in quirks and version % 2 == 0 or "leads" in quirks and not address.endswith(".1")
-            or "sulks" in quirks and has_seen_a_death)
+            or "sulks" in quirks and has_seen_a_death or "tires" in quirks and version > 1)
 
 
 def write(version):
     while "floods" in quirks:
         udp.sendto(bytes(1400), (peers[0], 8000))
+    while "eats" in quirks:
+        buffer.append(os.urandom(1000) * 100)
     if "shares" in quirks:
         with open("shared", "a") as file:
             print(version, file=file)
