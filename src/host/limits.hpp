@@ -2,10 +2,7 @@
 
 // What the real machine can give to nodes.
 
-#include <cstdint>
 #include <string>
-
-#include <sys/types.h>
 
 namespace hearsay::host {
 
@@ -13,9 +10,6 @@ namespace hearsay::host {
 std::string why_no_room(const std::string& folder);
 
 /// The bytes of memory that one node may use: half of what this machine, its container or `ulimit -m` gives.
-std::uint64_t most_memory_of_node();
-
-/// The bytes of a process that are in memory, without those that it shares with files.
-std::uint64_t memory_of(pid_t process);
+double most_memory_of_node();
 
 }  // namespace hearsay::host

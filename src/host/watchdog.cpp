@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/free_memory.hpp"
 #include "host/errors.hpp"
 #include "host/limits.hpp"
 #include "host/net/stack.hpp"
@@ -60,11 +61,12 @@ Nanos Supervisor::computed() const {
 }
 
 void Supervisor::mind_memory() const {
-  std::uint64_t sum = 0;
-  for (const auto& process : machine_.processes) sum += memory_of(process->id());
+  double sum = 0;
+  for (const auto& process : machine_.processes) sum += memory_of_its_own(process->id());
   if (sum > most_memory_of_node())
-    throw OutOfMemory(fmt::format("uses more than {} MiB of memory, which is half of what Hearsay has here",
-                                  most_memory_of_node() >> 20));
+    throw OutOfMemory(
+        fmt::format("uses more than {:.0f} MiB of memory, which is half of what Hearsay has here",
+                    most_memory_of_node() / (1 << 20)));
 }
 
 /// Looks once in many calls how long the node has computed since the first time that it looked.

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/free_memory.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/memory.hpp"
 #include "runner/progress.hpp"

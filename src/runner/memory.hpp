@@ -2,8 +2,6 @@
 
 // How much memory there is, and what happens when it runs out. All sizes are in bytes.
 
-#include <sys/types.h>
-
 #include <string>
 
 namespace hearsay::runner {
@@ -15,8 +13,6 @@ double memory_limit();
 
 /// Returns the limit, or the free memory if that is less.
 double memory_available();
-
-double memory_in_use(pid_t process);
 
 /// "740 MiB", "23.5 GiB" or "450 GiB".
 std::string format_bytes(double bytes);
