@@ -101,8 +101,6 @@ void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& proble
       continue;
     }
     check_protocol(refuse);
-    if (kills_busy(fault))
-      refuse.key("moment", "must be \"exact\": \"busy\" is for programs that speak Maelstrom's protocol");
     if (server->one_process) check_one_process(refuse);
   }
   if (server && server->one_process && !scenario.network.groups.empty())

@@ -155,6 +155,7 @@ Kind churn() {
                 .lasting = true,
                 .ramps = {kRestart},
                 .effect = Effect::stops},
+      .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Churn>(context);

@@ -29,6 +29,8 @@ Kind corrupt() {
                     .lasting = true,
                     .ramps = {"probability"},
                     .effect = Effect::damages},
+          .drawings = {{"damage", "damaged datagrams",
+                        [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 30); }}},
           .target = Target::datagrams,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Corrupt>(context);

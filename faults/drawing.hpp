@@ -82,6 +82,7 @@ struct Drawing {
   std::string (*keys)(const Draw& draw, NodeId nodes, Duration length);
   NodeId least_nodes = 2;  ///< smaller clusters go without it
   bool maelstrom_has_it = false;
+  bool has_length = true;
 };
 
 }  // namespace hearsay::faults

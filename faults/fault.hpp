@@ -54,6 +54,9 @@ class MessageFault {
   /// Whether the fault drops everything on the links that it hits, even answers.
   virtual bool cuts_links() const { return false; }
 
+  /// Whether, on such a link, the sender also gets an error.
+  virtual bool fails_sends() const { return false; }
+
   /// Whether the decision on a message depends on earlier messages. Then messages must come in order of time,
   /// and those of one instant in the order of their identities. Each batch must come from one node.
   virtual bool remembers() const { return false; }
@@ -94,6 +97,9 @@ class NodeFault {
 
   /// Starts the effects that are due at `now` or before. Returns the number of nodes that the fault acted on.
   virtual std::uint64_t act(Tick now, NodeControl& control) = 0;
+
+  /// Lets the fault see what it waits for: that a node has left, or is up. This may change `next`.
+  virtual void look(Tick /*now*/, const NodeControl& /*control*/) {}
 
   /// How many nodes the fault affects now.
   virtual std::uint64_t holding() const { return 0; }
@@ -140,6 +146,13 @@ struct Kind {
   /// The keys that set this delay. Errors are placed at the first of them that is written.
   std::vector<std::string_view> delay_keys = {};
   Target target = Target::packets;
+  /// How a rule of this kind takes nodes down; null: it does not.
+  Takedown::How (*takes_down)(const scenario::Fault& rule) = nullptr;
+  /// Finds what does not fit the rest of the scenario; null: there can be nothing.
+  std::vector<scenario::Misfit> (*misfits)(const scenario::Fault& rule,
+                                           const scenario::Scenario& scenario) = nullptr;
+  /// Why it does not work in the worlds that its declaration lacks; may be empty.
+  std::string_view why_not_elsewhere = {};
   std::unique_ptr<MessageFault> (*on_messages)(const Context& context);
   std::unique_ptr<NodeFault> (*on_nodes)(const Context& context);
 };

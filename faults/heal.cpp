@@ -41,7 +41,7 @@ bool restarts_nodes(const scenario::Fault& rule) { return rule.has(kRestart) || 
 
 /// When the window of a fault closes. Nothing if the fault does not heal.
 std::optional<Tick> closing(const scenario::Fault& rule) {
-  const bool lasting = kind_of(rule).known.lasting;
+  const bool lasting = is_lasting(rule);
   const bool closes = lasting ? rule.window.length != kNever : restarts_nodes(rule);
   if (!closes || rule.window.every != 0) return {};
   return rule.window.at + (lasting ? rule.window.length : 0);
@@ -73,6 +73,7 @@ Tick last_restart(const scenario::Scenario& scenario) {
     const Tick at = next_of(all);
     for (const auto& fault : all) fault->heal(at, nodes);
     for (const auto& fault : all) fault->act(at, nodes);
+    for (const auto& fault : all) fault->look(at, nodes);
   }
   return last;
 }
@@ -91,7 +92,7 @@ std::optional<Outage> outage(const scenario::Scenario& scenario) {
 }
 
 bool has_no_end(const scenario::Fault& fault) {
-  return kind_of(fault).known.lasting && (fault.window.length == kNever || fault.window.every != 0);
+  return is_lasting(fault) && (fault.window.length == kNever || fault.window.every != 0);
 }
 
 }  // namespace hearsay::faults

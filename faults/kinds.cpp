@@ -1,9 +1,14 @@
 #include "faults/kinds.hpp"
 
+#include <fmt/format.h>
+
 #include "base/check.hpp"
 #include "base/random_duration.hpp"
+#include "base/text.hpp"
 #include "base/units.hpp"
 #include "faults/aim.hpp"
+#include "faults/restarts.hpp"
+#include "faults/takedown.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -77,29 +82,44 @@ void check_every(const scenario::Scenario& scenario, std::vector<Problem>& probl
 }
 
 /// Programs decide themselves what they send. In real time their clock is that of the machine.
-void check_programs(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
-  if (scenario.programs.command.empty()) return;
-  for (const scenario::Fault& fault : scenario.faults) {
-    if (fault.effect == Effect::skews && scenario.programs.time == "real")
-      problems.push_back({fault.where, "fault \"" + fault.name +
-                                           "\" needs virtual time: remove time = \"real\" from [nodes]"});
-    const bool of_responses =
-        fault.kind == "drop" && !fault.is("what", "request") && !scenario.programs.server;
-    const bool works = kind_of(fault).known.declaration.worlds.find("programs") != std::string_view::npos;
-    if (works && !of_responses) continue;
-    problems.push_back({fault.where, "fault \"" + fault.name + "\" does not work with programs in [nodes]" +
-                                         (of_responses ? ", whose messages have no responses" : "")});
+void check_world(const scenario::Fault& fault, const scenario::Scenario& scenario,
+                 std::vector<Problem>& problems) {
+  const Kind& kind = kind_of(fault);
+  const std::string_view worlds = kind.known.declaration.worlds;
+  const bool has_programs = !scenario.programs.command.empty();
+  const auto refuse = [&](std::string_view key, std::string_view why, const std::string& allowed = "") {
+    problems.push_back(
+        {place_of(key, fault),
+         fmt::format("{}fault {} {}", key.empty() ? "" : quote(key) + " in ", quote(fault.name), why),
+         allowed});
+  };
+  if (worlds == "servers" && !scenario.programs.server)
+    return refuse("", fmt::format("needs servers, in [nodes] with a \"port\": {}", kind.why_not_elsewhere));
+  if (worlds == "programs" && !has_programs)
+    return refuse("", fmt::format("needs programs in [nodes]; {}", kind.why_not_elsewhere));
+  if (has_programs && worlds != "servers" && worlds.find("programs") == std::string_view::npos)
+    return refuse("", "does not work with programs in [nodes]");
+  if (has_programs && fault.kind == "drop" && !fault.is("what", "request") && !scenario.programs.server)
+    refuse("", "does not work with programs in [nodes], whose messages have no responses");
+  if ((fault.effect == Effect::skews || fault.effect == Effect::steps) && has_programs &&
+      scenario.programs.time == "real")
+    refuse("", "needs virtual time: remove time = \"real\" from [nodes]");
+  for (const Parameter& parameter : kind.known.declaration.parameters) {
+    const bool needs_servers = parameter.needs == Parameter::Needs::servers;
+    const bool is_met = needs_servers ? scenario.programs.server.has_value()
+                                      : has_programs || parameter.needs == Parameter::Needs::nothing;
+    if (!is_met && fault.has(parameter.name) &&
+        (parameter.choices.empty() || !fault.is(parameter.name, parameter.fallback)))
+      refuse(parameter.name,
+             fmt::format("needs {}: {}",
+                         needs_servers ? "servers, in [nodes] with a \"port\"" : "programs in [nodes]",
+                         parameter.why_needs));
   }
-}
-
-void check_models(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
-  if (!scenario.programs.command.empty()) return;
-  for (const scenario::Fault& fault : scenario.faults)
-    if (kind_of(fault).known.declaration.worlds == "programs")
-      problems.push_back(
-          {fault.where,
-           "fault \"" + fault.name +
-               "\" needs programs in [nodes]; to restart the nodes of a model, use kind = \"kill\""});
+  if (const std::optional<Takedown> way = takedown_in(fault); way && way->moves && !fault.has(kRestart))
+    refuse("address", "needs \"restart_after\": a node that stays down gets no new address");
+  if (kind.misfits != nullptr)
+    for (const scenario::Misfit& misfit : kind.misfits(fault, scenario))
+      refuse(misfit.key, misfit.why, misfit.allowed);
 }
 
 }  // namespace
@@ -111,10 +131,10 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(burst), ROW(churn),     ROW(corrupt),  ROW(delay),
-                                          ROW(drop),  ROW(duplicate), ROW(kill),     ROW(partition),
-                                          ROW(pause), ROW(reorder),   ROW(reset),    ROW(skew),
-                                          ROW(slow),  ROW(stale),     ROW(throttle), ROW(upgrade)};
+  static const std::vector<Kind> table = {
+      ROW(action), ROW(burst), ROW(churn),     ROW(corrupt), ROW(delay),     ROW(drop),    ROW(duplicate),
+      ROW(join),   ROW(kill),  ROW(partition), ROW(pause),   ROW(power_off), ROW(reorder), ROW(reset),
+      ROW(skew),   ROW(slow),  ROW(stale),     ROW(stop),    ROW(throttle),  ROW(upgrade)};
 #undef ROW
   return table;
 }
@@ -134,12 +154,21 @@ std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name) {
   return {};
 }
 
+bool is_lasting(const scenario::Fault& rule) {
+  const scenario::FaultKind& kind = kind_of(rule).known;
+  return kind.lasting && !rule.has(kind.momentary_with);
+}
+
+std::optional<Takedown> takedown_in(const scenario::Fault& rule) {
+  const auto how = kind_of(rule).takes_down;
+  return how == nullptr ? std::nullopt : std::optional(takedown_of(rule, how(rule)));
+}
+
 std::vector<Problem> problems(const scenario::Scenario& scenario) {
   std::vector<Problem> problems;
   check_delays(scenario, problems);
   check_every(scenario, problems);
-  check_programs(scenario, problems);
-  check_models(scenario, problems);
+  for (const scenario::Fault& fault : scenario.faults) check_world(fault, scenario, problems);
   check_aims(scenario, problems);
   return problems;
 }

@@ -29,7 +29,17 @@ std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& 
 /// their delays.
 std::vector<Problem> problems(const scenario::Scenario& scenario);
 
-/// Whether the fault calls NodeControl::kill_busy.
-bool kills_busy(const scenario::Fault& fault);
+/// Whether the rule acts as long as its window is open, and not at one moment.
+bool is_lasting(const scenario::Fault& rule);
+
+/// How the rule takes nodes down. Nothing: it takes none down.
+std::optional<Takedown> takedown_in(const scenario::Fault& rule);
+
+/// The nodes that are no part of the cluster at first.
+struct LateNode {
+  NodeId node;
+  bool is_listed;  ///< the others are told of it all the same
+};
+std::vector<LateNode> late_nodes(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::faults

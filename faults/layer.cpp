@@ -178,11 +178,11 @@ Tick Layer::open_since(Tick at) {
   return open_from_;
 }
 
-bool Layer::cuts(NodeId from, NodeId to, Tick at) {
+bool Layer::cuts(NodeId from, NodeId to, Tick at, bool with_error) {
   find_open(at);
   return std::ranges::any_of(open_, [&](const Open& open) {
     if (!open.rule->fault().cuts_links() || open.rule->hit() >= open.rule->limit()) return false;
-    if (open.rule->aim().is_narrow()) return false;
+    if (open.rule->aim().is_narrow() || (with_error && !open.rule->fault().fails_sends())) return false;
     probe_.start(0, 0, 0, 1, from, 0, at);
     probe_.to()[0] = to;
     return open.rule->matches(probe_, open.opening, effects_);
@@ -247,7 +247,12 @@ void Layer::act(Tick now, NodeControl& control, bool unsettled) {
       (unsettled ? evidence.hit : rule.uncounted) += acted;
       evidence.add_time(now);
     }
+    look(now, control);
   }
+}
+
+void Layer::look(Tick now, const NodeControl& control) {
+  for (const NodeRule& rule : node_rules_) rule.fault->look(now, control);
 }
 
 void Layer::unsettled() {

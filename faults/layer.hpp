@@ -31,7 +31,10 @@ class Layer {
 
   /// Whether a fault cuts the link from one node to another. The evidence does not count this. A fault that
   /// aims at a protocol or a port leaves the link open.
-  bool cuts(NodeId from, NodeId to, Tick at);
+  bool cuts(NodeId from, NodeId to, Tick at) { return cuts(from, to, at, false); }
+
+  /// The same for faults under which a send fails.
+  bool fails_send(NodeId from, NodeId to, Tick at) { return cuts(from, to, at, true); }
 
   /// When the last cut between two nodes, in either direction, began and ends. It began at `at` or before.
   /// Both are kNever if there was none. Faults with a limit do not count.
@@ -107,6 +110,9 @@ class Layer {
   /// a hit if some version is `unsettled`.
   void act(Tick now, NodeControl& control, bool unsettled);
 
+  /// Call this when nodes may have changed by themselves. See NodeFault::look.
+  void look(Tick now, const NodeControl& control);
+
   /// Call this when a version enters. Each node that a fault still affects now counts as a hit, if it did not
   /// yet.
   void unsettled();
@@ -123,6 +129,7 @@ class Layer {
   std::vector<measure::Evidence> evidence(Tick end) const;
 
  private:
+  bool cuts(NodeId from, NodeId to, Tick at, bool with_error);
   Tick last_change(Tick at, bool open) const;
   struct NodeRule {
     std::unique_ptr<NodeFault> fault;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "base/ids.hpp"
@@ -15,6 +16,21 @@ class Slowness {
 
   /// How long the node needs for the next message, which it begins to handle at `at`.
   virtual Duration takes(NodeId node, Tick at) = 0;
+};
+
+/// How a fault takes a node down.
+struct Takedown {
+  enum class How : std::uint8_t {
+    kill,
+    stop,       ///< the node is asked to leave, and killed after `grace`
+    power_off,  ///< its machine falls silent, and loses what was not synced
+  };
+
+  How how = How::kill;
+  bool wipe = false;
+  bool is_busy = false;  ///< the program may first go on until one of its next writes
+  bool moves = false;    ///< the node comes back at another address
+  Duration grace = 0;
 };
 
 /// What a fault may do to nodes. The code that runs the nodes carries it out. A pause, a slowness or a skew
@@ -32,9 +48,15 @@ class NodeControl {
   /// node is down already.
   virtual bool kill(NodeId node, bool wipe) = 0;
 
-  /// The same, but a program of the user may first go on until one of its next writes. Nodes of a model have
-  /// no such moments.
-  virtual bool kill_busy(NodeId node, bool wipe) { return kill(node, wipe); }
+  /// The same in one of the ways that programs have. A node that is asked to leave may go on for a while.
+  virtual bool take_down(NodeId node, const Takedown& way) { return kill(node, way.wipe); }
+  virtual bool is_leaving(NodeId) const { return false; }
+
+  /// Starts a node that was no part of the cluster. Returns false if it has nobody to join now.
+  virtual bool join(NodeId node) { return restart(node); }
+
+  /// Runs an action of an operator on a node. Returns false if the node is not up.
+  virtual bool ask(NodeId, const std::string& /*action*/, std::optional<NodeId> /*target*/) { return false; }
 
   /// Restarts a node that is down. Returns false if the node is up already.
   virtual bool restart(NodeId node) = 0;
@@ -56,6 +78,9 @@ class NodeControl {
   /// Makes the clock of a node run `factor` times as fast, or undoes this. Several factors multiply.
   virtual void skew(NodeId node, double factor) = 0;
   virtual void unskew(NodeId node, double factor) = 0;
+
+  /// Moves the wall clock of a node for good. Nodes of a model have none.
+  virtual void step_clock(NodeId, Duration /*step*/) {}
 };
 
 }  // namespace hearsay::faults

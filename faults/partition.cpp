@@ -40,11 +40,22 @@ std::vector<Pair> pairs_of(const Context& context) {
   return pairs;
 }
 
+bool is_unreachable(const scenario::Fault& rule) { return rule.has("how") && rule.is("how", "unreachable"); }
+
+std::vector<scenario::Misfit> check_partition(const scenario::Fault& rule) {
+  if (!is_unreachable(rule) || (rule.protocol.empty() && rule.port == 0)) return {};
+  return {{rule.port == 0 ? "protocol" : "port",
+           "cannot be combined with how = \"unreachable\": without a route, all sends fail",
+           "how = \"silent\""}};
+}
+
 /// Drops every message that crosses from one side of a pair to the other.
 class Partition final : public MessageFault {
  public:
   explicit Partition(const Context& context)
-      : both_ways_(context.rule.get<std::string>("direction") == "both"), pairs_(pairs_of(context)) {}
+      : both_ways_(context.rule.get<std::string>("direction") == "both"),
+        fails_sends_(is_unreachable(context.rule)),
+        pairs_(pairs_of(context)) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
     take(batch, eligible, mine);
@@ -53,6 +64,7 @@ class Partition final : public MessageFault {
 
   bool off() const override { return false; }
   bool cuts_links() const override { return true; }
+  bool fails_sends() const override { return fails_sends_; }
 
   bool narrows() const override { return true; }
   void narrow(const Batch& batch, std::uint64_t opening, const Effects&,
@@ -84,6 +96,7 @@ class Partition final : public MessageFault {
   }
 
   bool both_ways_;
+  bool fails_sends_;
   std::vector<Pair> pairs_;
   Sides from_;
   Sides to_;
@@ -112,6 +125,10 @@ std::vector<Drawing> drawings_of_partition() {
          return drawn_sides(draw, nodes, draw.number("first", 1, nodes - 2), 1);
        },
        3, true},
+      {"no route", "a missing route",
+       [](const Draw& draw, NodeId nodes, Duration) {
+         return drawn_sides(draw, nodes, draw.one_in(2, "alone") ? 1 : nodes / 2) + "\nhow = \"unreachable\"";
+       }},
       {"one way", "a one-way partition", [](const Draw& draw, NodeId nodes, Duration) {
          return drawn_sides(draw, nodes, draw.number("first", 1, nodes - 1)) + "\ndirection = \"one-way\"";
        }}};
@@ -131,25 +148,31 @@ std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& 
 }
 
 Kind partition() {
-  return {.known = {.declaration = {.name = "partition",
-                                    .summary = "drops every message that crosses from one side to the other",
-                                    .parameters = {{"between", ParameterType::sides, "",
-                                                    "the sides that cannot reach each other"},
-                                                   {"direction",
-                                                    ParameterType::choice,
-                                                    "both",
-                                                    "one-way: only from the first side to the second",
-                                                    {"both", "one-way"}}},
-                                    .worlds = "sim, live, programs"},
-                    .on_messages = true,
-                    .lasting = true,
-                    .on_links = false,
-                    .effect = Effect::separates},
-          .drawings = drawings_of_partition(),
-          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Partition>(context);
-          },
-          .on_nodes = nullptr};
+  return {
+      .known = {.declaration =
+                    {.name = "partition",
+                     .summary = "drops every message that crosses from one side to the other",
+                     .parameters =
+                         {{"between", ParameterType::sides, "", "the sides that cannot reach each other"},
+                          {"direction",
+                           ParameterType::choice,
+                           "both",
+                           "one-way: only from the first side to the second",
+                           {"both", "one-way"}},
+                          Parameter::choice("how", {"silent", "unreachable"},
+                                            "unreachable: the sends of servers also fail, with ENETUNREACH")
+                              .only_for(Parameter::Needs::servers, "only their sends can fail")},
+                     .worlds = "sim, live, programs"},
+                .on_messages = true,
+                .lasting = true,
+                .on_links = false,
+                .check = check_partition,
+                .effect = Effect::separates},
+      .drawings = drawings_of_partition(),
+      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+        return std::make_unique<Partition>(context);
+      },
+      .on_nodes = nullptr};
 }
 
 }  // namespace hearsay::faults

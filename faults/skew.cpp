@@ -1,5 +1,6 @@
 #include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
+#include "faults/momentary.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -17,33 +18,70 @@ class Skew final : public Lasting {
   double factor_;
 };
 
+class Step final : public Momentary {
+ public:
+  explicit Step(const Context& context) : Momentary(context), step_(context.rule.get<Duration>("step")) {}
+
+  bool off() const override { return step_ == 0; }
+
+ private:
+  bool hit(NodeId node, Tick, NodeControl& control) override {
+    control.step_clock(node, step_);
+    return true;
+  }
+
+  Duration step_;
+};
+
 std::vector<Drawing> drawings_of_skew() {
   return {{"clock", "a wrong clock",
            [](const Draw& draw, NodeId nodes, Duration) {
              return fmt::format("{}\nfactor = {}", draw.few_nodes(nodes),
                                 draw.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
            },
-           1}};
+           1},
+          {"step", "a step of a clock",
+           [](const Draw& draw, NodeId nodes, Duration) {
+             return fmt::format("{}\nstep = \"{}{}\"", draw.few_nodes(nodes),
+                                draw.one_in(2, "back") ? "-" : "",
+                                draw.one_of("step", {"2s", "20s", "90s", "90s", "10m", "1h"}));
+           },
+           1, false, false}};
 }
 
 }  // namespace
 
 Kind skew() {
-  return {.known = {.declaration = {.name = "skew",
-                                    .summary = "makes the clocks and timers of nodes run fast or slow",
-                                    .parameters = {{"nodes", ParameterType::nodes, "",
-                                                    "which nodes; a random choice is drawn at each opening"},
-                                                   {"factor", ParameterType::factor, "",
-                                                    "speed of the nodes' clocks; 0.5: half as fast"}},
-                                    .worlds = "sim, live, programs in virtual time"},
-                    .on_messages = false,
-                    .lasting = true,
-                    .effect = Effect::skews},
-          .drawings = drawings_of_skew(),
-          .on_messages = nullptr,
-          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Skew>(context);
-          }};
+  return {
+      .known =
+          {.declaration =
+               {.name = "skew",
+                .summary =
+                    "makes the clocks and timers of nodes run fast or slow, or lets their wall clocks jump",
+                .parameters =
+                    {{"nodes", ParameterType::nodes, "",
+                      "which nodes; a random choice is drawn at each opening"},
+                     {"factor", ParameterType::factor, "none",
+                      "speed of the nodes' clocks; 0.5: half as fast"},
+                     Parameter{"step", ParameterType::step, "none",
+                               "in place of factor: only the wall clock jumps, at one moment and for good"}
+                         .only_for(Parameter::Needs::programs, "the nodes of a model have no wall clock")},
+                .worlds = "sim, live, programs in virtual time"},
+           .on_messages = false,
+           .lasting = true,
+           .check =
+               [](const scenario::Fault& rule) {
+                 return scenario::exactly_one_of(rule, {"factor", "step"});
+               },
+           .effect = Effect::skews,
+           .momentary_with = "step",
+           .momentary_effect = Effect::steps},
+      .drawings = drawings_of_skew(),
+      .on_messages = nullptr,
+      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+        if (context.rule.has("step")) return std::make_unique<Step>(context);
+        return std::make_unique<Skew>(context);
+      }};
 }
 
 }  // namespace hearsay::faults

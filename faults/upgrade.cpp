@@ -6,10 +6,15 @@
 #include "faults/limit.hpp"
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"
+#include "faults/takedown.hpp"
 #include "faults/window.hpp"
 
 namespace hearsay::faults {
 namespace {
+
+Takedown::How how_of_upgrade(const scenario::Fault& rule) {
+  return rule.has("how") && rule.is("how", "stop") ? Takedown::How::stop : Takedown::How::kill;
+}
 
 /// Each opening is one pass over the nodes, in the order of their ids. A pass waits for the one before it.
 class Upgrade final : public NodeFault {
@@ -18,11 +23,12 @@ class Upgrade final : public NodeFault {
       : window_(context.rule.window),
         nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
         command_(context.rule.has("command") ? context.rule.get<std::string>("command") : ""),
+        way_(takedown_of(context.rule, how_of_upgrade(context.rule))),
         down_for_(context.rule.get<Duration>(kRestart)),
         gap_(context.rule.get<Duration>("gap")),
+        waits_for_ready_(context.rule.has("wait") && context.rule.is("wait", "ready")),
         limit_(context.rule.limit),
-        opening_(window_.first_from(context.since)),
-        turn_(window_.begin(opening_)) {}
+        opening_(window_.first_from(context.since)) {}
 
   Tick next() const override { return std::min(next_turn(), restarts_.next()); }
   void heal(Tick now, NodeControl& control) override { restarts_.heal(now, control); }
@@ -33,57 +39,87 @@ class Upgrade final : public NodeFault {
   std::uint64_t act(Tick now, NodeControl& control) override {
     if (next_turn() > now) return 0;
     if (done_ == 0) pass_ = nodes_.nodes(opening_);
-    const NodeId node = pass_.at(done_);
-    control.set_command(node, command_);
-    if (control.kill(node, false)) restarts_.add(now + down_for_, node, control);
+    node_ = pass_.at(done_);
+    control.set_command(node_, command_);
+    if (control.take_down(node_, way_)) awaited_ = Awaited::exit;
     limit_.count();
     turn_ = now + down_for_ + gap_;
     if (++done_ == pass_.size()) {
       done_ = 0;
-      turn_ = std::max(turn_, window_.begin(++opening_));
+      ++opening_;
     }
+    look(now, control);
     return 1;
   }
 
+  /// If a node never gets ready, the others keep their command, as an operator would let them.
+  void look(Tick now, const NodeControl& control) override {
+    if (awaited_ == Awaited::exit && !control.is_leaving(node_)) {
+      restarts_.add(now + down_for_, node_, control);
+      awaited_ = waits_for_ready_ ? Awaited::ready : Awaited::nothing;
+      turn_ = now + down_for_ + gap_;
+    } else if (awaited_ == Awaited::ready && control.is_up(node_)) {
+      awaited_ = Awaited::nothing;
+      turn_ = now + gap_;
+    }
+  }
+
  private:
-  Tick next_turn() const { return limit_.spent() ? kNever : turn_; }
+  enum class Awaited { nothing, exit, ready };
+
+  Tick next_turn() const {
+    return limit_.spent() || awaited_ != Awaited::nothing ? kNever : std::max(turn_, window_.begin(opening_));
+  }
 
   Window window_;
   Selection nodes_;
   std::string command_;
+  Takedown way_;
   Duration down_for_;
   Duration gap_;
+  bool waits_for_ready_;
   Limit limit_;
   std::uint64_t opening_;
-  Tick turn_;  // of the next node
+  Tick turn_ = 0;  // of the next node
   std::vector<NodeId> pass_;
   std::size_t done_ = 0;  // nodes of this pass
+  NodeId node_ = 0;       // whose turn it was last
+  Awaited awaited_ = Awaited::nothing;
   Restarts restarts_;
 };
 
 }  // namespace
 
 Kind upgrade() {
-  return {.known = {.declaration =
-                        {.name = "upgrade",
-                         .summary = "kills nodes one after the other, and starts each with another command; "
-                                    "they keep their folders",
-                         .parameters =
-                             {{"command", ParameterType::command, "none",
-                               "what the nodes run from then on; none: what each began the run with"},
-                              {"nodes", ParameterType::nodes, "*", "which nodes, in the order of their ids"},
-                              {kRestart, ParameterType::duration, "1s", "how long each node stays down"},
-                              Parameter::duration("gap", "5s", {kMicrosecond},
-                                                  "from the start of one node to the kill of the next")},
-                         .worlds = "programs"},
-                    .on_messages = false,
-                    .lasting = false,
-                    .effect = Effect::stops},
-          .length_key = "",
-          .on_messages = nullptr,
-          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Upgrade>(context);
-          }};
+  return {
+      .known =
+          {.declaration =
+               {.name = "upgrade",
+                .summary = "takes nodes down one after the other, and starts each with another command; "
+                           "they keep their folders",
+                .parameters = {{"command", ParameterType::command, "none",
+                                "what the nodes run from then on; none: what each began the run with"},
+                               {"nodes", ParameterType::nodes, "*", "which nodes, in the order of their ids"},
+                               {kRestart, ParameterType::duration, "1s", "how long each node stays down"},
+                               Parameter::duration("gap", "5s", {kMicrosecond},
+                                                   "from the start of one node to the end of the next"),
+                               Parameter::choice("how", {"kill", "stop"},
+                                                 "stop: each node is asked to leave, as by the fault stop"),
+                               kGrace,
+                               Parameter::choice("wait", {"start", "ready"},
+                                                 "ready: the gap begins only when the node is ready")},
+                .worlds = "programs"},
+           .on_messages = false,
+           .lasting = false,
+           .effect = Effect::stops,
+           .changes_cluster = [](const scenario::Fault& rule) { return rule.is("how", "stop"); }},
+      .length_key = "",
+      .takes_down = how_of_upgrade,
+      .why_not_elsewhere = "to restart the nodes of a model, use kind = \"kill\"",
+      .on_messages = nullptr,
+      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+        return std::make_unique<Upgrade>(context);
+      }};
 }
 
 }  // namespace hearsay::faults

@@ -28,6 +28,8 @@ enum class ParameterType {
   choice,          ///< one of `choices`
   command,         ///< one line for a shell
   pattern,         ///< a regular expression
+  step,            ///< a duration with a sign: "90s" or "-90s"
+  name,            ///< of something that the scenario defines
 };
 
 /// As Range::most: the range has no upper bound.
@@ -52,6 +54,16 @@ struct Parameter {
   std::string_view meaning;  ///< one line for `hearsay list`
   std::vector<std::string_view> choices = {};
   std::optional<Range> range = {};  ///< of a count or a duration
+
+  /// The nodes that any other value than the default needs, and why. `only_for` sets it.
+  enum class Needs { nothing, programs, servers } needs = Needs::nothing;
+  std::string_view why_needs = {};
+
+  Parameter only_for(Needs nodes, std::string_view why) && {
+    needs = nodes;
+    why_needs = why;
+    return std::move(*this);
+  }
 
   /// The range of a count or a duration: `range`, or else the default range of the type.
   Range limits() const { return range.value_or(Range{type == ParameterType::count ? 1 : 0}); }

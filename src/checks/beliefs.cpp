@@ -11,6 +11,11 @@ namespace hearsay::checks {
 
 void Beliefs::restarted(NodeId node, Tick now) {
   Node& own = nodes_[node];
+  if (own.is_absent) {
+    own = {.is_paused = own.is_paused, .joined = now, .is_new = true};
+    return end_merge(now);
+  }
+  own.left = kNever;
   if (std::exchange(own.is_awaited, false))
     add({kInitiator, node, own.killed, now}, true, waits_.detections, waits_.detection);
   own.runs = true;
@@ -24,8 +29,21 @@ void Beliefs::ready(NodeId node, Tick now) {
   has_changed_ = true;
 }
 
+void Beliefs::leaves(NodeId node, Tick now) {
+  nodes_[node].left = now;
+  nodes_[node].last_to_see = kInitiator;
+  has_changed_ = true;
+}
+
 void Beliefs::went_down(NodeId node, Tick now) {
-  nodes_[node] = {.runs = false, .is_paused = nodes_[node].is_paused, .killed = now, .is_awaited = true};
+  const Node before = nodes_[node];
+  if (before.is_new) add({kInitiator, node, before.joined, now}, true, waits_.joins, waits_.join);
+  nodes_[node] = {.runs = false,
+                  .is_paused = before.is_paused,
+                  .killed = now,
+                  .is_awaited = true,
+                  .last_to_see = before.is_leaving() ? before.last_to_see : kInitiator,
+                  .left = std::min(before.left, now)};
   for (NodeId about = 0; about < count(); ++about) {
     pair(node, about).is_alive = false;
     pair(node, about).declared = kNever;
@@ -94,10 +112,11 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   has_changed_ = true;
   if (!has_begun_) return;
   if (is_alive) {
-    if (!nodes_[about].runs && between.declared != kNever && between.declared >= nodes_[about].killed) {
+    if (!nodes_[about].runs && between.declared != kNever && between.declared >= nodes_[about].left) {
       between.returns.push_back(now);
       ++returns_;
     }
+    if (nodes_[about].is_new) nodes_[about].last_to_see = node;
     if (merge_ && !was_known && nodes_[about].runs) merge_->until = kNever;  // it lasted until now
     if (merge_ && merge_->until == kNever) merge_->node = node, merge_->about = about;
     return;
@@ -105,11 +124,17 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   between.declared = now;
   ++deaths_;
   nodes_[about].last_to_see = node;
-  if (!is_excused(node, about, now) && ++false_deaths_ == 1) first_false_death_ = {node, about, now};
+  if (is_excused(node, about, now)) return;
+  if (++false_deaths_ == 1) first_false_death_ = {node, about, now};
+  constexpr Duration kAtOnce = 10 * kSecond;
+  if (const Tick step = std::max(nodes_[node].stepped, nodes_[about].stepped);
+      now < step + kAtOnce && !death_after_step_)
+    death_after_step_ = {node, about, step, now};
 }
 
 std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
   std::vector<NodeId> nodes;
+  if (nodes_[about].is_absent || nodes_[about].is_leaving()) return nodes;
   for (NodeId node = 0; node < count(); ++node)
     if (node != about && nodes_[node].watches() && pair(node, about).is_known &&
         pair(node, about).is_alive != nodes_[about].runs)
@@ -129,6 +154,8 @@ void Beliefs::look(Tick now) {
     if (own.runs) all_see_all &= is_right;
     if (is_right && std::exchange(own.is_awaited, false) && is_watched)
       add({own.last_to_see, about, own.killed, now}, false, waits_.detections, waits_.detection);
+    if (is_right && std::exchange(own.is_new, false))
+      add({own.last_to_see, about, own.joined, now}, false, waits_.joins, waits_.join);
   }
   right_since_ = all_are_right ? std::min(right_since_, now) : kNever;
   if (!merge_) return;

@@ -4,7 +4,9 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/ids.hpp"
@@ -15,6 +17,7 @@
 namespace hearsay::checks {
 
 inline constexpr std::string_view kDetection = "detection";
+inline constexpr std::string_view kJoining = "joining";
 inline constexpr std::string_view kMerge = "merge";
 inline constexpr std::string_view kFalseDeaths = "false_deaths";
 inline constexpr std::string_view kMistaken = "mistaken";
@@ -36,9 +39,14 @@ class Beliefs {
 
   // ---- The truth.
 
+  /// The node is no part of the cluster yet. Its first start is then a join.
+  void set_absent(NodeId node) { nodes_[node] = {.runs = false, .is_absent = true}; }
+
   void restarted(NodeId node, Tick now);
   void ready(NodeId node, Tick now);
+  void leaves(NodeId node, Tick now);
   void went_down(NodeId node, Tick now);
+  void stepped(NodeId node, Tick now) { nodes_[node].stepped = now; }
   void set_paused(NodeId node, bool is_paused, Tick now);
 
   /// Whether a partition separates two nodes, in either direction.
@@ -60,8 +68,11 @@ class Beliefs {
 
   /// Adds the figures, and what is still wrong at `end`. The beliefs of nodes that are `mute` are not known.
   /// No fault has acted since `calm_since`.
-  void conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
-                measure::Programs& found, Tick calm_since = 0) const;
+  /// Returns the mistakes by or about `outsiders`, each with that node; they are not among the findings.
+  std::vector<std::pair<NodeId, measure::Finding>> conclude(const history::Outages& outages,
+                                                            const std::vector<NodeId>& mute, Tick end,
+                                                            measure::Programs& found, Tick calm_since = 0,
+                                                            const std::set<NodeId>& outsiders = {}) const;
 
  private:
   static constexpr Tick kLongAgo = -kGrace;
@@ -74,8 +85,14 @@ class Beliefs {
     Tick killed = kNever;     // when it last went down
     bool is_awaited = false;  // not all have seen that yet
     NodeId last_to_see = kInitiator;
+    Tick left = kNever;      // when it was asked to leave, or else went down
+    bool is_absent = false;  // it has not joined yet
+    Tick joined = kNever;    // when it started, if it came late and has not gone down since
+    bool is_new = false;     // not all have seen that yet
+    Tick stepped = kLongAgo;
 
-    bool watches() const { return is_ready && !is_paused; }
+    bool is_leaving() const { return runs && left != kNever; }
+    bool watches() const { return is_ready && !is_paused && !is_leaving(); }
   };
 
   /// What one node believes about another, and what lies between them.
@@ -104,6 +121,8 @@ class Beliefs {
     measure::Tally merges = {};
     std::optional<Case> detection = {};
     std::optional<Case> merge = {};
+    measure::Tally joins = {};
+    std::optional<Case> join = {};
   };
 
   NodeId count() const { return static_cast<NodeId>(nodes_.size()); }
@@ -116,6 +135,9 @@ class Beliefs {
   static void add(Case wait, bool is_broken_off, measure::Tally& times, std::optional<Case>& longest);
   measure::Finding mistake_about(NodeId about, const std::vector<NodeId>& nodes,
                                  const history::Outages& outages, Tick end, Tick calm_since) const;
+  std::optional<measure::Finding> stranger(NodeId about, NodeId node, const history::Outages& outages,
+                                           Tick end) const;
+  void add_deaths(const history::Outages& outages, measure::Programs& found) const;
   std::optional<measure::Finding> returns_of(NodeId about, Tick since, std::size_t least,
                                              const history::Outages& outages) const;
   void add_cases(const Waits& waits, const history::Outages& outages, measure::Programs& found) const;
@@ -133,6 +155,7 @@ class Beliefs {
   std::int64_t returns_ = 0;
   std::int64_t false_deaths_ = 0;
   std::optional<Case> first_false_death_;
+  std::optional<Case> death_after_step_;  // from the step until the death
 };
 
 }  // namespace hearsay::checks

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +24,22 @@ std::string kill_of(NodeId node, const history::Outages& outages) {
 
 }  // namespace
 
+/// For a live node that another one has never known, since one of them came late.
+std::optional<measure::Finding> Beliefs::stranger(NodeId about, NodeId node, const history::Outages& outages,
+                                                  Tick end) const {
+  const NodeId late = nodes_[about].joined != kNever ? about : node;
+  const Tick joined = nodes_[late].joined;
+  if (joined == kNever || pair(node, about).declared != kNever) return {};
+  std::string text = fmt::format("node {} never joins: it started at {}, and at {} ", late,
+                                 shown_time(joined), shown_time(end));
+  text += late == about ? fmt::format("node {} still does not know it", node)
+                        : fmt::format("it still does not know node {}", about);
+  if (pair(about, node).is_alive) text += ", though that is known the other way round";
+  if (const std::string losses = outages.losses(late, history::Outages::Way::from, joined); !losses.empty())
+    text += ". " + losses;
+  return measure::Finding{.text = text, .flaw = kNeverJoins, .node = late, .at = joined};
+}
+
 measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
                                         const history::Outages& outages, Tick end, Tick calm_since) const {
   const NodeId node = nodes.front();
@@ -37,6 +54,8 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
         .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
         .node = node,
         .at = killed};
+  if (std::optional<measure::Finding> unknown = stranger(about, node, outages, end))
+    return *std::move(unknown);
   const Pair& between = pair(node, about);
   if (between.declared != kNever && between.declared > std::max(end - kGrace, calm_since))
     return {.text = fmt::format("a live node is declared dead: node {} declared node {} dead at {}, when no "
@@ -49,7 +68,10 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   const Tick declared = between.declared == kNever ? nodes_[node].back : between.declared;
   const Tick since = std::max({declared, between.healed, nodes_[about].back, nodes_[node].back});
   const bool talks = between.passed > since + (end - since) / 2;
-  std::string text = talks ? "a live node is believed dead, and stays so: " : "the cluster never merges: ";
+  const bool is_young = end - since < kGrace;
+  std::string text = is_young ? "a live node is still believed dead: "
+                     : talks  ? "a live node is believed dead, and stays so: "
+                              : "the cluster never merges: ";
   text += between.declared == kNever
               ? fmt::format("node {} is back since {}, and at {} it still believes node {} dead{}", node,
                             shown_time(declared), shown_time(end), about, others)
@@ -63,6 +85,11 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   else if (const std::string losses = outages.losses(about, history::Outages::Way::from, shortly_before);
            !losses.empty())
     text += ". " + losses;
+  if (is_young)
+    return {.text = text + ". A longer \"quiet\" may mend that",
+            .flaw = kSlowMerge,
+            .node = node,
+            .at = declared};
   text += talks ? ". Packets do pass between the two"
                 : fmt::format(". No packet has passed between the two since {}", shown_time(between.passed));
   return {.text = text, .flaw = talks ? kStaysDead : kNeverMerges, .node = node, .at = declared};
@@ -96,7 +123,9 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, mea
     const history::Outages::Absence* down = outages.absence(wait->about, wait->from - 1);
     const std::string whom = fmt::format("node {}", wait->about);
     const std::string kill = down == nullptr ? whom + " went down" : outages.text_of(*down, whom);
-    if (wait->node == kInitiator)
+    if (wait->until == wait->from)
+      add_case(kDetection, *wait, kill + ", and all had seen that by then");
+    else if (wait->node == kInitiator)
       add_case(
           kDetection, *wait,
           fmt::format("{}. It restarted at {}, before all had seen that", kill, shown_time(wait->until)));
@@ -117,32 +146,71 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, mea
       text += fmt::format("node {} saw node {} only at {}", wait->node, wait->about, shown_time(wait->until));
     add_case(kMerge, *wait, text);
   }
-  if (const std::optional<Case>& death = first_false_death_) {
-    const std::string losses =
-        outages.losses(death->about, history::Outages::Way::from, death->from - kGrace, death->from);
-    add_case(kFalseDeaths, *death,
-             fmt::format("first node {} declared node {} dead at {}, though that was up and reachable{}{}",
-                         death->node, death->about, shown_time(death->from),
-                         losses.empty() ? "" : ". Before that, ", losses));
+  if (const std::optional<Case>& wait = waits.join) {
+    const std::string end =
+        wait->until == kNever ? fmt::format("node {} never knew it", wait->node)
+        : wait->node == kInitiator
+            ? fmt::format("the wait ended at {}", shown_time(wait->until))
+            : fmt::format("node {} knew it last, at {}", wait->node, shown_time(wait->until));
+    add_case(kJoining, *wait,
+             fmt::format("node {} started at {}, and {}", wait->about, shown_time(wait->from), end));
   }
+}
+
+void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& found) const {
+  const auto losses_before = [&](NodeId node, Tick at) {
+    return outages.losses(node, history::Outages::Way::from, at - kGrace, at);
+  };
+  if (const std::optional<Case>& death = first_false_death_) {
+    const std::string losses = losses_before(death->about, death->from);
+    found.add(
+        kFalseDeaths,
+        {.text = fmt::format(
+             "first node {} declared node {} dead at {}, though that was up and reachable{}{}", death->node,
+             death->about, shown_time(death->from), losses.empty() ? "" : ". Before that, ", losses),
+         .flaw = {std::string(kFalseDeaths)},
+         .node = death->about,
+         .at = death->from});
+  }
+  if (const std::optional<Case>& death = death_after_step_;
+      death && losses_before(death->about, death->until).empty() &&
+      losses_before(death->node, death->until).empty())
+    found.add(kWarning, {.text = fmt::format("a wall clock jumped at {}, and at {} node {} declared node {} "
+                                             "dead, though that was up and reachable",
+                                             shown_time(death->from), shown_time(death->until), death->node,
+                                             death->about),
+                         .flaw = kWallClock,
+                         .node = death->node,
+                         .at = death->until});
 }
 
 /// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
 /// warns.
-void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
-                       measure::Programs& found, Tick calm_since) const {
+std::vector<std::pair<NodeId, measure::Finding>> Beliefs::conclude(const history::Outages& outages,
+                                                                   const std::vector<NodeId>& mute, Tick end,
+                                                                   measure::Programs& found, Tick calm_since,
+                                                                   const std::set<NodeId>& outsiders) const {
+  std::vector<std::pair<NodeId, measure::Finding>> excused;
   Waits waits = waits_;
   std::optional<measure::Finding> warning;
   for (NodeId about = 0; about < count(); ++about) {
     std::vector<NodeId> nodes = wrong_about(about);
     if (nodes_[about].is_awaited && !nodes.empty())
       add({nodes.front(), about, nodes_[about].killed, kNever}, false, waits.detections, waits.detection);
+    if (nodes_[about].is_new && !nodes.empty())
+      add({nodes.front(), about, nodes_[about].joined, kNever}, false, waits.joins, waits.join);
     std::erase_if(nodes, [&](NodeId node) { return std::ranges::count(mute, node) > 0; });
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
-    if (const std::optional<measure::Finding> again = returns_of(about, calm_since + kGrace, 2, outages))
-      found.add(kMistaken, *again);
-    else if (!nodes.empty() && !is_starting)
-      found.add(kMistaken, mistake_about(about, nodes, outages, end, calm_since));
+    const auto is_inside = [&](NodeId node) { return !outsiders.contains(node); };
+    if (std::ranges::any_of(nodes, is_inside)) std::erase_if(nodes, std::not_fn(is_inside));
+    std::optional<measure::Finding> mistake = returns_of(about, calm_since + kGrace, 2, outages);
+    const NodeId wrong = mistake ? mistake->node : nodes.empty() ? about : nodes.front();
+    if (!mistake && !nodes.empty() && !is_starting)
+      mistake = mistake_about(about, nodes, outages, end, calm_since);
+    if (mistake && is_inside(about) && is_inside(wrong))
+      found.add(kMistaken, *mistake);
+    else if (mistake)
+      excused.emplace_back(is_inside(about) ? wrong : about, *mistake);
     else if (!warning)
       warning = returns_of(about, 0, 1, outages);
   }
@@ -154,7 +222,10 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
   found.measure(kDeaths).add(deaths_);
   found.measure(kReturns).add(returns_);
   found.measure(kMistaken);
+  if (waits.join) found.measure(kJoining) = waits.joins;
   add_cases(waits, outages, found);
+  add_deaths(outages, found);
+  return excused;
 }
 
 }  // namespace hearsay::checks

@@ -101,8 +101,8 @@ Blame::Seen Blame::what_was_seen(Slot slot, NodeId node) const {
 Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
   const Holdings::Trail& own = holdings_.trail(slot, node);
   const bool took_write = node == holdings_.write(slot).node;
-  Seen seen = {fmt::format("{} killed it {} after it {} the version",
-                           outages_.name_of(outages_.absence(node, own.killed - 1)->by),
+  const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
+  Seen seen = {fmt::format("{} {} it {} after it {} the version", outages_.name_of(down.by), down.verb(),
                            shown_time(own.killed - own.had), took_write ? "acknowledged" : "served"),
                kNotRecovered, node, own.had, own.killed};
   if (!history_.is_up(node)) {

@@ -32,6 +32,11 @@ struct Context {
   const history::History& history;
 };
 
+/// Adds a finding to a figure that is only wished to be 0, and counts it. Unless the scenario expects
+/// something of the figure, the first finding of its kind is also a warning.
+void warn(const Context& context, std::string_view figure, const measure::Finding& finding,
+          measure::Programs& found);
+
 struct Kind {
   std::string_view name;
   std::vector<Figure> figures = {};

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/shown.hpp"
+#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 
@@ -19,15 +20,16 @@ namespace {
 class Crashes final : public Check {
  public:
   explicit Crashes(const Context& context)
-      : history_(context.history), crash_within_(history_.is_virtual() ? 1 : 500 * kMillisecond) {}
+      : context_(context),
+        history_(context.history),
+        crash_within_(history_.is_virtual() ? 1 : 500 * kMillisecond) {}
 
   void observe(const history::Record& record) override {
     if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
-    if (const auto* finding = std::get_if<measure::Finding>(&record)) findings_.push_back(*finding);
+    if (const auto* finding = std::get_if<measure::Finding>(&record)) add(*finding);
     if (const auto* change = std::get_if<history::NodeChange>(&record);
         change != nullptr && !change->how.empty())
-      findings_.push_back(
-          {.text = fmt::format("node {} {} {}{}{}", change->node, change->how,
+      add({.text = fmt::format("node {} {} {}{}{}", change->node, change->how,
                                history_.has_begun() ? "at " + shown_time(change->at) : "before clients began",
                                last_message(*change), change->last_words),
            .flaw = change->what == history::NodeChange::What::hung ? kHang : kCrash,
@@ -44,6 +46,15 @@ class Crashes final : public Check {
   void conclude(measure::Programs& found) const override {
     found.measure(kCrashes);
     found.findings.insert(found.findings.end(), findings_.begin(), findings_.end());
+    for (const measure::Finding& finding : of_power_) warn_of_power(context_, finding.node, finding, found);
+    for (const measure::Finding& finding : of_outsiders_)
+      warn_of_outsider(context_, finding.node, finding, found);
+    for (measure::Finding finding : of_joins_) {
+      finding.text +=
+          ". It was joining while faults took its packets, so Hearsay started it again after them";
+      finding.flaw = {"gives-up-joining", "a node should try again to join"};
+      warn(context_, kOutsiders, finding, found);
+    }
   }
 
  private:
@@ -54,6 +65,21 @@ class Crashes final : public Check {
     Tick at = 0;
     bool is_again = false;
   };
+
+  /// Some servers exit on purpose if their name is taken, their files are damaged, or nobody answers their
+  /// join.
+  void add(const measure::Finding& finding) {
+    const std::string& kind = finding.flaw.kind;
+    if (finding.node == kInitiator ||
+        (kind != kCrash.kind && kind != kNoRestart.kind && kind != kReadUnanswered.kind))
+      return findings_.push_back(finding);
+    const history::Lives::Life& life = history_.lives().of(finding.node);
+    (life.lost_power != kNever ? of_power_
+     : life.has_given_in       ? of_joins_
+     : life.may_stay_outside   ? of_outsiders_
+                               : findings_)
+        .push_back(finding);
+  }
 
   /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
   void note(const history::Message& message) {
@@ -74,10 +100,14 @@ class Crashes final : public Check {
                        body.contains("in_reply_to") ? "answered it:" : "sent it", shown(body.dump()));
   }
 
+  Context context_;
   const history::History& history_;
   Duration crash_within_;  // how long a node may take to crash after a message
   std::map<NodeId, Last> last_;
   std::vector<measure::Finding> findings_;
+  std::vector<measure::Finding> of_power_;
+  std::vector<measure::Finding> of_outsiders_;
+  std::vector<measure::Finding> of_joins_;
 };
 
 }  // namespace

@@ -2,10 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "base/shown.hpp"
 #include "checks/blame.hpp"
+#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "workload/kinds.hpp"
@@ -26,7 +29,8 @@ class Delivery final : public Check {
     for (NodeId node = 0; node < history.nodes(); ++node) {
       const Tick blind_until = holdings_.holder(node).blind_until;
       const Tick since = history.phase().phase < history::Phase::wait ? 0 : blind_until;
-      if (history.is_up(node) && (blind_until == kNever || holdings_.lacks_any(node, since))) return kNever;
+      if (history.is_up(node) && (blind_until == kNever || history.debts().lacks_any(node, since)))
+        return kNever;
     }
     return 0;
   }
@@ -38,10 +42,14 @@ class Delivery final : public Check {
     const Blame blame(context_);
     const std::vector<NodeId> witnesses = context_.history.witnesses();
     std::vector<NodeId> blind;  // one for each version that is not judged
+    std::map<std::pair<Excuse, NodeId>, std::vector<Slot>> excused;  // by the node whose life is why
+    Slot unjudged = 0;
     for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
       if (!holdings_.is_acknowledged(slot)) continue;
-      const history::Holdings::Lack lack = holdings_.lack_of(slot, witnesses);
-      if (!lack.is_judged()) blind.push_back(*lack.unsure);
+      const history::Debt lack = context_.history.debts().of(slot, witnesses);
+      if (lack.sure.empty() && lack.unsure) blind.push_back(*lack.unsure);
+      unjudged += lack.sure.empty() && (lack.unsure || lack.excuse == Excuse::not_owed) ? 1U : 0U;
+      if (lack.excuse > Excuse::not_owed && !is_sum) excused[{lack.excuse, lack.cause}].push_back(slot);
       if (lack.sure.empty() || is_sum) continue;
       found.lacking += lack.sure.size();
       if (lack.is_held || lack.unsure)
@@ -50,12 +58,38 @@ class Delivery final : public Check {
         found.add(kGone, blame.why_gone(slot));
     }
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
-    if (holdings_.acknowledged() == blind.size()) return;
+    for (const auto& [why, slots] : excused) warn_of(why.first, why.second, slots, blame, found);
+    if (holdings_.acknowledged() == unjudged) return;
     found.measure(kGone);
     found.measure(kMissing);
   }
 
  private:
+  using Excuse = history::Debt::Excuse;
+
+  void warn_of(Excuse excuse, NodeId node, const std::vector<Slot>& slots, const Blame& blame,
+               measure::Programs& found) const {
+    const history::Debt first = context_.history.debts().of(slots.front(), context_.history.witnesses());
+    if (excuse == Excuse::older) {
+      const history::Lives::Life& life = context_.history.lives().of(node);
+      if (!context_.scenario.programs.durable && !life.needs_join) return;
+      const std::string_view who = first.excused.back() == node ? "it does" : "others do";
+      return warn(context_, kBehind,
+                  {.text = fmt::format("node {} {}, and at {} {} not show {} from before it was a member",
+                                       node, life.novelty, shown_time(context_.history.phase().at), who,
+                                       shown_count(slots.size(), "older version")),
+                   .flaw = kNoCatchUp,
+                   .version = Version{slots.front()} + 1,
+                   .node = node,
+                   .at = life.started},
+                  found);
+    }
+    measure::Finding finding =
+        first.is_held ? blame.why_missing(slots.front(), first.excused) : blame.why_gone(slots.front());
+    if (slots.size() > 1) finding.text += fmt::format(". In all, that goes for {} versions", slots.size());
+    (excuse == Excuse::power ? warn_of_power : warn_of_outsider)(context_, node, std::move(finding), found);
+  }
+
   measure::Finding unseen(NodeId node, std::size_t versions) const {
     const Tick since = holdings_.holder(node).blind_until;
     return {.text = fmt::format(

@@ -25,6 +25,7 @@ struct Figure {
     never,           ///< it only measures
     without_faults,  ///< only `try` demands that
     always,          ///< it counts its findings, and each of them is a failure
+    wished,          ///< it counts its findings, and they only warn. See `warn`
   };
 
   /// What the story of a finding follows.
@@ -61,6 +62,8 @@ struct Figure {
   static double share_of(const measure::Tally& tally) {
     return tally.count == 0 ? 0 : static_cast<double>(tally.sum) / static_cast<double>(tally.count);
   }
+
+  bool counts_findings() const { return zero == Zero::always || zero == Zero::wished; }
 
   /// Whether tables show it, and `check` and `compare` compare it. For the others, they have an expectation.
   bool is_compared() const { return !label.empty(); }

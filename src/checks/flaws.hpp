@@ -13,6 +13,9 @@ inline constexpr std::string_view kGone = "gone";
 inline constexpr std::string_view kMissing = "missing";
 inline constexpr std::string_view kCrashes = "crashes";
 inline constexpr std::string_view kRefused = "refused";
+inline constexpr std::string_view kBehind = "behind";
+inline constexpr std::string_view kOutsiders = "outside";
+inline constexpr std::string_view kUnsynced = "unsynced";
 inline constexpr std::string_view kWarning;  ///< no figure
 
 inline const measure::Flaw kNotKept = {"not-kept",
@@ -76,11 +79,22 @@ inline const measure::Flaw kNeverSeenDead = {"never-seen-dead",
 inline const measure::Flaw kStaysDead = {
     "stays-dead", "a node should refute a suspicion, and the others should take it back"};
 inline const measure::Flaw kNeverMerges = {"never-merges", "a node should try a lost peer again"};
+inline const measure::Flaw kSlowMerge = {"slow-merge",
+                                         "nodes should see each other again within the quiet time"};
+inline const measure::Flaw kNeverJoins = {"never-joins", "a cluster should take in a node that comes late"};
 inline const measure::Flaw kHasty = {"hasty", "a node should not declare a peer dead that is only slow"};
 inline const measure::Flaw kComesBack = {"comes-back",
                                          "a node should not take old news of a dead peer for a sign of life"};
 
 // These only warn.
+inline const measure::Flaw kNoCatchUp = {"no-catch-up", "a new node should ask others for older versions"};
+inline const measure::Flaw kStaysOutside = {"stays-outside",
+                                            "a cluster should take a node back that has changed"};
+inline const measure::Flaw kNotSynced = {"not-synced",
+                                         "a node should sync a file, and its folder, before it relies on it"};
+inline const measure::Flaw kWallClock = {"wall-clock", "a node should measure silence by a monotonic clock"};
+inline const measure::Flaw kKeepsUnsynced = {"keeps-unsynced", "a node should keep its data in its folder"};
+inline const measure::Flaw kCommandFails = {"command-fails", "the commands of an operator should succeed"};
 inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should fit only versions"};
 inline const measure::Flaw kNotFormed = {"not-formed",
                                          "clients should begin only when the cluster has formed"};

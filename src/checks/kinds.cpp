@@ -16,7 +16,7 @@ const std::vector<Kind>& kinds() {
   }()
   static const std::vector<Kind> table = {ROW(delivery), ROW(sum),        ROW(monotonic), ROW(crashes),
                                           ROW(answers),  ROW(membership), ROW(retries),   ROW(maelstrom),
-                                          ROW(forbid),   ROW(writes)};
+                                          ROW(forbid),   ROW(writes),     ROW(changes)};
 #undef ROW
   return table;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checks/beliefs.hpp"
+#include "checks/changes.hpp"
 #include "checks/check.hpp"
 
 namespace hearsay::checks {
@@ -31,7 +32,7 @@ class Membership final : public Check {
     if (const auto* change = std::get_if<history::NodeChange>(&record)) note(*change);
     if (const auto* change = std::get_if<history::PhaseChange>(&record);
         change != nullptr && change->phase == history::Phase::load)
-      beliefs_.begin();
+      begin();
     if (const auto* silence = std::get_if<history::Silence>(&record);
         silence != nullptr && silence->about == history::Silence::About::members)
       mute_.push_back(silence->node);
@@ -42,16 +43,29 @@ class Membership final : public Check {
   void conclude(measure::Programs& found) const override {
     const history::PhaseChange& end = context_.history.phase();
     if (!end.is_whole) return;
-    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
+    std::set<NodeId> outsiders;
+    for (NodeId node = 0; node < context_.history.nodes(); ++node)
+      if (context_.history.lives().of(node).may_stay_outside) outsiders.insert(node);
+    for (const auto& [node, mistake] :
+         beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since, outsiders))
+      warn_of_outsider(context_, node, mistake, found);
     found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 
  private:
+  void begin() {
+    for (NodeId node = 0; node < context_.history.nodes(); ++node)
+      if (!context_.history.lives().of(node).has_joined) beliefs_.set_absent(node);
+    beliefs_.begin();
+  }
+
   void note(const history::NodeChange& change) {
     using What = history::NodeChange::What;
     if (change.what == What::starts && context_.history.has_begun())
       beliefs_.restarted(change.node, change.at);
     if (change.what == What::ready) beliefs_.ready(change.node, change.at);
+    if (change.what == What::leaves) beliefs_.leaves(change.node, change.at);
+    if (change.what == What::stepped) beliefs_.stepped(change.node, change.at);
     if (change.goes_down()) beliefs_.went_down(change.node, change.at);
     if (change.what == What::paused || change.what == What::resumed)
       beliefs_.set_paused(change.node, change.what == What::paused, change.at);
@@ -113,6 +127,14 @@ Kind membership() {
                 "how often a node that had seen another one dead believed it alive again, though it was down",
             .zero = Figure::Zero::never,
             .story = Story::members},
+           wait({.name = kJoining,
+                 .meaning =
+                     "the longest time from the start of a late node until all nodes that are up know it",
+                 .title = "The slowest join",
+                 .in_row = "all know the new node",
+                 .each = "join",
+                 .none = "no node joined late",
+                 .censored = "each new node went down before all knew it"}),
            {.name = kDeaths, .meaning = "", .zero = Figure::Zero::never},
            {.name = kWatched, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
       .applies = scenario::has_members,

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/shown.hpp"
+#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "workload/kinds.hpp"
@@ -23,7 +24,8 @@ namespace {
 class Sums final : public Check {
  public:
   explicit Sums(const Context& context)
-      : history_(context.history),
+      : context_(context),
+        history_(context.history),
         holdings_(history_.holdings()),
         only_grows_(workload::kind_of(context.scenario).only_grows()),
         is_distinct_(workload::has_distinct_deltas(workload::kind_of(context.scenario), context.scenario)) {}
@@ -45,7 +47,9 @@ class Sums final : public Check {
     const Totals all = workload::totals_of(holdings_);
     std::map<NodeId, measure::Finding> wrong;
     for (const NodeId node : nodes) {
-      if (!holdings_.lacks_any(node, 0)) continue;
+      if (!history_.debts().lacks_any(node, 0) || warn_if_excused(context_, wrong_sum(node, all), found))
+        continue;
+      if (!is_distinct_ && !is_all_owed()) continue;  // nobody knows which adds it lacks
       constexpr double kMostCounted = 0x1p40;
       const double distance = std::abs(sums_.at(node).value - static_cast<double>(all.acknowledged));
       found.lacking += static_cast<std::uint64_t>(std::min(distance, kMostCounted));
@@ -57,8 +61,9 @@ class Sums final : public Check {
       return;
     }
     for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
-      const history::Holdings::Lack lack = holdings_.lack_of(slot, nodes);
-      if (!holdings_.is_acknowledged(slot) || lack.sure.empty()) continue;
+      const history::Debt lack = history_.debts().of(slot, nodes);
+      if (!holdings_.is_acknowledged(slot) || lack.sure.empty() || !wrong.contains(lack.sure.front()))
+        continue;
       measure::Finding finding = wrong.at(lack.sure.front());
       finding.version = Version{slot} + 1;
       found.add(lack.is_held ? kMissing : kGone, std::move(finding));
@@ -74,6 +79,13 @@ class Sums final : public Check {
     double before = 0;   // what the sum was before it last fell
     Tick fell = kNever;  // when a read showed that
   };
+
+  bool is_all_owed() const {
+    const Slot all = holdings_.versions();
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (history_.lives().of(node).is_given_up) return false;
+    return all == 0 || holdings_.write(0).asked >= history_.lives().owed_from();
+  }
 
   void warn(const std::string& text, const measure::Flaw& flaw, const history::Sample& sample) {
     warnings_.try_emplace(flaw.kind,
@@ -153,6 +165,7 @@ class Sums final : public Check {
                        more == 0 ? "" : fmt::format(" and {} more", more));
   }
 
+  Context context_;
   const history::History& history_;
   const history::Holdings& holdings_;
   bool only_grows_;

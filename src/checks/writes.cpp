@@ -12,6 +12,7 @@
 #include <variant>
 
 #include "base/shown.hpp"
+#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 
@@ -72,14 +73,16 @@ class Writes final : public Check {
     for (const auto& [node, error] : errors_) {
       if (lacking == 0 || takers_.contains(node)) continue;
       --lacking;
+      const measure::Finding finding = {
+          .text =
+              fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
+                          "faults {} take writes, and now {}",
+                          node, shown_time(last_), why(error), shown_count(before, "node"), takers_.size()),
+          .flaw = kReadOnly,
+          .node = node};
+      if (warn_if_excused(context_, finding, found)) continue;
       found.measure(kStaysReadOnly).add(1);
-      found.add(kStaysReadOnly,
-                {.text = fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
-                                     "faults {} take writes, and now {}",
-                                     node, shown_time(last_), why(error), shown_count(before, "node"),
-                                     takers_.size()),
-                 .flaw = kReadOnly,
-                 .node = node});
+      found.add(kStaysReadOnly, finding);
     }
   }
 

@@ -183,8 +183,9 @@ Response Api::status() {
 Response Api::kinds() const {
   Json all = Json::array();
   for (const scenario::FaultKind& kind : known_.faults) {
-    if (kind.declaration.worlds == "programs") continue;
+    if (kind.declaration.worlds.find("live") == std::string_view::npos) continue;
     std::vector<Parameter> parameters = kind.declaration.parameters;
+    std::erase_if(parameters, [](const Parameter& each) { return each.needs != Parameter::Needs::nothing; });
     if (kind.on_messages && kind.on_links) parameters.insert(parameters.end(), {kFrom, kTo});
     if (kind.lasting) parameters.push_back(kFor);
     all.push_back({{"name", kind.declaration.name},

@@ -14,6 +14,7 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       beliefs_(std::size_t{nodes()} * nodes()),
       holdings_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
+      lives_(scenario, holdings_, outages_),
       quotes_(nodes()) {}
 
 void History::add(const Record& record) {
@@ -27,11 +28,13 @@ void History::add(const Record& record) {
     operations_ = std::max(operations_, operation->number);
   holdings_.observe(record);
   outages_.observe(record);
+  lives_.observe(record);
   for (Observer* observer : observers_) observer->observe(record);
 }
 
 void History::take(const NodeChange& change) {
   if (change.what == NodeChange::What::starts) states_[change.node] = State::starting;
+  if (change.what == NodeChange::What::starts && !lives_.of(change.node).has_joined) ++joined_;
   if (change.what == NodeChange::What::ready) states_[change.node] = State::up;
   if (!change.goes_down()) return;
   states_[change.node] = State::down;
@@ -41,7 +44,7 @@ void History::take(const NodeChange& change) {
 void History::believe(NodeId node, NodeId about, bool is_alive) {
   if (believes_alive(node, about) == is_alive) return;
   beliefs_[std::size_t{node} * nodes() + about] = is_alive;
-  is_alive ? ++believed_ : --believed_;
+  if (!has_begun() && lives_.of(about).has_joined) is_alive ? ++believed_ : --believed_;
 }
 
 std::vector<NodeId> History::witnesses() const {

@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "history/debts.hpp"
 #include "history/holdings.hpp"
+#include "history/lives.hpp"
 #include "history/outages.hpp"
 #include "history/quotes.hpp"
 #include "history/record.hpp"
@@ -43,6 +45,9 @@ class History {
 
   /// Whether a node is ready, and takes requests.
   bool is_up(NodeId node) const { return states_[node] == State::up; }
+  bool takes_writes(NodeId node) const {
+    return is_up(node) && !lives_.of(node).is_leaving && !lives_.of(node).is_joining;
+  }
   bool is_starting(NodeId node) const { return states_[node] == State::starting; }
   bool is_any_starting() const { return std::ranges::find(states_, State::starting) != states_.end(); }
 
@@ -52,10 +57,14 @@ class History {
   bool believes_alive(NodeId node, NodeId about) const {
     return beliefs_[std::size_t{node} * nodes() + about];
   }
-  bool do_all_believe_all() const { return believed_ == std::size_t{nodes()} * (nodes() - 1); }
+
+  /// Before time 0: whether all nodes that have joined believe each other alive.
+  bool do_all_believe_all() const { return believed_ == joined_ * (joined_ - 1); }
 
   const Holdings& holdings() const { return holdings_; }
   const Outages& outages() const { return outages_; }
+  const Lives& lives() const { return lives_; }
+  Debts debts() const { return {holdings_, lives_}; }
 
   // ---- For the sentences of findings.
 
@@ -79,8 +88,10 @@ class History {
   std::vector<State> states_;
   std::vector<bool> beliefs_;
   std::size_t believed_ = 0;
+  std::size_t joined_ = 0;
   Holdings holdings_;
   Outages outages_;
+  Lives lives_;
   Quotes quotes_;
   std::vector<Hint> hints_;
 };

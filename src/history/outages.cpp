@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <variant>
 
@@ -19,12 +20,18 @@ void Outages::observe(const Record& record) {
       losses_[{message->from, Way::from, message->by - 1U}].push_back(message->at);
   }
   const auto* change = std::get_if<NodeChange>(&record);
-  if (change == nullptr || change->what == What::starts) return;
+  if (change == nullptr) return;
   if (change->goes_down() || change->what == What::paused)
-    return absences_[change->node].push_back({change->what, change->by, change->at});
+    return absences_[change->node].push_back({change->what, change->by, change->at, change->way});
+  if (change->what != What::ready && change->what != What::resumed) return;
   for (Absence& absence : absences_[change->node])
     if (absence.until == kNever && (absence.why == What::paused) == (change->what == What::resumed))
       absence.until = change->at;
+}
+
+std::string_view Outages::Absence::verb() const {
+  constexpr std::array<std::string_view, 3> kWays = {"killed", "stopped", "switched off"};
+  return why == NodeChange::What::paused ? "paused" : kWays.at(static_cast<std::size_t>(way));
 }
 
 const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause) const {
@@ -41,8 +48,7 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom) co
   using What = NodeChange::What;
   if (absence.why == What::crashed || absence.why == What::hung)
     return fmt::format("{} crashed at {}", whom, shown_time(absence.from));
-  return fmt::format("{} {} {} at {}{}", name_of(absence.by),
-                     absence.why == What::paused ? "paused" : "killed", whom, shown_time(absence.from),
+  return fmt::format("{} {} {} at {}{}", name_of(absence.by), absence.verb(), whom, shown_time(absence.from),
                      absence.why == What::wiped ? " and wiped its folder" : "");
 }
 

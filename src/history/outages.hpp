@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -19,7 +20,11 @@ class Outages {
     NodeChange::What why;
     Fate by;
     Tick from;
+    NodeChange::Way way = NodeChange::Way::kill;
     Tick until = kNever;
+
+    /// What the fault did to the node: "killed".
+    std::string_view verb() const;
   };
 
   /// `faults` has the names of the faults.

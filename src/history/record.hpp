@@ -90,7 +90,22 @@ struct Belief {
 };
 
 struct NodeChange {
-  enum class What : std::uint8_t { starts, ready, crashed, hung, killed, wiped, paused, resumed };
+  enum class What : std::uint8_t {
+    starts,
+    ready,
+    crashed,
+    hung,
+    killed,  ///< a fault took it down, in some `way`
+    wiped,   ///< the same, and its folder is empty
+    paused,
+    resumed,
+    leaves,   ///< it is asked to go
+    joins,    ///< it is told to join
+    joined,   ///< that command has succeeded
+    asked,    ///< for an action of an operator
+    stepped,  ///< its wall clock
+  };
+  enum class Way : std::uint8_t { kill, stop, power_off };
 
   Tick at;
   NodeId node;
@@ -102,6 +117,15 @@ struct NodeChange {
   std::string how = {};         ///< "exited with status 1"
   std::string last_words = {};  ///< from its log, as the end of a sentence
   std::vector<std::string> log = {};
+
+  // Of a node that a fault took down.
+  Way way = Way::kill;
+  bool moves = false;       ///< it comes back at another address
+  bool is_overdue = false;  ///< it was asked to leave, and outlasted the grace
+  std::string lost = {};    ///< what a loss of power took from its folder
+
+  std::optional<NodeId> removes = {};  ///< of an action: the node that it is told to remove
+  std::string words = {};              ///< for people, unless `what` says all: "is asked to leave"
 
   bool is_killed() const { return what == What::killed || what == What::wiped; }
   bool goes_down() const { return is_killed() || what == What::crashed || what == What::hung; }

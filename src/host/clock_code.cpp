@@ -79,7 +79,7 @@ namespace {
 struct Data {
   std::uint64_t address;
   std::uint64_t look = (std::uint64_t{1} << kClockBits) + kToReadClock;
-  std::int64_t date_of_boot = kDateOfBoot;
+  std::int64_t date_of_boot = 0;
 };
 
 /// mov $number, %eax; syscall; ret
@@ -100,7 +100,7 @@ std::string code_of(std::string_view function, std::uint64_t size, const Data& d
 }  // namespace
 
 /// The vDSO is the same in all programs, so the functions are looked up in this one.
-std::vector<Replacement> clock_code(std::uint64_t address) {
+std::vector<Replacement> clock_code(std::uint64_t address, std::int64_t date_of_boot) {
   std::vector<Replacement> all;
   // The kernel gives the address as a number. NOLINTNEXTLINE(performance-no-int-to-ptr)
   const auto* start = reinterpret_cast<const char*>(getauxval(AT_SYSINFO_EHDR));
@@ -113,7 +113,8 @@ std::vector<Replacement> clock_code(std::uint64_t address) {
     const char* names = start + sections[table.sh_link].sh_offset;
     const auto* symbols = reinterpret_cast<const Elf64_Sym*>(start + table.sh_offset);
     for (std::size_t i = 0; i < table.sh_size / sizeof(Elf64_Sym); ++i) {
-      const std::string code = code_of(names + symbols[i].st_name, symbols[i].st_size, {address});
+      const std::string code = code_of(names + symbols[i].st_name, symbols[i].st_size,
+                                       {.address = address, .date_of_boot = date_of_boot});
       if (!code.empty()) all.push_back({symbols[i].st_value, code});
     }
   }

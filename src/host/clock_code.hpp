@@ -19,7 +19,7 @@ struct Replacement {
 /// forward by `kToReadClock`. The time is in the lower `kClockBits`. The bits above count the reads, so that
 /// a thread which reads the clock in a loop yields to others. `time` becomes a system call, and so does a
 /// function whose old code is too short.
-std::vector<Replacement> clock_code(std::uint64_t address);
+std::vector<Replacement> clock_code(std::uint64_t address, std::int64_t date_of_boot);
 inline constexpr int kClockBits = 54;
 
 }  // namespace hearsay::host

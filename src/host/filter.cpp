@@ -85,11 +85,16 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
 
 /// The kernel runs this at a system call, to decide whether the call is trapped.
 Instructions make_filter(Filter::Traps traps) {
-  const bool has_network = traps == Filter::Traps::network;
-  const sock_filter of_32_bits = has_network ? kKill : kAllow;  // such a program would reach the real network
-  std::vector<TrappedCall> calls = trapped_calls(has_network);
-  if (traps == Filter::Traps::nothing_more)
-    std::erase_if(calls, [](const TrappedCall& call) { return call.is_write; });
+  const sock_filter of_32_bits =
+      traps.network ? kKill : kAllow;  // such a program would reach the real network
+  std::vector<TrappedCall> calls = trapped_calls(traps.network);
+  std::erase_if(calls, [&](const TrappedCall& call) {
+    using Files = TrappedCall::Files;
+    return call.is_write ? !traps.output && !traps.network
+                         : !traps.files && (call.files == Files::looks || call.files == Files::changes);
+  });
+  for (TrappedCall& call : calls)
+    if (!traps.files && call.files == TrappedCall::Files::syncs) call.handle = nullptr;
   Instructions code = {load_word(offsetof(seccomp_data, arch)), jump_if(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
                        of_32_bits, load_word(offsetof(seccomp_data, nr))};
   const Instructions search = search_calls(calls);
@@ -98,10 +103,14 @@ Instructions make_filter(Filter::Traps traps) {
 }
 
 const Instructions& filter_code(Filter::Traps traps) {
-  static const std::array<Instructions, 3> all = {make_filter(Filter::Traps::nothing_more),
-                                                  make_filter(Filter::Traps::output),
-                                                  make_filter(Filter::Traps::network)};
-  return all.at(static_cast<std::size_t>(traps));
+  static const std::vector<Instructions> all = [] {
+    std::vector<Instructions> each;
+    each.reserve(8);
+    for (int bits = 0; bits < 8; ++bits)
+      each.push_back(make_filter({(bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0}));
+    return each;
+  }();
+  return all.at((traps.output ? 1U : 0U) | (traps.network ? 2U : 0U) | (traps.files ? 4U : 0U));
 }
 
 /// Two processes that take turns are ten times as fast on one processor. Since Linux 6.6 the kernel can wake

@@ -19,7 +19,11 @@ inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 class Filter {
  public:
   /// What it traps, besides the calls that can wait.
-  enum class Traps { nothing_more, output, network };
+  struct Traps {
+    bool output = false;
+    bool network = false;  ///< and with it all writes
+    bool files = false;    ///< see TrappedCall::Files
+  };
 
   /// Throws NotVirtual if this machine has no virtual time.
   explicit Filter(Traps traps);

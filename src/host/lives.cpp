@@ -33,7 +33,7 @@ Thread& Supervisor::add_thread(pid_t id) {
 /// exec ends the other threads of a process, and its POSIX timers.
 void Supervisor::begin_program(Thread& thread) {
   Process& process = *thread.process;
-  if (!process.begin()) return;
+  if (!process.begin(machine_.date_of_boot)) return;
   give_lasting_id(machine_, process);
   std::erase_if(machine_.timers,
                 [&](const Timer& timer) { return timer.process == &process && timer.id != 0; });

@@ -21,6 +21,7 @@
 
 namespace hearsay::host {
 
+class Disk;
 namespace net {
 class Stack;
 }
@@ -33,9 +34,10 @@ struct Timer {
   Nanos at = kForever;
   Nanos every = 0;
   bool shows_date = false;
-  int signal = 0;           ///< 0: it sends none
-  pid_t thread = 0;         ///< that gets the signal; 0: any
-  std::uint64_t value = 0;  ///< that comes with the signal
+  bool is_set_to_date = false;  ///< so a step of the wall clock moves it
+  int signal = 0;               ///< 0: it sends none
+  pid_t thread = 0;             ///< that gets the signal; 0: any
+  std::uint64_t value = 0;      ///< that comes with the signal
   int overruns = 0;
 };
 
@@ -50,6 +52,8 @@ struct Machine {
   net::Stack* network = nullptr;  ///< see Setup
   bool is_client = false;
   bool has_debugger = false;
+  Disk* disk = nullptr;
+  Nanos date_of_boot = kDateOfBoot;                           ///< a step of the wall clock moves it
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
   std::vector<std::unique_ptr<Process>> processes = {};
@@ -67,7 +71,17 @@ struct Machine {
 
   /// If set, the node stops for good after a write to standard output for which this returns true.
   std::function<bool(std::string_view bytes)> stops_after = {};
+  /// The same before a call that sends on a socket or changes a file.
+  std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
+
+  /// This process has just opened a file whose writes are all synced; 0: none has.
+  pid_t opens_synced = 0;
+
+  /// The instant at which a clock shows `time`.
+  Nanos instant_of(const timespec& time, bool is_date) const {
+    return is_date && nanos(time) != kForever ? nanos(time) - date_of_boot : nanos(time);
+  }
 
   void signalled() { has_new_signals = has_had_signals = true; }
 };

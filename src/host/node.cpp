@@ -109,10 +109,7 @@ void Node::launch(Tick now) {
   for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
   standard_.connect(std::move(our_input), std::move(our_output));
   std::optional<Filter> filter;
-  if (setup_.randomness)
-    filter.emplace(has_network           ? Filter::Traps::network
-                   : setup_.traps_writes ? Filter::Traps::output
-                                         : Filter::Traps::nothing_more);
+  if (setup_.randomness) filter.emplace(Filter::Traps{setup_.traps_writes, has_network, setup_.traps_files});
   if (filter && setup_.has_debugger) filter->admit_debuggers();
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
@@ -129,7 +126,8 @@ void Node::launch(Tick now) {
   if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
   supervisor_ = std::make_unique<Supervisor>(
       Machine{standard_, filter->listener(), setup_.randomness->with(setup_.life++), filter->holds_signals(),
-              setup_.network, setup_.is_client, setup_.has_debugger},
+              setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
+              kDateOfBoot + setup_.clock_step * 1000},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->run(now);
 }
@@ -149,14 +147,23 @@ void Node::stop_after(std::function<bool(std::string_view)> stops) {
   if (supervisor_) supervisor_->machine().stops_after = std::move(stops);
 }
 
+void Node::stop_before(std::function<bool(bool)> stops) {
+  if (supervisor_) supervisor_->machine().stops_before = std::move(stops);
+}
+
 void Node::serve_debugger() {
   if (supervisor_) supervisor_->serve_debugger(0);
 }
 
 void Node::terminate() {
-  if (!supervisor_) return;
+  is_terminated_ = true;
   signal(SIGTERM);
-  supervisor_->machine().signalled();
+  if (supervisor_) supervisor_->machine().signalled();
+}
+
+void Node::step_clock(Duration step) {
+  setup_.clock_step += step;
+  if (supervisor_) supervisor_->step_clock(step * 1000);
 }
 
 bool Node::has_stopped() const { return supervisor_ && supervisor_->machine().has_stopped; }
@@ -199,7 +206,7 @@ bool Node::server_has_ended() const {
   const Machine& machine = supervisor_->machine();
   if (machine.processes.empty()) return true;
   siginfo_t end = {};
-  return std::ranges::count(machine.ended, process_) > 0 &&
+  return !is_terminated_ && std::ranges::count(machine.ended, process_) > 0 &&
          waitid(P_PID, static_cast<id_t>(process_), &end, WEXITED | WNOHANG | WNOWAIT) == 0 &&
          end.si_status != 0;
 }

@@ -20,6 +20,7 @@
 
 namespace hearsay::host {
 
+class Disk;
 class Supervisor;
 namespace net {
 class Stack;
@@ -51,6 +52,12 @@ struct Setup {
   /// In virtual time: any debugger of this user may attach to the program, and stop it for as long as it
   /// likes.
   bool has_debugger = false;
+
+  /// In virtual time: whether calls that change files are trapped. `disk` needs that, and hears of all syncs.
+  bool traps_files = false;
+  Disk* disk = nullptr;
+
+  Duration clock_step = 0;  ///< by how much its wall clock is ahead
 };
 
 class Node {
@@ -86,12 +93,19 @@ class Node {
   /// Kills the program at once, with all processes in its process group. Drops what waits in `standard()`.
   void kill();
 
-  /// In virtual time: sends it SIGTERM. It sees that in the next `run`.
+  /// Sends it SIGTERM. In virtual time, it sees that in the next `run`. A server has then ended only when all
+  /// its processes have.
   void terminate();
+
+  /// In virtual time: moves its wall clock. Other clocks and timers go on.
+  void step_clock(Duration step);
 
   /// In virtual time: lets the running program stop for good, in the middle of its work. It stops after the
   /// first write to standard output for which `stops` returns true.
   void stop_after(std::function<bool(std::string_view bytes)> stops);
+
+  /// The same before a call that sends on a socket or changes a file.
+  void stop_before(std::function<bool(bool changes_file)> stops);
   bool has_stopped() const;
 
   /// In real time. In virtual time, a node is paused as long as nobody runs it.
@@ -123,6 +137,7 @@ class Node {
   Setup setup_;
   End standard_;
   pid_t process_ = 0;
+  bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;
 };
 

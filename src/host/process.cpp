@@ -49,6 +49,7 @@ Process::Process(pid_t id, const Key& randomness)
 Process::Process(pid_t id, const Key& randomness, const Process& parent) : Process(id, randomness) {
   files = parent.files;
   parent_ = parent.id_;
+  vdso_ = parent.vdso_;
   clock_address_ = parent.clock_address_;
   clock_ = parent.clock_;
   may_be_later_ = true;
@@ -76,7 +77,7 @@ std::string Process::text_at(std::uint64_t address) const {
   return text.data();
 }
 
-bool Process::begin() {
+bool Process::begin(Nanos date_of_boot) {
   may_be_new_ = false;
   open_memory();
   std::map<std::uint64_t, std::uint64_t> told = auxiliary_vector(id_);
@@ -84,16 +85,15 @@ bool Process::begin() {
   while (const std::size_t size = text_at(address).size()) {
     address += size;
   }
-  const std::vector<Replacement> code = clock_code(++address);
+  const std::vector<Replacement> code = clock_code(++address, date_of_boot);
   const std::uint64_t vdso = told[AT_SYSINFO_EHDR];
   if (vdso != 0 && !code.empty()) {
     std::string old(code[0].code.size(), ' ');
     if (read(vdso + code[0].offset, old.data(), old.size()) && old == code[0].code) return false;
-    for (const auto& [offset, bytes] : code)
-      if (!write(vdso + offset, bytes.data(), bytes.size()))
-        throw NotVirtual("this machine does not allow changing the clock of a program");
   }
+  vdso_ = vdso;
   clock_address_ = address;
+  set_date(date_of_boot);
   clock_ = 0;
   may_be_later_ = needs_sysmon = false;
   drawn_ = 0;
@@ -101,6 +101,13 @@ bool Process::begin() {
   files.after_exec(id_);
   is_go = prepare_go(*this, told[AT_ENTRY]);
   return true;
+}
+
+void Process::set_date(Nanos date_of_boot) const {
+  if (vdso_ == 0 || may_be_new_) return;
+  for (const auto& [offset, bytes] : clock_code(clock_address_, date_of_boot))
+    if (!write(vdso_ + offset, bytes.data(), bytes.size()) && !has_ended())
+      throw NotVirtual("this machine does not allow changing the clock of a program");
 }
 
 Nanos Process::clock() {

@@ -53,7 +53,10 @@ class Process {
 
   /// Call this at the first trapped call while may_be_new(). If the process runs a new program, replaces the
   /// code of its clock and returns true. Throws NotVirtual if the machine forbids that.
-  bool begin();
+  bool begin(Nanos date_of_boot);
+
+  /// Makes its wall clock count from another date.
+  void set_date(Nanos date_of_boot) const;
 
   /// What its clock shows. Each read by the program moves it forward.
   Nanos clock();
@@ -94,6 +97,7 @@ class Process {
   Descriptor memory_;
   Key randomness_;
   std::uint32_t drawn_ = 0;
+  std::uint64_t vdso_ = 0;
   std::uint64_t clock_address_ = 0;
   Nanos clock_ = 0;            // what the clock showed when we last read or set it
   bool may_be_later_ = false;  // the process has run since then

@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "host/calls/disk.hpp"
 #include "host/calls/table.hpp"
 #include "host/calls/timers.hpp"
 #include "host/go_runtime.hpp"
@@ -56,6 +57,16 @@ void Supervisor::run(Tick now) {
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
+}
+
+void Supervisor::step_clock(Nanos step) {
+  machine_.date_of_boot += step;
+  for (const auto& process : machine_.processes) process->set_date(machine_.date_of_boot);
+  for (const auto& thread : machine_.threads)
+    if (Wait& wait = thread->wait; wait.ends_at_date && wait.until != kForever) wait.until -= step;
+  for (Timer& timer : machine_.timers)
+    if (timer.is_set_to_date && timer.at != kForever) timer.at -= step;
+  next_ = 0;
 }
 
 bool Supervisor::has_news() const {
@@ -151,7 +162,10 @@ bool Supervisor::loses_turn(const Thread& thread) {
 
 void Supervisor::handle(Thread& thread) {
   Call call(machine_, thread);
-  settle(thread, trapped_call(call.number(), machine_.network != nullptr).handle(call));
+  const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
+  note_synced_files(machine_);
+  machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
+  settle(thread, machine_.has_stopped ? Answer::wait({}) : row.handle(call));
 }
 
 // ---- Calls end.

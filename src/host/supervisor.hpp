@@ -56,6 +56,9 @@ class Supervisor {
   /// Whether input, a packet or a signal has come since the node rested.
   bool has_news() const;
 
+  /// Moves the wall clock, and with it the ends of waits for a date. The node must rest.
+  void step_clock(Nanos step);
+
   /// Lets a debugger stop the node's threads. Returns whether it has stopped some; then waits at most so long
   /// for them.
   bool serve_debugger(int milliseconds);

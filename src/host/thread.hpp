@@ -33,6 +33,7 @@ struct Wait {
   std::optional<Answer> (*on_signal)(Call& call) = nullptr;
 
   std::uint64_t futex = 0;       ///< the address of the futex that it waits for
+  bool ends_at_date = false;     ///< so a step of the wall clock moves `until`
   bool reads_input = false;      ///< it takes the node's standard input past the pipe
   bool has_no_work = false;      ///< a runtime waits like this with a thread that has nothing to do
   Nanos asked_until = kForever;  ///< when a thread that oversleeps wanted to wake

@@ -48,9 +48,4 @@ constexpr bool shows_date(clockid_t clock) {
          clock == CLOCK_TAI;
 }
 
-/// The instant at which a clock shows `time`.
-constexpr Nanos instant_of(const timespec& time, bool is_date) {
-  return is_date && nanos(time) != kForever ? nanos(time) - kDateOfBoot : nanos(time);
-}
-
 }  // namespace hearsay::host

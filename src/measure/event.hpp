@@ -26,10 +26,12 @@ struct Event {
     send,     ///< `from` sent message `index` of `round` to `to`; `life` is the sender's life
     publish,  ///< the version entered: by the initiator, or an outside client
 
-    // Only for servers with `members`. At time 0, all believe all alive. A node that goes down loses its
-    // beliefs: it comes up again believing nobody alive.
+    // Only for servers with `members`. At time 0, all that have joined believe each other alive. A node that
+    // goes down loses its beliefs: it comes up again believing nobody alive.
     believes_alive,  ///< node `from` now believes that node `to` is alive
     believes_dead,   ///< or that it is dead
+
+    change,  ///< a fault or an operator did to the program of node `to` what `type` says
   };
 
   Tick at = 0;
@@ -46,7 +48,7 @@ struct Event {
   std::uint32_t copy = 0;      ///< send: the number of a copy that a fault made; 0: an original
   Marks marks = 0;             ///< send: the marks that faults set; deliver: kGarbled if it was rejected
   Tick left = 0;               ///< learn: when the message that told the version left
-  std::string type = {};       ///< send: the "type" that a user's program gave the message
+  std::string type = {};  ///< send: the "type" that a user's program gave the message. Else words for people
   bool is_of_machine = false;  ///< send: the program was down, and its machine refused or closed a connection
 
   friend auto operator<=>(const Event&, const Event&) = default;

@@ -40,6 +40,7 @@ struct Journal {
 
   std::vector<Message> messages = {};  ///< in the order in which they left; their numbers count from 1
   std::vector<Line> lines = {};        ///< in order of time
+  std::vector<Line> changes = {};      ///< what faults and operators did to nodes: "is asked to leave"
   std::string pcap = {};               ///< of servers: all packets between machines, as a file
   bool is_whole = true;
   bool has_packets =

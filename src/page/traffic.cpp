@@ -118,7 +118,7 @@ Json finding_objects(const measure::Programs& found) {
     for (const measure::Finding& finding : findings)
       all.push_back(
           {{"figure", finding.figure},
-           {"is_mistake", figure != nullptr && figure->zero == checks::Figure::Zero::always},
+           {"is_mistake", figure != nullptr && figure->counts_findings()},
            {"story", figure == nullptr ? "moment" : kStories.at(static_cast<std::size_t>(figure->story))},
            {"title", title_of(finding, figure)},
            {"text", finding.text},

@@ -63,23 +63,41 @@ std::vector<host::Node*> Cluster::programs() const {
   return programs;
 }
 
-scenario::Filling Cluster::filling(NodeId node, Version version) const {
-  const auto address = [this](NodeId each) {
-    return (options_.shares_machine ? host::net::Address::localhost() : directory_.address(each)).ip_text();
-  };
-  return {programs_.values, programs_.server ? &*programs_.server : nullptr,
-          nodes_,           node,
-          of(node).folder,  version,
-          address};
+scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
+  return {.values = programs_.values,
+          .server = programs_.server ? &*programs_.server : nullptr,
+          .nodes = nodes_,
+          .node = node,
+          .dir = of(node).folder,
+          .version = details.version,
+          .address =
+              [this](NodeId each) {
+                return (options_.shares_machine ? host::net::Address::localhost() : directory_.address(each))
+                    .ip_text();
+              },
+          .has_joined =
+              [this, node](NodeId each) { return each == node || has_joined(each) || of(each).is_listed; },
+          .first = details.first.value_or(first()),
+          .target = details.target};
+}
+
+void Cluster::set_late(NodeId node, bool is_listed) {
+  of(node).is_late = true;
+  of(node).is_listed = is_listed;
+}
+
+NodeId Cluster::first() const {
+  return static_cast<NodeId>(std::ranges::find(all_, false, &Machine::is_late) - all_.begin());
 }
 
 // ---- Programs start and end.
 
 /// The random numbers of a program are part of what a seed means: baselines pair their runs by it.
-host::Setup Cluster::setup_of(NodeId node, std::string_view line, Version version, bool is_client) const {
+host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details& details,
+                              bool is_client) const {
   constexpr std::uint32_t kOneIn = 4;  // of so many nodes, one has its writes trapped. The seed chooses which
   const Machine& machine = of(node);
-  const scenario::Filling with = filling(node, version);
+  const scenario::Filling with = filling(node, details);
   host::Setup setup = {
       .command = {scenario::filled_command(line, with), programs_.folder, options_.environment},
       .folder = machine.folder,
@@ -88,7 +106,10 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, Version versio
       .traps_writes = options_.traps_all_writes,
       .network = machine.stack.get(),
       .is_client = is_client,
-      .has_debugger = !is_client && programs_.stop.has_value()};
+      .has_debugger = !is_client && programs_.stop.has_value(),
+      .traps_files = options_.traps_files || options_.may_lose_power,
+      .disk = machine.disk.get(),
+      .clock_step = machine.clock_step};
   for (const std::string& variable : programs_.environment)
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;
@@ -110,10 +131,15 @@ void Cluster::start(NodeId node, Duration after) {
         fmt::format("{}: the folder of node {} cannot be made: {}", machine.folder, node, error.message()));
   for (const auto& [name, text] : options_.files) {
     std::ofstream file(machine.folder + '/' + name, std::ios::binary);
-    if (!(file << scenario::filled(text, filling(node)) << std::flush))
+    if (!(file << scenario::filled(text, filling(node, {})) << std::flush))
       throw CannotRun(fmt::format("the file {} of node {} cannot be written", quote(name), node));
   }
-  machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, 0, false));
+  if (options_.may_lose_power && is_virtual() && !machine.disk)
+    machine.disk = std::make_unique<host::Disk>(machine.folder);
+  for (const auto& [name, text] : options_.files)
+    if (machine.disk) machine.disk->sync(machine.folder + '/' + name);
+  if (machine.stack) machine.stack->set_power(true);
+  machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, {}, false));
   machine.runs = true;
   ++machine.started;
   if (is_virtual()) {
@@ -129,12 +155,42 @@ void Cluster::kill(NodeId node, bool wipe) {
   if (machine.program) machine.program->kill();
   machine.runs = false;
   machine.starts = kNever;
+  if (!wipe) return;
   std::error_code error;
-  if (wipe) std::filesystem::remove_all(machine.folder, error);
+  std::filesystem::remove_all(machine.folder, error);
+  machine.disk.reset();
 }
 
-std::unique_ptr<host::Node> Cluster::command(NodeId node, std::string_view line, Version version) {
-  auto program = std::make_unique<host::Node>(setup_of(node, line, version, true));
+std::string Cluster::power_off(NodeId node) {
+  Machine& machine = of(node);
+  if (machine.stack) machine.stack->set_power(false);
+  kill(node, false);
+  if (machine.stack) machine.stack->forget_connections();
+  return machine.disk ? machine.disk->lose_power() : "";
+}
+
+std::string Cluster::doubt_of_disk(NodeId node) const {
+  return of(node).disk  ? of(node).disk->doubt()
+         : is_virtual() ? ""
+                        : "it runs in real time, where Hearsay sees no syncs";
+}
+
+void Cluster::move(NodeId node) {
+  stack(node).forget_connections();
+  directory_.move(node);
+}
+
+/// Clocks stay between 1970 and the years that their nanoseconds can count.
+void Cluster::step_clock(NodeId node, Duration step) {
+  constexpr Duration kMost = kHour * 24 * 365 * 50;
+  Machine& machine = of(node);
+  step = std::clamp(machine.clock_step + step, -kMost, kMost) - machine.clock_step;
+  machine.clock_step += step;
+  if (machine.runs) machine.program->step_clock(step);
+}
+
+std::unique_ptr<host::Node> Cluster::command(NodeId node, std::string_view line, const Details& details) {
+  auto program = std::make_unique<host::Node>(setup_of(node, line, details, true));
   ++of(node).started;
   program->standard().close();
   program->start(clock_of(node));

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/random.hpp"
+#include "host/disk.hpp"
 #include "host/guard.hpp"
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
@@ -39,9 +40,18 @@ class Cluster {
     bool has_network = false;
     bool shares_machine = false;    ///< one program on one machine holds all nodes
     bool traps_all_writes = false;  ///< so that any node can be stopped at a write
-    bool may_hang = false;          ///< a program that never pauses has a bug; else it needs real time
+    bool traps_files = false;       ///< so that it can also be stopped at a change of a file, or move
+    bool may_lose_power = false;
+    bool may_hang = false;  ///< a program that never pauses has a bug; else it needs real time
     std::vector<std::string> environment = {};
     std::map<std::string, std::string> files = {};  ///< for the folder of each node, with placeholders
+  };
+
+  /// What placeholders stand for in one request.
+  struct Details {
+    Version version = 0;
+    std::optional<NodeId> target = {};
+    std::optional<NodeId> first = {};  ///< nothing: the first node that was there from the start
   };
 
   /// Hears what programs do. For a shared machine, `node` is the first.
@@ -88,7 +98,13 @@ class Cluster {
   NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
 
   /// What the placeholders of a node stand for.
-  scenario::Filling filling(NodeId node, Version version = 0) const;
+  scenario::Filling filling(NodeId node, const Details& details) const;
+
+  /// A late node is no part of the cluster until it first starts. If it `is_listed`, {peer} and {count} cover
+  /// it all the same.
+  void set_late(NodeId node, bool is_listed);
+  bool has_joined(NodeId node) const { return !of(node).is_late || of(node).started > 0; }
+  NodeId first() const;
 
   /// What faults did to the nodes. A pause stops only the node's program. A skew changes the clock of its
   /// commands, too, and works only in virtual time.
@@ -96,6 +112,12 @@ class Cluster {
   const run::Nodes& faults() const { return faults_; }
   void pause(NodeId node);
   void resume(NodeId node);
+
+  /// Moves the wall clock of a machine, for its program and for all later ones. Works only in virtual time.
+  void step_clock(NodeId node, Duration step);
+
+  /// The machine gets another address. Its program must be down.
+  void move(NodeId node);
 
   // ---- Programs.
 
@@ -107,6 +129,13 @@ class Cluster {
 
   /// Ends the program. `wipe`: its folder is empty when it starts again.
   void kill(NodeId node, bool wipe);
+
+  /// Ends the program without a word. The machine is silent until it starts again, and its folder loses what
+  /// was not synced. Returns what that was.
+  std::string power_off(NodeId node);
+
+  /// Why that may have taken less than a real loss of power. Empty: there is no such reason.
+  std::string doubt_of_disk(NodeId node) const;
 
   /// Whether the program runs, or is about to start.
   bool runs(NodeId node) const { return of(node).runs; }
@@ -142,7 +171,7 @@ class Cluster {
   Duration work() const;
 
   /// Starts a short command on the machine of a node. It runs until it first rests.
-  std::unique_ptr<host::Node> command(NodeId node, std::string_view line, Version version);
+  std::unique_ptr<host::Node> command(NodeId node, std::string_view line, const Details& details);
 
   /// When such a command next has something to do; `let_work` lets it do that.
   Tick next(NodeId node, const host::Node& program) const;
@@ -154,7 +183,11 @@ class Cluster {
     std::unique_ptr<Log> log;
     std::string folder;
     std::string command;
+    std::unique_ptr<host::Disk> disk = {};
     std::unique_ptr<host::Node> program = {};
+    bool is_late = false;
+    bool is_listed = true;
+    Duration clock_step = 0;
     bool runs = false;
     Tick starts = kNever;       // in virtual time, until it has started
     std::uint64_t started = 0;  // how many programs and commands it has had
@@ -165,7 +198,7 @@ class Cluster {
   NodeId first_of(NodeId node) const { return options_.shares_machine ? 0 : node; }
   Machine& of(NodeId node) { return all_[first_of(node)]; }
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
-  host::Setup setup_of(NodeId node, std::string_view line, Version version, bool is_client) const;
+  host::Setup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client) const;
   Tick clock_of(NodeId node) const;
   Tick next(NodeId node) const;
   void wait_for_files(Duration most) const;

@@ -65,6 +65,11 @@ void Inspector::add(measure::Journal::Line line) {
   if (has_room(bytes_of_lines_, sizeof line + line.text.size())) journal_->lines.push_back(std::move(line));
 }
 
+void Inspector::add_change(measure::Journal::Line change) {
+  if (has_room(bytes_of_lines_, sizeof change + change.text.size()))
+    journal_->changes.push_back(std::move(change));
+}
+
 void Inspector::add_to_pcap(const std::string& bytes) {
   if (std::size_t used = is_on() ? journal_->pcap.size() : 0; has_room(used, bytes.size()))
     journal_->pcap += bytes;

@@ -157,6 +157,7 @@ class Phases {
       history.add(history::PhaseChange{now(), history::Phase::wait, now() + pace_.quiet});
       step_until(history.phase().until);
     }
+    step_until(kNever, [this] { return world_.has_departures() ? kNever : 0; });
     await(scenario_.programs.start_within, [&] { return history.is_any_starting() ? kNever : 0; });
     for (NodeId node = 0; goes_on() && node < history.nodes(); ++node)
       if (history.is_starting(node)) note(world_.client().why_not_back(node), checks::kNoRestart, node);

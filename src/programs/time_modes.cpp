@@ -16,7 +16,9 @@ std::string id_of(const scenario::Scenario& scenario) { return scenario.file + '
 /// The first fault that skews clocks, or null. Such a fault needs virtual time: in real time all programs
 /// share the machine's clock.
 const scenario::Fault* skew_in(const scenario::Scenario& scenario) {
-  const auto skew = std::ranges::find(scenario.faults, scenario::Effect::skews, &scenario::Fault::effect);
+  const auto skew = std::ranges::find_if(scenario.faults, [](const scenario::Fault& fault) {
+    return fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps;
+  });
   return skew == scenario.faults.end() ? nullptr : &*skew;
 }
 

@@ -88,7 +88,7 @@ Spread Timeline::spread() const {
   const std::vector<NodeId> witnesses = history_.witnesses();
   for (Slot slot = 0; slot < holdings.versions(); ++slot) {
     spread.acknowledged.push_back(holdings.is_acknowledged(slot));
-    spread.is_unseen.push_back(!holdings.lack_of(slot, witnesses).is_judged());
+    spread.is_unseen.push_back(!history_.debts().of(slot, witnesses).is_judged());
     spread.entries.push_back(holdings.write(slot).node);
   }
   std::ranges::stable_sort(spread.happenings, {}, &Happening::at);

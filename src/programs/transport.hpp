@@ -4,6 +4,7 @@
 // transports know what kind of program runs: maelstrom/ has one, and servers/ the other.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,8 +57,9 @@ class Transport : public history::Observer {
   virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
   virtual void woke(NodeId /*node*/) {}
 
-  /// Whether these bytes, which a node writes, answer a client.
-  virtual bool is_answer(NodeId /*node*/, std::string_view /*bytes*/) const { return false; }
+  /// Lets the program stop at one of its next writes, and returns how long a kill may wait for that. `one_in`
+  /// is true once in so many calls.
+  virtual Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) = 0;
 
   /// A fault has added a slowness to the node, or removed it.
   virtual void set_slow(NodeId node, faults::Slowness& by, bool is_slow) = 0;

@@ -4,8 +4,10 @@
 #include <optional>
 #include <variant>
 
+#include <fmt/format.h>
+
 #include "faults/kinds.hpp"
-#include "programs/commands.hpp"
+#include "faults/restarts.hpp"
 #include "programs/learnings.hpp"
 #include "programs/time_modes.hpp"
 #include "run/finish.hpp"
@@ -15,8 +17,14 @@ namespace {
 
 Cluster::Options options_of(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual) {
   Cluster::Options options = {.is_abandoned = [&observer] { return observer.interrupted(); },
-                              .traps_all_writes = std::ranges::any_of(scenario.faults, faults::kills_busy),
                               .may_hang = time_modes().is_virtual(scenario.programs)};
+  for (const scenario::Fault& fault : scenario.faults) {
+    const faults::Takedown way = faults::takedown_in(fault).value_or(faults::Takedown{});
+    options.traps_all_writes |= way.is_busy;
+    options.traps_files |= way.moves;
+    options.may_lose_power |=
+        way.how == faults::Takedown::How::power_off && !way.wipe && fault.has(faults::kRestart);
+  }
   if (is_virtual) options.randomness = Key(scenario.seed, "programs");
   transport_of(scenario).equip(scenario, options);
   return options;
@@ -42,9 +50,9 @@ World::World(const scenario::Scenario& scenario, run::Observer& observer, Transc
       generator_(scenario, history_),
       last_writes_(scenario, history_),
       timeline_(scenario, history_),
+      control_(scenario, cluster_, history_, network_.faults(), transport_),
       transport_(transport_of(scenario).make({scenario, cluster_, history_, generator_, network_, ledger_,
-                                              events_, inspector_, *this, transcript})),
-      busy_kills_(scenario.seed, cluster_, *transport_),
+                                              events_, inspector_, control_, transcript})),
       cuts_(scenario, network_.faults()) {
   history_.tell(generator_);
   history_.tell(last_writes_);
@@ -54,25 +62,14 @@ World::World(const scenario::Scenario& scenario, run::Observer& observer, Transc
   history_.tell(client());
 }
 
-/// Nodes that start together would tick together, and every seed would show the same phase of their timers.
-void World::start_all() {
-  const Key offsets(scenario_.seed, "starts");
-  for (NodeId node = 0; node < cluster_.nodes(); ++node) {
-    set_command(node, "");
-    start(node, static_cast<Duration>(scaled(kStartsWithin, offsets.block(node, 0, 0, 0)[0])));
-  }
-}
-
-void World::start(NodeId node, Duration after) {
-  cluster_.start(node, after);
-  history_.add(NodeChange{now(), node, NodeChange::What::starts});
-}
-
 void World::begin() {
   cluster_.begin();
   inspector_.begin(cluster_.began());
   observer_.ready({});
   history_.add(PhaseChange{0, Phase::load});
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (!cluster_.has_joined(node))
+      events_.add({.at = 0, .kind = measure::Event::Kind::down, .to = node, .type = "has not joined yet"});
   events_.add_windows(network_.faults(), scenario::last_deadline(scenario_));
   if (scenario::has_members(scenario_)) next_cuts_ = 0;
 }
@@ -84,23 +81,24 @@ void World::step(Tick until) {
   faults::Layer& faults = network_.faults();
   const bool has_begun = history_.has_begun();
   if (has_begun)
-    until = std::min({until, faults.next_action(), busy_kills_.next(), next_cuts_, inspector_.next()});
+    until = std::min({until, faults.next_action(), control_.next(), next_cuts_, inspector_.next()});
   cluster_.wait(cluster_.began() + std::min({until, transport_->next(), generator_.next(),
                                              last_writes_.next(), client().next()}));
   transport_->advance();
   for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
-    faults.act(faults.next_action(), *this, true);
+    faults.act(faults.next_action(), control_, true);
   if (next_cuts_ <= now()) note_cuts();
   transport_->deliver();
   inspector_.stop_if_due(now());
   found_.work += cluster_.run(*this);
-  while (const std::optional<NodeId> node = busy_kills_.due()) kill(*node, false);
+  control_.take_down_due();
   client().prepare();
   while (const std::optional<history::Operation> operation = generator_.take(now()))
     client().invoke(*operation);
   while (const std::optional<history::Operation> write = last_writes_.take(now())) client().invoke(*write);
   found_.work += client().work();
   transport_->collect();
+  if (has_begun) faults.look(now(), control_);
   history_.add(history::Step{now()});
   if (generator_.is_done()) note_done();
 }
@@ -122,16 +120,16 @@ void World::note_cuts() {
 void World::heal() {
   generator_.stop();
   note_done();
-  has_faults_ = false;
+  control_.end();
   cuts_.end();
-  network_.faults().replace({}, now(), *this);
+  network_.faults().replace({}, now(), control_);
   if (scenario::has_members(scenario_)) note_cuts();
   history_.add(history::Step{now()});
 }
 
 Tick World::settles() const {
-  const bool is_busy =
-      !generator_.is_done() || history_.is_any_starting() || transport_->client().misses_a_node();
+  const bool is_busy = !generator_.is_done() || history_.is_any_starting() || has_departures() ||
+                       transport_->client().misses_a_node();
   return is_busy ? kNever : checks_.settles();
 }
 
@@ -142,12 +140,29 @@ void World::logged(NodeId node, std::string_view line, bool is_about_reads) {
 }
 
 void World::ended(NodeId node, const std::string& how, bool hangs) {
+  if (control_.has_left(node, how, hangs)) return;
   cluster_.check_room();
   const auto what = hangs ? NodeChange::What::hung : NodeChange::What::crashed;
   const Log& log = cluster_.log(node);
-  history_.add(NodeChange{now(), node, what, kGoesOn, is_up(node), how, log.last_words(), log.end()});
+  history_.add(
+      NodeChange{now(), node, what, kGoesOn, history_.is_up(node), how, log.last_words(), log.end()});
   for (NodeId other = node + 1; other < cluster_.end_of_machine(node); ++other)
-    history_.add(NodeChange{now(), other, what, kGoesOn, is_up(other)});
+    history_.add(NodeChange{now(), other, what, kGoesOn, history_.is_up(other)});
+}
+
+void World::note(const NodeChange& change) {
+  using Kind = measure::Event::Kind;
+  const bool is_first =
+      change.what == NodeChange::What::ready && history_.outages().absence(change.node, -1) == nullptr;
+  if (change.was_up || change.what == NodeChange::What::ready)
+    events_.add({.at = change.at,
+                 .kind = change.was_up ? Kind::down : Kind::up,
+                 .to = change.node,
+                 .type = is_first ? "is up" : ""});
+  if (change.words.empty()) return;
+  events_.add({.at = change.at, .kind = Kind::change, .to = change.node, .type = change.words});
+  inspector_.add_change({change.at, change.node, change.words});
+  cluster_.log(change.node).remark(cluster_.now(), fmt::format("(the node {})", change.words));
 }
 
 void World::observe(const history::Record& record) {
@@ -160,9 +175,7 @@ void World::observe(const history::Record& record) {
                  .kind = belief->is_alive ? Kind::believes_alive : Kind::believes_dead,
                  .from = belief->node,
                  .to = belief->about});
-  if (const auto* change = std::get_if<NodeChange>(&record);
-      change != nullptr && (change->was_up || change->what == NodeChange::What::ready))
-    events_.add({.at = change->at, .kind = change->was_up ? Kind::down : Kind::up, .to = change->node});
+  if (const auto* change = std::get_if<NodeChange>(&record)) note(*change);
   const auto* write = std::get_if<history::Operation>(&record);
   if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open ||
       write->purpose != history::Purpose::load)
@@ -171,61 +184,6 @@ void World::observe(const history::Record& record) {
   network_.faults().unsettled();
   observer_.published(write->version);
   events_.add({.at = write->invoked, .kind = Kind::publish, .version = write->version});
-}
-
-// ---- What faults do.
-
-bool World::kill(NodeId node, bool wipe, Fate by) {
-  if (const std::optional<BusyKills::Kill> waiting = busy_kills_.take(node)) {
-    wipe |= waiting->wipe;
-    if (by == kGoesOn) by = waiting->by;
-  }
-  if (!cluster_.runs(node)) return false;
-  cluster_.log(node).remark(cluster_.now(), wipe ? "(a fault kills the server, and wipes its folder)"
-                                                 : "(a fault kills the server)");
-  history_.add(
-      NodeChange{now(), node, wipe ? NodeChange::What::wiped : NodeChange::What::killed, by, is_up(node)});
-  cluster_.kill(node, wipe);
-  return true;
-}
-
-bool World::kill_busy(NodeId node, bool wipe) {
-  return cluster_.is_virtual() && is_up(node) ? busy_kills_.add(node, {wipe, network_.faults().acting()})
-                                              : kill(node, wipe);
-}
-
-bool World::restart(NodeId node) {
-  if (const std::optional<BusyKills::Kill> waiting = busy_kills_.take(node))
-    kill(node, waiting->wipe, waiting->by);
-  if (cluster_.runs(node) || !has_faults_) return false;
-  start(node, 0);
-  return true;
-}
-
-void World::set_command(NodeId node, const std::string& command) {
-  cluster_.set_command(node, next_command(scenario_, node, command));
-}
-
-void World::pause(NodeId node) {
-  const bool was_paused = cluster_.faults().is_paused(node);
-  cluster_.pause(node);
-  if (!was_paused)
-    history_.add(NodeChange{now(), node, NodeChange::What::paused, network_.faults().acting()});
-}
-
-void World::resume(NodeId node) {
-  cluster_.resume(node);
-  if (!cluster_.faults().is_paused(node)) history_.add(NodeChange{now(), node, NodeChange::What::resumed});
-}
-
-void World::slow(NodeId node, faults::Slowness& by) {
-  cluster_.faults().slow(node, by);
-  transport_->set_slow(node, by, true);
-}
-
-void World::unslow(NodeId node, faults::Slowness& by) {
-  cluster_.faults().unslow(node, by);
-  transport_->set_slow(node, by, false);
 }
 
 // ---- The end.

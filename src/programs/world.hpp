@@ -11,7 +11,7 @@
 
 #include "checks/kinds.hpp"
 #include "faults/cuts.hpp"
-#include "programs/busy_kills.hpp"
+#include "programs/control.hpp"
 #include "programs/timeline.hpp"
 #include "programs/transport.hpp"
 #include "run/observer.hpp"
@@ -19,7 +19,7 @@
 
 namespace hearsay::programs {
 
-class World final : private faults::NodeControl, private Cluster::Listener, private history::Observer {
+class World final : private Cluster::Listener, private history::Observer {
  public:
   /// If `transcript` is not null, time is virtual, and `transcript` gets what nodes write. Then every
   /// function that lets nodes run may throw host::NotVirtual. All arguments must outlive the world.
@@ -29,7 +29,7 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   /// When the cluster has formed, call `begin`: that instant is time 0. Until then, times count from the
   /// start.
   static constexpr Duration kStartsWithin = kSecond;
-  void start_all();
+  void start_all() { control_.start_all(kStartsWithin); }
   void begin();
   Tick now() const { return cluster_.run_time(); }
 
@@ -40,9 +40,10 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   void heal();
 
   /// Whether no fault will act on a node any more, until `end`.
-  bool is_calm_until(Tick end) const {
-    return network_.faults().next_action() > end && busy_kills_.next() == kNever;
-  }
+  bool is_calm_until(Tick end) const { return network_.faults().next_action() > end && !has_departures(); }
+
+  /// Whether some node is about to go down.
+  bool has_departures() const { return control_.next() != kNever; }
 
   /// From when on all is well, unless something changes; kNever: it is not.
   Tick settles() const;
@@ -66,8 +67,7 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   void finish(bool is_whole, measure::Programs& found);
 
  private:
-  void start(NodeId node, Duration after);
-  bool kill(NodeId node, bool wipe, Fate by);
+  void note(const history::NodeChange& change);
   void note_cuts();
   void note_done();
 
@@ -79,19 +79,6 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   void logged(NodeId node, std::string_view line, bool is_about_reads) override;
   void woke(NodeId node) override { transport_->woke(node); }
   void ended(NodeId node, const std::string& how, bool hangs) override;
-
-  // What faults may do.
-  bool is_up(NodeId node) const override { return history_.is_up(node); }
-  bool kill(NodeId node, bool wipe) override { return kill(node, wipe, network_.faults().acting()); }
-  bool kill_busy(NodeId node, bool wipe) override;
-  bool restart(NodeId node) override;
-  void set_command(NodeId node, const std::string& command) override;
-  void pause(NodeId node) override;
-  void resume(NodeId node) override;
-  void slow(NodeId node, faults::Slowness& by) override;
-  void unslow(NodeId node, faults::Slowness& by) override;
-  void skew(NodeId node, double factor) override { cluster_.faults().skew(node, factor, cluster_.now()); }
-  void unskew(NodeId node, double factor) override { cluster_.faults().unskew(node, factor, cluster_.now()); }
 
   const scenario::Scenario& scenario_;
   run::Observer& observer_;
@@ -105,13 +92,12 @@ class World final : private faults::NodeControl, private Cluster::Listener, priv
   workload::Generator generator_;
   workload::LastWrites last_writes_;
   Timeline timeline_;
+  Control control_;
   std::unique_ptr<Transport> transport_;
-  BusyKills busy_kills_;
   faults::Cuts cuts_;
   std::set<std::pair<NodeId, NodeId>> cut_;
   Tick next_cuts_ = kNever;  // when partitions may next change
   Tick last_acted_ = 0;      // a fault on nodes
-  bool has_faults_ = true;
   measure::Programs found_;
 };
 

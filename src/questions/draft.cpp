@@ -51,7 +51,7 @@ std::vector<scenario::Node*> selectors_of(Table& table) {
   std::vector<scenario::Node*> all;
   if (Array* const sides = value_in<Array>(table, "between"))
     for (scenario::Node& side : *sides) all.push_back(&side);
-  for (const char* key : {"nodes", "from", "to"})
+  for (const char* key : {"nodes", "from", "to", "target"})
     if (scenario::Member* const member = table.find(key)) all.push_back(&member->node);
   return all;
 }

@@ -263,6 +263,7 @@ class Narration {
 
   std::string sentence(const Passage& passage) const {
     const Event& event = *passage.first;
+    if (!is_send(event) && !event.type.empty()) return fmt::format("node {} {}", event.to, event.type);
     if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
     if (event.kind == Event::Kind::up) return fmt::format("node {} is up again", event.to);
     if (is_belief(event))
@@ -352,7 +353,8 @@ void Story::happened(const Event& event) {
   const bool is_needed = is_send(event)
                              ? event.from != kInitiator && !event.is_of_machine
                              : is_window(event) || is_belief(event) || event.kind == Event::Kind::learn ||
-                                   event.kind == Event::Kind::down || event.kind == Event::Kind::up;
+                                   event.kind == Event::Kind::down || event.kind == Event::Kind::up ||
+                                   event.kind == Event::Kind::change;
   if (!is_needed) return;
   is_whole_ = events_.size() < kMost;
   if (is_whole_) events_.push_back(event);

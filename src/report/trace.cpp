@@ -45,6 +45,8 @@ std::string_view name_of(Kind kind) {
       return "believes_alive";
     case Kind::believes_dead:
       return "believes_dead";
+    case Kind::change:
+      return "change";
     case Kind::publish:
       break;
   }
@@ -117,6 +119,10 @@ void TraceWriter::append(const Event& event) {
     case Kind::up:
     case Kind::down:
       add(text_, FMT_COMPILE(R"(,"node":{},"life":{})"), event.to, event.life);
+      break;
+    case Kind::change:
+      add(text_, FMT_COMPILE(R"(,"node":{},"what":{})"), event.to,
+          nlohmann::json(event.type).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
       break;
     case Kind::believes_alive:
     case Kind::believes_dead:

@@ -136,6 +136,17 @@ ValueType<Duration> duration(Duration least, std::string_view example) {
                            });
 }
 
+ValueType<Duration> signed_duration() {
+  return span_of<Duration>(
+      fmt::format(R"(a duration that may have a sign, such as "90s" or "-90s" ({}))", kDurations),
+      [](std::string_view text) {
+        const bool is_back = text.starts_with('-');
+        if (is_back || text.starts_with('+')) text.remove_prefix(1);
+        const std::optional<Duration> span = parse_duration(text);
+        return span && is_back ? std::optional(-*span) : span;
+      });
+}
+
 ValueType<DurationModel> duration_model() {
   ValueType<DurationModel> written = span_of<DurationModel>(
       fmt::format("a duration, a range from low to high or a distribution, such as \"10ms\", "

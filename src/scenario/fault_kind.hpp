@@ -31,6 +31,13 @@ struct FaultKind {
 
   Effect effect = Effect::drops;
   bool is_uniform = false;  ///< it treats each message alike, whatever it did to earlier ones
+
+  /// A fault of a lasting kind that has this key acts at one moment instead, with this effect.
+  std::string_view momentary_with = {};
+  Effect momentary_effect = Effect::drops;
+
+  /// See Fault::changes_cluster; null: no fault of this kind does.
+  bool (*changes_cluster)(const Fault& fault) = nullptr;
 };
 
 /// For `check`: finds an error unless exactly one of `parameters` is there, as a value or as a ramp.

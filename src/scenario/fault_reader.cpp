@@ -55,15 +55,19 @@ class FaultReader {
       read_window(true);
       fields_.accept_others();
     } else {
-      fault_.effect = kind->effect;
+      const bool is_momentary = !kind->momentary_with.empty() && table_.find(kind->momentary_with) != nullptr;
+      const bool lasts = kind->lasting && !is_momentary;
+      fault_.effect = is_momentary ? kind->momentary_effect : kind->effect;
       fault_.is_uniform = kind->is_uniform;
       find_ramp(*kind);
       read_parameters(kind->declaration);
       read_selectors(*kind);
       read_aim(*kind);
-      read_window(kind->lasting);
+      read_window(lasts);
       for (const std::string_view end : {"for", "until"})
-        if (!kind->lasting) refuse_key(end, fault_.kind + " acts at one moment", "\"at\" and \"every\"");
+        if (!lasts)
+          refuse_key(end, (is_momentary ? quote(kind->momentary_with) : fault_.kind) + " acts at one moment",
+                     "\"at\" and \"every\"");
       read_limit();
       if (!kind->ramps.empty()) fields_.find("ramp");
     }
@@ -71,6 +75,8 @@ class FaultReader {
     fault_.written = table_;
     if (problems_.size() == before && kind->check != nullptr)
       for (const Misfit& misfit : kind->check(fault_)) refuse(misfit);
+    fault_.changes_cluster =
+        problems_.size() == before && kind->changes_cluster != nullptr && kind->changes_cluster(fault_);
     return std::move(fault_);
   }
 

@@ -16,11 +16,12 @@ namespace {
 constexpr std::string_view kOfWords = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-/// {word}, or a list: {peers:each} or {nodes:each}.
+/// {word}, or a text for other nodes: {peers:each}, {nodes:each} or {target:each}.
 struct Braces {
   std::string_view word;
   std::string_view each;
   std::size_t end;  ///< after the closing brace
+  bool has_text = false;
 };
 
 bool is_list(std::string_view word) { return word == "peers" || word == "nodes"; }
@@ -32,11 +33,11 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
   if (after == kNowhere || after == at + 1) return {};
   const std::string_view word = text.substr(at + 1, after - at - 1);
   if (text[after] == '}') return Braces{word, "{address}", after + 1};
-  if (text[after] != ':' || !is_list(word)) return {};
+  if (text[after] != ':' || (!is_list(word) && word != kTarget)) return {};
   int open = 1;
   for (std::size_t end = after; end < text.size(); ++end) {
     open += (text[end] == '{' ? 1 : 0) - (text[end] == '}' ? 1 : 0);
-    if (open == 0) return Braces{word, text.substr(after + 1, end - after - 1), end + 1};
+    if (open == 0) return Braces{word, text.substr(after + 1, end - after - 1), end + 1, true};
   }
   return {};
 }
@@ -86,7 +87,7 @@ class Filler {
       add(text.substr(0, begin), with_.node);
       bool is_first = true;
       for (peer_ = 0; peer_ < with_.nodes; ++peer_) {
-        if (peer_ == with_.node) continue;
+        if (peer_ == with_.node || !with_.has_joined(peer_)) continue;
         if (!std::exchange(is_first, false)) add(" ", with_.node);
         add(text.substr(begin, end - begin), with_.node);
       }
@@ -136,6 +137,10 @@ class Filler {
       add_list(braces);
       return true;
     }
+    if (braces.word == kTarget && (braces.has_text || !with_.values.contains(kTarget))) {
+      if (with_.target) add(braces.each, *with_.target);
+      return with_.target.has_value();
+    }
     const std::optional<std::string> value = text_of(braces.word, node);
     if (value) text_ += is_command_ ? quoting_.as_text(*value) : *value;
     return value.has_value();
@@ -152,6 +157,12 @@ class Filler {
     is_in_list_ = false;
   }
 
+  NodeId count() const {
+    NodeId joined = 0;
+    for (NodeId node = 0; node < with_.nodes; ++node) joined += with_.has_joined(node) ? 1U : 0U;
+    return joined;
+  }
+
   std::optional<std::string> text_of(std::string_view word, NodeId node) const {
     if (const auto value = with_.values.find(word); value != with_.values.end()) return value->second;
     if (with_.server == nullptr) return {};
@@ -160,9 +171,9 @@ class Filler {
     if (word == "address") return with_.address(node);
     if (word == "port") return fmt::to_string(port_of_node(*with_.server, node));
     if (word == "dir") return with_.dir;
-    if (word == "count") return fmt::to_string(with_.nodes);
+    if (word == "count") return fmt::to_string(count());
     if (word == "last") return fmt::to_string(with_.nodes - 1);
-    if (word == "first") return with_.address(0);
+    if (word == "first") return with_.address(with_.first);
     if (word == "peer") return with_.address(peer_);
     if (word == "version") return fmt::to_string(with_.version);
     return {};

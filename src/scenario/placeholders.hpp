@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,9 @@ std::string name_of_node(NodeId node);
 /// The port at which a node listens.
 std::uint16_t port_of_node(const Server& server, NodeId node);
 
+/// Only `remove` has this placeholder. A value of this name wins.
+inline constexpr std::string_view kTarget = "target";
+
 /// What placeholders stand for.
 struct Filling {
   const Values& values;
@@ -27,11 +31,15 @@ struct Filling {
   NodeId node = 0;
   std::string dir = {};
   Version version = 0;
-  std::function<std::string(NodeId)> address = {};  ///< at which a server listens
+  std::function<std::string(NodeId)> address = {};                       ///< at which a server listens
+  std::function<bool(NodeId)> has_joined = [](NodeId) { return true; };  ///< for {count} and {peer}
+  NodeId first = 0;
+  std::optional<NodeId> target = {};
 };
 
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and
-/// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas.
+/// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas. {target:TEXT} gives it for
+/// the target.
 std::string filled(std::string_view text, const Filling& with);
 
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.

@@ -93,6 +93,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
   fields.read("dir", plain_text("build"), programs.folder);
   read_environment(fields, programs.environment);
   fields.read("logs", plain_text("logs"), programs.logs);
+  fields.read("durable", yes_or_no(), programs.durable);
   programs.values = read_values(fields, problems);
   programs.server = read_server(fields, problems);
   if (programs.server) {

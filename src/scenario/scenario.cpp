@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "base/random.hpp"
+#include "scenario/placeholders.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -19,7 +20,7 @@ bool asks(const Scenario& scenario, std::string_view word) {
 
 /// When the first window of a fault closes at the latest, or when it opens if it never closes. Then its nodes
 /// may still have to restart.
-Tick first_end_of(const Fault& fault, NodeId nodes) {
+Tick first_end_of(const Fault& fault, NodeId nodes, Duration start_within) {
   const Spread spread = fault.spread.value_or(Spread{fault.window});
   const Window& window = spread.earliest;
   Tick end = window.at + (spread.keeps_end ? 0 : spread.at) +
@@ -28,9 +29,13 @@ Tick first_end_of(const Fault& fault, NodeId nodes) {
     if (const auto* after = std::get_if<Duration>(&restart->second)) end += *after;
     if (const auto* drawn = std::get_if<DurationModel>(&restart->second)) end += std::min(drawn->high, kHour);
   }
+  const bool stops = fault.has("grace") && (!fault.has("how") || fault.is("how", "stop"));
+  const Duration waits = (stops ? fault.get<Duration>("grace") : 0) +
+                         (fault.has("wait") && fault.is("wait", "ready") ? start_within : 0);
   if (fault.has("gap") && fault.has("restart_after"))  // one node after the other
-    end += (nodes - Tick{1}) * (fault.get<Duration>("restart_after") + fault.get<Duration>("gap"));
-  return end;
+    end += (nodes - Tick{1}) * (fault.get<Duration>("restart_after") + fault.get<Duration>("gap") + waits);
+  if (fault.effect == Effect::joins) end += std::max<Tick>(nodes - Tick{2}, 0) * window.every;
+  return end + waits;
 }
 
 }  // namespace
@@ -81,6 +86,20 @@ bool has_one_process(const Scenario& scenario) {
 
 bool never_rests(const Scenario& scenario) { return scenario.programs.server.has_value(); }
 
+bool starts_with_placeholder(const Scenario& scenario, std::string_view word) {
+  const Programs& programs = scenario.programs;
+  if (!programs.server) return false;
+  std::vector<std::string_view> texts = {programs.command};
+  texts.insert(texts.end(), programs.environment.begin(), programs.environment.end());
+  for (const CommandGroup& group : programs.groups) texts.emplace_back(group.command);
+  for (const auto& [name, text] : programs.server->files) texts.emplace_back(text);
+  if (const std::optional<Ask>& setup = programs.server->setup; setup && !programs.server->join)
+    texts.insert(texts.end(), {setup->text, setup->body});
+  return std::ranges::any_of(texts, [word](std::string_view text) {
+    return std::ranges::count(words_in_braces(text, false), word) > 0;
+  });
+}
+
 std::string_view form_of_read(const Scenario& scenario) {
   constexpr std::array<std::string_view, 5> kForms = {"run", "http", "send", "log", "wire"};
   const std::optional<Server>& server = scenario.programs.server;
@@ -100,7 +119,7 @@ Tick last_deadline(const Scenario& scenario) {
   Tick last = static_cast<Tick>(publish.versions) * publish.interval;
   if (scenario.programs.server)
     for (const Fault& fault : scenario.faults)
-      last = std::max(last, first_end_of(fault, scenario.cluster.nodes));
+      last = std::max(last, first_end_of(fault, scenario.cluster.nodes, scenario.programs.start_within));
   return std::max(last + publish.deadline, scenario.run.length);
 }
 

@@ -54,9 +54,9 @@ struct Network {
 };
 
 /// The value of one parameter of a fault or protocol; which alternative it holds follows from its
-/// ParameterType: share, number and factor → double, rate → double per second, duration → Duration,
+/// ParameterType: share, number and factor → double, rate → double per second, duration and step → Duration,
 /// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice,
-/// command and pattern → string.
+/// command, name and pattern → string.
 using Value =
     std::variant<double, Duration, DurationModel, std::uint64_t, Selector, std::vector<Sides>, std::string>;
 
@@ -122,6 +122,7 @@ struct Programs {
   std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
   Values values = {};                     ///< for placeholders
   std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
+  bool durable = true;                    ///< what a node acknowledged must survive a kill or a stop
   Parameters checks = {};                 ///< the keys that checks declare
   Transport transport = Transport::lines;
 
@@ -215,6 +216,9 @@ enum class Effect : std::uint8_t {
   pauses,
   slows,
   skews,  ///< clocks
+  steps,  ///< wall clocks
+  joins,
+  asks,  ///< as an operator
 };
 
 /// One [[fault]], with the parameters that its kind declares. A parameter that is ramped is absent.
@@ -237,6 +241,8 @@ struct Fault : Parameters {
   // As its kind declares.
   Effect effect = Effect::drops;
   bool is_uniform = false;  ///< see FaultKind
+
+  bool changes_cluster = false;  ///< it does more to nodes than a plain kill, a pause or a wrong clock does
 
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 
@@ -301,6 +307,9 @@ bool has_one_process(const Scenario& scenario);
 /// Whether nodes may talk all the time, and the run ends when all is well. Then the number of messages says
 /// little.
 bool never_rests(const Scenario& scenario);
+
+/// Whether a text of [nodes] that starts a node or sets it up has this placeholder.
+bool starts_with_placeholder(const Scenario& scenario, std::string_view word);
 
 /// The key of `read` in [nodes] that says how it asks, such as "log". Empty if there is none.
 std::string_view form_of_read(const Scenario& scenario);

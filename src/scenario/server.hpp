@@ -34,6 +34,9 @@ struct Ask {
   bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
 };
 
+/// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
+inline constexpr std::string_view kRemove = "remove";
+
 struct Server {
   std::uint16_t port = 0;
   bool one_process = false;         ///< one program holds all nodes; node i has port + i
@@ -42,6 +45,9 @@ struct Server {
   std::optional<Ask> write = {};    ///< there are `write` and `read`, or neither: then there are no versions
   std::optional<Ask> read = {};     ///< its `match` finds versions
   std::optional<Ask> members = {};  ///< its `match` finds the names or addresses of nodes that seem alive
+  std::optional<Ask> join = {};     ///< brings a new node in; nothing: its `setup` does
+  std::optional<Ask> leave = {};    ///< asks a node to go; nothing: SIGTERM does
+  std::map<std::string, Ask, std::less<>> actions = {};  ///< of an operator, by name; also kRemove
   std::map<std::string, std::string> files = {};  ///< for the folder of each node: names, and texts to fill
 };
 

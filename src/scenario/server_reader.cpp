@@ -16,8 +16,9 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::array<std::string_view, 8> kKeysOfServers = {"port",  "one_process", "ready",   "setup",
-                                                            "write", "read",        "members", "files"};
+constexpr std::array<std::string_view, 12> kKeysOfServers = {"port",  "one_process", "ready",   "setup",
+                                                             "write", "read",        "members", "files",
+                                                             "join",  "leave",       "remove",  "actions"};
 constexpr std::int64_t kHighestPort = 65'535;
 
 ValueType<std::string> any_text(std::string_view example) {
@@ -39,7 +40,7 @@ ValueType<std::string> request_line() {
           }};
 }
 
-/// Reads one of ready, setup, write, read and members.
+/// Reads one request, such as `write` or an action.
 class AskReader {
  public:
   AskReader(std::string_view key, Node& node, std::vector<Problem>& problems)
@@ -64,7 +65,7 @@ class AskReader {
   }
 
  private:
-  bool acts() const { return key_ == "setup" || key_ == "write"; }
+  bool acts() const { return key_ != "ready" && key_ != "read" && key_ != "members"; }
   bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
 
   /// Returns how many forms are written.
@@ -92,7 +93,7 @@ class AskReader {
     if (key_ == "members") fields_.read("gone", regular_expression(), ask_.gone);
     if (key_ == "read" || key_ == "members") fields_.read("every", duration(1, "500ms"), ask_.every);
     std::string on;
-    if (acts()) fields_.read("on", choice({"each", "first"}), on);
+    if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
     ask_.on_first = on == "first";
   }
 
@@ -134,13 +135,40 @@ class AskReader {
   Ask ask_;
 };
 
+constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
+
 std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
   Member* member = nodes.find(key);
   if (member == nullptr) return {};
   if (member->node.as<Table>() != nullptr) return AskReader(key, member->node, problems).read();
-  nodes.refuse(*member,
-               mismatch(R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })", member->node));
+  nodes.refuse(*member, mismatch(std::string(kAnAsk), member->node));
   return {};
+}
+
+void read_actions(Fields& nodes, Server& server, std::vector<Problem>& problems) {
+  if (std::optional<Ask> remove = read_ask(kRemove, nodes, problems))
+    server.actions.emplace(kRemove, *std::move(remove));
+  Member* actions = nodes.find("actions");
+  if (actions == nullptr) return;
+  Table* table = std::get_if<Table>(&actions->node.value);
+  if (table == nullptr)
+    return nodes.refuse(*actions,
+                        R"(must be a table of requests, such as { failover = { run = "COMMAND" } })");
+  static const Pattern word(R"(^[A-Za-z][\w-]{0,63}$)");
+  for (Member& action : table->members) {
+    const auto refuse = [&](std::string_view why) {
+      problems.push_back(
+          {action.where, fmt::format("action {} in [nodes.actions] {}", quote(action.key), why)});
+    };
+    if (!word.is_in(action.key))
+      refuse("must have a name of 1 to 64 letters, digits, - and _ that begins with a letter");
+    else if (action.key == kRemove)
+      refuse("has a key of its own: write it in [nodes]");
+    else if (action.node.as<Table>() == nullptr)
+      refuse(mismatch(std::string(kAnAsk), action.node));
+    else
+      server.actions[action.key] = AskReader("actions." + action.key, action.node, problems).read();
+  }
 }
 
 void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
@@ -190,7 +218,10 @@ class PlaceholderCheck {
       const auto refuse = [&](const std::string& why) {
         problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
-      if (std::ranges::count(names_, word) > 0) {
+      if (word == kTarget && std::ranges::count(names_, word) == 0) {
+        if (key == "join" || key == "leave" || key.starts_with("actions."))
+          refuse(", but only \"remove\" has a target");
+      } else if (std::ranges::count(names_, word) > 0) {
         used_.emplace(word);
         if (word == "version" && key != "write") refuse(", but only \"write\" has a version");
       } else if (const std::string_view meant = placeholder_meant(word, names_); !meant.empty()) {
@@ -246,6 +277,9 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
   server.write = read_ask("write", nodes, problems);
   server.read = read_ask("read", nodes, problems);
   server.members = read_ask("members", nodes, problems);
+  server.join = read_ask("join", nodes, problems);
+  server.leave = read_ask("leave", nodes, problems);
+  read_actions(nodes, server, problems);
   read_files(nodes, server, problems);
   add_default_asks(server, nodes.where());
   if (!server.one_process) return server;
@@ -308,6 +342,10 @@ void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
     check.look_at(server->write, "write");
     check.look_at(server->read, "read");
     check.look_at(server->members, "members");
+    check.look_at(server->join, "join");
+    check.look_at(server->leave, "leave");
+    for (const auto& [name, action] : server->actions)
+      check.look_at(action, name == kRemove ? name : "actions." + name);
     if (server->write && !check.is_used("version") && problems.empty())
       problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
   }

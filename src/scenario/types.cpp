@@ -222,6 +222,10 @@ ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
       return as_value<Duration>(span(parameter));
     case ParameterType::duration_range:
       return as_value<DurationModel>(duration_model());
+    case ParameterType::step:
+      return as_value<Duration>(signed_duration());
+    case ParameterType::name:
+      return as_value<std::string>(plain_text("failover"));
     case ParameterType::count:
       return as_value<std::uint64_t>(count(parameter, members));
     case ParameterType::number:

@@ -40,6 +40,7 @@ ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std:
 
 /// From `least` (0 or 1 us) to kLongest.
 ValueType<Duration> duration(Duration least, std::string_view example);
+ValueType<Duration> signed_duration();
 
 /// A constant, a range or a distribution. A distribution that can exceed 1h needs a `max`.
 ValueType<DurationModel> duration_model();

@@ -15,7 +15,7 @@ struct Meant {
 };
 
 /// What people call faults and metrics, and what they are called here.
-constexpr std::array<Meant, 21> kOtherNames = {{{"loss", "drop"},          {"lose", "drop"},
+constexpr std::array<Meant, 24> kOtherNames = {{{"loss", "drop"},          {"lose", "drop"},
                                                 {"latency", "delay"},      {"latency", "commit_latency"},
                                                 {"jitter", "delay"},       {"rate", "commit_rate"},
                                                 {"loss", "lost"},          {"split", "partition"},
@@ -25,7 +25,8 @@ constexpr std::array<Meant, 21> kOtherNames = {{{"loss", "drop"},          {"los
                                                 {"rate", "probability"},   {"chance", "probability"},
                                                 {"start", "at"},           {"stop", "until"},
                                                 {"end", "until"},          {"duration", "for"},
-                                                {"groups", "between"}}};
+                                                {"groups", "between"},     {"leave", "stop"},
+                                                {"sigterm", "stop"},       {"remove", "action"}}};
 
 /// The candidate that `written` is another name for. Else `written`.
 std::string_view own_name(std::string_view written, const std::vector<std::string_view>& candidates) {

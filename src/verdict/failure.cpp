@@ -48,7 +48,7 @@ measure::Finding finding_for(const Condition& condition, const measure::Outcome&
 }  // namespace
 
 bool Failure::is_mistake() const {
-  return !finding.text.empty() && (figure == nullptr || figure->zero == checks::Figure::Zero::always);
+  return !finding.text.empty() && (figure == nullptr || figure->counts_findings());
 }
 
 std::string Failure::text() const {

@@ -3,6 +3,7 @@
 // How operations reach nodes, and how Hearsay learns what nodes hold. Each transport has its own client.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "history/record.hpp"
@@ -31,6 +32,10 @@ class Client : public history::Observer {
   virtual void prepare() = 0;
   virtual void invoke(const history::Operation& operation) = 0;
   virtual std::uint64_t work() { return 0; }
+
+  /// What an operator does. `ask_to_leave` returns false if the program has no way but SIGTERM.
+  virtual bool ask_to_leave(NodeId /*node*/) { return false; }
+  virtual void act(NodeId /*node*/, const std::string& /*action*/, std::optional<NodeId> /*target*/) {}
 
   /// Whether some node that is up cannot be asked now, so that the run must not end.
   virtual bool misses_a_node() const { return false; }

@@ -66,7 +66,7 @@ Tick Generator::due() const {
 std::optional<NodeId> Generator::free_node(NodeId first) const {
   for (std::size_t i = 0; i < free_.size(); ++i)
     if (const auto node = static_cast<NodeId>((first + i) % free_.size());
-        !free_[node].empty() && history_.is_up(node))
+        !free_[node].empty() && history_.takes_writes(node))
       return node;
   return {};
 }

@@ -40,6 +40,10 @@ std::string how_written(const Parameter& parameter) {
     case ParameterType::duration_range:
       return "duration: \"100ms\", range: \"10ms..50ms\", or "
              "{ distribution = \"normal|lognormal|exponential|pareto\", mean, jitter, min, max }";
+    case ParameterType::step:
+      return "duration with a sign: \"90s\" or \"-90s\"";
+    case ParameterType::name:
+      return "name: \"failover\"";
     case ParameterType::count:
       return whole_number(parameter.limits());
     case ParameterType::number:
@@ -150,7 +154,10 @@ void list_checks() {
                        {"is", report::Align::left}});
   for (const checks::Figure* figure : checks::figures())
     table.add({std::string(figure->name), kUnits.at(static_cast<std::size_t>(figure->unit)),
-               figure->zero == checks::Figure::Zero::always ? "== 0" : "", std::string(figure->meaning)});
+               figure->zero == checks::Figure::Zero::always ? "== 0"
+               : figure->counts_findings()                  ? "warns"
+                                                            : "",
+               std::string(figure->meaning)});
   const Outputs out;
   out.say(table.text("", out.style().width));
 }

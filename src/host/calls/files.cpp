@@ -34,6 +34,7 @@ Answer on_open(Call& call) {
   const int first = call.number() == SYS_openat ? 1 : 0;
   const std::string path = call.process.text_at(call.argument(first));
   const int flags = call.integer(first + 1);
+  if ((flags & O_DSYNC) != 0) call.machine.opens_synced = call.process.id();
   if (path == "/proc/uptime") {
     const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
     return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
@@ -160,10 +161,7 @@ Family file_calls() {
           {HEARSAY_CALL(dup2), on_dup2},
           {HEARSAY_CALL(dup3), on_dup2},
           {HEARSAY_CALL(close), on_close},
-          {HEARSAY_CALL(close_range), on_close_range},
-          // A killed process loses nothing that it wrote, so waiting for the disk would change no result.
-          {HEARSAY_CALL(fsync), nullptr},
-          {HEARSAY_CALL(fdatasync), nullptr}};
+          {HEARSAY_CALL(close_range), on_close_range}};
 }
 
 }  // namespace hearsay::host

@@ -58,11 +58,12 @@ Answer wait_for_futex(Call& call) {
   if (!is_valid(time)) return Answer::give(-EINVAL);
   if (value != static_cast<std::uint32_t>(call.argument(2))) return Answer::give(-EAGAIN);
   Nanos timeout = call.argument(3) == 0 ? kForever : nanos(time);
-  if (timeout != kForever && futex_operation(call.thread.call.data) == FUTEX_WAIT_BITSET)
-    timeout =
-        std::max<Nanos>(instant_of(time, (call.argument(1) & FUTEX_CLOCK_REALTIME) != 0) - call.now(), 0);
+  const bool is_absolute = timeout != kForever && futex_operation(call.thread.call.data) == FUTEX_WAIT_BITSET;
+  const bool is_date = is_absolute && (call.argument(1) & FUTEX_CLOCK_REALTIME) != 0;
+  if (is_absolute) timeout = std::max<Nanos>(call.machine.instant_of(time, is_date) - call.now(), 0);
   return call.wait_for({.on_timeout = [](Call&) { return Answer::give(-ETIMEDOUT); },
                         .futex = call.argument(0),
+                        .ends_at_date = is_date,
                         .has_no_work = true},
                        timeout);
 }

@@ -38,8 +38,8 @@ const std::vector<TrappedCall>& trapped_calls(bool has_network) {
     return name##_calls();        \
   }()
   static const std::vector<TrappedCall> plain =
-      with_families({}, {ROW(time), ROW(timer), ROW(futex), ROW(file), ROW(stream), ROW(poll), ROW(socket),
-                         ROW(thread), ROW(signal), ROW(identity), ROW(random)});
+      with_families({}, {ROW(time), ROW(timer), ROW(futex), ROW(file), ROW(disk), ROW(stream), ROW(poll),
+                         ROW(socket), ROW(thread), ROW(signal), ROW(identity), ROW(random)});
   static const std::vector<TrappedCall> with_network =
       with_families(plain, {ROW(network_socket), ROW(network_option), ROW(network_byte), ROW(network_watch),
                             ROW(network_machine)});

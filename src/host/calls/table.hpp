@@ -29,6 +29,10 @@ struct TrappedCall {
 
   /// If each of these arguments has its value, the call returns 0 without being trapped.
   std::vector<std::pair<std::size_t, std::uint32_t>> is_skipped_if = {};
+
+  /// These calls are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
+  /// killed process loses nothing that it wrote.
+  enum class Files : std::uint8_t { none, looks, changes, syncs } files = Files::none;
 };
 
 /// The number and the name of a call, for its row.

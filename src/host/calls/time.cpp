@@ -24,14 +24,14 @@ Answer on_clock_gettime(Call& asked) {
   if (counts_computing(asked.integer(0))) return Answer::go_on();
   if (asked.integer(0) > CLOCK_TAI) return Answer::give(-EINVAL);
   return read_clock(asked, [](Call& call) {
-    call.put(1, timespec_of(call.now() + (shows_date(call.integer(0)) ? kDateOfBoot : 0)));
+    call.put(1, timespec_of(call.now() + (shows_date(call.integer(0)) ? call.machine.date_of_boot : 0)));
     return Answer::give(0);
   });
 }
 
 Answer on_gettimeofday(Call& asked) {
   return read_clock(asked, [](Call& call) {
-    call.put(0, timeval_of(call.now() + kDateOfBoot));
+    call.put(0, timeval_of(call.now() + call.machine.date_of_boot));
     call.put(1, std::uint64_t{0});  // the time zone
     return Answer::give(0);
   });
@@ -39,7 +39,7 @@ Answer on_gettimeofday(Call& asked) {
 
 Answer on_time(Call& asked) {
   return read_clock(asked, [](Call& call) {
-    const std::int64_t seconds = (call.now() + kDateOfBoot) / kNanosInSecond;
+    const std::int64_t seconds = (call.now() + call.machine.date_of_boot) / kNanosInSecond;
     call.put(0, seconds);
     return Answer::give(seconds);
   });
@@ -91,7 +91,10 @@ Answer on_clock_nanosleep(Call& call) {
   if (!is_valid(time)) return Answer::give(-EINVAL);
   if ((call.argument(1) & TIMER_ABSTIME) == 0 || nanos(time) == kForever)
     return sleep_for_span(call, nanos(time));
-  return sleep_for_span(call, instant_of(time, shows_date(call.integer(0))) - call.now());
+  const bool is_date = shows_date(call.integer(0));
+  Answer answer = sleep_for_span(call, call.machine.instant_of(time, is_date) - call.now());
+  answer.waits.ends_at_date = is_date;
+  return answer;
 }
 
 /// The kernel would go on with a timed wait on the real clock.

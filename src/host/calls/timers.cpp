@@ -54,8 +54,9 @@ Answer set_timer(Call& call, Timer& timer, int wanted, bool is_absolute) {
   if (!is_valid(setting.it_value) || !is_valid(setting.it_interval)) return Answer::give(-EINVAL);
   call.put(wanted + 1, setting_of(call, timer));
   timer.every = nanos(setting.it_interval);
-  timer.at = is_absolute ? std::max<Nanos>(instant_of(setting.it_value, timer.shows_date), 0)
+  timer.at = is_absolute ? std::max<Nanos>(call.machine.instant_of(setting.it_value, timer.shows_date), 0)
                          : call.after(nanos(setting.it_value));
+  timer.is_set_to_date = is_absolute && timer.shows_date;
   if (nanos(setting.it_value) == 0) timer.at = kForever;
   return Answer::give(0);
 }

@@ -3,14 +3,35 @@
 #include <cctype>
 
 namespace hearsay::host::net {
+namespace {
+
+constexpr std::uint32_t kNetworks = 0xFFFE;  // the two middle bytes of an address count them, from 1
+
+std::uint32_t network_of(const Address& address) { return address.ip[13] * 256U + address.ip[14]; }
+
+}  // namespace
 
 Address Directory::address(std::size_t machine, std::uint16_t port) const {
-  return Address::v4({127, 0, 1, static_cast<std::uint8_t>(machine + 1)}, port);
+  const std::uint32_t network = 1 + moves_[machine] % kNetworks;
+  return Address::v4({127, static_cast<std::uint8_t>(network / 256), static_cast<std::uint8_t>(network),
+                      static_cast<std::uint8_t>(machine + 1)},
+                     port);
+}
+
+void Directory::move(std::size_t machine) {
+  ++moves_[machine];
+  ++all_moves_;
 }
 
 bool Directory::is_for_machines(const Address& address) const {
   const std::uint8_t last = address.ip.back();
-  return address.ip == Address::v4({127, 0, 1, last}).ip && last != 0 && last <= kMostMachines;
+  if (!address.is_v4() || !address.is_loopback() || last == 0 || last > kMostMachines) return false;
+  return network_of(address) > 0 && network_of(address) <= 1 + (last <= size() ? moves_[last - 1U] : 0);
+}
+
+bool Directory::is_old(const Address& address) const {
+  const std::optional<std::size_t> machine = all_moves_ == 0 ? std::nullopt : machine_at(address);
+  return machine && address.ip != this->address(*machine).ip;
 }
 
 std::optional<std::size_t> Directory::machine_at(const Address& address) const {

@@ -135,6 +135,7 @@ int Socket::connect(Address to) {
     to.ip.back() = 1;
   }
   if (protocol_ == Protocol::tcp) return connect_stream(to);
+  if (stack_.lacks_route(to)) return -ENETUNREACH;
   if (!is_bound_) bind(local_);
   const std::optional<Address> source = source_for(to);
   if (!source || source->is_any()) return source ? -ENETUNREACH : -EINVAL;
@@ -169,6 +170,11 @@ int Socket::connect_stream(const Address& to) {
   };
   for (int tries = 0; !is_bound_ && tries < kTries && is_busy(); ++tries) source->port = stack_.free_port();
   if (is_busy()) return -EADDRNOTAVAIL;
+  if (stack_.lacks_route(to)) {
+    stack_.send(
+        {.protocol = Protocol::tcp, .from = *source, .to = to, .syn = true, .is_of_client = is_of_client_});
+    return -ENETUNREACH;
+  }
   local_ = *source;
   connection_ = stack_.add_connection({local_, to}, is_of_client_);
   connection_->socket = this;
@@ -207,7 +213,7 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   if (!source || target.port == 0) return -EINVAL;
   stack_.send({.from = *source, .to = target, .bytes = std::string(bytes), .is_of_client = is_of_client_});
   stack_.loop_back();
-  return std::ssize(bytes);
+  return stack_.lacks_route(target) ? -ENETUNREACH : std::ssize(bytes);
 }
 
 /// Only a connected socket hears that nobody listens.

@@ -88,13 +88,18 @@ void Stack::note_listener(std::uint16_t port) {
 
 bool Stack::is_own(const Address& address) const {
   return address.is_loopback() &&
-         (!directory_.is_for_machines(address) || directory_.machine_at(address) == machine_);
+         (!directory_.is_for_machines(address) || address.ip == directory_.address(machine_).ip);
 }
 
 bool Stack::can_reach(const Address& to) {
   if (is_own(to) || directory_.machine_at(to)) return true;
   note_outside(to.text());
   return false;
+}
+
+bool Stack::lacks_route(const Address& to) const {
+  const std::optional<std::size_t> machine = has_route ? directory_.machine_at(to) : std::nullopt;
+  return machine && *machine != machine_ && !has_route(*machine);
 }
 
 Address Stack::source_for(const Address& to) const {
@@ -188,6 +193,15 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
   loop_back();
 }
 
+void Stack::forget_connections() {
+  while (!connections_.empty()) {
+    const std::shared_ptr<Connection> connection = connections_.begin()->second;
+    connection->tcp.end();
+    connection->seeks_listener = false;
+    settle(connection);
+  }
+}
+
 // ---- Packets.
 
 bool Stack::leaves(const Packet& packet) const {
@@ -196,6 +210,7 @@ bool Stack::leaves(const Packet& packet) const {
 }
 
 void Stack::send(Packet packet) {
+  if (!is_on_) return;
   if (!leaves(packet)) return looping_.push_back(std::move(packet));
   if (packet.protocol == Protocol::udp) leaving_bytes_ += packet.bytes.size();
   leaving_.push_back(std::move(packet));
@@ -208,6 +223,7 @@ void Stack::loop_back() {
 }
 
 void Stack::receive(const Packet& packet) {
+  if (!is_on_ || directory_.is_old(packet.to)) return;
   take_in(packet);
   loop_back();
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -66,6 +67,15 @@ class Stack {
 
   void receive(const Packet& packet);
 
+  /// Without power, the machine sends nothing and takes nothing in. `forget_connections` ends them without a
+  /// word, so the other ends get RST when they next send.
+  void set_power(bool is_on) { is_on_ = is_on; }
+  void forget_connections();
+
+  /// If this is set, and false for another machine, sends and new connections to it fail with ENETUNREACH.
+  /// Their packets leave all the same, so that the fault which takes them counts them.
+  std::function<bool(std::size_t machine)> has_route;
+
   /// A new socket for IPv4, or for both. Null if the machine has too many. Clients of Hearsay use a socket as
   /// a program does; they set `is_of_client`.
   std::shared_ptr<Socket> open(Protocol protocol, bool is_v6 = false, bool is_of_client = false);
@@ -99,6 +109,7 @@ class Stack {
   void note_listener(std::uint16_t port);
   bool is_own(const Address& address) const;
   bool can_reach(const Address& to);
+  bool lacks_route(const Address& to) const;
   Address source_for(const Address& to) const;
   std::uint16_t free_port();
   bool is_taken(const Socket& by, const Address& address) const;
@@ -115,6 +126,7 @@ class Stack {
   std::size_t machine_;
   const Directory& directory_;
   bool loops_out_;
+  bool is_on_ = true;
   Tick now_ = 0;
   std::size_t sockets_ = 0;
   std::multimap<std::uint16_t, Socket*> bound_;  // by port; connections are not here

@@ -94,8 +94,13 @@ class Lines final : public Transport {
 
   void woke(NodeId node) override { client_.stirred(node); }
 
-  bool is_answer(NodeId node, std::string_view bytes) const override {
-    return open_envelope(bytes, node, cluster_.nodes()).to == Envelope::To::client;
+  /// After every second answer to a client, and after every eighth other message.
+  Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
+    cluster_.program(node).stop_after([this, node, one_in = std::move(one_in)](std::string_view bytes) {
+      return bytes.ends_with('\n') &&
+             one_in(open_envelope(bytes, node, cluster_.nodes()).to == Envelope::To::client ? 2 : 8);
+    });
+    return 100 * kMillisecond;
   }
 
   void set_slow(NodeId node, faults::Slowness&, bool) override { links_.attention_changed(node, now()); }

@@ -21,8 +21,10 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       cluster_(cluster),
       history_(history),
       requests_(server_, cluster),
+      operator_(scenario, cluster, requests_, history),
       startup_(server_, cluster, requests_, [this](NodeId node) {
         history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
+        return operator_.welcome(node);
       }) {
   if (scenario.publish.versions > 0)
     watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
@@ -32,9 +34,10 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 
 void ServerClient::observe(const history::Record& record) {
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
-  if (const auto* change = std::get_if<history::PhaseChange>(&record);
-      change != nullptr && change->phase == history::Phase::end)
-    add_hints();
+  if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
+    if (change->phase == history::Phase::wait) operator_.join_again();
+    if (change->phase == history::Phase::end) add_hints();
+  }
   const auto* line = std::get_if<history::LogLine>(&record);
   if (line == nullptr) return;
   for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node)
@@ -48,6 +51,7 @@ void ServerClient::hear_wire(NodeId node, std::string_view bytes) {
 
 void ServerClient::take(const history::NodeChange& change) {
   if (change.what == history::NodeChange::What::starts) startup_.started(change.node);
+  if (change.what == history::NodeChange::What::starts && members_) members_->started(change.node);
   if (change.what == history::NodeChange::What::ready)
     for (Watcher* watcher : watchers_) watcher->start(change.node);
   if (!change.goes_down()) return;
@@ -108,11 +112,12 @@ Tick ServerClient::forms() const {
 std::string ServerClient::why_not_formed() const {
   const std::string within = format_duration(programs_.start_within) + outside();
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (!history_.is_up(node))
+    if (cluster_.has_joined(node) && !history_.is_up(node))
       return fmt::format("node {} was not ready within {}: {}{}", node, within, startup_.why_not_ready(node),
                          startup_.lines_of(node));
   if (!startup_.is_set_up())
-    return fmt::format("\"setup\" in [nodes] did not end within {}{}", within, cluster_.log(0).tail());
+    return fmt::format("\"setup\" in [nodes] did not end within {}{}", within,
+                       cluster_.log(cluster_.first()).tail());
   if (members_ && !history_.do_all_believe_all())
     return fmt::format("the cluster did not form within {}: {}", within, members_->why_apart());
   return versions_.value().watcher().why_nothing("a version");
@@ -142,7 +147,9 @@ Slot ServerClient::lost_at_first() const {
   Slot lost = 0;
   Slot arrived = 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (holdings.holder(node).missed >= 0 || history_.outages().absence(node, -1, true) != nullptr) return 0;
+    if (holdings.holder(node).missed >= 0 || history_.lives().has_excuses() ||
+        history_.outages().absence(node, -1, true) != nullptr)
+      return 0;
   for (Slot slot = 0; slot < holdings.versions(); ++slot) {
     if (!holdings.is_acknowledged(slot)) continue;
     const bool is_lost = !holdings.lack_of(slot, witnesses).sure.empty();
@@ -180,6 +187,7 @@ void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& wa
 }
 
 void ServerClient::conclude(measure::Programs& found) const {
+  operator_.conclude(found);
   const auto is_never_seen = [](const measure::Finding& each) {
     return each.flaw.kind == checks::kNeverSeenDead.kind;
   };

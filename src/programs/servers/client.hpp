@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "programs/servers/members.hpp"
+#include "programs/servers/operator.hpp"
 #include "programs/servers/startup.hpp"
 #include "programs/servers/versions.hpp"
 #include "workload/client.hpp"
@@ -37,6 +38,10 @@ class ServerClient final : public workload::Client {
   void prepare() override { startup_.act(); }
   void invoke(const history::Operation& operation) override { versions_.value().write(operation); }
   std::uint64_t work() override;
+  bool ask_to_leave(NodeId node) override { return operator_.ask_to_leave(node); }
+  void act(NodeId node, const std::string& action, std::optional<NodeId> target) override {
+    operator_.act(node, action, target);
+  }
   bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
   void ask_last() override;
   bool has_last_answers() const override {
@@ -59,6 +64,7 @@ class ServerClient final : public workload::Client {
   Cluster& cluster_;
   history::History& history_;
   Requests requests_;
+  Operator operator_;
   Startup startup_;
   std::optional<Versions> versions_;
   std::optional<Members> members_;

@@ -29,8 +29,10 @@ Members::Members(const scenario::Ask& ask, const Cluster& cluster, Requests& req
 void Members::see(const Matches& matches) {
   std::vector<bool> is_named(cluster_.nodes());
   for (const std::string& text : matches.found)
-    if (const std::optional<NodeId> about = node_named(text, cluster_.directory()))
+    if (const std::optional<NodeId> about = node_named(text, cluster_.directory())) {
       is_named[*about] = has_found_ = true;
+      names_[{matches.node, *about}] = text;
+    }
   for (NodeId about = 0; about < cluster_.nodes(); ++about) {
     const bool is_alive = is_named[about] && !matches.is_gone;
     if ((!matches.is_whole && !is_named[about]) || about == matches.node) continue;
@@ -38,6 +40,13 @@ void Members::see(const Matches& matches) {
     if (history_.believes_alive(matches.node, about) != is_alive || is_first)
       history_.add(history::Belief{cluster_.run_time(), matches.node, about, is_alive});
   }
+}
+
+void Members::started(NodeId node) {
+  for (const auto& [pair, name] : names_)
+    if (pair.second == node && history_.believes_alive(pair.first, node) &&
+        !node_named(name, cluster_.directory()))
+      history_.add(history::Belief{cluster_.run_time(), pair.first, node, false});
 }
 
 void Members::went_down(NodeId node) {
@@ -57,7 +66,9 @@ std::string Members::why_apart() const {
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
     std::vector<NodeId> unseen;
     for (NodeId about = 0; about < cluster_.nodes(); ++about)
-      if (about != node && !history_.believes_alive(node, about)) unseen.push_back(about);
+      if (about != node && cluster_.has_joined(node) && cluster_.has_joined(about) &&
+          !history_.believes_alive(node, about))
+        unseen.push_back(about);
     if (unseen.empty()) continue;
     const std::string& failure = watcher_.failure(node);
     return fmt::format(

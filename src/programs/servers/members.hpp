@@ -2,6 +2,7 @@
 
 // Watches whom servers believe alive.
 
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -20,6 +21,8 @@ class Members {
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
 
+  /// A node that was known by an address which the started node no longer has is not known any more.
+  void started(NodeId node);
   void went_down(NodeId node);
 
   /// The nodes whose last answer failed.
@@ -34,8 +37,9 @@ class Members {
   const Cluster& cluster_;
   history::History& history_;
   Watcher watcher_;
-  std::set<std::pair<NodeId, NodeId>> told_;  // who has told of whom, since it started
-  bool has_found_ = false;                    // any node
+  std::set<std::pair<NodeId, NodeId>> told_;                // who has told of whom, since it started
+  std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
+  bool has_found_ = false;                                  // any node
 };
 
 }  // namespace hearsay::programs

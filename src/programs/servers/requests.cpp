@@ -15,16 +15,16 @@
 
 namespace hearsay::programs {
 
-void Requests::tell(std::string_view key, const scenario::Ask& ask, NodeId node, Version version,
-                    Duration timeout, Done done) {
-  requests_.push_back({key, &ask, node, version, timeout, std::move(done)});
+void Requests::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
+                    const Cluster::Details& details, Duration timeout, Done done) {
+  requests_.push_back({key, &ask, node, details, timeout, std::move(done)});
   if (!ask.match.empty())
     requests_.back().must_fit = &patterns_.try_emplace(ask.match, ask.match).first->second;
 }
 
 void Requests::listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
                       Line line, Done done) {
-  requests_.push_back({key, &ask, node, 0, timeout, std::move(done), std::move(line)});
+  requests_.push_back({key, &ask, node, {}, timeout, std::move(done), std::move(line)});
 }
 
 void Requests::cancel(NodeId node) {
@@ -73,7 +73,7 @@ void Requests::begin(Request& request) {
   ++steps_;
   if (request.ask->form != scenario::Ask::Form::run) return connect(request);
   steps_ += kStepsOfCommand;
-  request.command = cluster_.command(request.node, request.ask->text, request.version);
+  request.command = cluster_.command(request.node, request.ask->text, request.details);
   work_on_command(request, true);
 }
 
@@ -103,7 +103,7 @@ void Requests::connect(Request& request) {
   if (!to) return end(request, fmt::format("nothing listens on TCP port {}", port));
   request.socket = stack.open(host::net::Protocol::tcp, !to->is_v4(), true);
   if (!request.socket) return end(request, "its machine has too many sockets");
-  const scenario::Filling with = cluster_.filling(request.node, request.version);
+  const scenario::Filling with = cluster_.filling(request.node, request.details);
   request.unsent = scenario::filled(ask.text, with);
   if (ask.form == scenario::Ask::Form::http) {
     request.http = std::make_unique<HttpAnswer>(ask.text.starts_with("HEAD "));

@@ -36,8 +36,8 @@ class Requests {
   /// A request that must be acknowledged. A command must exit with 0, and HTTP must answer 2xx. If there is a
   /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
   /// must close the connection. The ask must outlive the request. `key` names it in errors.
-  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, Version version, Duration timeout,
-            Done done);
+  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
+            Duration timeout, Done done);
 
   /// A request whose answer is wanted, line by line. `timeout` may be kNever.
   void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout, Line line,
@@ -57,7 +57,7 @@ class Requests {
     std::string_view key;
     const scenario::Ask* ask;
     NodeId node;
-    Version version;
+    Cluster::Details details;
     Duration timeout;
     Done done;
     Line line = {};

@@ -11,7 +11,7 @@
 namespace hearsay::programs {
 
 Startup::Startup(const scenario::Server& server, Cluster& cluster, Requests& requests,
-                 std::function<void(NodeId)> ready)
+                 std::function<bool(NodeId)> ready)
     : cluster_(cluster),
       server_(server),
       requests_(requests),
@@ -46,23 +46,25 @@ void Startup::act() {
     if (!is_starting(node)) continue;
     if (server_.ready ? nodes_[node].has_told : listens(node)) {
       nodes_[node] = {.is_ready = true};
-      ready_(node);
-      if (has_set_up_ && server_.setup && !server_.setup->on_first) set_up(node, false);
+      const bool is_set_up = ready_(node);
+      if (has_set_up_ && !is_set_up && server_.setup && !server_.setup->on_first) set_up(node, false);
     } else if (server_.ready && asks() && nodes_[node].due <= cluster_.now()) {
       ask(*server_.ready, node);
     }
   }
-  if (has_set_up_ || !std::ranges::all_of(nodes_, &Node::is_ready)) return;
+  if (has_set_up_) return;
+  for (NodeId node = 0; node < nodes_.size(); ++node)
+    if (cluster_.has_joined(node) && !is_ready(node)) return;
   has_set_up_ = true;
-  for (NodeId node = 0; server_.setup && node < (server_.setup->on_first ? 1 : nodes_.size()); ++node)
-    set_up(node, true);
+  for (NodeId node = 0; server_.setup && node < nodes_.size(); ++node)
+    if (server_.setup->on_first ? node == cluster_.first() : cluster_.has_joined(node)) set_up(node, true);
 }
 
 void Startup::ask(const scenario::Ask& ready, NodeId node) {
   const Duration pause =
       (ready.form == scenario::Ask::Form::run ? 500 : 100) * kMillisecond;  // commands are dear
   nodes_[node].due = kNever;
-  requests_.tell("ready", ready, node, 0, Requests::kTimeout,
+  requests_.tell("ready", ready, node, {}, Requests::kTimeout,
                  [this, node, pause](const std::string& failure) {
                    nodes_[node] = {.is_starting = true,
                                    .has_told = failure.empty(),
@@ -74,7 +76,7 @@ void Startup::ask(const scenario::Ask& ready, NodeId node) {
 void Startup::set_up(NodeId node, bool must_succeed) {
   if (!server_.setup) return;
   setups_ += must_succeed ? 1 : 0;
-  requests_.tell("setup", *server_.setup, node, 0, must_succeed ? kNever : Requests::kTimeout,
+  requests_.tell("setup", *server_.setup, node, {}, must_succeed ? kNever : Requests::kTimeout,
                  [this, node, must_succeed](const std::string& failure) {
                    setups_ -= must_succeed ? 1 : 0;
                    if (failure.empty()) return;

@@ -15,9 +15,10 @@ namespace hearsay::programs {
 
 class Startup {
  public:
-  /// `ready` is called when a node has got ready. All arguments must outlive this object.
+  /// `ready` is called when a node has got ready. It returns true if the node needs no `setup`. All arguments
+  /// must outlive this object.
   Startup(const scenario::Server& server, Cluster& cluster, Requests& requests,
-          std::function<void(NodeId)> ready);
+          std::function<bool(NodeId)> ready);
 
   /// The server of a node is about to start, or went down.
   void started(NodeId node) { nodes_[node] = {.is_starting = true, .due = cluster_.now()}; }
@@ -62,7 +63,7 @@ class Startup {
   Cluster& cluster_;
   const scenario::Server& server_;
   Requests& requests_;
-  std::function<void(NodeId)> ready_;
+  std::function<bool(NodeId)> ready_;
   std::optional<scenario::Pattern> log_pattern_;
   NearLines lines_;
   std::vector<Node> nodes_;

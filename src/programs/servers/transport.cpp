@@ -23,7 +23,13 @@ class Packets final : public Transport {
       : cluster_(parts.cluster),
         holdings_(parts.history.holdings()),
         client_(parts.scenario, parts.cluster, parts.history),
-        wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {}
+        wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {
+    for (host::net::Stack* stack : cluster_.stacks())
+      stack->has_route = [this, &faults = parts.network.faults(), &history = parts.history,
+                          from = static_cast<NodeId>(stack->machine())](std::size_t to) {
+        return !history.has_begun() || !faults.fails_send(from, static_cast<NodeId>(to), cluster_.run_time());
+      };
+  }
 
   workload::Client& client() override { return client_; }
 
@@ -40,6 +46,15 @@ class Packets final : public Transport {
   void advance() override { wires_.advance(cluster_.now()); }
   void deliver() override { wires_.deliver(cluster_.now()); }
   void collect() override { wires_.collect(cluster_.now()); }
+
+  /// Servers send all the time, and seldom write to a file. So every second kill waits for a file.
+  Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
+    const bool only_files = one_in(2);
+    cluster_.program(node).stop_before([only_files, one_in = std::move(one_in)](bool changes_file) {
+      return changes_file ? one_in(3) : !only_files && one_in(4);
+    });
+    return 2 * kSecond;
+  }
 
   void set_slow(NodeId node, faults::Slowness& by, bool is_slow) override {
     is_slow ? wires_.slow(node, by, cluster_.now()) : wires_.unslow(node, by, cluster_.now());
@@ -114,6 +129,7 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
   options.has_network = true;
   options.shares_machine = server.one_process;
   options.may_hang = true;
+  options.traps_files |= options.traps_all_writes;
   options.environment = {"no_proxy=*", "NO_PROXY=*", "PYTHONUNBUFFERED=1"};
   options.files = server.files;
 }

@@ -63,7 +63,10 @@ Tick Versions::followed_from(NodeId node) const {
 Tick Versions::may_begin() const {
   Tick latest = 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    latest = std::max(latest, watcher_.follows() ? followed_from(node) : needs_first_read(node) ? kNever : 0);
+    if (cluster_.has_joined(node))
+      latest = std::max(latest, watcher_.follows()       ? followed_from(node)
+                                : needs_first_read(node) ? kNever
+                                                         : 0);
   return latest;
 }
 
@@ -73,7 +76,7 @@ Tick Versions::may_begin() const {
 void Versions::write(const Operation& operation) {
   history_.add(open_[operation.number] = operation);
   requests_.tell(
-      "write", write_, operation.node, operation.version, Requests::kTimeout,
+      "write", write_, operation.node, {operation.version}, Requests::kTimeout,
       [this, operation](const std::string& failure) {
         const NodeId node = operation.node;
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,

@@ -277,10 +277,9 @@ void Wires::take_in(const Arrival& arrival, Tick now) {
     machine.receive(garbled(packet, now));
   else
     machine.receive(packet);
-  if (arrival.number != 0)
-    journal_.arrived(arrival.number, run_time(now), !is_up(link.to), arrival.garbled_by);
+  const bool fails = !is_up(link.to) || machine.directory().is_old(packet.to);
+  if (arrival.number != 0) journal_.arrived(arrival.number, run_time(now), fails, arrival.garbled_by);
   if (arrival.is_counted) {
-    const bool fails = !is_up(link.to);
     ledger_.arrived({now - began_, link.from, link.to, fails, false}, {});
     const auto kind = fails ? measure::Event::Kind::fail : measure::Event::Kind::deliver;
     events_.add({.at = now - began_, .kind = kind, .from = link.from, .to = link.to});

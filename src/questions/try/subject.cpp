@@ -28,7 +28,7 @@ void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
   for (std::size_t i = 0; i < conditions.size(); ++i) {
     const scenario::Expectation& each = scenario.expectations[i];
     const checks::Figure* const figure = each.during.empty() ? conditions[i].figure : nullptr;
-    if (figure == nullptr || figure->zero != Zero::always) subject.left_out.push_back(each.that);
+    if (figure == nullptr || !figure->counts_findings()) subject.left_out.push_back(each.that);
     if (figure == nullptr || figure->zero == Zero::never) continue;
     std::erase(of_calm, figure->name);
     if (figure->zero != Zero::always || each.that != fmt::format("{} == 0", figure->name) ||

@@ -64,7 +64,8 @@ std::optional<std::string> text_of_machine(const Call& call, const std::string& 
       (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.shown_id)))
     return stat_of(call);
   if (path != "/proc/stat") return {};
-  return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0", kDateOfBoot / kNanosInSecond);
+  return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0",
+                     call.machine.date_of_boot / kNanosInSecond);
 }
 
 Family network_machine_calls() {

@@ -1,0 +1,82 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/text.hpp"
+#include "faults/momentary.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+class Action final : public Momentary {
+ public:
+  explicit Action(const Context& context) : Momentary(context), name_(context.rule.get<std::string>("do")) {
+    if (context.rule.has("target"))
+      targets_.emplace(context.rule.get<scenario::Selector>("target"), context, "target");
+  }
+
+ private:
+  bool hit(NodeId node, Tick, NodeControl& control) override {
+    if (!targets_) return control.ask(node, name_, {});
+    const std::vector<NodeId> targets = targets_->nodes(opening());
+    if (std::ranges::count(targets, node) > 0) return false;
+    bool has_asked = false;
+    for (const NodeId target : targets) has_asked |= control.ask(node, name_, target);
+    return has_asked;
+  }
+
+  std::string name_;
+  std::optional<Selection> targets_;
+};
+
+std::vector<scenario::Misfit> misfits_of_action(const scenario::Fault& rule,
+                                                const scenario::Scenario& scenario) {
+  const auto& actions = scenario.programs.server.value().actions;
+  const auto& name = rule.get<std::string>("do");
+  const bool removes = name == scenario::kRemove;
+  if (!actions.contains(name)) {
+    std::vector<std::string_view> names;
+    names.reserve(actions.size());
+    for (const auto& [known, action] : actions) names.emplace_back(known);
+    return {{"do",
+             removes ? "needs \"remove\" in [nodes]"
+                     : fmt::format("is {}, which [nodes.actions] does not have{}", quote(name),
+                                   names.empty() ? "" : suggestion(name, names)),
+             "an action of [nodes]"}};
+  }
+  if (removes && !rule.has("target")) return {{"", "needs \"target\": the node to remove", "a \"target\""}};
+  if (!removes && rule.has("target")) return {{"target", "is only for do = \"remove\"", "no \"target\""}};
+  return {};
+}
+
+}  // namespace
+
+Kind action() {
+  return {.known = {.declaration = {.name = "action",
+                                    .summary = "runs a command of an operator on nodes that are up",
+                                    .parameters = {{"do", ParameterType::name, "",
+                                                    "one of [nodes.actions], or \"remove\""},
+                                                   {"nodes", ParameterType::nodes, "*",
+                                                    "where; a random choice is drawn at each opening"},
+                                                   {"target", ParameterType::nodes, "none",
+                                                    "the nodes to remove; they are not asked themselves"}},
+                                    .worlds = "servers"},
+                    .on_messages = false,
+                    .lasting = false,
+                    .effect = Effect::asks,
+                    .changes_cluster = [](const scenario::Fault&) { return true; }},
+          .length_key = "",
+          .misfits = misfits_of_action,
+          .why_not_elsewhere = "other nodes take no commands of an operator",
+          .on_messages = nullptr,
+          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+            return std::make_unique<Action>(context);
+          }};
+}
+
+}  // namespace hearsay::faults

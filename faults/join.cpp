@@ -1,0 +1,112 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "faults/kinds.hpp"
+#include "faults/selection.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+std::vector<NodeId> nodes_that_join(const Context& context) {
+  std::vector<NodeId> nodes =
+      Selection(context.rule.get<scenario::Selector>("nodes"), context, "nodes").nodes(0);
+  nodes.resize(std::min<std::uint64_t>(nodes.size(), context.rule.limit.value_or(nodes.size())));
+  return nodes;
+}
+
+/// With `every`, one node joins after the other. A node that has nobody to join waits until some node comes
+/// up.
+class Join final : public NodeFault {
+ public:
+  explicit Join(const Context& context)
+      : window_(context.rule.window), all_(context.nodes), nodes_(nodes_that_join(context)) {}
+
+  Tick next() const override {
+    if (done_ == nodes_.size() || up_) return kNever;
+    return std::max(window_.at + window_.every * static_cast<Duration>(done_), waited_until_);
+  }
+  void heal(Tick, NodeControl&) override {}
+
+  std::uint64_t act(Tick now, NodeControl& control) override {
+    const std::size_t before = done_;
+    while (next() <= now)
+      if (control.join(nodes_[done_]))
+        ++done_;
+      else
+        up_ = nodes_up(control);
+    return done_ - before;
+  }
+
+  void look(Tick now, const NodeControl& control) override {
+    if (!up_ || up_ == nodes_up(control)) return;
+    up_.reset();
+    waited_until_ = now;
+  }
+
+ private:
+  std::vector<bool> nodes_up(const NodeControl& control) const {
+    std::vector<bool> up(all_);
+    for (NodeId node = 0; node < all_; ++node) up[node] = control.is_up(node);
+    return up;
+  }
+
+  scenario::Window window_;
+  NodeId all_;
+  std::vector<NodeId> nodes_;
+  std::size_t done_ = 0;
+  std::optional<std::vector<bool>> up_;  // while it waits: the nodes that were up when it last tried
+  Tick waited_until_ = 0;
+};
+
+std::vector<scenario::Misfit> misfits_of_join(const scenario::Fault&, const scenario::Scenario& scenario) {
+  std::vector<NodeId> late;
+  for (const LateNode& each : late_nodes(scenario)) late.push_back(each.node);
+  std::ranges::sort(late);
+  if (const auto twice = std::ranges::adjacent_find(late); twice != late.end())
+    return {{"nodes", fmt::format("and another join both have node {}; a node joins only once", *twice),
+             "other nodes"}};
+  if (late.size() < scenario.cluster.nodes) return {};
+  return {
+      {"nodes", "leaves no node to join: at least one must be there from the start", "all nodes but one"}};
+}
+
+}  // namespace
+
+std::vector<LateNode> late_nodes(const scenario::Scenario& scenario) {
+  std::vector<LateNode> all;
+  for (const scenario::Fault& rule : scenario.faults)
+    if (rule.effect == Effect::joins)
+      for (const NodeId node : nodes_that_join(context_of(rule, scenario.seed, scenario.cluster.nodes)))
+        all.push_back({node, rule.is("peers", "all")});
+  return all;
+}
+
+Kind join() {
+  return {
+      .known = {.declaration = {.name = "join",
+                                .summary = "keeps nodes out of the cluster until it acts; then they start, "
+                                           "and join. With \"every\", one after the other",
+                                .parameters = {{"nodes", ParameterType::nodes, "",
+                                                "which nodes; they count in cluster.nodes"},
+                                               Parameter::choice("peers", {"joined", "all"},
+                                                                 "the nodes that {peer} and {count} cover")},
+                                .worlds = "servers"},
+                .on_messages = false,
+                .lasting = false,
+                .effect = Effect::joins,
+                .changes_cluster = [](const scenario::Fault&) { return true; }},
+      .length_key = "",
+      .misfits = misfits_of_join,
+      .why_not_elsewhere = "other nodes are told of all their peers at the start",
+      .on_messages = nullptr,
+      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+        return std::make_unique<Join>(context);
+      }};
+}
+
+}  // namespace hearsay::faults

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <cstdint>
+
+#include "faults/fault.hpp"
+#include "faults/limit.hpp"
+#include "faults/selection.hpp"
+#include "faults/window.hpp"
+
+namespace hearsay::faults {
+
+/// A fault that does something to each of its nodes at each opening of its window.
+class Momentary : public NodeFault {
+ public:
+  explicit Momentary(const Context& context)
+      : window_(context.rule.window),
+        nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
+        limit_(context.rule.limit),
+        opening_(window_.first_from(context.since)) {}
+
+  Tick next() const override { return next_opening(); }
+  void heal(Tick, NodeControl&) override {}
+
+  std::uint64_t act(Tick now, NodeControl& control) final {
+    std::uint64_t hits = 0;
+    for (; next_opening() <= now; ++opening_)
+      for (const NodeId node : nodes_.nodes(opening_))
+        if (!limit_.spent() && hit(node, now, control)) {
+          limit_.count();
+          ++hits;
+        }
+    return hits;
+  }
+
+ protected:
+  Tick next_opening() const { return limit_.spent() ? kNever : window_.begin(opening_); }
+  std::uint64_t opening() const { return opening_; }
+
+ private:
+  /// Returns false if it did nothing.
+  virtual bool hit(NodeId node, Tick now, NodeControl& control) = 0;
+
+  Window window_;
+  Selection nodes_;
+  Limit limit_;
+  std::uint64_t opening_;  // the number of the next opening
+};
+
+}  // namespace hearsay::faults

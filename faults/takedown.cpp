@@ -1,0 +1,79 @@
+#include "faults/takedown.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "faults/momentary.hpp"
+#include "faults/restarts.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+bool says(const scenario::Fault& rule, std::string_view key, std::string_view word) {
+  return rule.has(key) && rule.is(key, word);
+}
+
+class TakingDown final : public Momentary {
+ public:
+  TakingDown(const Context& context, Takedown::How how)
+      : Momentary(context), way_(takedown_of(context.rule, how)) {
+    if (context.rule.has(kRestart)) restart_after_ = context.rule.get<Duration>(kRestart);
+  }
+
+  Tick next() const override { return std::min(next_opening(), restarts_.next()); }
+  void heal(Tick now, NodeControl& control) override { restarts_.heal(now, control); }
+  std::uint64_t holding() const override { return restarts_.count() + leaving_.size(); }
+  bool kills() const override { return next_opening() != kNever; }
+
+  void look(Tick now, const NodeControl& control) override {
+    std::erase_if(leaving_, [&](NodeId node) { return plan_restart(node, now, control); });
+  }
+
+ private:
+  bool hit(NodeId node, Tick now, NodeControl& control) override {
+    if (!control.take_down(node, way_)) return false;
+    if (!plan_restart(node, now, control)) leaving_.push_back(node);
+    return true;
+  }
+
+  /// Returns false if the node has not left yet.
+  bool plan_restart(NodeId node, Tick now, const NodeControl& control) {
+    if (control.is_leaving(node)) return false;
+    restarts_.add(restart_after_ ? now + *restart_after_ : kNever, node, control);
+    return true;
+  }
+
+  Takedown way_;
+  std::optional<Duration> restart_after_;
+  std::vector<NodeId> leaving_;
+  Restarts restarts_;
+};
+
+}  // namespace
+
+Takedown takedown_of(const scenario::Fault& rule, Takedown::How how) {
+  return {.how = how,
+          .wipe = says(rule, "state", "wipe"),
+          .is_busy = says(rule, "moment", "busy"),
+          .moves = says(rule, "address", "new"),
+          .grace = rule.has("grace") ? rule.get<Duration>("grace") : 0};
+}
+
+std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how) {
+  return std::make_unique<TakingDown>(context, how);
+}
+
+std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own) {
+  return {{"nodes", ParameterType::nodes, "", "which nodes; a random choice is drawn at each opening"},
+          {kRestart, ParameterType::duration, "never", "how long the nodes stay down"},
+          Parameter::choice("state", std::move(states),
+                            "what a restarted node still holds. wipe: nothing; keep: all it held"),
+          own,
+          Parameter::choice("address", {"same", "new"},
+                            "new: a server comes back with its name, at another address")
+              .only_for(Parameter::Needs::servers, "only their machines have addresses")};
+}
+
+}  // namespace hearsay::faults

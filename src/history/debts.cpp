@@ -1,0 +1,119 @@
+#include "history/debts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace hearsay::history {
+
+using Excuse = Debt::Excuse;
+
+bool Debts::is_owed(Slot slot) const {
+  if (!lives_.has_excuses()) return true;
+  const Holdings::Write& write = holdings_.write(slot);
+  if (write.asked < lives_.owed_from()) return false;
+  for (NodeId node = 0; node < holdings_.nodes(); ++node) {
+    const Holdings::Trail& trail = holdings_.trail(slot, node);
+    const Lives::Life& life = lives_.of(node);
+    const bool is_emptied =
+        life.emptied >= write.asked && (trail.kept == kNever || trail.kept <= life.emptied);
+    if ((node == write.node || trail.had != kNever) && !life.is_given_up && !is_emptied) return true;
+  }
+  return false;
+}
+
+bool Debts::lacks_any(NodeId node, Tick since) const {
+  if (!holdings_.lacks_any(node, since)) return false;
+  if (!lives_.has_excuses()) return true;
+  for (Slot slot = holdings_.versions(); slot > 0 && holdings_.write(slot - 1).asked >= since; --slot)
+    if (holdings_.is_acknowledged(slot - 1) && !holdings_.trail(slot - 1, node).held && is_owed(slot - 1))
+      return true;
+  return false;
+}
+
+/// Any node may have been the one to pass it on.
+std::optional<NodeId> Debts::power_that_excuses(Slot slot, const std::vector<NodeId>& lacking) const {
+  const Holdings::Write& write = holdings_.write(slot);
+  std::optional<NodeId> found;
+  for (NodeId node = 0; node < holdings_.nodes(); ++node) {
+    const Tick lost = lives_.of(node).lost_power;
+    if (lost != kNever && (node == write.node || std::ranges::count(lacking, node) > 0)) return node;
+    if (lost != kNever && lost >= write.asked) found = node;
+  }
+  return found;
+}
+
+bool Debts::shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const {
+  for (Slot slot = 0; slot < holdings_.versions(); ++slot)
+    if (const Holdings::Write& write = holdings_.write(slot); write.node == writer && write.asked >= since &&
+                                                              write.asked < until &&
+                                                              holdings_.trail(slot, reader).held)
+      return true;
+  return false;
+}
+
+/// Whether nothing at all has reached the newcomer, or has come from it, though clients wrote for some time.
+bool Debts::is_shut_out(NodeId newcomer, bool as_reader) const {
+  constexpr Duration kToBeTakenIn = 10 * kSecond;
+  const Lives::Life& life = lives_.of(newcomer);
+  bool is_late_enough = !life.has_trace;
+  for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
+    const Holdings::Write& write = holdings_.write(slot);
+    if (write.asked < life.entered || !holdings_.is_acknowledged(slot) ||
+        (write.node == newcomer) == as_reader)
+      continue;
+    for (NodeId node = 0; node < holdings_.nodes(); ++node)
+      if ((node == newcomer) == as_reader && holdings_.trail(slot, node).held) return false;
+    is_late_enough |= write.asked >= life.entered + kToBeTakenIn;
+  }
+  return is_late_enough;
+}
+
+/// Nobody tells when a newcomer has become a member. It has once the writer believes the reader alive, or an
+/// earlier version has passed between the two. `newcomer` is one of them.
+bool Debts::is_older(Slot slot, NodeId reader, NodeId newcomer) const {
+  const Holdings::Write& write = holdings_.write(slot);
+  const Lives::Life& life = lives_.of(newcomer);
+  if (life.entered == kNever) return false;
+  if (write.asked < life.entered) return newcomer == reader ? life.lacks_past : write.asked >= life.started;
+  if (reader == write.node || lives_.knows_since(write.node, reader) <= write.asked ||
+      shows_any_of(reader, write.node, life.entered, write.asked))
+    return false;
+  return life.may_stay_outside ? shows_any_of(reader, write.node, write.asked, kNever)
+                               : !is_shut_out(newcomer, newcomer == reader);
+}
+
+Debt Debts::of(Slot slot, const std::vector<NodeId>& among) const {
+  Debt debt = {holdings_.lack_of(slot, among)};
+  if (!lives_.has_excuses() || (debt.sure.empty() && !debt.unsure)) return debt;
+  const auto excuse_all = [&](Excuse excuse, NodeId cause) {
+    debt.excuse = excuse;
+    debt.cause = cause;
+    debt.excused = std::exchange(debt.sure, {});
+    debt.unsure.reset();
+    return debt;
+  };
+  if (!is_owed(slot)) return excuse_all(Excuse::not_owed, kInitiator);
+  const Holdings::Write& write = holdings_.write(slot);
+  if (debt.unsure && !holdings_.holder(*debt.unsure).shows_all && lives_.of(*debt.unsure).needs_join &&
+      is_older(slot, *debt.unsure, *debt.unsure))
+    debt.sure.push_back(*std::exchange(debt.unsure, {}));
+  std::erase_if(debt.sure, [&](NodeId node) {
+    for (const NodeId newcomer : {node, write.node})
+      if (is_older(slot, node, newcomer)) {
+        debt.excuse = Excuse::older;
+        debt.cause = newcomer;
+        debt.excused.push_back(node);
+        return true;
+      }
+    return false;
+  });
+  if (debt.sure.empty()) return debt;
+  if (const std::optional<NodeId> node = power_that_excuses(slot, debt.sure))
+    return excuse_all(Excuse::power, *node);
+  if (lives_.of(write.node).may_stay_outside) return excuse_all(Excuse::outside, write.node);
+  for (const NodeId node : debt.sure)
+    if (lives_.of(node).may_stay_outside) return excuse_all(Excuse::outside, node);
+  return debt;
+}
+
+}  // namespace hearsay::history

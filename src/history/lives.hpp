@@ -1,0 +1,78 @@
+#pragma once
+
+// How each node came to be where it is: late, emptied, moved, removed, or without some of its data. That
+// decides what it owes the others, and what they owe it. A plain `kill` excuses nothing, even if it wipes the
+// folder.
+
+#include <string>
+#include <vector>
+
+#include "history/holdings.hpp"
+#include "history/outages.hpp"
+#include "history/record.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::history {
+
+class Lives {
+ public:
+  struct Life {
+    bool has_joined = false;  ///< it has started at least once
+    bool is_leaving = false;
+    bool is_joining = false;   ///< its command to join has not succeeded yet
+    bool needs_join = false;   ///< it last started late, with an empty folder, or after it was removed
+    bool is_given_up = false;  ///< a stop or a loss of power keeps it down
+    Tick started = 0;
+    Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
+
+    // Of a newcomer: a node that the others must take in anew.
+    Tick entered = kNever;     ///< when it was ready, and its join was done; kNever: it is no newcomer
+    std::string novelty = {};  ///< "joined at 5s"
+    bool lacks_past = false;   ///< it need not have what was written before
+    bool may_stay_outside = false;
+    bool has_trace = false;     ///< a belief or a version has passed between it and another node
+    bool has_given_in = false;  ///< it exited without a trace, while faults took its packets
+
+    // Of a node that came back from a loss of power which took something.
+    Tick lost_power = kNever;
+    std::string lost = {};
+  };
+
+  /// `holdings` and `outages` must outlive this object, and hear each record before it.
+  Lives(const scenario::Scenario& scenario, const Holdings& holdings, const Outages& outages);
+
+  void observe(const Record& record);
+
+  const Life& of(NodeId node) const { return lives_[node]; }
+
+  /// Whether any life gives an excuse. If not, all nodes owe all versions.
+  bool has_excuses() const { return has_excuses_; }
+
+  /// Nobody owes a version that was written before this. That is 0, unless the program is not durable.
+  Tick owed_from() const { return owed_from_; }
+
+  /// Since when a node has believed another one alive, in the present lives of both; kNever: it has not.
+  Tick knows_since(NodeId node, NodeId about) const {
+    return knows_[std::size_t{node} * lives_.size() + about];
+  }
+
+ private:
+  void take(const NodeChange& change);
+  void start(NodeId node, Tick now);
+  void take(const Sample& sample);
+  void trace(NodeId one, NodeId other) { lives_[one].has_trace = lives_[other].has_trace = true; }
+
+  const Holdings& holdings_;
+  const Outages& outages_;
+  bool is_durable_;
+  bool has_begun_ = false;
+  bool has_excuses_ = false;
+  Tick owed_from_ = 0;
+  std::vector<Life> lives_;
+  std::vector<NodeChange> ends_;  // by node: how it last went down
+  std::vector<bool> is_removed_;  // since it last started
+  std::vector<bool> runs_;
+  std::vector<Tick> knows_;
+};
+
+}  // namespace hearsay::history

@@ -1,0 +1,87 @@
+#pragma once
+
+// Carries out what faults do to the nodes of programs, and tells the history.
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "faults/layer.hpp"
+#include "faults/node_control.hpp"
+#include "history/history.hpp"
+#include "programs/cluster.hpp"
+#include "programs/transport.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::programs {
+
+class Control final : public faults::NodeControl {
+ public:
+  /// All must outlive it. `transport` may be made later.
+  Control(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
+          const faults::Layer& faults, const std::unique_ptr<Transport>& transport);
+
+  /// Starts all nodes but the late ones, each at a moment within `within` that the seed draws.
+  void start_all(Duration within);
+
+  /// When a node that is about to go down does so at the latest; kNever: none is.
+  Tick next() const;
+
+  /// Call this after nodes have worked. Takes down those whose moment has come.
+  void take_down_due();
+
+  /// The program of a node has ended by itself. Returns true if it was asked to, so that this is no crash.
+  bool has_left(NodeId node, const std::string& how, bool hangs);
+
+  /// The faults are over. Nodes that are down stay down, except those that gave up a join under faults.
+  void end();
+
+  bool is_up(NodeId node) const override { return history_.is_up(node); }
+  bool kill(NodeId node, bool wipe) override { return take_down(node, {.wipe = wipe}); }
+  bool take_down(NodeId node, const faults::Takedown& way) override;
+  bool is_leaving(NodeId node) const override;
+  bool restart(NodeId node) override;
+  bool join(NodeId node) override;
+  bool ask(NodeId node, const std::string& action, std::optional<NodeId> target) override;
+  void set_command(NodeId node, const std::string& command) override;
+  void pause(NodeId node) override;
+  void resume(NodeId node) override;
+  void slow(NodeId node, faults::Slowness& by) override;
+  void unslow(NodeId node, faults::Slowness& by) override;
+  void skew(NodeId node, double factor) override { cluster_.faults().skew(node, factor, cluster_.now()); }
+  void unskew(NodeId node, double factor) override { cluster_.faults().unskew(node, factor, cluster_.now()); }
+  void step_clock(NodeId node, Duration step) override;
+
+ private:
+  /// A node that is about to go down. Computing takes no virtual time, so a kill at a given instant always
+  /// finds a node at rest. A real one may fall between an answer and the write to disk that should have come
+  /// first. So a busy kill waits for the node to write.
+  struct Departure {
+    faults::Takedown way;
+    Fate by;
+    Tick until = 0;
+    bool is_hindered = false;  // it was starting or paused, so it may not have seen that it should leave
+  };
+
+  Tick now() const { return cluster_.run_time(); }
+  void start(NodeId node, Duration after, std::string words = "");
+  void go_down(NodeId node, const Departure& departure, const std::string& exit = "");
+  void tell(NodeId node, history::NodeChange::What what, std::string words,
+            std::optional<NodeId> removes = {});
+
+  const scenario::Scenario& scenario_;
+  Cluster& cluster_;
+  history::History& history_;
+  const faults::Layer& faults_;
+  const std::unique_ptr<Transport>& transport_;
+  Key busy_key_;
+  std::uint32_t busy_draws_ = 0;
+  std::map<NodeId, Departure> departures_;
+  std::map<NodeId, faults::Takedown> down_;  // how faults took them down
+  bool has_doubted_ = false;
+  bool has_ended_ = false;
+};
+
+}  // namespace hearsay::programs

@@ -1,0 +1,97 @@
+#include "programs/servers/operator.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::programs {
+
+using history::NodeChange;
+
+Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
+                   history::History& history)
+    : scenario_(scenario),
+      server_(scenario.programs.server.value()),
+      join_(server_.join                                ? &*server_.join
+            : server_.setup && !server_.setup->on_first ? &*server_.setup
+                                                        : nullptr),
+      cluster_(cluster),
+      requests_(requests),
+      history_(history) {}
+
+void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
+                    const Cluster::Details& details, Duration timeout, std::function<void(bool)> done) {
+  requests_.tell(
+      key, ask, node, details, timeout,
+      [this, key, node, done = std::move(done)](const std::string& failure) {
+        if (failure.empty()) {
+          failures_[key].reset();
+        } else {
+          cluster_.log(node).remark(cluster_.now(), fmt::format("({} failed: {})", shown(key), failure));
+          failures_.try_emplace(
+              key, measure::Finding{
+                       .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
+                                           shown(key), node, shown_time(cluster_.run_time()), failure),
+                       .flaw = checks::kCommandFails,
+                       .node = node,
+                       .at = cluster_.run_time()});
+        }
+        done(failure.empty());
+      });
+}
+
+/// Without `join`, a node that a plain kill has wiped gets its `setup` as after any restart.
+bool Operator::welcome(NodeId node) {
+  const history::Lives::Life& life = history_.lives().of(node);
+  told_.erase(node);
+  if (join_ == nullptr || !life.needs_join || (!server_.join && life.entered == kNever)) return false;
+  told_.insert(node);
+  join(node, "is told to join");
+  return true;
+}
+
+/// {first} is the first other node that is in the cluster.
+void Operator::join(NodeId node, std::string words) {
+  Cluster::Details details;
+  for (NodeId other = cluster_.nodes(); other-- > 0;)
+    if (const history::Lives::Life& life = history_.lives().of(other);
+        other != node && history_.takes_writes(other) && (!life.needs_join || life.has_trace))
+      details.first = other;
+  history_.add(NodeChange{
+      .at = cluster_.run_time(), .node = node, .what = NodeChange::What::joins, .words = std::move(words)});
+  tell(server_.join ? "join" : "setup", *join_, node, details, scenario_.programs.start_within,
+       [this, node](bool has_succeeded) {
+         if (has_succeeded) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::What::joined});
+       });
+}
+
+void Operator::join_again() {
+  for (const NodeId node : told_)
+    if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lives().of(node).has_trace)
+      join(node, "is told again to join");
+}
+
+bool Operator::ask_to_leave(NodeId node) {
+  if (!server_.leave) return false;
+  tell("leave", *server_.leave, node, {}, kNever, [this, node](bool has_succeeded) {
+    if (!has_succeeded) cluster_.program(node).terminate();
+  });
+  return true;
+}
+
+void Operator::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
+  const auto& [name, ask] = *server_.actions.find(action);
+  tell(name, ask, node, {.target = target}, scenario_.programs.start_within, [](bool) {});
+}
+
+void Operator::conclude(measure::Programs& found) const {
+  const auto failed =
+      std::ranges::find_if(failures_, [](const auto& each) { return each.second.has_value(); });
+  if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());
+}
+
+}  // namespace hearsay::programs

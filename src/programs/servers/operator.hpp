@@ -1,0 +1,55 @@
+#pragma once
+
+// What an operator tells servers: to join, to leave, and the actions of the description.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "history/history.hpp"
+#include "programs/cluster.hpp"
+#include "programs/servers/requests.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::programs {
+
+class Operator {
+ public:
+  /// All arguments must outlive this object.
+  Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
+           history::History& history);
+
+  /// Call this when a node has got ready. Returns whether it is told to join.
+  bool welcome(NodeId node);
+
+  /// The faults are over. A join that has left no trace is given again.
+  void join_again();
+
+  /// Returns false if the description has no `leave`. If that fails, the node gets SIGTERM.
+  bool ask_to_leave(NodeId node);
+
+  void act(NodeId node, const std::string& action, std::optional<NodeId> target);
+
+  /// Warns of a command that has never succeeded.
+  void conclude(measure::Programs& found) const;
+
+ private:
+  void join(NodeId node, std::string words);
+  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
+            Duration timeout, std::function<void(bool has_succeeded)> done);
+
+  const scenario::Scenario& scenario_;
+  const scenario::Server& server_;
+  const scenario::Ask* join_;  // null: nodes join by themselves
+  Cluster& cluster_;
+  Requests& requests_;
+  history::History& history_;
+  std::set<NodeId> told_;  // to join, since they last started
+  std::map<std::string_view, std::optional<measure::Finding>>
+      failures_;  // the first of each key; nothing: it has succeeded
+};
+
+}  // namespace hearsay::programs
