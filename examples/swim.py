@@ -8,11 +8,13 @@ membership protocol" (DSN 2002). Each datagram carries all that its sender belie
 hearsay try examples/swim.toml --never retries
 """
 import argparse
+import contextlib
 import json
 import random
 import select
 import socket
 import time
+import zlib
 from typing import Any
 
 ALIVE, SUSPECT, DEAD = 0, 1, 2
@@ -37,7 +39,9 @@ answered: set[str] = set()  # in this period
 
 
 def send(to: str, kind: str, **more: str) -> None:
-    udp.sendto(json.dumps({"kind": kind, "beliefs": beliefs, **more}).encode(), (to, options.port))
+    text = json.dumps({"kind": kind, "beliefs": beliefs, **more}).encode()
+    with contextlib.suppress(OSError):  # there may be no route to the peer
+        udp.sendto(b"%08x" % zlib.crc32(text) + text, (to, options.port))
 
 
 def believe(node: str, belief: tuple[int, int]) -> None:
@@ -54,6 +58,7 @@ def hear_rumour(node: str, incarnation: int, state: int) -> None:
         if (incarnation, state) > beliefs[me] and options.never != "refutes":
             beliefs[me] = (incarnation + 1, ALIVE)
         return
+    beliefs.setdefault(node, UNKNOWN)
     if state == DEAD and beliefs[node][1] != DEAD:
         state = SUSPECT  # the sender may just come out of a partition
     if (incarnation, state) > beliefs[node]:
@@ -77,7 +82,8 @@ def listen(seconds: float) -> None:
     end = time.monotonic() + seconds
     while select.select([udp], [], [], max(end - time.monotonic(), 0))[0]:
         text, (sender, _) = udp.recvfrom(65536)
-        hear(sender, json.loads(text))
+        if text[:8] == b"%08x" % zlib.crc32(text[8:]):
+            hear(sender, json.loads(text[8:]))
 
 
 def probe(target: str, others: list[str]) -> None:
@@ -99,10 +105,11 @@ periods = 0
 while True:
     periods += 1
     retries = periods % RETRY == 0 and options.never != "retries"
-    for peer in options.peers:
+    peers = [peer for peer in beliefs if peer != me]
+    for peer in peers:
         if beliefs[peer] == UNKNOWN or (beliefs[peer][1] == DEAD and retries):
             send(peer, "ping", asker=me)
-    living = [peer for peer in options.peers if beliefs[peer][1] != DEAD]
+    living = [peer for peer in peers if beliefs[peer][1] != DEAD]
     if living:
         probe(living.pop(random.randrange(len(living))), living)
     else:

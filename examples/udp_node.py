@@ -6,6 +6,7 @@ Usage: udp_node.py ADDRESS PORT PEER...
 A client sends a version to the TCP port. The node writes it to $NODE_DIR, logs it, and answers "ok". It tells
 each peer in datagrams, again and again, until that peer has acknowledged it.
 """
+import contextlib
 import os
 import select
 import socket
@@ -37,7 +38,8 @@ def take_in(versions: list[int]) -> None:
 
 
 def send(peer: str, kind: str, versions: list[int]) -> None:
-    datagrams.sendto(" ".join([kind, *map(str, versions)]).encode(), (peer, port))
+    with contextlib.suppress(OSError):  # there may be no route to the peer
+        datagrams.sendto(" ".join([kind, *map(str, versions)]).encode(), (peer, port))
 
 
 def hear_peer() -> None:

@@ -104,7 +104,7 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
     throw InputError("--crash cannot be combined with one_process: no node can fail alone");
   if (!options.workload.empty()) subject.workload = options.workload;
   if (options.nodes) subject.nodes = options.nodes;
-  subject.crash = options.crash;
+  subject.crash |= options.crash;
   if (!options.from.empty() && !add_old_release(subject, described.has_value(), options)) return {};
   return probed;
 }

@@ -89,12 +89,12 @@ Instructions make_filter(Filter::Traps traps) {
       traps.network ? kKill : kAllow;  // such a program would reach the real network
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) {
-    using Files = TrappedCall::Files;
+    using OnFiles = TrappedCall::OnFiles;
     return call.is_write ? !traps.output && !traps.network
-                         : !traps.files && (call.files == Files::looks || call.files == Files::changes);
+                         : !traps.files && (call.files == OnFiles::looks || call.files == OnFiles::changes);
   });
   for (TrappedCall& call : calls)
-    if (!traps.files && call.files == TrappedCall::Files::syncs) call.handle = nullptr;
+    if (!traps.files && call.files == TrappedCall::OnFiles::syncs) call.handle = nullptr;
   Instructions code = {load_word(offsetof(seccomp_data, arch)), jump_if(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
                        of_32_bits, load_word(offsetof(seccomp_data, nr))};
   const Instructions search = search_calls(calls);

@@ -22,7 +22,7 @@ class Filter {
   struct Traps {
     bool output = false;
     bool network = false;  ///< and with it all writes
-    bool files = false;    ///< see TrappedCall::Files
+    bool files = false;    ///< see TrappedCall::OnFiles
   };
 
   /// Throws NotVirtual if this machine has no virtual time.

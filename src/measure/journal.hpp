@@ -27,6 +27,8 @@ struct Journal {
     std::string type = {};               ///< "gossip", "UDP 7946", "PUT /gossip"
     std::string body = {};               ///< JSON, or for servers any bytes
     std::vector<Version> versions = {};  ///< that it seems to tell; only a hint
+
+    friend bool operator==(const Message&, const Message&) = default;
   };
 
   struct Line {

@@ -13,6 +13,7 @@ const TRUTH = 12;
 const BETWEEN = 12;
 const ABOVE = 26; // for the axis
 const MOST_WRONG = 12; // sentences
+const MOST_CHANGES = 5;
 
 /** The height of one stripe, and of a node's block. @param {number} nodes */
 function sizesOf(nodes) {
@@ -63,6 +64,7 @@ function drawBlock({ pen, run, scale: { x, to } }, row, about, top) {
   for (const { node, from, to: until } of run.outages) if (node === about) bar('fg', from, until, top, TRUTH);
   for (const [from, until, node, fault] of run.traffic?.holds ?? [])
     if (node === about) bar(`fault-${fault % 6}`, from / 1000, until / 1000, top + 1, TRUTH - 2);
+  for (const [at, node] of run.traffic?.changes ?? []) if (node === about) drawChange(pen, x(at / 1000), top);
   [...row.keys()]
     .filter((node) => node !== about)
     .forEach((node, place) => {
@@ -75,6 +77,19 @@ function drawBlock({ pen, run, scale: { x, to } }, row, about, top) {
     });
 }
 
+/** A wedge above the truth. @param {CanvasRenderingContext2D} pen @param {number} x @param {number} top */
+function drawChange(pen, x, top) {
+  pen.fillStyle = colours.fg;
+  pen.fill(new Path2D(`M${x} ${top - 1} l-4 -7 h8 z`));
+}
+
+/** The latest changes until a time, in sentences. @param {Run} run @param {number} time */
+const changesUntil = (run, time) =>
+  (run.traffic?.changes ?? [])
+    .filter(([at]) => at <= time)
+    .slice(-MOST_CHANGES)
+    .map(([at, node, words]) => `▼ At ${instant(at)}, n${node} ${words}.`);
+
 /** @param {Run} run @param {string[]} wrong @param {number} time */
 function tellBeliefs(run, wrong, time) {
   const title = `At ${instant(time)}, ${wrong.length ? 'some nodes are wrong' : 'all nodes that are up are right'}`;
@@ -82,7 +97,7 @@ function tellBeliefs(run, wrong, time) {
   refill(
     byId('wrong'),
     make('h2', {}, title),
-    ...[...wrong.slice(0, MOST_WRONG), ...more].map((text) => make('p', {}, text)),
+    ...[...wrong.slice(0, MOST_WRONG), ...more, ...changesUntil(run, time)].map((text) => make('p', {}, text)),
   );
   /** @param {string} colour @param {string} text */
   const key = (colour, text) =>

@@ -48,7 +48,7 @@ export function stretchOf({ live, interval_us, deadline_us, duration_us }) {
  * @returns {Lane['windows']}
  */
 function windowsOf(fault, outages) {
-  const takesDown = fault.kind === 'kill' || fault.kind === 'churn';
+  const takesDown = ['kill', 'churn', 'power-off'].includes(fault.kind);
   const own = outages.filter(({ from }) => takesDown && covers(fault, from));
   return own.length ? merged(own) : fault.windows.map(([from, to]) => [from / 1000, (to ?? Infinity) / 1000]);
 }

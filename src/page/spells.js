@@ -15,10 +15,11 @@ export const BELIEFS = /** @type {const} */ ({
  * nothing, and what it believes afterwards is unknown until a read shows it.
  * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @returns {Spell[][][]}
  */
-export function spellsOf({ nodes, outages }, beliefs) {
+export function spellsOf({ nodes, outages, traffic }, beliefs) {
   const all = [...Array(nodes).keys()];
   const up = all.map(() => true);
-  const alive = all.map(() => all.map(() => /** @type {boolean | null} */ (true)));
+  const late = new Set(traffic?.late);
+  const alive = all.map((about) => all.map(() => /** @type {boolean | null} */ (!late.has(about))));
   const spells = all.map(() => all.map(() => /** @type {Spell[]} */ ([{ from: 0, state: 'alive' }])));
   /** @param {number} from @param {number} about @param {number} node */
   const note = (from, about, node) => {
@@ -34,7 +35,7 @@ export function spellsOf({ nodes, outages }, beliefs) {
   )) {
     if (about < 0) up[node] = yes > 0;
     for (const other of about < 0 ? all : [about]) {
-      if (about >= 0 || !yes) alive[other][node] = about < 0 ? null : yes > 0;
+      if (about >= 0 || !yes) alive[other][node] = about < 0 ? (at === 0 && late.has(node) ? false : null) : yes > 0;
       note(at, other, node);
       note(at, node, other);
     }

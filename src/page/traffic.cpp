@@ -13,6 +13,7 @@
 
 #include "checks/kinds.hpp"
 #include "faults/fault.hpp"
+#include "faults/kinds.hpp"
 #include "faults/limit.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
@@ -166,7 +167,10 @@ Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run,
                   {"findings", finding_objects(*run.programs)},
                   {"holds", hold_rows(scenario, run)},
                   {"lines", line_rows(journal.lines)},
+                  {"changes", line_rows(journal.changes)},
+                  {"late", Json::array()},
                   {"beliefs", has_members ? Json::array() : Json()}};
+  for (const faults::LateNode& late : faults::late_nodes(scenario)) traffic["late"].push_back(late.node);
   if (has_members)
     for (const auto& [at, node, about, is_alive] : recorder.beliefs())
       traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});

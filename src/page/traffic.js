@@ -23,7 +23,7 @@ export function journalOf(run, traffic) {
       entryOf({ kind: 'line', at, from: node, to: node, body }),
     ),
     bands,
-    edges: bands.flatMap((band) => edgesOf(run, band)),
+    edges: notesOf(run, traffic, bands),
   };
 }
 
@@ -97,6 +97,16 @@ const EDGE_WORDS = {
   slow: ['becomes slow', 'is quick again'],
   skew: ['gets a wrong clock', 'gets the right clock'],
 };
+
+/** A change says more than that its node goes down. @param {Run} run @param {Traffic} traffic @param {Band[]} bands */
+function notesOf(run, { changes, late }, bands) {
+  const fault = lookOf(run, -1);
+  const told = new Set([...changes, ...late.map((node) => [0, node])].map(([at, node]) => `${at} ${node}`));
+  return [
+    ...changes.map(([at, node, words]) => entryOf({ at, from: node, to: node, fault, body: `n${node} ${words}` })),
+    ...bands.flatMap((band) => edgesOf(run, band).filter(({ at }) => band.what !== 'down' || !told.has(`${at} ${band.node}`))),
+  ];
+}
 
 /** The notes at both ends of a band. @param {Run} run @param {Band} band */
 function edgesOf(run, { from, to, node, look, what, sides }) {

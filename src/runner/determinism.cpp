@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -12,6 +13,7 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "measure/event_digest.hpp"
 #include "report/trace.hpp"
 #include "runner/listening.hpp"
@@ -91,6 +93,37 @@ measure::Outcome digested(const Run& run, const scenario::Scenario& scenario, ru
   return outcome;
 }
 
+std::string shown(const measure::Journal::Message& message) {
+  return fmt::format("{} sent {} {} at {}: {}", message.from, message.to, message.type,
+                     format_duration(std::max<Tick>(message.sent, 0)), hearsay::shown(message.body, 120));
+}
+
+/// Events do not have the bytes of messages, and a journal does. A program is no part of Hearsay, so a
+/// difference is no bug of Hearsay's.
+measure::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
+                                  run::Observer& observer) {
+  scenario.programs.keeps_journal = true;
+  measure::Outcome outcome = run(scenario, observer);
+  if (outcome.lag)
+    throw CannotRun("--check-determinism needs virtual time, and this program runs in real time");
+  if (outcome.interrupted) return outcome;
+  scenario.programs.logs.clear();
+  measure::Outcome second = again(scenario, observer);
+  if (second.interrupted) return second;
+  const auto& first = outcome.programs.value().journal->messages;
+  const auto& other = second.programs.value().journal->messages;
+  const auto [one, two] = std::ranges::mismatch(first, other);
+  if (one == first.end() && two == other.end() && outcome.trace_digest == second.trace_digest) return outcome;
+  throw CannotRun(
+      fmt::format("seed {} gave two different runs, so the program depends on something that virtual time "
+                  "does not control{}",
+                  scenario.seed,
+                  one == first.end() || two == other.end()
+                      ? ""
+                      : fmt::format(". Message {} is the first that differs:\n  {}\n  {}",
+                                    one - first.begin() + 1, shown(*one), shown(*two))));
+}
+
 }  // namespace
 
 std::optional<Difference> first_difference(const scenario::Scenario& scenario,
@@ -104,6 +137,7 @@ std::optional<Difference> first_difference(const scenario::Scenario& scenario,
 Run checked(Run run, Run again) {
   return [run = std::move(run), again = std::move(again)](const scenario::Scenario& scenario,
                                                           run::Observer& observer) {
+    if (!scenario.programs.command.empty()) return checked_programs(run, again, scenario, observer);
     measure::Outcome outcome = digested(run, scenario, observer);
     if (outcome.interrupted) return outcome;
     measure::Outcome second = digested(again, scenario, observer);

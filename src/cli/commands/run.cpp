@@ -41,10 +41,13 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
   }
   std::vector<std::string> files;
   for (const scenario::Scenario& scenario : scenarios) {
-    if (options.check_determinism && !runner::world_named(scenario.world).deterministic)
+    if (options.check_determinism && scenario.programs.command.empty() &&
+        !runner::world_named(scenario.world).deterministic)
+      throw InputError(
+          fmt::format("{}: --check-determinism only works in a simulation; add --world sim", scenario.file));
+    if (options.check_determinism && scenario.programs.time == "real")
       throw InputError(fmt::format(
-          "{}: --check-determinism only works in a simulation{}", scenario.file,
-          scenario.programs.command.empty() ? "; add --world sim" : ", and programs cannot be simulated"));
+          "{}: --check-determinism needs virtual time; remove time = \"real\" from [nodes]", scenario.file));
     if (!scenario.programs.command.empty() && options.overrides.world == "sim")
       throw InputError(fmt::format("{}: programs cannot be simulated; leave out --world sim", scenario.file));
     if (options.page && scenario.world != "live")
@@ -96,8 +99,9 @@ void add_run(CLI::App& app, int& exit_code) {
              "rate is sure",
              &options->until_sure);
   add_jobs(command, options->jobs);
-  command.add_flag("--check-determinism", options->check_determinism,
-                   "Run twice with each seed, and show the first event that differs; only in sim");
+  command.add_flag(
+      "--check-determinism", options->check_determinism,
+      "Run twice with each seed, and show the first event that differs; in sim, and for programs");
   add_duration(command, "--timeout", options->timeout, "Interrupt each scenario after this time");
   command.add_flag("--fail-fast", options->fail_fast, "Stop after the first scenario that does not pass");
   command.add_flag("--page", options->page, "Serve a page that shows a live run while it lasts");

@@ -91,7 +91,7 @@ Answer on_stat(Call& call) {
 }
 
 TrappedCall about_files(
-    int number, std::string_view name, TrappedCall::Files files,
+    int number, std::string_view name, TrappedCall::OnFiles files,
     Answer (*handle)(Call&) = [](Call&) { return Answer::go_on(); }) {
   return {.number = number, .name = name, .handle = handle, .files = files};
 }
@@ -108,8 +108,8 @@ void note_synced_files(Machine& machine) {
 }
 
 bool is_stop_before(const Call& call, const TrappedCall& row) {
-  using Files = TrappedCall::Files;
-  if (row.files == Files::changes || row.files == Files::syncs) return call.machine.stops_before(true);
+  using OnFiles = TrappedCall::OnFiles;
+  if (row.files == OnFiles::changes || row.files == OnFiles::syncs) return call.machine.stops_before(true);
   if (call.number() == SYS_open || call.number() == SYS_openat)
     return (call.integer(call.number() == SYS_open ? 1 : 2) & (O_CREAT | O_TRUNC)) != 0 &&
            call.machine.stops_before(true);
@@ -119,31 +119,31 @@ bool is_stop_before(const Call& call, const TrappedCall& row) {
 }
 
 Family disk_calls() {
-  using Files = TrappedCall::Files;
-  return {about_files(HEARSAY_CALL(fsync), Files::syncs, on_fsync),
-          about_files(HEARSAY_CALL(fdatasync), Files::syncs, on_fsync),
-          about_files(HEARSAY_CALL(sync), Files::syncs, on_sync),
-          about_files(HEARSAY_CALL(syncfs), Files::syncs, on_sync),
-          about_files(HEARSAY_CALL(msync), Files::changes, on_msync),
-          about_files(HEARSAY_CALL(pwritev2), Files::changes, on_pwritev2),
-          about_files(HEARSAY_CALL(pwrite64), Files::changes),
-          about_files(HEARSAY_CALL(pwritev), Files::changes),
-          about_files(HEARSAY_CALL(truncate), Files::changes),
-          about_files(HEARSAY_CALL(ftruncate), Files::changes),
-          about_files(HEARSAY_CALL(rename), Files::changes),
-          about_files(HEARSAY_CALL(renameat), Files::changes),
-          about_files(HEARSAY_CALL(renameat2), Files::changes),
-          about_files(HEARSAY_CALL(link), Files::changes),
-          about_files(HEARSAY_CALL(linkat), Files::changes),
-          about_files(HEARSAY_CALL(unlink), Files::changes),
-          about_files(HEARSAY_CALL(unlinkat), Files::changes),
-          about_files(HEARSAY_CALL(mkdir), Files::changes),
-          about_files(HEARSAY_CALL(mkdirat), Files::changes),
-          about_files(HEARSAY_CALL(rmdir), Files::changes),
-          about_files(HEARSAY_CALL(io_setup), Files::looks, on_io_setup),
-          about_files(HEARSAY_CALL(stat), Files::looks, on_stat),
-          about_files(HEARSAY_CALL(newfstatat), Files::looks, on_stat),
-          about_files(HEARSAY_CALL(statx), Files::looks, on_stat)};
+  using OnFiles = TrappedCall::OnFiles;
+  return {about_files(HEARSAY_CALL(fsync), OnFiles::syncs, on_fsync),
+          about_files(HEARSAY_CALL(fdatasync), OnFiles::syncs, on_fsync),
+          about_files(HEARSAY_CALL(sync), OnFiles::syncs, on_sync),
+          about_files(HEARSAY_CALL(syncfs), OnFiles::syncs, on_sync),
+          about_files(HEARSAY_CALL(msync), OnFiles::changes, on_msync),
+          about_files(HEARSAY_CALL(pwritev2), OnFiles::changes, on_pwritev2),
+          about_files(HEARSAY_CALL(pwrite64), OnFiles::changes),
+          about_files(HEARSAY_CALL(pwritev), OnFiles::changes),
+          about_files(HEARSAY_CALL(truncate), OnFiles::changes),
+          about_files(HEARSAY_CALL(ftruncate), OnFiles::changes),
+          about_files(HEARSAY_CALL(rename), OnFiles::changes),
+          about_files(HEARSAY_CALL(renameat), OnFiles::changes),
+          about_files(HEARSAY_CALL(renameat2), OnFiles::changes),
+          about_files(HEARSAY_CALL(link), OnFiles::changes),
+          about_files(HEARSAY_CALL(linkat), OnFiles::changes),
+          about_files(HEARSAY_CALL(unlink), OnFiles::changes),
+          about_files(HEARSAY_CALL(unlinkat), OnFiles::changes),
+          about_files(HEARSAY_CALL(mkdir), OnFiles::changes),
+          about_files(HEARSAY_CALL(mkdirat), OnFiles::changes),
+          about_files(HEARSAY_CALL(rmdir), OnFiles::changes),
+          about_files(HEARSAY_CALL(io_setup), OnFiles::looks, on_io_setup),
+          about_files(HEARSAY_CALL(stat), OnFiles::looks, on_stat),
+          about_files(HEARSAY_CALL(newfstatat), OnFiles::looks, on_stat),
+          about_files(HEARSAY_CALL(statx), OnFiles::looks, on_stat)};
 }
 
 }  // namespace hearsay::host

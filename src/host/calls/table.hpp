@@ -32,7 +32,7 @@ struct TrappedCall {
 
   /// These calls are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
   /// killed process loses nothing that it wrote.
-  enum class Files : std::uint8_t { none, looks, changes, syncs } files = Files::none;
+  enum class OnFiles : std::uint8_t { none, looks, changes, syncs } files = OnFiles::none;
 };
 
 /// The number and the name of a call, for its row.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/random.hpp"
+#include "questions/try/changes.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/releases.hpp"
 
@@ -22,9 +23,28 @@ const FaultMenu& menu_for(const Subject& subject) {
   return subject.one_process ? subject.profile->faults_of_one_process : subject.profile->faults;
 }
 
+/// What one run of a lap is about: main faults, or a change.
+struct Topic {
+  std::array<std::string_view, 2> mains = {};
+  std::string_view change = {};
+};
+
+std::vector<Topic> topics_of(const Subject& subject) {
+  const auto& mains = menu_for(subject).mains;
+  const std::vector<std::string_view> changes = subject.profile->changes == nullptr
+                                                    ? std::vector<std::string_view>()
+                                                    : subject.profile->changes(subject);
+  std::vector<Topic> topics;
+  for (std::size_t i = 0; i < std::max(mains.size(), changes.size()); ++i) {
+    if (i < mains.size()) topics.push_back({.mains = mains[i]});
+    if (i < changes.size()) topics.push_back({.change = changes[i]});
+  }
+  return topics;
+}
+
 const Lap& ranges_of(const Subject& subject, std::uint64_t seed) {
   const std::vector<Lap>& laps = subject.profile->laps;
-  return laps.at(std::min<std::size_t>(seed % kRounds / menu_for(subject).mains.size(), laps.size() - 1));
+  return laps.at(std::min<std::size_t>(seed % kRounds / topics_of(subject).size(), laps.size() - 1));
 }
 
 /// Draws one run of the search. Its cost grows with nodes, writes and time. So a run goes far in only one of
@@ -37,15 +57,18 @@ class Round {
         menu_(menu_for(subject)),
         draw_(hearsay::Key(seed, "search")),
         round_(seed % kRounds),
-        lap_(round_ / menu_.mains.size()),
+        topics_(topics_of(subject)),
+        lap_(round_ / topics_.size()),
         width_(ranges_of(subject, seed)),
         test_{.name = std::string(kSearch), .about = "A run of the search of `hearsay try`.", .seed = seed} {}
 
   TestCase draw() {
     draw_cluster(subject_.nodes);
+    test_.needs_virtual_time = true;
+    if (!topic().change.empty()) return with_change();
     // A kill falls after an answer only if nodes are busy. So every third run has just kills and dense
     // writes.
-    const bool has_only_kills = subject_.crash && round_ % 3 == 1;
+    const bool has_only_kills = subject_.crash && profile_.changes == nullptr && round_ % 3 == 1;
     if (has_only_kills)
       end_ = draw_.time("dense", profile_.turn / 10, profile_.turn / 2);
     else
@@ -61,7 +84,7 @@ class Round {
     if (kills_member) draw_kills(1, draw_length());
     if (kills_member || !subject_.has_versions) test_.versions = 0;
     if (profile_.never_rests) test_.length = end_;
-    test_.needs_virtual_time = true;
+    if (profile_.changes == nullptr && lap_ > 1) vary();
     return std::move(test_);
   }
 
@@ -72,15 +95,36 @@ class Round {
     return profile_.has_extremes && round_ % 9 == 8;
   }  // many writes at once, to few nodes
   bool is_widest() const { return lap_ + 1 >= profile_.laps.size(); }
-  const std::array<std::string_view, 2>& main_faults() const {
-    return menu_.mains.at(round_ % menu_.mains.size());
+  const Topic& topic() const { return topics_.at(round_ % topics_.size()); }
+  const std::array<std::string_view, 2>& main_faults() const { return topic().mains; }
+
+  /// Clients write on afterwards, since a program that is not durable owes only those versions.
+  TestCase with_change() {
+    end_ = test_.length = draw_change(topic().change, subject_, draw_, width_.fault, test_) + 15 * kSecond;
+    test_.versions = subject_.has_versions ? draw_.number("writes", width_.writes / 2, width_.writes) : 0;
+    test_.interval = end_ / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1)) / kMillisecond *
+                     kMillisecond;
+    test_.clients.quiet = profile_.quiet;
+    return std::move(test_);
+  }
+
+  /// A cluster that never changes may still see a step of a clock, a stop, or a loss of power.
+  void vary() {
+    if (draw_.one_in(6, "step"))
+      test_.faults.push_back(
+          planned("step", draw_, draw_.time("step at", kMillisecond, std::max(end_, kMillisecond)), 0));
+    for (PlannedFault& fault : test_.faults)
+      if (const Draw own = draw_.of(fault.name); fault.kind == "kill" && own.one_in(3, "other way")) {
+        fault.kind = own.one_of("way", {"stop", "power-off"});
+        fault.keys = [own](NodeId nodes, Duration) { return own.few_nodes(nodes); };
+      }
   }
 
   void draw_cluster(std::optional<NodeId> nodes) {
     // Without faults, a large cluster is cheap.
-    const std::uint64_t least = main_faults()[0].empty() && !is_widest() ? 7
-                                : main_faults()[0] == "bridge"           ? 3
-                                                                         : profile_.least_nodes;
+    const std::uint64_t least = topic().change.empty() && main_faults()[0].empty() && !is_widest() ? 7
+                                : main_faults()[0] == "bridge"                                     ? 3
+                                                               : profile_.least_nodes;
     const std::uint64_t most =
         least == 7 || is_widest() || draw_.one_in(4, "large") ? width_.nodes : kUsualNodes;
     test_.nodes =
@@ -159,6 +203,7 @@ class Round {
   const FaultMenu& menu_;
   Draw draw_;
   std::uint64_t round_;
+  std::vector<Topic> topics_;
   std::uint64_t lap_;
   const Lap& width_;
   TestCase test_;

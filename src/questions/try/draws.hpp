@@ -1,7 +1,6 @@
 #pragma once
 
-// What `hearsay try` draws from a seed. All these faults heal, so a correct program gets every version to all
-// nodes.
+// What `hearsay try` draws from a seed. A correct program survives all of it.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,8 +23,8 @@ std::vector<std::string_view> other_faults(const faults::Draw& draw, std::span<c
 std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round);
 std::uint64_t round_of_seed(std::uint64_t seed);
 
-/// The run of the search with this seed. The search goes in laps. Each lap has one run for each main fault,
-/// and draws from wider ranges than the lap before it.
+/// The run of the search with this seed. The search goes in laps. Each lap has one run for each main fault
+/// and each change, and draws from wider ranges than the lap before it.
 TestCase drawn_test(const Subject& subject, std::uint64_t seed);
 
 /// The steps of work that the run with this seed may take; 0: that depends on its length.

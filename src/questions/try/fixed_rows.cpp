@@ -15,6 +15,7 @@
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
+#include "questions/try/changes.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/releases.hpp"
 #include "questions/try/row_text.hpp"
@@ -58,6 +59,9 @@ class FixedRows {
         test.clients.timed = test.latency != kFastLinks;  // timing takes a second run
       }
     }
+    for (const TestCase& test : tests)
+      if (!test.why_not.empty()) tester_.tell(Kind::untested, test.name, "does not apply: " + test.why_not);
+    std::erase_if(tests, [](const TestCase& test) { return !test.why_not.empty(); });
     const auto others = tests.begin() + (subject_.from.empty() ? 0 : kRowsOfReleases);
     run_all({tests.begin(), others});
     if (!trial_.failure) run_all({others, tests.end()});  // else all would fail for the same reason
@@ -115,7 +119,13 @@ class FixedRows {
     std::vector<std::pair<const TestCase*, TestResult>> waiting;
     std::exception_ptr thrown;
     const TestCase* refused = nullptr;
+    const TestCase* unformed = nullptr;
     const auto take = [&](std::size_t i, runner::Runs run) {
+      if (run.thrown && tests[i].has_late_nodes() && runner::outcome_unless_refused(run) == nullptr &&
+          !tester_.runner.interrupted()) {
+        unformed = &tests[i];
+        return true;
+      }
       if (run.thrown && !tester_.runner.interrupted()) {
         thrown = run.thrown;
         refused = &tests[i];
@@ -135,6 +145,21 @@ class FixedRows {
     tester_.runner.run_each(tester_.scenarios_of(tests), take, watch);
     if (refused != nullptr) return judge_refused(*refused, thrown);
     for (const auto& [test, result] : waiting) judge(*test, result);
+    if (unformed != nullptr)
+      tester_.tell(Kind::untested, unformed->name,
+                   "does not apply: the other nodes form no cluster without the late one");
+  }
+
+  /// A program with a fixed list of peers is correct, though no stranger can join it.
+  bool passes_if_listed(const TestCase& test) {
+    if (!test.has_late_nodes() || !subject_.lists_peers) return false;
+    const TestCase listed = with_all_listed(test);
+    runner::Watch watch;
+    const runner::Runs run = tester_.runner.run({scenario_of(listed, subject_)}, watch);
+    const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
+    if (outcome == nullptr) return true;  // it does not even start without all of them
+    const TestResult result(listed, subject_, *outcome);
+    return !result.fails() || !tester_.wait_for(listed, result).result.fails();
   }
 
   /// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
@@ -196,6 +221,10 @@ class FixedRows {
                    fmt::format("not tested: after {} without faults, nodes were still catching up",
                                format_duration(waited->quiet)));
       tester_.undecided.push_back(test);
+    } else if (passes_if_listed(test)) {
+      return tester_.tell(
+          Kind::warning, test.name,
+          "the nodes take in only peers that they were started with: " + result.failures.front().text());
     } else {
       tester_.tell_failure(test, what_failed(result));
       if (waited) tester_.note_failure(test, *waited);
@@ -213,7 +242,8 @@ class FixedRows {
     if (!result.is_judged() || result.found().busy) {
       tester_.tell(Kind::untested, test.name,
                    "not tested: " + why_untested(result.judgement) + refusals_in(result));
-      if (test.name != kMixed) tester_.undecided.push_back(test);
+      if (test.name != kMixed && (!test.may_not_apply || result.found().cut_short))
+        tester_.undecided.push_back(test);
     } else if (!test.faults.empty() && !has_hit && !result.loses_versions()) {
       const bool lacks_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
       tester_.tell(Kind::untested, test.name,

@@ -48,6 +48,8 @@ struct Profile {
   std::vector<Lap> laps;  ///< the last one stays
   FaultMenu faults;
   FaultMenu faults_of_one_process = {};
+  /// The changes of the cluster that take turns with the main faults. Null: there are none.
+  std::vector<std::string_view> (*changes)(const Subject& subject) = nullptr;
   std::string_view kill;
   NodeId least_nodes;
   std::uint64_t least_rounds;  ///< that are made even if the usual time is over

@@ -18,11 +18,11 @@ namespace {
 constexpr const char* kRollback = "rollback";
 
 /// Each node has an equal share of `length`, and is down for a fifth of it.
-void roll(TestCase& test, bool back, Duration at, Duration length) {
-  const auto keys = [](NodeId nodes, Duration all) {
+void roll(TestCase& test, bool back, Duration at, Duration length, bool is_graceful = false) {
+  const auto keys = [is_graceful](NodeId nodes, Duration all) {
     const Duration fifth = std::max<Duration>(all / nodes / 5 / kMillisecond, 1) * kMillisecond;
-    return fmt::format("restart_after = \"{}\"\ngap = \"{}\"", format_duration(fifth),
-                       format_duration(4 * fifth));
+    return fmt::format("restart_after = \"{}\"\ngap = \"{}\"{}", format_duration(fifth),
+                       format_duration(4 * fifth), is_graceful ? "\nhow = \"stop\"\nwait = \"ready\"" : "");
   };
   test.old = back ? TestCase::Old::none : TestCase::Old::all;
   test.faults.push_back(
@@ -32,9 +32,9 @@ void roll(TestCase& test, bool back, Duration at, Duration length) {
 }
 
 /// Clients write during the whole upgrade.
-TestCase rolling(TestCase row, const Subject& subject, bool back) {
+TestCase rolling(TestCase row, const Subject& subject, bool back, bool is_graceful = false) {
   const Duration length = subject.profile->turn * row.nodes;
-  roll(row, back, subject.profile->turn / 2, length);
+  roll(row, back, subject.profile->turn / 2, length, is_graceful);
   if (row.versions > 0)
     row.interval = length / static_cast<Duration>(row.versions) / kMillisecond * kMillisecond;
   return row;
@@ -53,6 +53,8 @@ std::vector<TestCase> with_both_releases(std::vector<TestCase> rows, const Subje
   const std::array<TestCase, kRowsOfReleases> added = {
       renamed(calm, "old and new", "Nothing is wrong."),
       renamed(rolling(calm, subject, false), "upgrade", "One node after the other gets the new release."),
+      renamed(rolling(calm, subject, false, true), "graceful upgrade",
+              "The same, but each node is asked to leave, and the next waits until it is ready."),
       renamed(rolling(calm, subject, true), kRollback,
               "One node after the other gets the old release back.")};
   rows.insert(rows.begin() + 1, added.begin(), added.end());
@@ -71,10 +73,10 @@ void mix_releases(TestCase& test, const Subject& subject) {
   using Old = TestCase::Old;
   const faults::Draw draw(Key(test.seed, "releases"));
   test.old = draw.one_of("old", {Old::one, Old::half, Old::all_but_one});
-  if (draw.one_in(2, "stays")) return;
+  if (draw.one_in(2, "stays") || test.may_not_apply) return;
   const Duration busy = std::max(busy_until(test), subject.profile->turn * test.nodes / 2);
   roll(test, draw.one_in(3, "back"), draw.time("at", kMillisecond, busy / 4),
-       draw.time("length", busy / 2, busy));
+       draw.time("length", busy / 2, busy), draw.one_in(2, "graceful"));
 }
 
 std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const TestCase& failed) {

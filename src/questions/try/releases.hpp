@@ -13,7 +13,7 @@
 namespace hearsay::questions {
 
 /// So many rows follow the first one that have no fault but the two releases.
-inline constexpr std::ptrdiff_t kRowsOfReleases = 3;
+inline constexpr std::ptrdiff_t kRowsOfReleases = 4;
 
 /// The fixed tests for two releases, from those for one. The first has only the new release.
 std::vector<TestCase> with_both_releases(std::vector<TestCase> rows, const Subject& subject);

@@ -33,7 +33,8 @@ std::string of_versions(const TestCase& test, const measure::Outcome& outcome) {
                        checks::losses_in(programs), summary.published,
                        rounded_up(test.deadline + test.clients.quiet.value_or(kUsualQuiet)),
                        test.faults.empty() ? "last write" : "faults");
-  std::string text = fmt::format("all {} versions on all nodes", summary.published);
+  std::string text = fmt::format("all {} {}versions on all nodes", summary.published,
+                                 test.is_durable && !test.has_late_nodes() ? "" : "later ");
   const auto median = measure::latency(summary, 0.5);
   if (!test.clients.timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
@@ -131,6 +132,7 @@ void Reach::add(const TestCase& test, const TestResult& result) {
   least_nodes_ = ++runs_ == 1 ? test.nodes : std::min(least_nodes_, test.nodes);
   most_nodes_ = std::max(most_nodes_, test.nodes);
   writes_ = std::max<std::uint64_t>(writes_, outcome.versions.size());
+  if (test.only_crashes_fail) return;
   lossy_ += result.loses_versions() ? 1 : 0;
   for (const checks::Figure* figure : checks::figures())
     if (const auto tally = result.found().tally_of(figure->name);

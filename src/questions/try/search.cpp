@@ -69,6 +69,7 @@ class Search final : private runner::Watch {
     try {
       if (run.thrown) std::rethrow_exception(run.thrown);
     } catch (const CannotRun& error) {
+      if (test.has_late_nodes()) return {};
       if (tester_.warned.emplace("cannot run").second)
         tester_.tell(TryLine::Kind::warning, kSearch,
                      fmt::format("a run with {} is left out: {}", in_short(test), error.what()));
@@ -77,13 +78,17 @@ class Search final : private runner::Watch {
     if (!run.outcome || run.outcome->interrupted) return {};
     TestResult result(test, tester_.subject, *std::move(run.outcome));
     if (result.fails()) return result;
-    result.is_judged() ? note_pass(test, result) : reach_.add_unjudged();
+    if (result.is_judged())
+      note_pass(test, result);
+    else if (!test.may_not_apply || result.found().cut_short)
+      reach_.add_unjudged();
     return {};
   }
 
   void note_pass(const TestCase& test, const TestResult& result) {
     ++tester_.trial.runs;
     reach_.add(test, result);
+    if (test.only_crashes_fail) return;
     tester_.note_pass(test, result);
     tester_.warn(test, result);
   }

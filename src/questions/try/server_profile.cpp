@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "questions/try/changes.hpp"
 #include "questions/try/profile.hpp"
 
 namespace hearsay::questions {
@@ -73,6 +74,9 @@ class ServerTests {
     add("resets", "Connections break.", kMinute, with_keys(fault("resets", kMinute), "probability = \"20%\""))
         .if_idle = "nothing over TCP";
     if (!subject_.one_process) add_faults_on_nodes();
+    TestCase blank = for_servers("", "", seed_, subject_.nodes.value_or(kUsualNodes));
+    write_during(blank, subject_, kWritesOfRow, 30 * kSecond);
+    add_changing_rows(subject_, seed_, blank, rows_);
     if (subject_.has_versions) add_backlog();
     add_mixture();
     return std::move(rows_);
@@ -178,6 +182,7 @@ Profile server_profile() {
                    {300 * kSecond, 10 * kSecond, kQuietOfTry, 120, 9}},
           .faults = menu_of(kForMachines),
           .faults_of_one_process = menu_of(kForOneProcess),
+          .changes = changes_for,
           .kill = "outage",
           .least_nodes = 3,  // many refuse to form a smaller cluster
           .least_rounds = 2,

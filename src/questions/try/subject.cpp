@@ -39,6 +39,17 @@ void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
     subject.expectations.push_back({.that = fmt::format("{} == 0", name), .where = {}});
 }
 
+void describe_changes(const scenario::Server& server, const scenario::Scenario& scenario, Subject& subject) {
+  const auto uses = [&](std::string_view word) { return scenario::starts_with_placeholder(scenario, word); };
+  subject.has_one_contact = uses("first") || (server.write && server.write->on_first);
+  subject.forms_once = server.setup && server.setup->on_first;
+  subject.has_join = server.join.has_value();
+  subject.lists_peers = !subject.has_join && (uses("peer") || uses("count"));
+  subject.has_remove = server.actions.contains(scenario::kRemove);
+  for (const auto& [name, action] : server.actions)
+    if (name != scenario::kRemove) subject.actions.push_back(name);
+}
+
 }  // namespace
 
 Subject subject_of(const scenario::Scenario& scenario) {
@@ -50,7 +61,11 @@ Subject subject_of(const scenario::Scenario& scenario) {
                      .has_members = scenario::has_members(scenario),
                      .one_process = scenario::has_one_process(scenario)};
   if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) subject.keys = *nodes;
-  for (const std::string_view key : {"command", "speaks", "workload", "logs"}) subject.keys.erase(key);
+  subject.crash = programs.durable && subject.keys.find("durable") != nullptr;
+  subject.zero_figures = checks::figures_that_are(Zero::always, scenario);
+  if (programs.server) describe_changes(*programs.server, scenario, subject);
+  for (const std::string_view key : {"command", "speaks", "workload", "logs", "durable"})
+    subject.keys.erase(key);
   if (const scenario::Table* cluster = table_in(*scenario.written, "cluster")) {
     if (cluster->find("nodes") != nullptr) subject.nodes = scenario.cluster.nodes;
     if (const scenario::Table* groups = table_in(*cluster, "groups")) subject.groups = *groups;

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "scenario/scenario.hpp"
@@ -27,11 +28,21 @@ struct Subject {
   bool has_versions = true;
   bool has_members = false;
   bool one_process = false;
-  scenario::Table keys = {};    ///< the other keys of [nodes]
-  scenario::Table groups = {};  ///< [cluster.groups]
+  bool has_one_contact = false;  ///< nodes join the first one, or only that takes writes
+  bool forms_once = false;       ///< one `setup` forms the cluster
+  bool has_join = false;
+  bool lists_peers = false;  ///< it has no `join`, and may know only those peers that it was started with
+  bool has_remove = false;
+  std::vector<std::string> actions = {};
+  std::vector<std::string_view> zero_figures = {};  ///< that its runs expect to be 0
+  scenario::Table keys = {};                        ///< the other keys of [nodes]
+  scenario::Table groups = {};                      ///< [cluster.groups]
   std::vector<scenario::Expectation> expectations =
       {};                                  ///< on findings; without those that all programs have
   std::vector<std::string> left_out = {};  ///< expectations that hold only for the file's own faults
+
+  /// Whether a new node has a way in.
+  bool can_join() const { return has_join || !forms_once; }
 };
 
 /// The program of a scenario.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
 #include "faults/kinds.hpp"
 #include "questions/try/profile.hpp"
@@ -90,6 +91,7 @@ std::string nodes_in_toml(const TestCase& test, const Subject& subject) {
   if (!test.topology.empty() && subject.keys.find("topology") == nullptr)
     toml += fmt::format("topology = \"{}\"\n", test.topology);
   if (test.needs_virtual_time && subject.keys.find("time") == nullptr) toml += "time = \"virtual\"\n";
+  if (!test.is_durable) toml += "durable = false\n";
   toml += scenario::toml_lines(subject.keys);
   if (const NodeId old = old_nodes_of(test); old > 0)
     toml += fmt::format(
@@ -107,8 +109,16 @@ std::string versions_in_toml(const TestCase& test, const Subject& subject) {
 std::string expectations_in_toml(const TestCase& test, const Subject& subject) {
   const bool has_faults = std::ranges::any_of(
       test.faults, [&](const PlannedFault& each) { return test.nodes >= each.least_nodes; });
+  std::vector<scenario::Expectation> all = expectations_of(subject, has_faults, test.versions > 0);
+  if (test.only_crashes_fail) {
+    all.clear();
+    for (const std::string_view name : subject.zero_figures)
+      if (name != checks::kCrashes)
+        all.push_back(
+            {.that = fmt::format("{} == 0", name), .where = {}, .severity = scenario::Severity::warn});
+  }
   std::string toml;
-  for (const scenario::Expectation& each : expectations_of(subject, has_faults, test.versions > 0))
+  for (const scenario::Expectation& each : all)
     toml += fmt::format("\n[[expect]]\nthat = {}\n{}", scenario::toml_string(each.that),
                         each.severity == scenario::Severity::warn ? "severity = \"warn\"\n" : "");
   return toml;
@@ -127,7 +137,7 @@ PlannedFault planned(std::string_view name, const faults::Draw& draw, Duration a
           .noun = std::string(each.noun),
           .keys = keys,
           .at = at,
-          .length = length,
+          .length = each.has_length ? std::optional(length) : std::nullopt,
           .least_nodes = each.least_nodes,
           .maelstrom_has_it = each.maelstrom_has_it};
 }
@@ -135,6 +145,12 @@ PlannedFault planned(std::string_view name, const faults::Draw& draw, Duration a
 bool TestCase::rolls() const {
   return std::ranges::any_of(
       faults, [](const PlannedFault& each) { return each.installs != PlannedFault::Installs::nothing; });
+}
+
+bool TestCase::has_late_nodes() const {
+  return std::ranges::any_of(faults, [](const PlannedFault& each) {
+    return faults::kind_named(each.kind).known.effect == faults::Effect::joins;
+  });
 }
 
 Duration busy_until(const TestCase& test) {

@@ -62,11 +62,18 @@ struct TestCase {
   Duration length = 0;       ///< faults act at least so long, also without versions; 0: until the deadline
   std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
 
+  bool is_durable = true;  ///< false: only the versions after the last kill or start are judged
+  bool only_crashes_fail = false;
+  bool may_not_apply =
+      false;  ///< its cluster may not form, or it may judge nothing. That is no doubt about the program
+  std::string why_not = {};  ///< it does not apply to this description; empty: it may
+
   /// Which nodes begin with the old release. They are the first ones.
   enum class Old { none, one, half, all_but_one, all };
   Old old = Old::none;
 
   bool rolls() const;
+  bool has_late_nodes() const;  ///< the others may form no cluster without them
 };
 
 /// About when the writes are over, and all faults have healed.
