@@ -83,8 +83,8 @@ void save_search(report::Search& search, const std::string& path) {
 
 std::string text_of_row(const report::Tried::Row& row) {
   constexpr std::array kSigns = {"✓", "✗", "–", "!"};
-  return fmt::format("  {}  {:<14}{}\n", kSigns.at(static_cast<std::size_t>(row.end)), row.name,
-                     report::wrapped(row.text, 19, columns_of(1)));
+  return fmt::format("  {}  {:<17}{}\n", kSigns.at(static_cast<std::size_t>(row.end)), row.name,
+                     report::wrapped(row.text, 22, columns_of(1)));
 }
 
 std::string text_of_search(const report::Search& search) {

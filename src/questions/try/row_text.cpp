@@ -33,8 +33,11 @@ std::string of_versions(const TestCase& test, const measure::Outcome& outcome) {
                        checks::losses_in(programs), summary.published,
                        rounded_up(test.deadline + test.clients.quiet.value_or(kUsualQuiet)),
                        test.faults.empty() ? "last write" : "faults");
-  std::string text = fmt::format("all {} {}versions on all nodes", summary.published,
-                                 test.is_durable && !test.has_late_nodes() ? "" : "later ");
+  const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
+                               programs.count_of(checks::kUnsynced) >
+                           0;
+  if (!test.is_durable || has_excuses) return "all nodes have the later versions";
+  std::string text = fmt::format("all {} versions on all nodes", summary.published);
   const auto median = measure::latency(summary, 0.5);
   if (!test.clients.timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
@@ -71,7 +74,8 @@ std::string refusals_in(const TestResult& result) {
 
 std::string what_held(const TestCase& test, const TestResult& result) {
   std::vector<std::string> parts;
-  if (!result.outcome.versions.empty()) parts.push_back(of_versions(test, result.outcome));
+  if (!result.outcome.versions.empty() && (test.is_durable || result.found().tally_of(checks::kMissing)))
+    parts.push_back(of_versions(test, result.outcome));
   for (const checks::Figure* figure : checks::figures()) parts.push_back(of_figure(*figure, result.found()));
   if (goes_unnoticed(test, result))
     parts.emplace_back(test.versions == 0 ? "no node noticed the fault"

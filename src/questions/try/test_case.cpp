@@ -181,14 +181,14 @@ scenario::Scenario scenario_of(const TestCase& test, const Subject& subject) {
 }
 
 TestResult::TestResult(const TestCase& test, const Subject& subject, measure::Outcome of_run)
-    : outcome(std::move(of_run)) {
+    : outcome(std::move(of_run)), is_durable(test.is_durable) {
   const scenario::Scenario scenario = scenario_of(test, subject);
   judgement = verdict::judge(scenario, outcome);
   failures = verdict::failures_in(judgement, scenario, outcome);
 }
 
 bool TestResult::is_judged() const {
-  return !outcome.versions.empty() ||
+  return (!outcome.versions.empty() && (is_durable || found().tally_of(checks::kMissing))) ||
          std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
            return figure->story == checks::Figure::Story::members && found().tally_of(figure->name);
          });

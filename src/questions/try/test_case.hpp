@@ -101,6 +101,7 @@ struct TestResult {
   std::uint64_t lacking() const;
 
   measure::Outcome outcome;
+  bool is_durable;
   verdict::Judgement judgement;
   std::vector<verdict::Failure> failures;
 };
