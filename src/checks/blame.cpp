@@ -102,7 +102,7 @@ Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
   const Holdings::Trail& own = holdings_.trail(slot, node);
   const bool took_write = node == holdings_.write(slot).node;
   const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
-  Seen seen = {fmt::format("{} {} it {} after it {} the version", outages_.name_of(down.by), down.verb(),
+  Seen seen = {fmt::format("{} {} {} after it {} the version", outages_.name_of(down.by), down.deed("it"),
                            shown_time(own.killed - own.had), took_write ? "acknowledged" : "served"),
                kNotRecovered, node, own.had, own.killed};
   if (!history_.is_up(node)) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <string_view>
 #include <variant>
@@ -64,9 +65,15 @@ void warn_of_outsider(const Context& context, NodeId node, measure::Finding find
 }
 
 void warn_of_power(const Context& context, NodeId node, measure::Finding finding, measure::Programs& found) {
-  const history::Lives::Life& life = context.history.lives().of(node);
-  finding.text = fmt::format("node {} lost power at {}, and with it {}. {}", node,
-                             shown_time(life.lost_power), life.lost, capitalized(finding.text));
+  const auto& losses = context.history.lives().of(node).losses;
+  // A version is taken by the first loss after its write, and a start by the last one before it.
+  auto loss = finding.version == 0
+                  ? losses.end()
+                  : losses.lower_bound(
+                        context.history.holdings().write(static_cast<Slot>(finding.version - 1)).asked);
+  if (loss == losses.end()) loss = std::prev(losses.upper_bound(std::max(finding.at, losses.begin()->first)));
+  finding.text = fmt::format("node {} lost power at {}, and with it {}. {}", node, shown_time(loss->first),
+                             loss->second, capitalized(finding.text));
   finding.flaw = kNotSynced;
   warn(context, kUnsynced, finding, found);
 }
@@ -74,8 +81,8 @@ void warn_of_power(const Context& context, NodeId node, measure::Finding finding
 bool warn_if_excused(const Context& context, const measure::Finding& finding, measure::Programs& found) {
   for (NodeId node = 0; node < context.history.nodes(); ++node) {
     const history::Lives::Life& life = context.history.lives().of(node);
-    if (life.lost_power == kNever && !life.may_stay_outside) continue;
-    (life.lost_power != kNever ? warn_of_power : warn_of_outsider)(context, node, finding, found);
+    if (life.losses.empty() && !life.may_stay_outside) continue;
+    (!life.losses.empty() ? warn_of_power : warn_of_outsider)(context, node, finding, found);
     return true;
   }
   return false;

@@ -74,10 +74,10 @@ class Crashes final : public Check {
         (kind != kCrash.kind && kind != kNoRestart.kind && kind != kReadUnanswered.kind))
       return findings_.push_back(finding);
     const history::Lives::Life& life = history_.lives().of(finding.node);
-    (life.lost_power != kNever ? of_power_
-     : life.has_given_in       ? of_joins_
-     : life.may_stay_outside   ? of_outsiders_
-                               : findings_)
+    (!life.losses.empty()    ? of_power_
+     : life.has_given_in     ? of_joins_
+     : life.may_stay_outside ? of_outsiders_
+                             : findings_)
         .push_back(finding);
   }
 

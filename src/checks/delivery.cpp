@@ -86,6 +86,11 @@ class Delivery final : public Check {
     }
     measure::Finding finding =
         first.is_held ? blame.why_missing(slots.front(), first.excused) : blame.why_gone(slots.front());
+    if (excuse == Excuse::outside)
+      finding.text =
+          fmt::format("node {} lacks version {} in the end, which node {} acknowledged at {}",
+                      first.excused.front(), slots.front() + 1, holdings_.write(slots.front()).node,
+                      shown_time(holdings_.write(slots.front()).acknowledged));
     if (slots.size() > 1) finding.text += fmt::format(". In all, that goes for {} versions", slots.size());
     (excuse == Excuse::power ? warn_of_power : warn_of_outsider)(context_, node, std::move(finding), found);
   }

@@ -35,9 +35,10 @@ std::optional<NodeId> Debts::power_that_excuses(Slot slot, const std::vector<Nod
   const Holdings::Write& write = holdings_.write(slot);
   std::optional<NodeId> found;
   for (NodeId node = 0; node < holdings_.nodes(); ++node) {
-    const Tick lost = lives_.of(node).lost_power;
-    if (lost != kNever && (node == write.node || std::ranges::count(lacking, node) > 0)) return node;
-    if (lost != kNever && lost >= write.asked) found = node;
+    const auto& losses = lives_.of(node).losses;
+    if (losses.empty()) continue;
+    if (node == write.node || std::ranges::count(lacking, node) > 0) return node;
+    if (losses.rbegin()->first >= write.asked) found = node;
   }
   return found;
 }

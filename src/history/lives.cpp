@@ -88,8 +88,7 @@ void Lives::start(NodeId node, Tick now) {
     knows_[node * lives_.size() + other] = knows_[other * lives_.size() + node] = kNever;
   if (is_emptied) life.emptied = end.at;
   if (!end.lost.empty()) {
-    life.lost_power = end.at;
-    life.lost = end.lost;
+    life.losses[end.at] = end.lost;
     has_excuses_ = true;
   }
   const std::string novelty =

@@ -4,6 +4,7 @@
 // decides what it owes the others, and what they owe it. A plain `kill` excuses nothing, even if it wipes the
 // folder.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -33,9 +34,8 @@ class Lives {
     bool has_trace = false;     ///< a belief or a version has passed between it and another node
     bool has_given_in = false;  ///< it exited without a trace, while faults took its packets
 
-    // Of a node that came back from a loss of power which took something.
-    Tick lost_power = kNever;
-    std::string lost = {};
+    /// What each loss of power took, if it took something and the node came back.
+    std::map<Tick, std::string> losses = {};
   };
 
   /// `holdings` and `outages` must outlive this object, and hear each record before it.

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <variant>
 
@@ -29,9 +28,10 @@ void Outages::observe(const Record& record) {
       absence.until = change->at;
 }
 
-std::string_view Outages::Absence::verb() const {
-  constexpr std::array<std::string_view, 3> kWays = {"killed", "stopped", "switched off"};
-  return why == NodeChange::What::paused ? "paused" : kWays.at(static_cast<std::size_t>(way));
+std::string Outages::Absence::deed(const std::string& whom) const {
+  if (why == NodeChange::What::paused) return "paused " + whom;
+  if (way == NodeChange::Way::power_off) return "switched " + whom + " off";
+  return (way == NodeChange::Way::stop ? "stopped " : "killed ") + whom;
 }
 
 const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause) const {
@@ -48,7 +48,7 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom) co
   using What = NodeChange::What;
   if (absence.why == What::crashed || absence.why == What::hung)
     return fmt::format("{} crashed at {}", whom, shown_time(absence.from));
-  return fmt::format("{} {} {} at {}{}", name_of(absence.by), absence.verb(), whom, shown_time(absence.from),
+  return fmt::format("{} {} at {}{}", name_of(absence.by), absence.deed(whom), shown_time(absence.from),
                      absence.why == What::wiped ? " and wiped its folder" : "");
 }
 

@@ -4,7 +4,6 @@
 
 #include <map>
 #include <string>
-#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -23,8 +22,8 @@ class Outages {
     NodeChange::Way way = NodeChange::Way::kill;
     Tick until = kNever;
 
-    /// What the fault did to the node: "killed".
-    std::string_view verb() const;
+    /// What the fault did: "killed it".
+    std::string deed(const std::string& whom) const;
   };
 
   /// `faults` has the names of the faults.

@@ -165,8 +165,9 @@ void Disk::compare(const Kept& folder, const fs::path& path, std::vector<std::st
     } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
       compare(file, each, losses);
     } else if (S_ISREG(is.st_mode) && is.st_size > file.length) {
-      losses.push_back(
-          fmt::format("{} of the {} bytes of {}", is.st_size - file.length, is.st_size, shown_path(each)));
+      losses.push_back(fmt::format("{} {} of {}", file.length == 0 ? "all" : "the last",
+                                   shown_count(static_cast<std::uint64_t>(is.st_size - file.length), "byte"),
+                                   shown_path(each)));
     }
   }
   for (const auto& [name, file] : folder.names)

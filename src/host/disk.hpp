@@ -36,8 +36,8 @@ class Disk {
   /// From now on, a loss of power takes nothing.
   void keep_all(const std::string& why) { why_all_is_kept_ = why; }
 
-  /// Takes from the folder what was not synced. No program may use it now. Returns what is gone: `9 bytes of
-  /// "journal"`. Empty: nothing.
+  /// Takes from the folder what was not synced. No program may use it now. Returns what is gone: `the last 9
+  /// bytes of "journal"`. Empty: nothing.
   std::string lose_power();
 
   /// Why a loss of power may take less than a real one. Empty: there is no such reason.

@@ -52,6 +52,35 @@ TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   EXPECT_TRUE(failures_in(found_).empty());
 }
 
+TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
+  beliefs_.leaves(2, 10 * kSecond);
+  believes(0, 2, false, 11);
+  believes(2, 0, false, 12);
+  beliefs_.went_down(2, 15 * kSecond);
+  believes(1, 2, false, 17);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 0);
+  EXPECT_EQ(figure(kDetection).greatest, 2 * kSecond);
+  believes(0, 2, true, 20);
+  EXPECT_EQ(figure(kReturns).sum, 1);
+  EXPECT_EQ(found_.findings_of(kMistaken).at(0).flaw.kind, kComesBack.kind);
+}
+
+TEST_F(BeliefsOfThree, ADeathRightAfterAStepOfAClockWarns) {
+  beliefs_.stepped(0, 100 * kSecond);
+  believes(0, 1, false, 101);
+  believes(0, 1, true, 102);
+  EXPECT_EQ(figure(kFalseDeaths).sum, 1);
+  EXPECT_EQ(found_.findings_of(kWarning).at(0).flaw.kind, kWallClock.kind);
+}
+
+TEST_F(BeliefsOfThree, AMistakeThatIsStillYoungIsNotCalledLasting) {
+  cut_off(2, true, 400);
+  believes(0, 2, false, 405);
+  cut_off(2, false, 498);
+  figure(kMerge);
+  EXPECT_EQ(found_.findings_of(kMistaken).at(0).flaw.kind, kSlowMerge.kind);
+}
+
 TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {
   beliefs_.went_down(2, 10 * kSecond);
   beliefs_.restarted(2, 13 * kSecond);

@@ -26,6 +26,7 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
     case ParameterType::share:
       return static_cast<double>(strength);
     case ParameterType::duration:
+    case ParameterType::step:
       return length;
     case ParameterType::duration_range:
       return DurationModel{.low = length, .high = length};
@@ -40,6 +41,7 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
       return scenario::Selector{};
     case ParameterType::sides:
       return std::vector<scenario::Sides>{{{.kind = scenario::Selector::Kind::initiator}, {}}};
+    case ParameterType::name:
     case ParameterType::pattern:
     case ParameterType::command:
       return std::string("./next");
@@ -52,7 +54,7 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
 scenario::Fault rule_of(const Kind& kind, int strength) {
   scenario::Fault rule = bare("it", kind.known.declaration.name);
   for (const Parameter& parameter : kind.known.declaration.parameters)
-    if (parameter.fallback != "never" && parameter.fallback != "none")
+    if ((parameter.fallback != "never" && parameter.fallback != "none") || parameter.name == "factor")
       rule.parameters.emplace(parameter.name, value_of(parameter, strength));
   return rule;
 }
@@ -81,6 +83,13 @@ TEST(Kinds, HaveOneMaker) {
 const std::map<std::string, std::function<bool(const Nodes&)>, std::less<>> kNodeEffects = {
     {"churn", [](const Nodes& nodes) { return nodes.down.size() == 1; }},
     {"kill", [](const Nodes& nodes) { return nodes.down.size() == kNodes; }},
+    {"action",
+     [](const Nodes& nodes) {
+       return nodes.done.size() == kNodes && nodes.done[3] == "ask \"./next\" of 3";
+     }},
+    {"join", [](const Nodes& nodes) { return nodes.done.size() == kNodes && nodes.done[3] == "join 3"; }},
+    {"power-off", [](const Nodes& nodes) { return nodes.down.size() == kNodes; }},
+    {"stop", [](const Nodes& nodes) { return nodes.down.size() == kNodes; }},
     {"pause", [](const Nodes& nodes) { return nodes.pauses.size() == kNodes; }},
     {"skew", [](const Nodes& nodes) { return nodes.factors.size() == kNodes && nodes.factors.at(3) == 2; }},
     {"slow",

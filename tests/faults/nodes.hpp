@@ -30,6 +30,17 @@ class Nodes final : public NodeControl {
     return true;
   }
 
+  bool is_leaving(NodeId node) const override { return leaving.contains(node); }
+  bool join(NodeId node) override {
+    if (has_contact) did("join", node);
+    return has_contact;
+  }
+  bool ask(NodeId node, const std::string& action, std::optional<NodeId> target) override {
+    if (is_up(node)) did("ask \"" + action + (target ? ' ' + std::to_string(*target) : "") + "\" of", node);
+    return is_up(node);
+  }
+  void step_clock(NodeId node, Duration step) override { did("step by " + std::to_string(step), node); }
+
   void set_command(NodeId node, const std::string& command) override {
     did("give \"" + command + "\" to", node);
   }
@@ -62,6 +73,8 @@ class Nodes final : public NodeControl {
   }
 
   std::set<NodeId> down;
+  std::set<NodeId> leaving;  ///< these linger after they were taken down
+  bool has_contact = true;
   std::map<NodeId, std::uint32_t> kills;
   std::map<NodeId, Slowness*> slowness;
   std::map<NodeId, double> factors;

@@ -40,6 +40,17 @@ TEST(Upgrade, LeavesANodeDownThatIsDown) {
   EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("0 give \"new\" to 3"));
 }
 
+TEST(Upgrade, WaitsForANodeThatIsLeaving) {
+  Layer layer = layer_of(upgrade_with("nodes = [2, 4]\nhow = 'stop'\nwait = 'ready'"));
+  Nodes nodes;
+  nodes.leaving.insert(2);
+  EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("0 give \"\" to 2", "0 kill 2"));
+  nodes.leaving.clear();
+  layer.look(100, nodes);
+  EXPECT_THAT(acts(layer, nodes, kHour),
+              ElementsAre("102 restart 2", "110 give \"\" to 4", "110 kill 4", "112 restart 4"));
+}
+
 TEST(Upgrade, HealsWhenItsLastNodeIsUp) {
   const auto healed = outage(testing::written("cluster.nodes = 5\n" + upgrade_with("at = '100us'")));
   ASSERT_TRUE(healed);

@@ -10,7 +10,7 @@ import socket
 import sys
 import time
 
-address, peers, quirks = sys.argv[1], sys.argv[2].split(","), sys.argv[3:]
+address, peers, quirks = sys.argv[1], [peer for peer in sys.argv[2].split(",") if peer], sys.argv[3:]
 timeout = float(os.environ.get("TIMEOUT", 3))
 versions, heard, alive, subscribers, buffer = set(), {}, set(), [], []
 
@@ -24,7 +24,8 @@ def log(line):
 
 def stop(*_):
     print("\n".join(buffer + ["goodbye"]))
-    sys.exit(0)
+    if "stubborn" not in quirks:
+        sys.exit(0)
 
 
 def tell(told):
@@ -56,6 +57,9 @@ def write(version):
     if "shares" in quirks:
         with open("shared", "a") as file:
             print(version, file=file)
+    if "rewrites" in quirks:
+        with open(os.environ["NODE_DIR"] + "/last", "w") as file:
+            print(version, file=file)
     learn(version)
     if "ticks" not in quirks:
         tell([version])
@@ -86,6 +90,13 @@ def answer(client, text):
     elif words[0] == "SUBSCRIBE":
         subscribers.append(client)
         return False
+    elif words[0] == "MEET":
+        log(f"meets {words[1]}")
+        udp.sendto(b"", (words[1], 8000))
+    elif words[0] == "QUIT":
+        stop()
+    elif words[0] == "SAY":
+        log(" ".join(words[1:]))
     elif words[0] == "MEMBERS":
         client.send("".join(f"{peer}:8000 alive\n" for peer in sorted(alive)).encode())
     return True
@@ -98,6 +109,8 @@ listener = socket.create_server((address, 8000))
 clients = []
 if "phones" in quirks:
     socket.socket().connect_ex(("127.0.0.1", 443))
+if os.path.exists(os.environ["NODE_DIR"] + "/last"):
+    learn(int(open(os.environ["NODE_DIR"] + "/last").read()))
 log("listening")
 if "stale" in quirks:
     learn(7)
@@ -107,6 +120,10 @@ while True:
     for ready in select.select([udp, listener] + clients, [], [], max(due - time.monotonic(), 0))[0]:
         if ready is udp:
             data, (peer, _) = udp.recvfrom(3 if "narrow" in quirks else 65000)
+            if "closed" in quirks and peer not in heard and time.monotonic() > born + 3:
+                continue
+            if "open" in quirks and peer not in peers:
+                peers.append(peer)
             if peer not in alive and not ("resents" in quirks and peer in heard):
                 alive.add(peer)
                 log(f"{peer} is alive")

@@ -34,6 +34,10 @@ inline const std::map<std::string_view, Lines>& needed_lines() {
       {"stale", {{"probability", "0.1"}}},
       {"throttle", {{"rate", "10"}}},
       {"upgrade", {}},
+      {"action", {{"do", "'poke'"}}},
+      {"join", {{"nodes", "1"}}},
+      {"power-off", {{"nodes", "1"}}},
+      {"stop", {{"nodes", "1"}}},
   };
   return needed;
 }
@@ -73,6 +77,9 @@ inline std::vector<std::string> bad_values(ParameterType type) {
     case ParameterType::sides:
       return {"'*'",          "1", "[]", "[0]", "[0, 1, 2]", "[0, 10]", "['0..5', '5..9']", "['*', 1]",
               "[[0, 1], [2]]"};
+    case ParameterType::step:
+      return {"5", "'--1s'", "'-1001h'", "'-'", "[]", "'1s..2s'"};
+    case ParameterType::name:
     case ParameterType::pattern:
     case ParameterType::command:
       return {"''", "1", "[]", "true"};

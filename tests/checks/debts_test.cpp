@@ -1,0 +1,125 @@
+// What nodes owe in a cluster that changes, on written histories.
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using history::NodeChange;
+
+/// Clients write at node 0, and reads show all that a node has. Times are in seconds.
+class Debts : public ::testing::Test {
+ protected:
+  static scenario::Scenario changing(bool is_durable) {
+    scenario::Scenario scenario = written_scenario();
+    scenario.faults = {{.name = "change", .kind = "stop", .from = {}, .to = {}, .window = {}, .where = {}}};
+    scenario.faults[0].changes_cluster = true;
+    scenario.programs.durable = is_durable;
+    return scenario;
+  }
+
+  void write(Tick at, NodeId node = 0) {
+    history::Operation write = {.function = history::Operation::Function::write,
+                                .node = node,
+                                .version = ++versions_,
+                                .value = versions_,
+                                .invoked = at * kSecond};
+    run_->add(write);
+    write.completed = write.invoked;
+    write.result = history::Operation::Result::ok;
+    run_->add(write);
+  }
+
+  void go_down(NodeId node, Tick at, NodeChange change) {
+    change.node = node;
+    change.at = at * kSecond;
+    change.by = 1;
+    run_->add(change);
+  }
+
+  void come_back(NodeId node, Tick at) {
+    for (const auto what : {NodeChange::What::starts, NodeChange::What::ready})
+      run_->add(NodeChange{at * kSecond, node, what});
+  }
+
+  /// The figures that have findings, if the nodes show these versions in the end.
+  std::set<std::string> found_with(const std::map<NodeId, std::vector<Slot>>& shown) {
+    for (const auto& [node, versions] : shown) run_->add(history::Sample{50 * kSecond, node, versions, true});
+    std::set<std::string> figures;
+    for (const measure::Finding& finding : run_->end().findings)
+      if (!finding.figure.empty() && finding.figure != kRefused) figures.insert(finding.figure);
+    return figures;
+  }
+
+  /// Node 2 is down from 2 s to 4 s. Clients write before that, and three times afterwards.
+  std::set<std::string> found_after(const NodeChange& end, const std::vector<Slot>& at_node_2,
+                                    bool is_durable = true) {
+    run_ = std::make_unique<Written>(changing(is_durable));
+    versions_ = 0;
+    write(1);
+    go_down(2, 2, end);
+    come_back(2, 4);
+    for (const Tick at : {5, 10, 20}) write(at);
+    return found_with({{0, {0, 1, 2, 3}}, {1, {0, 1, 2, 3}}, {2, at_node_2}});
+  }
+
+  static NodeChange end(NodeChange::Way way, bool wipes = false) {
+    return {
+        .at = 0, .node = 0, .what = wipes ? NodeChange::What::wiped : NodeChange::What::killed, .way = way};
+  }
+
+  using Figures = std::set<std::string>;
+  std::unique_ptr<Written> run_ = std::make_unique<Written>(changing(true));
+  Version versions_ = 0;
+};
+
+TEST_F(Debts, APlainKillExcusesNothingEvenIfItWipes) {
+  EXPECT_EQ(found_after(end(NodeChange::Way::kill, true), {1, 2, 3}), Figures{"missing"});
+  EXPECT_EQ(found_after(end(NodeChange::Way::stop), {1, 2, 3}), Figures{"missing"});
+}
+
+TEST_F(Debts, AnEmptiedNodeMayLackThePastOrStayOutside) {
+  const NodeChange emptied = end(NodeChange::Way::stop, true);
+  EXPECT_EQ(found_after(emptied, {0, 1, 2, 3}), Figures());
+  EXPECT_EQ(found_after(emptied, {2, 3}), Figures{"behind"});
+  EXPECT_EQ(found_after(emptied, {}), (Figures{"behind", "outside"}));
+}
+
+TEST_F(Debts, AProgramThatIsNotDurableOwesWhatIsWrittenAfterwards) {
+  const NodeChange killed = end(NodeChange::Way::kill);
+  EXPECT_EQ(found_after(killed, {1, 2, 3}, false), Figures());
+  EXPECT_EQ(found_after(killed, {2, 3}, false), Figures()) << "the others may need a moment to take it back";
+  EXPECT_EQ(found_after(killed, {1, 3}, false), Figures{"missing"});
+  EXPECT_EQ(found_after(killed, {}, false), Figures{"missing"});
+}
+
+TEST_F(Debts, ALossOfPowerExcusesOnlyIfItTookSomething) {
+  NodeChange off = end(NodeChange::Way::power_off);
+  EXPECT_EQ(found_after(off, {1, 2, 3}), Figures{"missing"});
+  off.lost = "a file";
+  EXPECT_EQ(found_after(off, {1, 2, 3}), Figures{"unsynced"});
+}
+
+TEST_F(Debts, AVersionThatOnlyDeadNodesHadIsNotJudged) {
+  write(1, 2);
+  go_down(2, 2, end(NodeChange::Way::power_off));
+  EXPECT_EQ(found_with({{0, {}}, {1, {}}}), Figures());
+}
+
+TEST_F(Debts, AVersionThatASurvivorHasIsOwed) {
+  write(1, 2);
+  go_down(2, 2, end(NodeChange::Way::power_off));
+  EXPECT_EQ(found_with({{0, {0}}, {1, {}}}), Figures{"missing"});
+}
+
+}  // namespace
+
+}  // namespace hearsay::checks

@@ -1,0 +1,34 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/faults/nodes.hpp"
+#include "tests/faults/traffic.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+TEST(Join, WithEveryTakesOneNodeAfterTheOther) {
+  Layer layer = layer_of(
+      "[[fault]]\nname = 'grow'\nkind = 'join'\nnodes = '2..4'\nat = '5us'\nevery = '10us'\nlimit = 2\n");
+  Nodes nodes;
+  EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("5 join 2", "15 join 3"));
+}
+
+TEST(Join, WaitsUntilItsContactIsUp) {
+  Layer layer = layer_of("[[fault]]\nname = 'grow'\nkind = 'join'\nnodes = 2\n");
+  Nodes nodes;
+  nodes.down.insert(0);
+  nodes.has_contact = false;
+  EXPECT_THAT(acts(layer, nodes, kHour), IsEmpty());
+  nodes.down.clear();
+  nodes.has_contact = true;
+  layer.look(70, nodes);
+  EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("70 join 2"));
+}
+
+}  // namespace
+
+}  // namespace hearsay::faults

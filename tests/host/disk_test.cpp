@@ -1,0 +1,123 @@
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "host/disk.hpp"
+#include "host/guard.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+using Texts = std::map<std::string, std::string>;
+
+/// A folder whose file "state" is synced, and says "old".
+class PowerLoss : public ::testing::Test {
+ protected:
+  PowerLoss() {
+    fs::create_directory(root_);
+    append("state", "old");
+    disk_.emplace(root_);
+  }
+
+  void append(const std::string& name, const std::string& text) const {
+    std::ofstream(root_ / name, std::ios::app) << text;
+  }
+  void sync(const std::string& name) { disk_.value().sync(root_ / name); }
+  void rename(const std::string& from, const std::string& to) const { fs::rename(root_ / from, root_ / to); }
+
+  Texts left() {
+    lost_ = disk_.value().lose_power();
+    Texts texts;
+    for (const fs::path& path : fs::recursive_directory_iterator(root_))
+      if (!fs::is_directory(path)) std::getline(std::ifstream(path), texts[path.lexically_relative(root_)]);
+    return texts;
+  }
+
+  Folder folder_;
+  fs::path root_ = folder_.path() + "/node";
+  std::optional<Disk> disk_;
+  std::string lost_;
+};
+
+TEST_F(PowerLoss, TakesWhatWasAppendedAfterTheLastSync) {
+  append("state", "+a");
+  sync("state");
+  append("state", "+b");
+  append("other", "x");
+  EXPECT_EQ(left(), (Texts{{"state", "old+a"}}));
+  EXPECT_EQ(lost_, R"(all of "other", the last 2 bytes of "state")");
+  EXPECT_EQ(left(), (Texts{{"state", "old+a"}}));
+  EXPECT_EQ(lost_, "");
+}
+
+TEST_F(PowerLoss, EmptiesAFileThatWasRenamedWithoutASync) {
+  append("tmp", "new");
+  rename("tmp", "state");
+  sync(".");
+  EXPECT_EQ(left(), (Texts{{"state", ""}}));
+}
+
+TEST_F(PowerLoss, UndoesARenameUntilItsFolderIsSynced) {
+  for (const bool syncs_folder : {false, true}) {
+    append("tmp", syncs_folder ? "" : "new");
+    sync("tmp");
+    rename("tmp", "state");
+    if (syncs_folder) sync(".");
+    EXPECT_EQ(left(), (syncs_folder ? Texts{{"state", "new"}} : Texts{{"state", "old"}, {"tmp", "new"}}));
+  }
+}
+
+TEST_F(PowerLoss, BringsBackAFileWhoseRemovalWasNotSynced) {
+  fs::remove(root_ / "state");
+  EXPECT_EQ(left(), (Texts{{"state", "old"}}));
+  fs::remove(root_ / "state");
+  sync(".");
+  EXPECT_EQ(left(), Texts());
+}
+
+TEST_F(PowerLoss, LeavesASyncedFileItsWholePath) {
+  fs::create_directories(root_ / "a/b");
+  fs::permissions(root_ / "a", fs::perms::owner_all);
+  append("a/b/deep", "1");
+  append("a/beside", "2");
+  sync("a/b/deep");
+  EXPECT_EQ(left(), (Texts{{"state", "old"}, {"a/b/deep", "1"}}));
+  EXPECT_EQ(fs::status(root_ / "a").permissions(), fs::perms::owner_all);
+  rename("a", "c");
+  sync(".");
+  EXPECT_EQ(left(), (Texts{{"state", "old"}, {"c/b/deep", "1"}}));
+}
+
+TEST_F(PowerLoss, NeverLosesBothNamesOfARenamedFile) {
+  rename("state", "state.1");
+  append("state", "new");
+  sync("state");
+  EXPECT_EQ(left(), (Texts{{"state", "new"}, {"state.1", "old"}}));
+  fs::create_directory(root_ / "done");
+  sync(".");
+  fs::create_directory(root_ / "done/a");
+  rename("state", "done/a/state");
+  sync(".");
+  EXPECT_EQ(left(), (Texts{{"done/a/state", "new"}, {"state.1", "old"}}));
+}
+
+TEST_F(PowerLoss, KeepsLinksAndAllIfItCannotTell) {
+  fs::create_symlink("state", root_ / "link");
+  sync(".");
+  append("state", "+a");
+  EXPECT_EQ(left(), (Texts{{"link", "old"}, {"state", "old"}}));
+  EXPECT_EQ(disk_.value().doubt(), "");
+  disk_.value().keep_all("why");
+  append("state", "+a");
+  EXPECT_EQ(left().at("state"), "old+a");
+  EXPECT_EQ(disk_.value().doubt(), "why");
+}
+
+}  // namespace
+
+}  // namespace hearsay::host
