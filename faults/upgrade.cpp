@@ -13,7 +13,7 @@ namespace hearsay::faults {
 namespace {
 
 Takedown::How how_of_upgrade(const scenario::Fault& rule) {
-  return rule.has("how") && rule.is("how", "stop") ? Takedown::How::stop : Takedown::How::kill;
+  return rule.has("by") && rule.is("by", "stop") ? Takedown::How::stop : Takedown::How::kill;
 }
 
 /// Each opening is one pass over the nodes, in the order of their ids. A pass waits for the one before it.
@@ -103,7 +103,7 @@ Kind upgrade() {
                                {kRestart, ParameterType::duration, "1s", "how long each node stays down"},
                                Parameter::duration("gap", "5s", {kMicrosecond},
                                                    "from the start of one node to the end of the next"),
-                               Parameter::choice("how", {"kill", "stop"},
+                               Parameter::choice("by", {"kill", "stop"},
                                                  "stop: each node is asked to leave, as by the fault stop"),
                                kGrace,
                                Parameter::choice("wait", {"start", "ready"},
@@ -112,7 +112,7 @@ Kind upgrade() {
            .on_messages = false,
            .lasting = false,
            .effect = Effect::stops,
-           .changes_cluster = [](const scenario::Fault& rule) { return rule.is("how", "stop"); }},
+           .changes_cluster = [](const scenario::Fault& rule) { return rule.is("by", "stop"); }},
       .length_key = "",
       .takes_down = how_of_upgrade,
       .why_not_elsewhere = "to restart the nodes of a model, use kind = \"kill\"",

@@ -69,9 +69,9 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   const Tick since = std::max({declared, between.healed, nodes_[about].back, nodes_[node].back});
   const bool talks = between.passed > since + (end - since) / 2;
   const bool is_young = end - since < kGrace;
-  std::string text = is_young ? "a live node is still believed dead: "
-                     : talks  ? "a live node is believed dead, and stays so: "
-                              : "the cluster never merges: ";
+  std::string text = !talks     ? "the cluster never merges: "
+                     : is_young ? "a live node is still believed dead: "
+                                : "a live node is believed dead, and stays so: ";
   text += between.declared == kNever
               ? fmt::format("node {} is back since {}, and at {} it still believes node {} dead{}", node,
                             shown_time(declared), shown_time(end), about, others)
@@ -85,9 +85,9 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   else if (const std::string losses = outages.losses(about, history::Outages::Way::from, shortly_before);
            !losses.empty())
     text += ". " + losses;
-  if (is_young)
+  if (is_young && talks)
     return {.text = text + ". A longer \"quiet\" may mend that",
-            .flaw = kSlowMerge,
+            .flaw = kStillDead,
             .node = node,
             .at = declared};
   text += talks ? ". Packets do pass between the two"

@@ -79,7 +79,7 @@ inline const measure::Flaw kNeverSeenDead = {"never-seen-dead",
 inline const measure::Flaw kStaysDead = {
     "stays-dead", "a node should refute a suspicion, and the others should take it back"};
 inline const measure::Flaw kNeverMerges = {"never-merges", "a node should try a lost peer again"};
-inline const measure::Flaw kSlowMerge = {"slow-merge",
+inline const measure::Flaw kStillDead = {"stays-dead",
                                          "nodes should see each other again within the quiet time"};
 inline const measure::Flaw kNeverJoins = {"never-joins", "a cluster should take in a node that comes late"};
 inline const measure::Flaw kHasty = {"hasty", "a node should not declare a peer dead that is only slow"};

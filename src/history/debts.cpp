@@ -52,21 +52,26 @@ bool Debts::shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) c
   return false;
 }
 
-/// Whether nothing at all has reached the newcomer, or has come from it, though clients wrote for some time.
+/// Whether nothing at all has reached the newcomer, or has come from it. That must not be just the first
+/// moments: clients wrote for some time, or after a version had passed the other way.
 bool Debts::is_shut_out(NodeId newcomer, bool as_reader) const {
   constexpr Duration kToBeTakenIn = 10 * kSecond;
   const Lives::Life& life = lives_.of(newcomer);
-  bool is_late_enough = !life.has_trace;
+  Tick taken_in = life.has_trace ? life.entered + kToBeTakenIn : life.entered;
+  Tick last_write = -1;
   for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
     const Holdings::Write& write = holdings_.write(slot);
-    if (write.asked < life.entered || !holdings_.is_acknowledged(slot) ||
-        (write.node == newcomer) == as_reader)
-      continue;
-    for (NodeId node = 0; node < holdings_.nodes(); ++node)
-      if ((node == newcomer) == as_reader && holdings_.trail(slot, node).held) return false;
-    is_late_enough |= write.asked >= life.entered + kToBeTakenIn;
+    if (write.asked < life.entered || !holdings_.is_acknowledged(slot)) continue;
+    const bool is_that_way = (write.node == newcomer) != as_reader;
+    if (is_that_way) last_write = write.asked;
+    for (NodeId node = 0; node < holdings_.nodes(); ++node) {
+      const Holdings::Trail& trail = holdings_.trail(slot, node);
+      if ((node == newcomer) == (write.node == newcomer) || !trail.held) continue;
+      if (is_that_way) return false;
+      taken_in = std::min(taken_in, trail.seen);
+    }
   }
-  return is_late_enough;
+  return last_write >= taken_in;
 }
 
 /// Nobody tells when a newcomer has become a member. It has once the writer believes the reader alive, or an

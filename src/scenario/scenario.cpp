@@ -29,7 +29,7 @@ Tick first_end_of(const Fault& fault, NodeId nodes, Duration start_within) {
     if (const auto* after = std::get_if<Duration>(&restart->second)) end += *after;
     if (const auto* drawn = std::get_if<DurationModel>(&restart->second)) end += std::min(drawn->high, kHour);
   }
-  const bool stops = fault.has("grace") && (!fault.has("how") || fault.is("how", "stop"));
+  const bool stops = fault.has("grace") && (!fault.has("by") || fault.is("by", "stop"));
   const Duration waits = (stops ? fault.get<Duration>("grace") : 0) +
                          (fault.has("wait") && fault.is("wait", "ready") ? start_within : 0);
   if (fault.has("gap") && fault.has("restart_after"))  // one node after the other

@@ -77,8 +77,9 @@ TEST_F(BeliefsOfThree, AMistakeThatIsStillYoungIsNotCalledLasting) {
   cut_off(2, true, 400);
   believes(0, 2, false, 405);
   cut_off(2, false, 498);
+  beliefs_.passed(2, 0, 500 * kSecond);
   figure(kMerge);
-  EXPECT_EQ(found_.findings_of(kMistaken).at(0).flaw.kind, kSlowMerge.kind);
+  EXPECT_TRUE(found_.findings_of(kMistaken).at(0).text.starts_with("a live node is still believed dead"));
 }
 
 TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {

@@ -20,7 +20,7 @@ class Debts : public ::testing::Test {
  protected:
   static scenario::Scenario changing(bool is_durable) {
     scenario::Scenario scenario = written_scenario();
-    scenario.faults = {{.name = "change", .kind = "stop", .from = {}, .to = {}, .window = {}, .where = {}}};
+    scenario.faults.emplace_back().name = "change";
     scenario.faults[0].changes_cluster = true;
     scenario.programs.durable = is_durable;
     return scenario;

@@ -104,7 +104,7 @@ TEST_F(ChangingCluster, LeaveTakesThePlaceOfSigtermUnlessItFails) {
 }
 
 TEST_F(ChangingCluster, ARollingRestartWaitsUntilEachNodeIsReady) {
-  std::string scenario = members("") + fault("deploy", "upgrade", "how = 'stop'\nwait = 'ready'\ngap = '1s'");
+  std::string scenario = members("") + fault("deploy", "upgrade", "by = 'stop'\nwait = 'ready'\ngap = '1s'");
   scenario.insert(scenario.find("python3"), "sleep 3; exec ");
   EXPECT_EQ(run(scenario).exit_code, 0);
   EXPECT_THAT(log_of(2), ContainsRegex("10.00[0-9]*  goodbye"));

@@ -35,8 +35,9 @@ TEST(ListedKeys, EachHasAMeaningADefaultAndValues) {
         EXPECT_THAT(printed, HasSubstr(meaning.text + "; " + meaning.fallback));
       }
     }
-  for (const char* part : {"a version is lost if it is not committed within this time; default: 30s",
-                           "kill: how long the nodes stay down; default: never", "  after_heal ", "  env "})
+  for (const char* part :
+       {"a version is lost if it is not committed within this time; default: 30s",
+        "kill, power-off, stop: how long the nodes stay down; default: never", "  after_heal ", "  env "})
     EXPECT_THAT(printed, HasSubstr(part));
 }
 
@@ -62,6 +63,9 @@ TEST(ListedFaults, NameExactlyTheWorldsThatTakeThem) {
       worlds += takes_fault(fault.name, "nodes = { command = 'true', time = 'real' }")
                     ? ", programs"
                     : ", programs in virtual time";
+    if (worlds.empty() &&
+        takes_fault(fault.name, "nodes = { command = 'true', port = 1, actions.poke.run = 'true' }"))
+      worlds = "servers";
     if (worlds.starts_with(", ")) worlds.erase(0, 2);
     EXPECT_THAT(printed, HasSubstr(fmt::format("{}: {} (worlds: {})", fault.name, fault.summary, worlds)));
   }

@@ -41,7 +41,7 @@ TEST(Upgrade, LeavesANodeDownThatIsDown) {
 }
 
 TEST(Upgrade, WaitsForANodeThatIsLeaving) {
-  Layer layer = layer_of(upgrade_with("nodes = [2, 4]\nhow = 'stop'\nwait = 'ready'"));
+  Layer layer = layer_of(upgrade_with("nodes = [2, 4]\nby = 'stop'\nwait = 'ready'"));
   Nodes nodes;
   nodes.leaving.insert(2);
   EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("0 give \"\" to 2", "0 kill 2"));

@@ -22,9 +22,11 @@ constexpr std::uint64_t kDrawnRounds = testing::kSlowBuild ? 220 : 1'100;
 // A fault that is open when the clients stop would make a correct program fail.
 void expect_that_it_heals(const scenario::Scenario& scenario, bool crash) {
   for (const scenario::Fault& fault : scenario.faults) {
-    const bool kills = fault.kind == "kill";
+    const bool kills = fault.effect == scenario::Effect::stops;
     EXPECT_TRUE(crash || !kills);
-    const Duration open = kills ? fault.get<Duration>("restart_after") : fault.window.length;
+    const Duration open = kills               ? fault.get<Duration>("restart_after")
+                          : fault.has("step") ? 0
+                                              : fault.window.length;
     EXPECT_LE(fault.window.at + open + kSecond, scenario::last_deadline(scenario)) << scenario.seed;
   }
 }
@@ -60,6 +62,7 @@ TEST(Draws, GetWiderTheLongerTheSearchGoesOn) {
       seen.quiet = std::max(seen.quiet, test.clients.quiet.value());
       for (const PlannedFault& fault : test.faults) {
         seen.faults.insert(fault.name);
+        if (!fault.length) continue;
         seen.shortest = std::min(seen.shortest, fault.length.value());
         seen.longest = std::max(seen.longest, fault.length.value());
       }

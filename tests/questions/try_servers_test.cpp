@@ -93,10 +93,57 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
         EXPECT_NO_THROW(scenario_of(test, subject)) << toml_of(test, subject);
         EXPECT_THAT(toml_of(test, subject), Not(HasSubstr("maelstrom")));
         const bool kills = std::ranges::count(test.faults, "kill", &PlannedFault::kind) > 0;
-        EXPECT_FALSE(kills && test.versions > 0 && !subject.crash)
+        EXPECT_FALSE(kills && test.versions > 0 && !subject.crash && test.is_durable)
             << "only --crash says that versions are stored";
       }
     }
+}
+
+TEST_F(TryServers, TheSearchDrawsEachChangeAndSparesTheOnlyContact) {
+  Subject subject = server_with(std::string(kMembersByLog) +
+                                "write = { run = 'put {version}', on = 'first' }\njoin = { run = 'j' "
+                                "}\nremove = { run = 'r' }\nactions.poke = { run = 'p' }\n");
+  subject.crash = true;
+  std::string all;
+  for (std::uint64_t round = 0; round < 100; ++round) {
+    const TestCase test = drawn_test(subject, seed_of_round(1, round));
+    EXPECT_NO_THROW(scenario_of(test, subject)) << toml_of(test, subject);
+    if (test.may_not_apply) all += toml_of(test, subject);
+  }
+  for (const char* part : {"\"join\"", "\"stop\"", "\"power-off\"", "\"poke\"", "\"remove\"",
+                           "\"unreachable\"", "step = ", "\"corrupt\"", "address = \"new\"",
+                           "state = \"wipe\"", "moment = \"busy\"", "wait = \"ready\""})
+    EXPECT_THAT(all, HasSubstr(part));
+  EXPECT_THAT(all, Not(HasSubstr("nodes = 0\n")));
+}
+
+TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
+  const auto has_late_node = [](const Scenario& scenario) {
+    return std::ranges::count(scenario.faults, "join", &scenario::Fault::kind) > 0;
+  };
+  const Trial trial = tried([&](const Scenario& scenario) {
+    if (has_late_node(scenario)) throw CannotRun("the cluster did not form");
+    return server_outcome(scenario);
+  });
+  EXPECT_FALSE(trial.failure);
+  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: the other nodes form no cluster")));
+  plan_.subject = server_with("setup = { run = 'create', on = 'first' }\n");
+  tried([](const Scenario& scenario) { return server_outcome(scenario); });
+  EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: \"setup\" forms")));
+}
+
+TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {
+  plan_.subject = server_with("env.PEERS = '{peer}'\n");
+  const Trial trial = tried([](const Scenario& scenario) {
+    const bool is_stranger = std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
+      return fault.kind == "join" && fault.is("peers", "joined");
+    });
+    return server_outcome(scenario, is_stranger ? 3 : 0);
+  });
+  EXPECT_FALSE(trial.failure);
+  EXPECT_THAT(lines_,
+              Contains(StartsWith("! late join: the nodes take in only peers that they were started with")));
 }
 
 TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {

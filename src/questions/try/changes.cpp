@@ -31,7 +31,7 @@ PlannedFault late(const std::string& nodes, bool is_listed, Duration at) {
 
 PlannedFault rolling_restart(Duration at) {
   return written("rolling restart", "upgrade", "a rolling restart",
-                 "how = \"stop\"\nwait = \"ready\"\ngap = \"4s\"", at);
+                 "by = \"stop\"\nwait = \"ready\"\ngap = \"4s\"", at);
 }
 
 /// Any node, but not the only one that the others or the clients turn to.

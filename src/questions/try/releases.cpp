@@ -22,7 +22,7 @@ void roll(TestCase& test, bool back, Duration at, Duration length, bool is_grace
   const auto keys = [is_graceful](NodeId nodes, Duration all) {
     const Duration fifth = std::max<Duration>(all / nodes / 5 / kMillisecond, 1) * kMillisecond;
     return fmt::format("restart_after = \"{}\"\ngap = \"{}\"{}", format_duration(fifth),
-                       format_duration(4 * fifth), is_graceful ? "\nhow = \"stop\"\nwait = \"ready\"" : "");
+                       format_duration(4 * fifth), is_graceful ? "\nby = \"stop\"\nwait = \"ready\"" : "");
   };
   test.old = back ? TestCase::Old::none : TestCase::Old::all;
   test.faults.push_back(
