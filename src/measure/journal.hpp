@@ -37,13 +37,22 @@ struct Journal {
     std::string text;
   };
 
+  /// What a fault or an operator did to a node.
+  struct Change {
+    Tick at;
+    NodeId node;
+    std::string words;  ///< "is asked to leave"
+    Fate by;
+    bool is_leave;  ///< from now on, others may believe the node gone
+  };
+
   /// Messages, lines and packets each stop when they need more memory than this.
   static constexpr std::size_t kMostBytes = std::size_t{128} << 20;
 
   std::vector<Message> messages = {};  ///< in the order in which they left; their numbers count from 1
   std::vector<Line> lines = {};        ///< in order of time
-  std::vector<Line> changes = {};      ///< what faults and operators did to nodes: "is asked to leave"
-  std::string pcap = {};               ///< of servers: all packets between machines, as a file
+  std::vector<Change> changes = {};
+  std::string pcap = {};  ///< of servers: all packets between machines, as a file
   bool is_whole = true;
   bool has_packets =
       false;  ///< the bodies of messages are any bytes, not JSON, and those of clients are left out

@@ -97,7 +97,9 @@ function tellBeliefs(run, wrong, time) {
   refill(
     byId('wrong'),
     make('h2', {}, title),
-    ...[...wrong.slice(0, MOST_WRONG), ...more, ...changesUntil(run, time)].map((text) => make('p', {}, text)),
+    ...[...wrong.slice(0, MOST_WRONG), ...more, ...changesUntil(run, time)].map((text) =>
+      make('p', {}, text),
+    ),
   );
   /** @param {string} colour @param {string} text */
   const key = (colour, text) =>

@@ -14,7 +14,7 @@ export function lanesOf(run) {
   const lanes = run.faults.map((fault, look) => ({
     name: fault.name,
     look,
-    windows: windowsOf(fault, run.outages),
+    windows: changesOf(run, look) ?? windowsOf(fault, run.outages),
   }));
   const byHand = run.outages.filter(
     ({ from }) => run.live && !run.faults.some((fault) => fault.on_nodes && covers(fault, from)),
@@ -48,12 +48,26 @@ export function stretchOf({ live, interval_us, deadline_us, duration_us }) {
  * @returns {Lane['windows']}
  */
 function windowsOf(fault, outages) {
-  const takesDown = ['kill', 'churn', 'power-off'].includes(fault.kind);
+  const takesDown = fault.kind === 'kill' || fault.kind === 'churn';
   const own = outages.filter(({ from }) => takesDown && covers(fault, from));
   return own.length ? merged(own) : fault.windows.map(([from, to]) => [from / 1000, (to ?? Infinity) / 1000]);
 }
 
-/** When at least one node was off. @param {Outage[]} outages @returns {Lane['windows']} */
+/**
+ * The moments at which a fault changed programs, each with the outage that it began. Null: it changed none.
+ * @param {Run} run
+ * @param {number} look
+ */
+function changesOf({ traffic, outages }, look) {
+  const own = (traffic?.changes ?? []).filter((change) => change[3] === look);
+  const spans = own.map(([at, node]) => {
+    const outage = outages.find((each) => each.node === node && Math.round(each.from * 1000) === at);
+    return outage ?? { from: at / 1000, to: at / 1000 };
+  });
+  return own.length ? merged(spans) : null;
+}
+
+/** When at least one node was off. @param {{ from: number, to: number }[]} outages @returns {Lane['windows']} */
 function merged(outages) {
   /** @type {Lane['windows']} */
   const windows = [];

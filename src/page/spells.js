@@ -21,10 +21,20 @@ export function spellsOf({ nodes, outages, traffic }, beliefs) {
   const late = new Set(traffic?.late);
   const alive = all.map((about) => all.map(() => /** @type {boolean | null} */ (!late.has(about))));
   const spells = all.map(() => all.map(() => /** @type {Spell[]} */ ([{ from: 0, state: 'alive' }])));
+  const leaves = (traffic?.changes ?? []).filter((change) => change[4] > 0);
+  /** Nobody is wrong who believes a node gone that was asked to leave. @param {number} node @param {number} now */
+  const isLeaving = (node, now) =>
+    leaves.some(
+      ([at, leaver]) =>
+        leaver === node &&
+        at <= now &&
+        !outages.some((each) => each.node === node && each.from * 1000 >= at && each.from * 1000 <= now),
+    );
   /** @param {number} from @param {number} about @param {number} node */
   const note = (from, about, node) => {
     const believed = alive[about][node];
-    const state = up[node] && believed !== null ? stateOfBelief(believed, up[about]) : null;
+    const isUp = up[about] && (believed === true || !isLeaving(about, from));
+    const state = up[node] && believed !== null ? stateOfBelief(believed, isUp) : null;
     if (spells[about][node].at(-1)?.state !== state) spells[about][node].push({ from, state });
   };
   const turns = outages.flatMap(({ node, from, to }) =>
@@ -35,7 +45,8 @@ export function spellsOf({ nodes, outages, traffic }, beliefs) {
   )) {
     if (about < 0) up[node] = yes > 0;
     for (const other of about < 0 ? all : [about]) {
-      if (about >= 0 || !yes) alive[other][node] = about < 0 ? (at === 0 && late.has(node) ? false : null) : yes > 0;
+      if (about >= 0 || !yes)
+        alive[other][node] = about < 0 ? (at === 0 && late.has(node) ? false : null) : yes > 0;
       note(at, other, node);
       note(at, node, other);
     }

@@ -167,9 +167,11 @@ Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run,
                   {"findings", finding_objects(*run.programs)},
                   {"holds", hold_rows(scenario, run)},
                   {"lines", line_rows(journal.lines)},
-                  {"changes", line_rows(journal.changes)},
+                  {"changes", Json::array()},
                   {"late", Json::array()},
                   {"beliefs", has_members ? Json::array() : Json()}};
+  for (const auto& [at, node, words, by, is_leave] : journal.changes)
+    traffic["changes"].push_back({at, node, words, by - 1, is_leave ? 1 : 0});
   for (const faults::LateNode& late : faults::late_nodes(scenario)) traffic["late"].push_back(late.node);
   if (has_members)
     for (const auto& [at, node, about, is_alive] : recorder.beliefs())

@@ -103,8 +103,12 @@ function notesOf(run, { changes, late }, bands) {
   const fault = lookOf(run, -1);
   const told = new Set([...changes, ...late.map((node) => [0, node])].map(([at, node]) => `${at} ${node}`));
   return [
-    ...changes.map(([at, node, words]) => entryOf({ at, from: node, to: node, fault, body: `n${node} ${words}` })),
-    ...bands.flatMap((band) => edgesOf(run, band).filter(({ at }) => band.what !== 'down' || !told.has(`${at} ${band.node}`))),
+    ...changes.map(([at, node, words]) =>
+      entryOf({ at, from: node, to: node, fault, body: `n${node} ${words}` }),
+    ),
+    ...bands.flatMap((band) =>
+      edgesOf(run, band).filter(({ at }) => band.what !== 'down' || !told.has(`${at} ${band.node}`)),
+    ),
   ];
 }
 

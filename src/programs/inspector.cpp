@@ -65,8 +65,8 @@ void Inspector::add(measure::Journal::Line line) {
   if (has_room(bytes_of_lines_, sizeof line + line.text.size())) journal_->lines.push_back(std::move(line));
 }
 
-void Inspector::add_change(measure::Journal::Line change) {
-  if (has_room(bytes_of_lines_, sizeof change + change.text.size()))
+void Inspector::add(measure::Journal::Change change) {
+  if (has_room(bytes_of_lines_, sizeof change + change.words.size()))
     journal_->changes.push_back(std::move(change));
 }
 

@@ -37,7 +37,7 @@ class Inspector {
   void ended(std::uint64_t number, Tick now, Message::End end, Fate fault = kGoesOn);
 
   void add(measure::Journal::Line line);
-  void add_change(measure::Journal::Line change);
+  void add(measure::Journal::Change change);
 
   /// The journal is then one of packets.
   void add_to_pcap(const std::string& bytes);

@@ -161,14 +161,15 @@ void World::note(const NodeChange& change) {
                  .type = is_first ? "is up" : ""});
   if (change.words.empty()) return;
   events_.add({.at = change.at, .kind = Kind::change, .to = change.node, .type = change.words});
-  inspector_.add_change({change.at, change.node, change.words});
+  inspector_.add(measure::Journal::Change{change.at, change.node, change.words, change.by,
+                                          change.what == NodeChange::What::leaves});
   cluster_.log(change.node).remark(cluster_.now(), fmt::format("(the node {})", change.words));
 }
 
 void World::observe(const history::Record& record) {
   using Kind = measure::Event::Kind;
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && inspector_.is_on())
-    inspector_.add({line->at, line->node, std::string(line->text)});
+    inspector_.add(measure::Journal::Line{line->at, line->node, std::string(line->text)});
   if (!history_.has_begun()) return;
   if (const auto* belief = std::get_if<history::Belief>(&record))
     events_.add({.at = belief->at,

@@ -122,6 +122,13 @@ test('servers show who believes what, and lead to the messages of that time', as
   assert.equal(await walk(page), '1 2 3 4 5');
 });
 
+test('a node that was asked to leave may be believed gone', async () => {
+  const changes = /** @type {Traffic['changes']} */ ([[110_000, 0, 'is asked to leave', -1, 1]]);
+  const mistaken = finding({ figure: 'mistaken', story: 'members', version: 0, at_us: 120_000 });
+  const page = await openReport(talk(SAID, { findings: [mistaken], changes, beliefs: [[120_000, 1, 0, 0]] }));
+  await says(page, '#wrong', 'all nodes that are up are right▼ At 110 ms, n0 is asked to leave.');
+});
+
 test('light, dark and on a phone, nothing stands in the way of the diagram', async () => {
   for (const [colorScheme, width] of /** @type {const} */ ([
     ['light', 390],

@@ -182,7 +182,7 @@ interface Traffic {
   types: string[];
   messages: Sending[];
   lines: [at: number, node: number, text: string][];
-  changes: [at: number, node: number, words: string][]; // "is asked to leave"
+  changes: [at: number, node: number, words: string, fault: number, leaves: number][]; // "is asked to leave"
   late: number[]; // the nodes that are no part of the cluster at first
   findings: Finding[];
   holds: [from: number, to: number, node: number, fault: number][]; // a node was paused, slow or skewed
