@@ -15,25 +15,17 @@ export const BELIEFS = /** @type {const} */ ({
  * nothing, and what it believes afterwards is unknown until a read shows it.
  * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @returns {Spell[][][]}
  */
-export function spellsOf({ nodes, outages, traffic }, beliefs) {
+export function spellsOf(run, beliefs) {
+  const { nodes, outages, traffic } = run;
   const all = [...Array(nodes).keys()];
   const up = all.map(() => true);
   const late = new Set(traffic?.late);
   const alive = all.map((about) => all.map(() => /** @type {boolean | null} */ (!late.has(about))));
   const spells = all.map(() => all.map(() => /** @type {Spell[]} */ ([{ from: 0, state: 'alive' }])));
-  const leaves = (traffic?.changes ?? []).filter((change) => change[4] > 0);
-  /** Nobody is wrong who believes a node gone that was asked to leave. @param {number} node @param {number} now */
-  const isLeaving = (node, now) =>
-    leaves.some(
-      ([at, leaver]) =>
-        leaver === node &&
-        at <= now &&
-        !outages.some((each) => each.node === node && each.from * 1000 >= at && each.from * 1000 <= now),
-    );
   /** @param {number} from @param {number} about @param {number} node */
   const note = (from, about, node) => {
     const believed = alive[about][node];
-    const isUp = up[about] && (believed === true || !isLeaving(about, from));
+    const isUp = up[about] && (believed === true || !isLeaving(run, about, from));
     const state = up[node] && believed !== null ? stateOfBelief(believed, isUp) : null;
     if (spells[about][node].at(-1)?.state !== state) spells[about][node].push({ from, state });
   };
@@ -68,5 +60,18 @@ export function wrongAt(spells, time) {
       const believe = nodes.length === 1 ? 'believes' : 'believe';
       return nodes.length ? [`${someNodes(nodes)} ${believe} n${about} ${BELIEFS[wrong][1]}.`] : [];
     }),
+  );
+}
+
+/**
+ * Nobody is wrong who believes a node gone that was asked to leave.
+ * @param {Run} run @param {number} node @param {number} now
+ */
+function isLeaving({ traffic, outages }, node, now) {
+  /** @param {number} since */
+  const wentDown = (since) =>
+    outages.some((each) => each.node === node && each.from * 1000 >= since && each.from * 1000 <= now);
+  return (traffic?.changes ?? []).some(
+    ([at, leaver, , , leaves]) => leaves > 0 && leaver === node && at <= now && !wentDown(at),
   );
 }
