@@ -89,26 +89,25 @@ bool warn_if_excused(const Context& context, const measure::Finding& finding, me
 }
 
 Kind changes() {
-  const auto wished = [](std::string_view name, std::string_view meaning, std::string_view title) {
-    return Figure{.name = name,
-                  .meaning = meaning,
-                  .zero = Figure::Zero::wished,
-                  .may_mend = name != kOverdue,
-                  .title = title};
+  static constexpr std::string_view kNoChange = "no fault changes the cluster";
+  const auto mends = [](Figure figure) {
+    figure.may_mend = true;
+    figure.none = kNoChange;
+    return figure;
   };
   return {
       .name = "changes",
-      .figures = {wished(kOverdue, "nodes that were asked to leave, and outlasted the grace",
-                         "Node {node} does not leave"),
-                  wished(
-                      kBehind,
-                      "new or emptied nodes that never exchange the versions from before they were members",
-                      "Node {node} lacks older versions"),
-                  wished(kOutsiders,
-                         "what goes wrong since a node stays outside after a new address or an empty folder",
-                         "A node stays outside"),
-                  wished(kUnsynced, "versions and starts that only a loss of power takes",
-                         "A loss of power takes too much")},
+      .figures =
+          {wished(kOverdue, "nodes that were asked to leave, and outlasted the grace",
+                  "Node {node} does not leave", kNoChange),
+           mends(wished(kBehind,
+                        "new or emptied nodes that never exchange the versions from before they were members",
+                        "Node {node} lacks older versions")),
+           mends(wished(kOutsiders,
+                        "what goes wrong since a node stays outside after a new address or an empty folder",
+                        "A node stays outside")),
+           mends(wished(kUnsynced, "versions and starts that only a loss of power takes",
+                        "A loss of power takes too much"))},
       .applies = changes_cluster,
       .make = make<Changes>};
 }

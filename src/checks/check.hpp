@@ -22,7 +22,11 @@ class Check : public history::Observer {
   /// then counted.
   virtual void conclude(measure::Programs& found) const = 0;
 
-  /// The same after the last writes, if the run had them. It counts its findings itself.
+  /// After the end: whether it needs to know what the cluster does without faults, or to watch it longer.
+  virtual bool is_in_doubt() const { return false; }
+
+  /// The same as `conclude`, after that and the last writes, if the run had them. It counts its findings
+  /// itself.
   virtual void conclude_after(measure::Programs& /*found*/) const {}
 };
 
@@ -51,6 +55,18 @@ struct Kind {
 
   std::unique_ptr<Check> (*make)(const Context& context) = nullptr;
 };
+
+/// A figure that counts findings which only warn.
+inline Figure wished(std::string_view name, std::string_view meaning, std::string_view title,
+                     std::string_view none = {}) {
+  return {.name = name, .meaning = meaning, .zero = Figure::Zero::wished, .title = title, .none = none};
+}
+
+/// The same figure, whose findings are about what nodes send or use over time.
+inline Figure of_usage(Figure figure) {
+  figure.story = Figure::Story::usage;
+  return figure;
+}
 
 /// For Kind::make.
 template <typename Made>

@@ -37,7 +37,6 @@ class Delivery final : public Check {
 
   void conclude(measure::Programs& found) const override {
     if (!context_.history.phase().is_whole) return;
-    found.unanswered = context_.scenario.publish.versions - holdings_.acknowledged();
     const bool is_sum = workload::kind_of(context_.scenario).is_sum();  // the check "sum" tells what is wrong
     const Blame blame(context_);
     const std::vector<NodeId> witnesses = context_.history.witnesses();
@@ -128,7 +127,10 @@ Kind delivery() {
                        .is_loss = true,
                        .story = Figure::Story::version,
                        .title = "Node {node} lacks version {version}"}},
-          .applies = [](const scenario::Scenario& scenario) { return scenario.publish.versions > 0; },
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.publish.versions > 0 && !scenario::is_map(scenario);
+              },
           .make = make<Delivery>};
 }
 

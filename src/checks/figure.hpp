@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "measure/outcome.hpp"
@@ -29,7 +30,7 @@ struct Figure {
   };
 
   /// What the story of a finding follows.
-  enum class Story : std::uint8_t { version, moment, members };
+  enum class Story : std::uint8_t { version, moment, members, usage };
 
   std::string_view name;     ///< in expectations. Stores keep it, so it never changes
   std::string_view meaning;  ///< one line for the reference. Empty: it only serves another figure
@@ -49,11 +50,17 @@ struct Figure {
   std::string_view label = {};     ///< in tables
   std::string_view in_row = {};    ///< in a row of `try`: what took the time, or one of what is counted
   std::string_view each = {};      ///< what a time is measured after: "kill"
-  std::string_view none = {};      ///< why a run may have no such time
+  std::string_view none = {};      ///< why a run may not show it
   std::string_view censored = {};  ///< why all of its times may be broken off
   std::string_view per = {};       ///< the figure that has the time in which a count was taken
   Duration (*precision)(const scenario::Scenario& scenario) =
       nullptr;  ///< by how much a time may be too long
+
+  std::string_view word = {};  ///< an expectation that says alone that it is 0: "converged"
+  bool may_pay = false;        ///< more of it is not worse if versions spread better
+
+  /// The expectation that it is 0.
+  std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }
 
   /// Of a share, this is the count; see `share_of`.
   std::int64_t value_of(const measure::Tally& tally) const {

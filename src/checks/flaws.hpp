@@ -16,6 +16,11 @@ inline constexpr std::string_view kRefused = "refused";
 inline constexpr std::string_view kBehind = "behind";
 inline constexpr std::string_view kOutsiders = "outside";
 inline constexpr std::string_view kUnsynced = "unsynced";
+inline constexpr std::string_view kDiverged = "diverged";
+inline constexpr std::string_view kUndone = "undone";
+inline constexpr std::string_view kMisordered = "misordered";
+inline constexpr std::string_view kDisagreements = "disagreements";
+inline constexpr std::string_view kObjections = "objections";
 inline constexpr std::string_view kWarning;  ///< no figure
 
 inline const measure::Flaw kNotKept = {"not-kept",
@@ -73,6 +78,8 @@ inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
 inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
 
+inline const measure::Flaw kObjected = {"objected", "the history of a run should pass \"check\""};
+
 // Of membership.
 inline const measure::Flaw kNeverSeenDead = {"never-seen-dead",
                                              "a node should declare a peer dead that no longer answers"};
@@ -98,6 +105,8 @@ inline const measure::Flaw kCommandFails = {"command-fails", "the commands of an
 inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should fit only versions"};
 inline const measure::Flaw kNotFormed = {"not-formed",
                                          "clients should begin only when the cluster has formed"};
+inline const measure::Flaw kUnreadAssertion = {
+    "unread-assertion", "each line of the file of assertions should be a short object of JSON"};
 inline const measure::Flaw kUnseen = {"unseen", "a read should show all that a node has"};
 inline const measure::Flaw kUnseenDeath = {"unseen-death",
                                            "a pattern should fit the lines that tell of a death"};

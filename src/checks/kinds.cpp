@@ -14,9 +14,11 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(delivery), ROW(sum),        ROW(monotonic), ROW(crashes),
-                                          ROW(answers),  ROW(membership), ROW(retries),   ROW(maelstrom),
-                                          ROW(forbid),   ROW(writes),     ROW(changes)};
+  static const std::vector<Kind> table = {ROW(delivery),  ROW(sum),        ROW(monotonic), ROW(crashes),
+                                          ROW(answers),   ROW(membership), ROW(retries),   ROW(maelstrom),
+                                          ROW(forbid),    ROW(writes),     ROW(changes),   ROW(maps),
+                                          ROW(agreement), ROW(assertions), ROW(checker),   ROW(rest),
+                                          ROW(growth),    ROW(duplicates), ROW(progress)};
 #undef ROW
   return table;
 }
@@ -46,7 +48,9 @@ const Figure* figure_named(std::string_view name) {
 std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario) {
   for (const Kind& kind : kinds())
     if (std::ranges::count(kind.figures, figure.name, &Figure::name) > 0 && !applies(kind, scenario))
-      return kind.needs;
+      return figure.is_loss && scenario::is_map(scenario)
+                 ? "a map overwrites its versions; \"converged\" and \"undone == 0\" say that none is lost"
+                 : kind.needs;
   return "";
 }
 
@@ -96,6 +100,10 @@ void Checks::conclude(measure::Programs& found) const {
     if (count > 0 || found.figures.front().contains(figure->name))
       found.measure(figure->name).add(static_cast<std::int64_t>(count));
   }
+}
+
+bool Checks::are_in_doubt() const {
+  return std::ranges::any_of(all_, [](const auto& check) { return check->is_in_doubt(); });
 }
 
 void Checks::conclude_after(measure::Programs& found) const {

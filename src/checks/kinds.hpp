@@ -42,6 +42,7 @@ class Checks {
   Tick settles() const;
 
   void conclude(measure::Programs& found) const;
+  bool are_in_doubt() const;
   void conclude_after(measure::Programs& found) const;
 
  private:

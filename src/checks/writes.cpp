@@ -36,14 +36,25 @@ class Writes final : public Check {
       return;
     }
     sent_ += write->result == Result::open ? 1 : 0;
-    if (write->result == Result::failed && !first_refusal_) first_refusal_ = *write;
+    if (write->deletes && write->result == Result::ok) has_deleted_ = true;
+    if (write->result == Result::failed && write->deletes)
+      failed_deletes_.push_back(*write);
+    else if (write->result == Result::failed && !first_refusal_)
+      first_refusal_ = *write;
   }
 
   void conclude(measure::Programs& found) const override {
     if (!history_.phase().is_whole) return;
     found.measure(kStaysReadOnly);
-    const std::uint64_t all = context_.scenario.publish.versions;
     const std::uint64_t taken = history_.holdings().acknowledged();
+    found.unanswered = context_.scenario.publish.versions - taken;
+    const std::uint64_t all =
+        context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
+    if (failed_deletes_.size() > 3 && !has_deleted_ && taken > 0)
+      found.add(kWarning,
+                {.text = fmt::format("\"delete\" in [nodes] failed {} times, and never succeeded: {}",
+                                     failed_deletes_.size(), failed_deletes_.back().error),
+                 .flaw = kCommandFails});
     found.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
                                taken < all ? 1 : 0};
     if (taken == all) return;
@@ -55,7 +66,8 @@ class Writes final : public Check {
       finding.node = first_refusal_->node;
       finding.at = first_refusal_->invoked;
     }
-    if (sent_ < all) finding.text += fmt::format(". Clients had the time to send only {}", sent_);
+    if (sent_ < context_.scenario.publish.versions)
+      finding.text += fmt::format(". Clients had the time to send only {}", sent_);
     found.add(kRefused, finding);
     finding.text = "without any fault, " + finding.text;
     if (taken > 0 && first_refusal_ && context_.scenario.faults.empty()) found.add(kWarning, finding);
@@ -93,6 +105,8 @@ class Writes final : public Check {
   const history::History& history_;
   std::uint64_t sent_ = 0;
   std::optional<history::Operation> first_refusal_;
+  std::vector<history::Operation> failed_deletes_;
+  bool has_deleted_ = false;
 
   // Of the last writes.
   std::set<NodeId> takers_;

@@ -33,7 +33,8 @@ struct KnownServer {
 constexpr std::array kKnownServers = {
     KnownServer{"serf", "agent", "on Debian and Ubuntu: apt install serf"},
     KnownServer{"consul", "agent", "HashiCorp and conda-forge have builds"},
-    KnownServer{"redis-server", "", "on Debian and Ubuntu: apt install redis-server"}};
+    KnownServer{"redis-server", "", "on Debian and Ubuntu: apt install redis-server"},
+ KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager"}};
 
 constexpr std::string_view kDescription =
     R"(# A server, for Hearsay. Alone on a virtual machine, it listened on {0}.

@@ -63,12 +63,13 @@ void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& r
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     folder.write(fmt::format("n{}.log", node), report::timed_log(journal, node));
   folder.write("messages.jsonl", report::message_lines(journal, result.scenario));
+  folder.write("history.jsonl", journal.history);
   if (!journal.pcap.empty()) folder.write("traffic.pcap", journal.pcap);
   folder.write("result.json", report::to_json({result}));
   folder.write("page.html", page_of(result, recorded));
   if (!journal.is_whole)
-    tell(fmt::format("{} has only the first {} MiB of messages, of logs and of packets\n", folder.path(),
-                     measure::Journal::kMostBytes >> 20));
+    tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
+                     folder.path(), measure::Journal::kMostBytes >> 20));
 }
 
 void TrialOutputs::add_to(CLI::App& command) {

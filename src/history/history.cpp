@@ -27,6 +27,7 @@ void History::add(const Record& record) {
   if (const auto* operation = std::get_if<Operation>(&record))
     operations_ = std::max(operations_, operation->number);
   holdings_.observe(record);
+  entries_.observe(record);
   outages_.observe(record);
   lives_.observe(record);
   for (Observer* observer : observers_) observer->observe(record);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "history/debts.hpp"
+#include "history/entries.hpp"
 #include "history/holdings.hpp"
 #include "history/lives.hpp"
 #include "history/outages.hpp"
@@ -62,6 +63,7 @@ class History {
   bool do_all_believe_all() const { return believed_ == joined_ * (joined_ - 1); }
 
   const Holdings& holdings() const { return holdings_; }
+  const Entries& entries() const { return entries_; }
   const Outages& outages() const { return outages_; }
   const Lives& lives() const { return lives_; }
   Debts debts() const { return {holdings_, lives_}; }
@@ -90,6 +92,7 @@ class History {
   std::size_t believed_ = 0;
   std::size_t joined_ = 0;
   Holdings holdings_;
+  Entries entries_{holdings_};
   Outages outages_;
   Lives lives_;
   Quotes quotes_;

@@ -28,7 +28,12 @@ void Holdings::begin() {
 void Holdings::take(const Operation& operation) {
   if (!operation.writes() || operation.purpose != Purpose::load) return;
   if (operation.result == Operation::Result::open) {
-    writes_.push_back({operation.node, operation.value, operation.invoked});
+    writes_.push_back({.node = operation.node,
+                       .value = operation.value,
+                       .asked = operation.invoked,
+                       .key = operation.key,
+                       .deletes = operation.deletes});
+    shown_in_.push_back(0);
     trails_.resize(trails_.size() + nodes());
   }
   if (operation.result != Operation::Result::ok) return;
@@ -45,6 +50,7 @@ void Holdings::set_held(Slot slot, NodeId node, bool held) {
   if (std::exchange(at(slot, node).held, held) == held) return;
   const auto count = [held](Slot& number) { held ? ++number : --number; };
   count(holders_[node].held);
+  if (held) held_[node].push_back(slot);
   if (is_acknowledged(slot)) count(holders_[node].acknowledged);
 }
 
@@ -67,11 +73,11 @@ void Holdings::take(const Sample& sample) {
   for (const Slot slot : sample.versions) show(slot, sample);
   if (!sample.is_whole) return;
   holders_[sample.node].shows_all = true;
-  std::vector<bool> is_shown(versions());
-  for (const Slot slot : sample.versions) is_shown[slot] = true;
-  for (Slot slot = 0; slot < versions(); ++slot) {
-    if (is_shown[slot] || !trail(slot, sample.node).held) continue;
-    change_.lost = change_.lost.value_or(slot);
+  ++samples_;
+  for (const Slot slot : sample.versions) shown_in_[slot] = samples_;
+  for (const Slot slot : std::exchange(held_[sample.node], sample.versions)) {
+    if (shown_in_[slot] == samples_ || !trail(slot, sample.node).held) continue;
+    change_.lost = std::min(change_.lost.value_or(slot), slot);
     at(slot, sample.node).lacked = sample.at;
     set_held(slot, sample.node, false);
   }

@@ -26,6 +26,8 @@ class Holdings {
     Tick asked;
     Tick acknowledged = kNever;
     bool sent = false;  ///< hint: some node sent the version to another one
+    std::uint32_t key = 0;
+    bool deletes = false;
   };
 
   /// One version at one node.
@@ -71,7 +73,7 @@ class Holdings {
     std::optional<Slot> lost = {};  ///< a version that the node's sample before it showed
   };
 
-  explicit Holdings(NodeId nodes) : holders_(nodes) {}
+  explicit Holdings(NodeId nodes) : holders_(nodes), held_(nodes) {}
 
   void observe(const Record& record);
 
@@ -132,6 +134,9 @@ class Holdings {
   void begin();
 
   std::vector<Holder> holders_;
+  std::vector<std::vector<Slot>> held_;  // by node: all that it holds, and some that it no longer does
+  std::vector<std::uint64_t> shown_in_;  // by version: the number of the last sample that had it
+  std::uint64_t samples_ = 0;
   std::vector<Write> writes_;
   std::vector<Trail> trails_;  // by version and node
   Slot acknowledged_ = 0;

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include "base/batch.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "measure/journal.hpp"
 #include "measure/outcome.hpp"
 
 namespace hearsay::history {
@@ -49,6 +51,8 @@ struct Operation {
   Tick completed = kNever;
   Result result = Result::open;
   std::string error = {};  ///< if it failed: what the node said
+  std::uint32_t key = 0;   ///< of a map, from 1
+  bool deletes = false;    ///< this write takes its key away
 
   bool writes() const { return function == Function::write; }
 };
@@ -57,8 +61,8 @@ struct Operation {
 struct Sample {
   Tick at;
   NodeId node;
-  std::vector<Slot> versions;
-  bool is_whole;  ///< the node has no others; false: they are only news, as a log tells them
+  std::vector<Slot> versions;  ///< each as often as the node showed it
+  bool is_whole;               ///< the node has no others; false: they are only news, as a log tells them
   Purpose purpose = Purpose::probe;
   Tick asked = at;
   Tick unchanged_until = at;       ///< the node did not serve the new ones before this
@@ -87,6 +91,29 @@ struct Belief {
   NodeId node;
   NodeId about;
   bool is_alive;
+};
+
+/// What a node answered to `agree`.
+struct Statement {
+  Tick at;
+  NodeId node;
+  std::set<std::string> matches;
+};
+
+/// A line that a program wrote to its file of assertions. Its text is valid only while the record is told.
+struct Assertion {
+  Tick at;
+  NodeId node;
+  std::string_view line;
+};
+
+/// What the same cluster does without faults. A run is told this after its end, if a check is in doubt.
+struct Calm {
+  static constexpr Duration kWindow = 10 * kSecond;
+
+  bool has_writes;            ///< the same as the run; else it has none
+  std::uint64_t packets = 0;  ///< in the busiest window of a minute at rest
+  Duration spread = kNever;   ///< the longest time from a write until a node showed it
 };
 
 struct NodeChange {
@@ -159,6 +186,7 @@ struct Message {
   bool is_doubtful = false;              ///< it had other numbers, too, so these may be no versions
   std::string_view line = {};            ///< if it is delivered: the whole message as JSON
   const nlohmann::json* body = nullptr;  ///< if it is sent, and the transport can read it
+  std::size_t bytes = 0;                 ///< of a packet that is sent
 };
 
 /// Its text is valid only while the record is told.
@@ -187,6 +215,7 @@ enum class Phase : std::uint8_t {
   wait,  ///< the faults have ended
   read,
   end,    ///< checks conclude, and all figures are taken
+  rest,   ///< the cluster is watched on, if a check is in doubt
   after,  ///< clients write again
 };
 
@@ -205,8 +234,9 @@ struct Step {
 };
 
 /// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
-using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
-                            LogLine, Hint, PhaseChange, Step, measure::Finding>;
+using Record =
+    std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message, LogLine,
+                 Hint, PhaseChange, Step, measure::Finding, Statement, Assertion, measure::Usage, Calm>;
 
 class Observer {
  public:

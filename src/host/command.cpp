@@ -77,6 +77,9 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
       .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .folder = command.folder};
   for (char** variable = environ; *variable != nullptr; ++variable) shell.environment.emplace_back(*variable);
   set_variable(shell.environment, "NODE_DIR=" + node_folder);
+  const auto names_assertions = [](const std::string& each) { return each.starts_with(kAssertionsVariable); };
+  if (command.has_assertions && std::ranges::none_of(shell.environment, names_assertions))
+    shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_folder));
   std::error_code error;
   if (!command.folder.empty())
     set_variable(shell.environment,

@@ -6,6 +6,7 @@
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <utility>
@@ -70,6 +71,13 @@ void Files::erase(std::uint32_t first, std::uint32_t last) {
 
 void Files::after_exec(pid_t process) {
   std::erase_if(files_, [&](const auto& each) { return !is_open(process, each.first); });
+}
+
+std::size_t Files::sockets() const {
+  return static_cast<std::size_t>(std::ranges::count_if(files_, [](const auto& each) {
+    return each.second &&
+           (each.second->kind == File::Kind::socket || each.second->kind == File::Kind::network);
+  }));
 }
 
 std::uint64_t Files::signals() const {

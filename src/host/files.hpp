@@ -73,6 +73,9 @@ class Files {
   /// Forgets the descriptors that exec closed.
   void after_exec(pid_t process);
 
+  /// How many of its descriptors are sockets.
+  std::size_t sockets() const;
+
   /// The signals for which the process has a signalfd.
   std::uint64_t signals() const;
 

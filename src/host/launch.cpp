@@ -17,11 +17,16 @@
 #include <system_error>
 
 #include "base/errors.hpp"
+#include "host/command.hpp"
 
 namespace hearsay::host {
 namespace {
 
 constexpr std::string_view kNodeDir = "NODE_DIR=";
+
+std::string assertions_variable(const std::string& folder) {
+  return std::string(kAssertionsVariable) + assertions_of(folder);
+}
 
 /// The null-terminated array that `execve` takes.
 std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
@@ -135,7 +140,8 @@ std::optional<Launch> launch_of(pid_t process, const std::string& folder) {
                    .environment = texts_in(self + "environ"),
                    .folder = std::filesystem::read_symlink(self + "cwd", error)};
   const auto names_folder = [&](const std::string& text) {
-    return text.find(folder) != std::string::npos && !text.starts_with(kNodeDir);
+    return text.find(folder) != std::string::npos && !text.starts_with(kNodeDir) &&
+           text != assertions_variable(folder);
   };
   const bool is_told = std::ranges::any_of(launch.arguments, names_folder) ||
                        std::ranges::any_of(launch.environment, names_folder) || names_folder(launch.folder);
@@ -145,8 +151,12 @@ std::optional<Launch> launch_of(pid_t process, const std::string& folder) {
 }
 
 Launch with_folder(Launch launch, const std::string& folder) {
-  for (std::string& variable : launch.environment)
-    if (variable.starts_with(kNodeDir)) variable = std::string(kNodeDir) + folder;
+  const auto old = std::ranges::find_if(launch.environment,
+                                        [](const std::string& each) { return each.starts_with(kNodeDir); });
+  if (old == launch.environment.end()) return launch;
+  std::ranges::replace(launch.environment, assertions_variable(old->substr(kNodeDir.size())),
+                       assertions_variable(folder));
+  *old = std::string(kNodeDir) + folder;
   return launch;
 }
 

@@ -18,6 +18,7 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "base/free_memory.hpp"
 #include "host/last_words.hpp"
 #include "host/launch.hpp"
 #include "host/proc.hpp"
@@ -231,6 +232,18 @@ std::string Node::reap() {
 }
 
 Duration Node::work() const { return processor_time_of(process_); }
+
+Node::Usage Node::usage() const {
+  if (!supervisor_) return {};
+  Usage all = {.threads = supervisor_->machine().threads.size()};
+  for (const auto& process : supervisor_->machine().processes) {
+    const std::size_t sockets = process->files.sockets();
+    all.sockets += sockets;
+    all.files += std::max(descriptors_of(process->id()), sockets) - sockets;
+    all.memory += static_cast<std::uint64_t>(memory_of_its_own(process->id()));
+  }
+  return all;
+}
 
 int Node::port() const { return port_of(process_); }
 

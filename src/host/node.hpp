@@ -121,6 +121,15 @@ class Node {
   /// The processor time of the program and of its child processes that have ended.
   Duration work() const;
 
+  /// In virtual time: what all its processes use now.
+  struct Usage {
+    std::uint64_t sockets = 0;
+    std::uint64_t files = 0;  ///< other descriptors
+    std::uint64_t threads = 0;
+    std::uint64_t memory = 0;
+  };
+  Usage usage() const;
+
   /// A port that the program listens on; 0: none.
   int port() const;
 

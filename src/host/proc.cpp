@@ -74,6 +74,12 @@ Duration processor_time_of(pid_t process) {
   return std::accumulate(std::begin(ticks), std::end(ticks), Duration{0}) * kSecond / sysconf(_SC_CLK_TCK);
 }
 
+std::size_t descriptors_of(pid_t process) {
+  std::error_code error;
+  return static_cast<std::size_t>(
+      std::distance(std::filesystem::directory_iterator(fmt::format("/proc/{}/fd", process), error), {}));
+}
+
 int port_of(pid_t process) {
   const std::string folder = fmt::format("/proc/{}/", process);
   std::set<std::string> sockets;

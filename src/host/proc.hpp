@@ -41,6 +41,9 @@ std::vector<pid_t> children_of(pid_t process);
 /// The processor time of a process, and of its children that have ended.
 Duration processor_time_of(pid_t process);
 
+/// How many descriptors a process has open.
+std::size_t descriptors_of(pid_t process);
+
 /// A TCP port that the process listens on; 0: none.
 int port_of(pid_t process);
 

@@ -13,6 +13,18 @@
 
 namespace hearsay::measure {
 
+/// What the program of a node uses at some time, with all its processes.
+struct Usage {
+  Tick at;
+  NodeId node;
+  std::uint64_t sockets = 0;
+  std::uint64_t files = 0;  ///< other open descriptors
+  std::uint64_t threads = 0;
+  std::uint64_t memory = 0;   ///< bytes that no file backs. Only this differs between two runs of a seed
+  std::uint64_t packets = 0;  ///< that it sent since the last such record
+  std::uint64_t largest = 0;  ///< the bytes of the largest of these
+};
+
 struct Journal {
   /// A message of Maelstrom's protocol, a datagram, an HTTP request or response, or another packet of TCP
   /// that has bytes, opens a connection or resets it.
@@ -52,7 +64,9 @@ struct Journal {
   std::vector<Message> messages = {};  ///< in the order in which they left; their numbers count from 1
   std::vector<Line> lines = {};        ///< in order of time
   std::vector<Change> changes = {};
-  std::string pcap = {};  ///< of servers: all packets between machines, as a file
+  std::vector<Usage> usage = {};
+  std::string history = {};  ///< as lines of JSON
+  std::string pcap = {};     ///< of servers: all packets between machines, as a file
   bool is_whole = true;
   bool has_packets =
       false;  ///< the bodies of messages are any bytes, not JSON, and those of clients are left out

@@ -46,11 +46,15 @@ Slot Ledger::open(Version version, Tick published, std::shared_ptr<const Write> 
   unsettled_.push_back(slot);
   entry.place = unreleased_.size();
   unreleased_.push_back(slot);
-  if (write == nullptr) return slot;
-  entry.record.write = write;
+  if (write != nullptr) carries(slot, std::move(write));
+  return slot;
+}
+
+void Ledger::carries(Slot slot, std::shared_ptr<const Write> write) {
+  const Tick published = entries_[slot].record.published;
+  entries_[slot].record.write = write;
   if (!state_.add(slot, std::move(write), published))
     for (NodeId node = 0; node < nodes_; ++node) overtake(slot, node, published);
-  return slot;
 }
 
 std::optional<Slot> Ledger::find(Version version) const {

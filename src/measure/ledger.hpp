@@ -42,6 +42,9 @@ class Ledger {
   /// when each required node holds it, or holds versions that overwrote all its keys.
   Slot open(Version version, Tick published, std::shared_ptr<const Write> write = {});
 
+  /// Says later what an open version carries. No node may have learned any version yet.
+  void carries(Slot slot, std::shared_ptr<const Write> write);
+
   /// The index of a version that was opened.
   std::optional<Slot> find(Version version) const;
 

@@ -95,6 +95,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->service_messages += next->service_messages;
   into->precision = std::max(into->precision, next->precision);
   merge(into->maelstrom, next->maelstrom);
+  for (const auto& [message, has_held] : next->sometimes) into->sometimes[message] |= has_held;
   into->figures.resize(run);
   into->figures.push_back(next->figures.empty() ? Tallies() : std::move(next->figures.front()));
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);

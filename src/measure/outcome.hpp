@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -220,6 +221,9 @@ struct Programs {
   std::uint64_t service_messages = 0;  ///< to and from services; `Outcome::messages` does not count them
   Duration precision = 0;              ///< the most by which a latency may be too long
   MaelstromFigures maelstrom = {};
+
+  /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
+  std::map<std::string, bool> sometimes = {};
   std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
 
   /// The findings of a figure; with "", the plain warnings.

@@ -20,7 +20,7 @@ export function plotOf(journal, finding) {
   /** @type {Plot} */
   const plot = { steps: new Map(), suspect: null };
   const life = journal.run.lives.find(({ id }) => id === finding.version);
-  if (life && finding.node >= 0 && !(finding.is_mistake && finding.story === 'moment'))
+  if (life && finding.node >= 0 && !(finding.is_mistake && ['moment', 'usage'].includes(finding.story)))
     plotLack(journal, plot, finding, life);
   else plotMoment(journal, plot, finding);
   const time = plot.suspect?.at ?? finding.at_us ?? 0;

@@ -108,7 +108,7 @@ std::string title_of(const measure::Finding& finding, const checks::Figure* figu
 /// The gravest come first, and at most twenty of each figure.
 Json finding_objects(const measure::Programs& found) {
   constexpr std::size_t kMost = 20;
-  constexpr std::array kStories = {"version", "moment", "members"};
+  constexpr std::array kStories = {"version", "moment", "members", "usage"};
   std::vector<const checks::Figure*> figures = checks::figures();
   std::ranges::stable_sort(figures, {}, [](const checks::Figure* figure) { return -figure->gravity; });
   figures.push_back(nullptr);
@@ -169,9 +169,13 @@ Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run,
                   {"lines", line_rows(journal.lines)},
                   {"changes", Json::array()},
                   {"late", Json::array()},
+                  {"usage", Json::array()},
                   {"beliefs", has_members ? Json::array() : Json()}};
   for (const auto& [at, node, words, by, is_leave] : journal.changes)
     traffic["changes"].push_back({at, node, words, by - 1, is_leave ? 1 : 0});
+  for (const measure::Usage& own : journal.usage)
+    traffic["usage"].push_back(
+        {own.at, own.node, own.packets, own.largest, own.sockets, own.files, own.threads, own.memory});
   for (const faults::LateNode& late : faults::late_nodes(scenario)) traffic["late"].push_back(late.node);
   if (has_members)
     for (const auto& [at, node, about, is_alive] : recorder.beliefs())

@@ -1,4 +1,4 @@
-// A run of programs has up to three views: its messages, its members, and its versions.
+// A run of programs has up to four views: its messages, its members, its versions, and what its nodes use.
 
 import { showBeliefs, timeOfBeliefs } from './beliefs.js';
 import { showCaptions } from './captions.js';
@@ -12,13 +12,15 @@ import { changed, stage } from './stage.js';
 import { capital, counted } from './text.js';
 import { listenToTools, showTools } from './tools.js';
 import { journalOf } from './traffic.js';
+import { showUsage } from './usage.js';
 
 const members = { spells: /** @type {Spell[][][]} */ ([]), time: 0 };
+const usage = { node: 0 };
 
 /** @param {Run} run @returns {ViewName[]} */
 const viewsOf = ({ traffic, lives }) =>
-  /** @type {const} */ (['messages', 'members', 'versions']).filter(
-    (view) => view === 'messages' || (view === 'members' ? traffic?.beliefs : lives.length),
+  /** @type {const} */ (['messages', 'members', 'versions', 'usage']).filter(
+    (view) => ({ messages: true, members: traffic?.beliefs, versions: lives.length, usage: traffic?.usage.length })[view],
   );
 
 /** @param {Run} run @param {Traffic} traffic */
@@ -37,6 +39,8 @@ export function startViews(run, traffic) {
   showFinding(finding);
   if (traffic.beliefs) startMembers(run, traffic.beliefs, finding);
   if (traffic.beliefs && (finding ? finding.story === 'members' : !run.lives.length)) turnTo('members');
+  const growth = traffic.findings.find(({ story }) => story === 'usage');
+  if (growth && (!finding || finding.text === growth.text)) chooseUsageOf(Math.max(0, growth.node));
   openView();
   addEventListener('hashchange', openView);
 }
@@ -76,6 +80,12 @@ function startMembers(run, beliefs, finding) {
   };
 }
 
+/** @param {number} node */
+function chooseUsageOf(node) {
+  usage.node = node;
+  turnTo('usage');
+}
+
 /** @param {ViewName} view */
 function turnTo(view) {
   stage.view = view;
@@ -98,9 +108,10 @@ export function showView() {
   if (view === 'versions') return;
   const { finding } = desk;
   const whole = run.lives.length ? headline(run) : `A run of ${counted(run.nodes, 'node')}`;
-  const all = view === 'members' ? 'Who believes whom alive' : whole;
+  const all = { members: 'Who believes whom alive', usage: 'What nodes send and use', messages: whole }[view];
   byId('headline').textContent = finding ? finding.title : all;
   byId('summary').textContent = finding ? `${capital(finding.text)}.` : verdictSentence(run);
   if (view === 'members') showBeliefs(run, members.spells, members.time);
+  else if (view === 'usage') showUsage(run, usage.node, chooseUsageOf);
   else redraw();
 }

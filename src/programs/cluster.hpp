@@ -20,6 +20,7 @@
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
+#include "programs/assertion_file.hpp"
 #include "programs/log.hpp"
 #include "run/nodes.hpp"
 #include "scenario/placeholders.hpp"
@@ -52,6 +53,7 @@ class Cluster {
     Version version = 0;
     std::optional<NodeId> target = {};
     std::optional<NodeId> first = {};  ///< nothing: the first node that was there from the start
+    std::uint32_t key = 0;
   };
 
   /// Hears what programs do. For a shared machine, `node` is the first.
@@ -61,6 +63,10 @@ class Cluster {
 
     virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
     virtual void logged(NodeId /*node*/, std::string_view /*line*/, bool /*is_about_reads*/) {}
+
+    /// A line of its file of assertions; or the limit because of which some are not read.
+    virtual void asserted(NodeId /*node*/, std::string_view /*line*/) {}
+    virtual void asserted_too_much(NodeId /*node*/, const std::string& /*limit*/) {}
 
     /// It has worked without having got a line. In real time that is known only if it wrote something.
     virtual void woke(NodeId /*node*/) {}
@@ -152,7 +158,7 @@ class Cluster {
   /// Lets the programs work that have something to do. Returns the steps of work.
   std::uint64_t run(Listener& listener);
 
-  /// Tells the lines that programs have logged, and that `run` has not told yet.
+  /// Tells the lines that programs have logged or asserted, and that `run` has not told yet.
   void flush_logs(Listener& listener);
 
   /// Asks all programs to end, by SIGTERM or by the end of their input, and gives them this long. No packet
@@ -183,6 +189,7 @@ class Cluster {
     std::unique_ptr<Log> log;
     std::string folder;
     std::string command;
+    AssertionFile assertions{host::assertions_of(folder)};
     std::unique_ptr<host::Disk> disk = {};
     std::unique_ptr<host::Node> program = {};
     bool is_late = false;
@@ -204,6 +211,7 @@ class Cluster {
   void wait_for_files(Duration most) const;
   std::string let_work(NodeId node);
   std::uint64_t run(NodeId node, Listener& listener);
+  void tell_assertions(NodeId node, bool is_over, Listener& listener);
   void tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 
   scenario::Programs programs_;

@@ -70,6 +70,10 @@ void Inspector::add(measure::Journal::Change change) {
     journal_->changes.push_back(std::move(change));
 }
 
+void Inspector::add(const measure::Usage& usage) {
+  if (has_room(bytes_of_lines_, sizeof usage)) journal_->usage.push_back(usage);
+}
+
 void Inspector::add_to_pcap(const std::string& bytes) {
   if (std::size_t used = is_on() ? journal_->pcap.size() : 0; has_room(used, bytes.size()))
     journal_->pcap += bytes;
@@ -97,10 +101,14 @@ void Inspector::stop_if_due(Tick now) {
       if (program != nullptr) program->serve_debugger();
 }
 
-std::shared_ptr<const measure::Journal> Inspector::finish() {
+std::shared_ptr<const measure::Journal> Inspector::finish(const history::JsonLines* history) {
   if (stop_)
     fmt::print(stderr, "the run ended before --stop-at; it had {} messages\n", journal_->messages.size());
   if (is_on()) std::ranges::stable_sort(journal_->lines, {}, &measure::Journal::Line::at);
+  if (is_on() && history != nullptr) {
+    journal_->history = history->text();
+    journal_->is_whole &= history->is_whole();
+  }
   return std::move(journal_);
 }
 

@@ -13,6 +13,7 @@
 
 #include "base/batch.hpp"
 #include "base/time.hpp"
+#include "history/json_lines.hpp"
 #include "host/node.hpp"
 #include "measure/journal.hpp"
 #include "scenario/scenario.hpp"
@@ -38,6 +39,7 @@ class Inspector {
 
   void add(measure::Journal::Line line);
   void add(measure::Journal::Change change);
+  void add(const measure::Usage& usage);
 
   /// The journal is then one of packets.
   void add_to_pcap(const std::string& bytes);
@@ -49,8 +51,8 @@ class Inspector {
   /// The time of the stop; kNever: it has none, or is over.
   Tick next() const { return has_begun_ && stop_ && stop_->message == 0 ? stop_->at : kNever; }
 
-  /// Null unless the scenario asks for it.
-  std::shared_ptr<const measure::Journal> finish();
+  /// Null unless the scenario asks for it. `history` may be null.
+  std::shared_ptr<const measure::Journal> finish(const history::JsonLines* history);
 
  private:
   bool has_room(std::size_t& used, std::size_t more);

@@ -1,6 +1,8 @@
 #include "programs/learnings.hpp"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -21,6 +23,8 @@ class Replay {
         states_(scenario.cluster.nodes, What::is_ready) {}
 
   void run(Tick end) {
+    for (Slot slot = 0; slot < spread_.writes.size(); ++slot)
+      if (spread_.writes[slot]) ledger_.carries(slot, spread_.writes[slot]);
     for (Slot slot = 0; slot < spread_.entries.size(); ++slot) {
       if (spread_.acknowledged[slot])
         add_learning({ledger_.record(slot).published, What::learns, spread_.entries[slot], slot});
@@ -57,6 +61,15 @@ class Replay {
   void take(const Happening& each) {
     if (each.what == What::learns) return learn(each);
     if (each.what == What::forgets) return ledger_.forgot(each.slot, each.node);
+    if (each.what == What::is_paused) paused_.insert(each.node);
+    if (each.what == What::resumes) paused_.erase(each.node);
+    if (each.what != What::is_paused && each.what != What::resumes) change(each);
+    if (!spread_.writes.empty())
+      ledger_.state().serve(each.node, states_[each.node] == What::is_ready && !paused_.contains(each.node),
+                            each.at);
+  }
+
+  void change(const Happening& each) {
     const What before = std::exchange(states_[each.node], each.what);
     if (before == What::is_ready) ledger_.down(each.node);
     if (before == What::starts) ledger_.starting(false);
@@ -70,6 +83,7 @@ class Replay {
     const bool commits = ledger_.learned(each.slot, each.node, each.at);
     books_.observer.learned(ledger_.version(each.slot), each.at, ledger_.holders(each.slot), commits);
     if (commits) note_commit(each.slot);
+    has_changed_ |= !spread_.writes.empty();  // it may have overwritten others
   }
 
   void add_learning(const Happening& each) const {
@@ -92,6 +106,7 @@ class Replay {
   Tick healed_;  // when the faults heal; kNever: that is not needed, or it is told
   bool is_timed_;
   std::vector<What> states_;  // the last change of each node
+  std::set<NodeId> paused_;
   Slot before_heal_ = 0;
   Slot due_ = 0;  // the first version whose deadline has not passed
   Tick now_ = 0;
@@ -104,7 +119,10 @@ class Replay {
 Duration add_doubt(const Spread& spread, const measure::Ledger& ledger, Duration deadline,
                    std::vector<measure::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
+  std::map<Tick, Tick> by_instant;  // in a map, the learning of another version may commit one
   for (const Happening& each : spread.happenings) {
+    if (each.what == Happening::What::learns && !spread.writes.empty())
+      by_instant[each.at] = std::max(by_instant[each.at], each.earliest);
     if (each.what != Happening::What::learns || each.at > ledger.complete(each.slot)) continue;
     earliest[each.slot] = std::max(earliest[each.slot], each.earliest);
   }
@@ -112,7 +130,11 @@ Duration add_doubt(const Spread& spread, const measure::Ledger& ledger, Duration
   for (measure::VersionRecord& version : versions) {
     const auto slot = static_cast<Slot>(version.version - 1);
     const Tick complete = ledger.complete(slot);
-    const bool is_by_kill = complete != kNever && complete > version.last_learned;
+    const auto overwritten = by_instant.find(complete);
+    if (overwritten != by_instant.end())
+      earliest[slot] = std::max({earliest[slot], overwritten->second, version.published});
+    const bool is_by_kill =
+        complete != kNever && complete > version.last_learned && overwritten == by_instant.end();
     if (complete == kNever || is_by_kill || earliest[slot] >= complete ||
         earliest[slot] > version.published + deadline)
       continue;
@@ -135,6 +157,7 @@ measure::Outcome outcome_of(const scenario::Scenario& scenario, const Spread& sp
   });
   found.precision = add_doubt(spread, books.ledger, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = found.precision;
+  if (outcome.served) outcome.served->beaten = 0;  // nobody sees the clocks that a program uses
   if (spread.share_fate) outcome.unit = measure::Unit::run;
   for (measure::VersionRecord& version : outcome.versions) {
     if (version.never_entered()) version.learnings = 1;  // the node that acknowledged it has lost it

@@ -17,6 +17,7 @@
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
+#include "programs/calm.hpp"
 #include "programs/phases.hpp"
 #include "programs/time_modes.hpp"
 #include "programs/transport.hpp"

@@ -13,6 +13,7 @@
 #include "checks/flaws.hpp"
 #include "faults/heal.hpp"
 #include "host/errors.hpp"
+#include "programs/calm.hpp"
 #include "programs/timeout.hpp"
 #include "programs/world.hpp"
 #include "run/finish.hpp"
@@ -52,8 +53,10 @@ class Phases {
     measure::Programs& found = outcome.programs.value();
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
     try {
-      if (is_whole && !has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty())
-        write_again();
+      const bool is_sound =
+          is_whole && !has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty();
+      if (is_sound && checks::failures_in(found).empty()) rest();
+      if (is_sound && goes_on()) write_again();
     } catch (const host::Abandoned&) {
       interrupted_ = true;
     }
@@ -72,7 +75,33 @@ class Phases {
     return world_.last_writes().takers();
   }
 
+  /// In place of `run`, for a scenario without faults.
+  std::optional<history::Calm> measure_calm() {
+    idle_ = history::Calm::kWindow;  // a write among the first greetings is a fault of its own
+    for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait})
+      if (goes_on()) (this->*phase)();
+    history::Calm calm = {.has_writes = false, .spread = world_.settles() == kNever ? kNever : 0};
+    const history::Holdings& holdings = world_.history().holdings();
+    for (Slot slot = 0; slot < holdings.versions(); ++slot)
+      for (NodeId node = 0; node < holdings.nodes(); ++node)
+        if (const Tick seen = holdings.trail(slot, node).seen; seen != kNever)
+          calm.spread = std::max(calm.spread, seen - holdings.write(slot).asked);
+    for (const Tick end = now() + kMinute; goes_on() && now() < end;) {
+      const std::uint64_t before = world_.ledger().messages().sent;
+      step_until(now() + history::Calm::kWindow);
+      calm.packets = std::max(calm.packets, world_.ledger().messages().sent - before);
+    }
+    return goes_on() ? std::optional(calm) : std::nullopt;
+  }
+
  private:
+  /// Observes a second run, of which the user sees nothing.
+  struct Quiet final : run::Observer {
+    explicit Quiet(run::Observer& of_run) : outer(of_run) {}
+    bool interrupted() override { return outer.interrupted(); }
+    run::Observer& outer;
+  };
+
   Tick now() const { return world_.now(); }
   bool goes_on() { return !interrupted_ && !floods_ && !world_.found().cut_short; }
 
@@ -123,7 +152,7 @@ class Phases {
     if (!goes_on()) return;
     if (client.forms() > now()) throw CannotRun(client.why_not_formed());
     world_.history().add(history::PhaseChange{now(), history::Phase::idle});
-    if (world_.cluster().is_virtual()) step_until(now() + workload::idle_time(scenario_));
+    if (world_.cluster().is_virtual()) step_until(now() + idle_);
     if (goes_on()) world_.begin();
   }
 
@@ -179,6 +208,35 @@ class Phases {
     if (goes_on()) client.end_last_read();
   }
 
+  /// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
+  /// worth a run with the same writes. Another release may rightly send more.
+  void rest() {
+    constexpr Duration kMost = 5 * kMinute;
+    if (std::ranges::any_of(scenario_.faults,
+                            [](const scenario::Fault& fault) { return fault.has("command"); }))
+      return;
+    for (const bool has_writes : {false, true}) {
+      const std::optional<history::Calm> calm =
+          goes_on() && world_.is_in_doubt() ? ask_calm(has_writes) : std::nullopt;
+      if (!calm) return;
+      world_.history().add(*calm);
+      world_.history().add(history::PhaseChange{now(), history::Phase::rest});
+      step_until(now() + (has_writes ? kMost : 2 * history::Calm::kWindow),
+                 [this] { return world_.is_in_doubt() ? now() + kSecond : 0; });
+    }
+  }
+
+  /// Nothing if the cluster does not run without the faults.
+  std::optional<history::Calm> ask_calm(bool has_writes) try {
+    return calm_of(scenario_, has_writes, [this](const scenario::Scenario& calm) {
+      Quiet quiet(observer_);
+      Transcript unused;
+      return Phases(calm, quiet, &unused, kNever).measure_calm();
+    });
+  } catch (const CannotRun&) {
+    return {};
+  }
+
   /// Some programs take writes only at a leader. So if a node refuses, a run without faults shows how many
   /// must take them.
   void write_again() {
@@ -197,11 +255,7 @@ class Phases {
   }
 
   NodeId writers_without_faults() {
-    struct Quiet final : run::Observer {
-      explicit Quiet(run::Observer& of_run) : outer(of_run) {}
-      bool interrupted() override { return outer.interrupted(); }
-      run::Observer& outer;
-    } quiet(observer_);
+    Quiet quiet(observer_);
     const scenario::Scenario calm = without_faults(scenario_);
     Transcript unused;
     return Phases(calm, quiet, world_.cluster().is_virtual() ? &unused : nullptr, kNever).count_writers();
@@ -214,22 +268,13 @@ class Phases {
   World world_;
   Tick lasts_until_ = 0;  // and not before this
   Tick calm_since_ = 0;
+  Duration idle_ = workload::idle_time(scenario_);
   std::chrono::steady_clock::time_point next_progress_;
   bool interrupted_ = false;
   bool floods_ = false;
 };
 
 }  // namespace
-
-scenario::Scenario without_faults(scenario::Scenario scenario) {
-  scenario.faults.clear();
-  scenario.expectations.clear();
-  scenario.run = {};
-  scenario.programs.logs.clear();
-  scenario.programs.keeps_journal = false;
-  scenario.programs.stop.reset();
-  return scenario;
-}
 
 OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
                 Tick open_until) {

@@ -1,8 +1,8 @@
 #pragma once
 
 // The phases of a run: the cluster forms, clients work under faults, the faults end, a quiet time passes, and
-// a last read decides. Then clients write again. If nodes are watched, a phase ends early once all is well
-// and no fault is to come.
+// a last read decides. Then the traffic must come to rest, and clients write again. If nodes are watched, a
+// phase ends early once all is well and no fault is to come.
 
 #include <string>
 
@@ -19,9 +19,6 @@ struct OneRun {
   /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
   std::string why_blind = {};
 };
-
-/// For a second run that tells what the faults did. It writes no logs.
-scenario::Scenario without_faults(scenario::Scenario scenario);
 
 /// Runs the programs of a scenario. If `transcript` is null, time is real. Else time is virtual, `transcript`
 /// gets what nodes write, and this throws host::NotVirtual if a program cannot have virtual time. Throws

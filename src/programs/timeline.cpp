@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "programs/map_timeline.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::programs {
@@ -15,7 +16,8 @@ Timeline::Timeline(const scenario::Scenario& scenario, const history::History& h
 
 void Timeline::observe(const history::Record& record) {
   if (!history_.has_begun()) return;
-  if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && !sample->is_late)
+  if (const auto* sample = std::get_if<history::Sample>(&record);
+      sample != nullptr && !sample->is_late && !scenario::is_map(scenario_))
     take(*sample);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<history::PhaseChange>(&record);
@@ -66,6 +68,8 @@ void Timeline::take(const history::NodeChange& change) {
     all_.push_back({change.at, What::is_ready, change.node});
     for (const Slot slot : std::exchange(own.early, {})) learn(change.node, slot, change.at, change.at);
   }
+  if (change.what == Change::paused || change.what == Change::resumed)
+    all_.push_back({change.at, change.what == Change::paused ? What::is_paused : What::resumes, change.node});
   if (!change.goes_down()) return;
   all_.push_back({change.at, What::goes_down, change.node});
   own.early.clear();
@@ -88,10 +92,14 @@ Spread Timeline::spread() const {
   const std::vector<NodeId> witnesses = history_.witnesses();
   for (Slot slot = 0; slot < holdings.versions(); ++slot) {
     spread.acknowledged.push_back(holdings.is_acknowledged(slot));
-    spread.is_unseen.push_back(!history_.debts().of(slot, witnesses).is_judged());
+    spread.is_unseen.push_back(scenario::is_map(scenario_)
+                                   ? !history_.debts().is_owed(slot)
+                                   : !history_.debts().of(slot, witnesses).is_judged());
     spread.entries.push_back(holdings.write(slot).node);
   }
+  if (scenario::is_map(scenario_)) add_map(history_, spread);
   std::ranges::stable_sort(spread.happenings, {}, &Happening::at);
+  if (scenario::is_map(scenario_)) return spread;
   std::vector<bool> is_told(std::size_t{holdings.versions()} * history_.nodes());
   for (Happening& each : spread.happenings)
     if (const std::size_t place = std::size_t{each.slot} * history_.nodes() + each.node;

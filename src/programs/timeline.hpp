@@ -3,8 +3,10 @@
 // When each node learned and forgot each version, and when it was up.
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
+#include "base/write.hpp"
 #include "history/history.hpp"
 #include "scenario/scenario.hpp"
 
@@ -12,7 +14,7 @@ namespace hearsay::programs {
 
 /// A node came to serve a version, no longer serves it, or changed.
 struct Happening {
-  enum class What : std::uint8_t { learns, forgets, goes_down, starts, is_ready };
+  enum class What : std::uint8_t { learns, forgets, goes_down, starts, is_ready, is_paused, resumes };
 
   Tick at;  ///< if it learns: when a read showed that
   What what;
@@ -29,7 +31,9 @@ struct Spread {
   std::vector<bool> acknowledged = {};     ///< by slot; nobody judges the other versions
   std::vector<bool> is_unseen = {};        ///< by slot: only nodes lack it that need not show it
   std::vector<NodeId> entries = {};        ///< by slot: the node that a client asked
-  bool share_fate = false;                 ///< versions travel together, so they are not independent
+  std::vector<std::shared_ptr<const Write>> writes =
+      {};                   ///< by slot, of a map; null: it may not have happened
+  bool share_fate = false;  ///< versions travel together, so they are not independent
 };
 
 /// A read shows some changes only later: whether a node kept a version through a restart, for example. So the

@@ -6,8 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "checks/flaws.hpp"
 #include "faults/kinds.hpp"
 #include "faults/restarts.hpp"
+#include "programs/checker.hpp"
 #include "programs/learnings.hpp"
 #include "programs/time_modes.hpp"
 #include "run/finish.hpp"
@@ -50,10 +52,14 @@ World::World(const scenario::Scenario& scenario, run::Observer& observer, Transc
       generator_(scenario, history_),
       last_writes_(scenario, history_),
       timeline_(scenario, history_),
+      usage_(scenario, cluster_, history_),
       control_(scenario, cluster_, history_, network_.faults(), transport_),
       transport_(transport_of(scenario).make({scenario, cluster_, history_, generator_, network_, ledger_,
                                               events_, inspector_, control_, transcript})),
       cuts_(scenario, network_.faults()) {
+  if (scenario.programs.keeps_journal || scenario.programs.checks.has("check"))
+    history_.tell(lines_.emplace(scenario));
+  history_.tell(usage_);
   history_.tell(generator_);
   history_.tell(last_writes_);
   history_.tell(timeline_);
@@ -139,6 +145,14 @@ void World::logged(NodeId node, std::string_view line, bool is_about_reads) {
   history_.add(history::LogLine{now(), node, line, is_about_reads});
 }
 
+void World::asserted_too_much(NodeId node, const std::string& limit) {
+  if (std::exchange(has_unread_assertions_, true)) return;
+  history_.add(
+      measure::Finding{.text = fmt::format("not judged: some assertions of node {}, since {}", node, limit),
+                       .flaw = checks::kUnreadAssertion,
+                       .node = node});
+}
+
 void World::ended(NodeId node, const std::string& how, bool hangs) {
   if (control_.has_left(node, how, hangs)) return;
   cluster_.check_room();
@@ -170,6 +184,7 @@ void World::observe(const history::Record& record) {
   using Kind = measure::Event::Kind;
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && inspector_.is_on())
     inspector_.add(measure::Journal::Line{line->at, line->node, std::string(line->text)});
+  if (const auto* usage = std::get_if<measure::Usage>(&record)) inspector_.add(*usage);
   if (!history_.has_begun()) return;
   if (const auto* belief = std::get_if<history::Belief>(&record))
     events_.add({.at = belief->at,
@@ -189,11 +204,20 @@ void World::observe(const history::Record& record) {
 
 // ---- The end.
 
+void World::ask_checker(bool& interrupted) try {
+  if (const auto objection = programs::ask_checker(scenario_.programs, lines_.value(),
+                                                   [this] { return observer_.interrupted(); }))
+    history_.add(*objection);
+} catch (const host::Abandoned&) {
+  interrupted = true;
+}
+
 measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_since) {
   const Tick end = history_.has_begun() ? now() : 0;
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{
       .at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_), .is_whole = is_whole});
+  if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
   checks_.conclude(found_);
   transport_->conclude(found_);
   measure::Outcome outcome = outcome_of(scenario_, timeline_.spread(),
@@ -205,8 +229,8 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
 }
 
 void World::finish(bool is_whole, measure::Programs& found) {
-  if (is_whole && history_.phase().phase == Phase::after) checks_.conclude_after(found);
-  found.journal = inspector_.finish();
+  if (is_whole && history_.phase().phase > Phase::end) checks_.conclude_after(found);
+  found.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
   if (!checks::failures_in(found).empty()) cluster_.check_room();
   if (is_whole) transport_->stop_programs(found);
   cluster_.check_logs();

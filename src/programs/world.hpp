@@ -11,9 +11,11 @@
 
 #include "checks/kinds.hpp"
 #include "faults/cuts.hpp"
+#include "history/json_lines.hpp"
 #include "programs/control.hpp"
 #include "programs/timeline.hpp"
 #include "programs/transport.hpp"
+#include "programs/usage_meter.hpp"
 #include "run/observer.hpp"
 #include "workload/last_writes.hpp"
 
@@ -60,6 +62,9 @@ class World final : private Cluster::Listener, private history::Observer {
   /// windows of faults have been closed since `calm_since`.
   measure::Outcome conclude(bool interrupted, bool is_whole, Tick calm_since);
 
+  /// After that: whether some check needs a run without faults, or wants to watch on.
+  bool is_in_doubt() const { return checks_.are_in_doubt(); }
+
   /// Steps after `conclude` make the last writes, once the phase says so.
   const workload::LastWrites& last_writes() const { return last_writes_; }
 
@@ -68,6 +73,7 @@ class World final : private Cluster::Listener, private history::Observer {
 
  private:
   void note(const history::NodeChange& change);
+  void ask_checker(bool& interrupted);
   void note_cuts();
   void note_done();
 
@@ -77,6 +83,10 @@ class World final : private Cluster::Listener, private history::Observer {
   // What programs do.
   void wrote(NodeId node, std::string&& line) override { transport_->wrote(node, std::move(line)); }
   void logged(NodeId node, std::string_view line, bool is_about_reads) override;
+  void asserted(NodeId node, std::string_view line) override {
+    history_.add(history::Assertion{now(), node, line});
+  }
+  void asserted_too_much(NodeId node, const std::string& limit) override;
   void woke(NodeId node) override { transport_->woke(node); }
   void ended(NodeId node, const std::string& how, bool hangs) override;
 
@@ -92,12 +102,15 @@ class World final : private Cluster::Listener, private history::Observer {
   workload::Generator generator_;
   workload::LastWrites last_writes_;
   Timeline timeline_;
+  UsageMeter usage_;
+  std::optional<history::JsonLines> lines_;  // if a checker or the journal needs them
   Control control_;
   std::unique_ptr<Transport> transport_;
   faults::Cuts cuts_;
   std::set<std::pair<NodeId, NodeId>> cut_;
   Tick next_cuts_ = kNever;  // when partitions may next change
   Tick last_acted_ = 0;      // a fault on nodes
+  bool has_unread_assertions_ = false;
   measure::Programs found_;
 };
 

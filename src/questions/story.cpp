@@ -21,6 +21,7 @@
 #include "report/characters.hpp"
 #include "report/table.hpp"
 #include "workload/kinds.hpp"
+#include "workload/map.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -120,7 +121,11 @@ class Narration {
     }
   }
 
+  /// The story of a map is that of one key.
   bool tells(const Event& event) const {
+    if (scenario::is_map(scenario_) && version_ != 0 && is_write(event))
+      return workload::access_of(scenario_, event.version).key ==
+             workload::access_of(scenario_, version_).key;
     return version_ != 0 && (event.version == version_ || std::ranges::count(event.more, version_) > 0);
   }
 
@@ -218,7 +223,8 @@ class Narration {
     }
     std::ranges::stable_sort(order, {}, [&](const Event* event) {
       const bool is_back_at_once = event->kind == Event::Kind::up && downs.contains({event->to, event->at});
-      return std::tuple(event->at, is_back_at_once, event->kind == Event::Kind::down, is_send(*event));
+      return std::tuple(event->at, is_back_at_once, event->kind != Event::Kind::change,
+                        event->kind == Event::Kind::down, is_send(*event));
     });
     return order;
   }
@@ -277,9 +283,15 @@ class Narration {
                          passage.fate.empty() ? "it arrives" : passage.fate);
     const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
     if (passage.times > 1 && !tells(event))
-      return kind.is_sum()   ? "a client adds a number"
-             : version_ == 0 ? "a client writes"
-                             : "a client writes another version";
+      return kind.is_sum()                                  ? "a client adds a number"
+             : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
+                                                            : "a client writes another version";
+    if (scenario::is_map(scenario_)) {
+      const workload::Access access = workload::access_of(scenario_, event.version);
+      return fmt::format("a client {} key {} at node {}",
+                         access.deletes ? "deletes" : fmt::format("writes {} to", event.version), access.key,
+                         event.to);
+    }
     if (kind.is_sum())
       return fmt::format("a client adds {} at node {}", workload::value_of(kind, scenario_, event.version),
                          event.to);

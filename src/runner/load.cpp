@@ -27,7 +27,10 @@ scenario::Known make_known() {
   for (const checks::Kind& kind : checks::kinds())
     known.keys_of_checks.insert(known.keys_of_checks.end(), kind.keys.begin(), kind.keys.end());
   known.zero_figures = [](const scenario::Scenario& scenario) {
-    return checks::figures_that_are(checks::Figure::Zero::always, scenario);
+    std::vector<scenario::ZeroFigure> all;
+    for (const std::string_view name : checks::figures_that_are(checks::Figure::Zero::always, scenario))
+      all.push_back({name, checks::figure_named(name)->expectation()});
+    return all;
   };
   for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
   return known;
@@ -53,14 +56,14 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
     problems.push_back({*expectation.during_at, *why});
   const bool is_of_values =
       condition.metric == verdict::Metric::converged || condition.metric == verdict::Metric::staleness;
-  if (is_of_values && scenario.publish.entries == 0)
+  if (is_of_values && scenario.publish.entries == 0 && !scenario::is_map(scenario))
     problems.push_back(
         {expectation.where,
          scenario.programs.command.empty()
              ? "no version has a value to serve; set \"entries\" in [publish], such as entries = 1"
-             : "only a model has keys and values; the versions of a program have none, and \"missing == 0\" "
-               "says that all nodes have all of them in the end"});
-  if (condition.figure != nullptr)
+             : "only a model has keys and values, or a server whose \"write\" has {key}; \"missing == 0\" "
+               "says that all nodes have all versions in the end"});
+  if (condition.figure != nullptr && !is_of_values)
     if (const std::string_view why = checks::why_not(*condition.figure, scenario); !why.empty())
       problems.push_back({expectation.where, std::string(why)});
   if (condition.metric != verdict::Metric::recovery) return;

@@ -29,13 +29,22 @@ bool Pattern::is_in(std::string_view line) const {
 
 std::vector<std::string_view> Pattern::all_in(std::string_view line) const {
   std::vector<std::string_view> all;
+  for (const std::vector<std::string_view>& match : groups_in(line))
+    if (const auto part = std::ranges::find_if(match, [](std::string_view each) { return !each.empty(); });
+        part != match.end())
+      all.push_back(*part);
+  return all;
+}
+
+std::vector<std::vector<std::string_view>> Pattern::groups_in(std::string_view line) const {
+  std::vector<std::vector<std::string_view>> all;
   std::vector<re2::StringPiece> parts(static_cast<std::size_t>(groups()) + 1);
   for (std::size_t from = 0;
        from <= line.size() && compiled_->Match({line.data(), line.size()}, from, line.size(),
                                                re2::RE2::UNANCHORED, parts.data(), groups() + 1);) {
-    const auto part = std::find_if(parts.begin() + (groups() > 0 ? 1 : 0), parts.end(),
-                                   [](const re2::StringPiece& each) { return !each.empty(); });
-    if (part != parts.end()) all.emplace_back(part->data(), part->size());
+    all.emplace_back();
+    for (std::size_t i = groups() > 0 ? 1 : 0; i < parts.size(); ++i)
+      all.back().emplace_back(parts[i].data(), parts[i].size());
     from =
         static_cast<std::size_t>(parts[0].data() - line.data()) + std::max<std::size_t>(parts[0].size(), 1);
   }

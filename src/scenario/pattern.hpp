@@ -28,6 +28,9 @@ class Pattern {
   /// For each match in the line: the first group that took part, or the whole match if there is no group.
   std::vector<std::string_view> all_in(std::string_view line) const;
 
+  /// For each match in the line: all groups, or the whole match if there is no group.
+  std::vector<std::vector<std::string_view>> groups_in(std::string_view line) const;
+
  private:
   std::shared_ptr<const re2::RE2> compiled_;
 };

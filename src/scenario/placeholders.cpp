@@ -176,6 +176,7 @@ class Filler {
     if (word == "first") return with_.address(with_.first);
     if (word == "peer") return with_.address(peer_);
     if (word == "version") return fmt::to_string(with_.version);
+    if (word == kKey && with_.key != 0) return fmt::to_string(with_.key);
     return {};
   }
 

@@ -23,6 +23,9 @@ std::uint16_t port_of_node(const Server& server, NodeId node);
 /// Only `remove` has this placeholder. A value of this name wins.
 inline constexpr std::string_view kTarget = "target";
 
+/// Only `write` and `delete` have this one. A value of this name wins.
+inline constexpr std::string_view kKey = "key";
+
 /// What placeholders stand for.
 struct Filling {
   const Values& values;
@@ -35,6 +38,7 @@ struct Filling {
   std::function<bool(NodeId)> has_joined = [](NodeId) { return true; };  ///< for {count} and {peer}
   NodeId first = 0;
   std::optional<NodeId> target = {};
+  std::uint32_t key = 0;  ///< 0: there is none
 };
 
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and

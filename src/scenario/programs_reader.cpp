@@ -10,6 +10,7 @@
 #include "scenario/parameter_reader.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
+#include "scenario/values_reader.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -98,7 +99,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
   programs.server = read_server(fields, problems);
   if (programs.server) {
     programs.transport = Transport::packets;
-    programs.workload = kWorkloadOfServers;
+    programs.workload =
+        read_map(*programs.server, programs.values, problems) ? kWorkloadOfMaps : kWorkloadOfServers;
     programs.start_within = kServersStartWithin;
     refuse_what_is_maelstroms(programs, fields);
   }
@@ -176,10 +178,12 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
 
 void expect_of_programs(Scenario& scenario, const Known& known, const Location& where) {
   if (known.zero_figures == nullptr) return;
-  for (const std::string_view fact : known.zero_figures(scenario)) {
-    const auto is_of_it = [fact](const Expectation& each) { return trimmed(each.that).starts_with(fact); };
-    if (std::ranges::any_of(scenario.expectations, is_of_it)) continue;
-    scenario.expectations.push_back({.that = fmt::format("{} == 0", fact), .where = where});
+  for (const ZeroFigure& figure : known.zero_figures(scenario)) {
+    const auto is_of_it = [&](const Expectation& each) {
+      return trimmed(each.that).starts_with(figure.name) || trimmed(each.that) == figure.expectation;
+    };
+    if (std::ranges::none_of(scenario.expectations, is_of_it))
+      scenario.expectations.push_back({.that = figure.expectation, .where = where});
   }
 }
 

@@ -89,7 +89,7 @@ class ScenarioReader {
       scenario_.network.latency = {.low = kMillisecond, .high = 5 * kMillisecond};
     const std::optional<Server>& server = scenario_.programs.server;
     if (server && !server->write) scenario_.publish.versions = 0;
-    if (server && server->members) scenario_.run.length = 60 * kSecond;
+    if (server && (server->members || !server->write)) scenario_.run.length = 60 * kSecond;
   }
 
   void read_run(Fields fields) {
@@ -117,7 +117,8 @@ class ScenarioReader {
     Publish& publish = scenario_.publish;
     const std::size_t before = problems_.size();
     const std::optional<Server>& server = scenario_.programs.server;
-    fields.read("versions", whole_number(server && server->members ? 0 : 1, kMaxVersions, 20),
+    fields.read("versions",
+                whole_number(server && (server->members || server->agree) ? 0 : 1, kMaxVersions, 20),
                 publish.versions);
     fields.read("interval", duration(known_.endless ? 1 : 0, "1s"), publish.interval);
     fields.read("deadline", duration(1, "30s"), publish.deadline);
@@ -143,8 +144,11 @@ class ScenarioReader {
     fields.read("writers", selector(Selects::nodes, members_), publish.writers);
     const bool writes = publish.entries > 0;
     for (const char* key : {"keys", "writers"})
-      if (const Member* member = fields.find(key); member != nullptr && !writes && !wrong)
-        fields.refuse(*member, "needs \"entries\", the number of keys that each version writes");
+      if (const Member* member = fields.find(key);
+          member != nullptr && !writes && !wrong && !(is_map(scenario_) && member->key == "keys"))
+        fields.refuse(*member, scenario_.programs.server && member->key == "keys"
+                                   ? "needs a map: a \"write\" with {key} in [nodes]"
+                                   : "needs \"entries\", the number of keys that each version writes");
     for (const char* key : {"fanout", "retry"})
       if (const Member* member = fields.find(key); member != nullptr && writes)
         fields.refuse(*member,

@@ -76,6 +76,11 @@ bool has_members(const Scenario& scenario) {
   return scenario.programs.server && scenario.programs.server->members;
 }
 
+bool repeats_faults_on_servers(const Scenario& scenario) {
+  return scenario.programs.server &&
+         std::ranges::any_of(scenario.faults, [](const Fault& fault) { return fault.window.every != 0; });
+}
+
 Duration period_of_members(const Scenario& scenario) {
   return has_members(scenario) ? scenario.programs.server->members->every : 0;
 }

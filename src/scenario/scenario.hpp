@@ -105,8 +105,9 @@ enum class Transport : std::uint8_t {
   packets,  ///< through sockets: the programs are servers
 };
 
-/// The workload of a server, which no scenario names.
+/// The workloads of a server, which no scenario names. A `write` with {key} makes it a map.
 inline constexpr std::string_view kWorkloadOfServers = "versions";
+inline constexpr std::string_view kWorkloadOfMaps = "map";
 
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct Programs {
@@ -299,6 +300,12 @@ std::vector<std::string*> commands_in(Scenario& scenario);
 
 /// Whether nodes tell whom they believe alive, and how often they are asked. 0: they tell each change.
 bool has_members(const Scenario& scenario);
+
+/// Whether the nodes are servers, and some fault has `every`.
+bool repeats_faults_on_servers(const Scenario& scenario);
+
+/// Whether clients overwrite the keys of a server.
+inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }
 Duration period_of_members(const Scenario& scenario);
 
 /// Whether one program holds all nodes, so that none can fail alone.

@@ -31,6 +31,7 @@ struct Ask {
   Duration every = 0;      ///< ask again and again: each answer is the whole state; 0: follow one answer
   bool on_first = false;   ///< of `setup` and `write`: only node 0 is asked
   Location where = {};
+  bool has_keys = false;          ///< of the `read` of a map: its pattern finds a key before each version
   bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
 };
 
@@ -44,6 +45,8 @@ struct Server {
   std::optional<Ask> setup = {};    ///< once, when all nodes are ready
   std::optional<Ask> write = {};    ///< there are `write` and `read`, or neither: then there are no versions
   std::optional<Ask> read = {};     ///< its `match` finds versions
+  std::optional<Ask> erase = {};    ///< "delete": takes a key of a map away
+  std::optional<Ask> agree = {};    ///< its `match` finds what all nodes must give alike in the end
   std::optional<Ask> members = {};  ///< its `match` finds the names or addresses of nodes that seem alive
   std::optional<Ask> join = {};     ///< brings a new node in; nothing: its `setup` does
   std::optional<Ask> leave = {};    ///< asks a node to go; nothing: SIGTERM does

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,9 +15,9 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::array<std::string_view, 12> kKeysOfServers = {"port",  "one_process", "ready",   "setup",
-                                                             "write", "read",        "members", "files",
-                                                             "join",  "leave",       "remove",  "actions"};
+constexpr std::array<std::string_view, 14> kKeysOfServers = {
+    "port",    "one_process", "ready", "setup", "write", "delete", "read",
+    "members", "agree",       "files", "join",  "leave", "remove", "actions"};
 constexpr std::int64_t kHighestPort = 65'535;
 
 ValueType<std::string> any_text(std::string_view example) {
@@ -65,7 +64,7 @@ class AskReader {
   }
 
  private:
-  bool acts() const { return key_ != "ready" && key_ != "read" && key_ != "members"; }
+  bool watches() const { return key_ == "read" || key_ == "members"; }
   bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
 
   /// Returns how many forms are written.
@@ -81,7 +80,7 @@ class AskReader {
     form("run", Ask::Form::run, plain_text("serf members"));
     form("http", Ask::Form::http, request_line());
     form("send", Ask::Form::send, any_text(R"("PING\r\n")"));
-    if (!acts()) form("log", Ask::Form::log, regular_expression());
+    if (watches() || key_ == "ready") form("log", Ask::Form::log, regular_expression());
     if (key_ == "read") form("wire", Ask::Form::wire, regular_expression());
     return written;
   }
@@ -91,7 +90,7 @@ class AskReader {
     fields_.read("body", any_text("\"{version}\""), ask_.body);
     fields_.read("port", whole_number(1, kHighestPort, 8080), ask_.port);
     if (key_ == "members") fields_.read("gone", regular_expression(), ask_.gone);
-    if (key_ == "read" || key_ == "members") fields_.read("every", duration(1, "500ms"), ask_.every);
+    if (watches() || key_ == "agree") fields_.read("every", duration(1, "500ms"), ask_.every);
     std::string on;
     if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
     ask_.on_first = on == "first";
@@ -108,6 +107,8 @@ class AskReader {
                   "cannot be combined with \"every\": a node that an answer lacks is gone");
     if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
     ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";
+    if (key_ == "agree" && ask_.match.empty()) ask_.match = ".+";
+    if (key_ == "agree" && ask_.every == 0) ask_.every = 5 * kSecond;
     if (key_ != "members") return;
     if (ask_.match.empty())
       report(
@@ -191,9 +192,10 @@ void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
   }
 }
 
-/// Without `write` and `read`, a server speaks the protocol of Hearsay's own nodes, unless it has `members`.
+/// Without `write` and `read`, a server speaks the protocol of Hearsay's own nodes, unless it has `members`
+/// or `agree`.
 void add_default_asks(Server& server, const Location& where) {
-  if (server.members && !server.write && !server.read) return;
+  if ((server.members || server.agree) && !server.write && !server.read) return;
   if (!server.write)
     server.write = {.form = Ask::Form::http, .text = "PUT /gossip", .body = "{version}", .where = where};
   if (!server.read)
@@ -204,56 +206,6 @@ void add_default_asks(Server& server, const Location& where) {
                    .where = where,
                    .takes_any_number = true};
 }
-
-/// Looks at the words in braces of each text.
-class PlaceholderCheck {
- public:
-  PlaceholderCheck(const Programs& programs, std::vector<Problem>& problems) : problems_(problems) {
-    if (programs.server) names_ = placeholders_of_servers();
-    for (const auto& [name, value] : programs.values) names_.push_back(name);
-  }
-
-  void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) {
-    for (const std::string_view word : words_in_braces(text, is_command)) {
-      const auto refuse = [&](const std::string& why) {
-        problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
-      };
-      if (word == kTarget && std::ranges::count(names_, word) == 0) {
-        if (key == "join" || key == "leave" || key.starts_with("actions."))
-          refuse(", but only \"remove\" has a target");
-      } else if (std::ranges::count(names_, word) > 0) {
-        used_.emplace(word);
-        if (word == "version" && key != "write") refuse(", but only \"write\" has a version");
-      } else if (const std::string_view meant = placeholder_meant(word, names_); !meant.empty()) {
-        used_.emplace(meant);
-        refuse(fmt::format(", which is no placeholder; did you mean {{{}}}?", meant));
-      }
-    }
-  }
-
-  void look_at(const std::optional<Ask>& ask, std::string_view key) {
-    if (!ask) return;
-    look_at(ask->text, key, ask->where, ask->form == Ask::Form::run);
-    look_at(ask->body, key, ask->where, false);
-  }
-
-  /// Looks at the key "command" of each of these tables.
-  void look_at_commands(const Member* tables) {
-    const Array* all = tables == nullptr ? nullptr : tables->node.as<Array>();
-    if (all == nullptr) return;
-    for (const Node& each : *all)
-      if (const Table* table = each.as<Table>())
-        if (const Text* command = table->find_text("command"))
-          look_at(command->text, "command", command->first, true);
-  }
-
-  bool is_used(std::string_view name) const { return used_.contains(name); }
-
- private:
-  std::vector<Problem>& problems_;
-  std::vector<std::string_view> names_;
-  std::set<std::string, std::less<>> used_;
-};
 
 }  // namespace
 
@@ -275,7 +227,9 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
   server.ready = read_ask("ready", nodes, problems);
   server.setup = read_ask("setup", nodes, problems);
   server.write = read_ask("write", nodes, problems);
+  server.erase = read_ask("delete", nodes, problems);
   server.read = read_ask("read", nodes, problems);
+  server.agree = read_ask("agree", nodes, problems);
   server.members = read_ask("members", nodes, problems);
   server.join = read_ask("join", nodes, problems);
   server.leave = read_ask("leave", nodes, problems);
@@ -293,67 +247,29 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
   return server;
 }
 
-Values read_values(Fields& nodes, std::vector<Problem>& problems) {
-  const Member* member = nodes.find("values");
-  if (member == nullptr) return {};
-  const Table* table = member->node.as<Table>();
-  if (table == nullptr) {
-    nodes.refuse(*member, "must be a table of strings and numbers, such as { timeout = \"60s\" }");
-    return {};
-  }
-  static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
-  Values values;
-  for (const Member& value : table->members) {
-    const auto refuse = [&](std::string_view why) {
-      problems.push_back({value.where, fmt::format("value {} in [nodes.values] {}", quote(value.key), why)});
-    };
-    const Node& node = value.node;
-    const Text* text = node.as<Text>();
-    if (!word.is_in(value.key))
-      refuse("must have a name of 1 to 64 letters, digits and _ that begins with a letter");
-    else if (std::ranges::count(placeholders_of_servers(), value.key) > 0)
-      refuse("has the name of a placeholder; choose another name");
-    else if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
-      refuse(mismatch("a string, a number, true or false", node));
-    else if (text != nullptr && text->text.find('\0') != std::string::npos)
-      refuse("cannot have the character U+0000");
-    else
-      values[value.key] = text != nullptr ? text->text : describe(node);
-  }
-  return values;
-}
-
-void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
-                        std::vector<Problem>& problems) {
-  const auto place = [&](std::string_view key) {
-    const Member* member = nodes.find(key);
-    return member == nullptr ? nodes.where() : member->node.where;
+bool read_map(Server& server, const Values& values, std::vector<Problem>& problems) {
+  const auto has_key = [&](const std::optional<Ask>& ask) {
+    return ask && !values.contains(kKey) &&
+           std::ranges::count(words_in_braces(ask->text + ' ' + ask->body, ask->form == Ask::Form::run),
+                              kKey) > 0;
   };
-  PlaceholderCheck check(programs, problems);
-  check.look_at(programs.command, "command", place("command"), true);
-  check.look_at_commands(nodes.find("group"));
-  check.look_at_commands(top.find("fault"));
-  for (const std::string& variable : programs.environment)
-    check.look_at(variable, "env", place("env"), false);
-  if (const std::optional<Server>& server = programs.server) {
-    for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), false);
-    check.look_at(server->ready, "ready");
-    check.look_at(server->setup, "setup");
-    check.look_at(server->write, "write");
-    check.look_at(server->read, "read");
-    check.look_at(server->members, "members");
-    check.look_at(server->join, "join");
-    check.look_at(server->leave, "leave");
-    for (const auto& [name, action] : server->actions)
-      check.look_at(action, name == kRemove ? name : "actions." + name);
-    if (server->write && !check.is_used("version") && problems.empty())
-      problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
-  }
-  for (const auto& [name, value] : programs.values)
-    if (!check.is_used(name))
-      problems.push_back({nodes.find("values")->node.as<Table>()->find(name)->where,
-                          fmt::format("no text in [nodes] uses the value {}; write {{{}}} where it belongs",
-                                      quote(name), name)});
+  const bool is_map = has_key(server.write);
+  if (server.erase && !(is_map && has_key(server.erase)))
+    problems.push_back(
+        {server.erase->where, "\"delete\" in [nodes] needs the placeholder {key}, and so does \"write\""});
+  if (!is_map || !server.read || !problems.empty()) return is_map;
+  Ask& read = *server.read;
+  const int groups = Pattern(read.match).groups();
+  read.has_keys = groups == 2;
+  if (read.every == 0)
+    problems.push_back({read.where,
+                        "\"read\" in [nodes] needs \"every\", such as \"1s\": {key} in \"write\" makes a "
+                        "map, and only a whole answer shows what a node no longer serves"});
+  else if (read.takes_any_number || groups < 1 || groups > 2)
+    problems.push_back(
+        {read.where,
+         R"("read" in [nodes] needs a "match" with a group for the version, or with one for the key and one for the version, such as 'k(\d+)=(\d+)': {key} in "write" makes a map)"});
+  return true;
 }
 
 }  // namespace hearsay::scenario

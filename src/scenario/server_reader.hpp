@@ -1,6 +1,6 @@
 #pragma once
 
-// The keys of [nodes] that describe a server, and the placeholders of all programs.
+// The keys of [nodes] that describe a server.
 
 #include <optional>
 #include <vector>
@@ -16,10 +16,7 @@ bool describes_server(const Table& file);
 /// Reads these keys of [nodes]. Nothing if none is written.
 std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems);
 
-/// Reads [nodes.values].
-Values read_values(Fields& nodes, std::vector<Problem>& problems);
-
-/// Reports placeholders that are misspelled or out of place, and values that no text uses.
-void check_placeholders(const Programs& programs, Fields& nodes, Fields& top, std::vector<Problem>& problems);
+/// Whether `write` has {key}. Reports what such a server lacks.
+bool read_map(Server& server, const Values& values, std::vector<Problem>& problems);
 
 }  // namespace hearsay::scenario

@@ -177,6 +177,7 @@ class Comparing {
   /// Compares a figure of a check: is it a tenth more in more pairs of runs than it is a tenth less?
   void of_check(const std::string& subject, const Row& before, const Row& now) {
     const bool is_count = checks::figure_named(subject)->unit == checks::Figure::Unit::count;
+    const bool has_paid = checks::figure_named(subject)->may_pay && now_.versions > 0 && gained();
     const auto typical = [is_count](Row row) {
       if (is_count) return sum(row) / static_cast<double>(row.size());
       std::ranges::sort(row);
@@ -196,7 +197,8 @@ class Comparing {
     const auto nevers = [](const Row& row) {
       return std::ranges::count(row, static_cast<std::uint64_t>(kNever));
     };
-    if (all_.back().now <= kLatencyThatMatters * all_.back().before && nevers(now) <= nevers(before))
+    if (has_paid ||
+        (all_.back().now <= kLatencyThatMatters * all_.back().before && nevers(now) <= nevers(before)))
       acquit();
   }
 

@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/words.hpp"
 #include "verdict/facts.hpp"
@@ -263,7 +264,8 @@ Condition parse_condition(std::string_view text, const Location& where,
   Condition condition;
   read_metric(cursor, condition, faults);
   if (condition.metric == Metric::converged) {
-    condition.comparison = Comparison::equal;  // it holds if nodes differ in no key
+    condition.figure = checks::figure_named(checks::kDiverged);  // of programs
+    condition.comparison = Comparison::equal;                    // it holds if nodes differ in no key
     if (!cursor.until("").empty()) cursor.expected("nothing more");
     return condition;
   }

@@ -142,6 +142,7 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
     case Metric::recovery:
       return observed_recovery(outcome);
     case Metric::converged:
+      if (outcome.programs) return observed_figure(condition, outcome);
       if (!outcome.served) return {};
       return static_cast<double>(outcome.served->apart.size());
     case Metric::staleness:

@@ -61,8 +61,9 @@ std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Sce
   std::vector<Failure> all;
   for (std::size_t i = 0; i < expected.size(); ++i)
     if (judgement.expectations[i].verdict == Verdict::fail)
-      all.push_back({scenario.expectations[i], expected[i].figure, is_about_loss(expected[i]),
-                     judgement.expectations[i].why, finding_for(expected[i], outcome)});
+      all.push_back({scenario.expectations[i], outcome.programs ? expected[i].figure : nullptr,
+                     is_about_loss(expected[i]), judgement.expectations[i].why,
+                     finding_for(expected[i], outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
     return std::tuple(each.warns(), each.figure == nullptr ? 0 : -each.figure->gravity, !each.is_loss);
   });

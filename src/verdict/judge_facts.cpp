@@ -82,14 +82,18 @@ std::string why_no_figure(const checks::Figure& figure, const Outcome& outcome) 
   if (tally)
     return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
                        tally->censored > 0 ? figure.censored : figure.none);
-  const bool has_none =
-      figure.is_loss && !outcome.interrupted && (outcome.versions.empty() || outcome.runs > 1);
+  if (figure.zero == checks::Figure::Zero::wished && !figure.none.empty() && !outcome.programs->cut_short &&
+      !outcome.interrupted)
+    return std::string(figure.none);
+  const bool has_none = figure.story == checks::Figure::Story::version && !outcome.interrupted &&
+                        (outcome.versions.empty() || outcome.runs > 1);
   return outcome.programs->cut_short || has_none ? why_no_version(outcome)
                                                  : "the run did not come to its end";
 }
 
 std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
-  if (condition.figure != nullptr) return why_no_figure(*condition.figure, outcome);
+  if (condition.figure != nullptr && (outcome.programs || condition.metric == Metric::figure))
+    return why_no_figure(*condition.figure, outcome);
   if (condition.metric == Metric::messages) return "no node learned anything";
   if (condition.metric == Metric::converged || condition.metric == Metric::staleness)
     return "no node wrote anything";
@@ -204,6 +208,7 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   constexpr int kMostKeys = 3;
   if (keys == 0) return "all nodes that are up serve the same";
   std::string text = fmt::format("nodes that are up differ in {} key{}", keys, keys == 1 ? "" : "s");
+  if (outcome.programs) return text;  // a finding says more
   int shown = 0;
   for (const measure::Apart& apart : outcome.served->apart)
     if (apart.run == run && ++shown <= kMostKeys)

@@ -4,6 +4,8 @@
 #include <functional>
 #include <variant>
 
+#include "workload/map.hpp"
+
 namespace hearsay::workload {
 namespace {
 
@@ -49,17 +51,25 @@ Generator::Generator(const scenario::Scenario& scenario, const history::History&
   std::ranges::sort(reads_, std::greater<>());
 }
 
-/// After how many intervals the next write is due.
+bool Generator::races_next() const {
+  return scenario::is_map(scenario_) && access_of(scenario_, Version{written_} + 1).races;
+}
+
+/// After how many intervals the next write is due. One that races is due with the one before it.
 double Generator::place_of_write() const {
-  return written_ + 1.0 - (has_jitter_ ? key_.block(written_ + 1, 3, 0, 0)[0] * 0x1p-32 : 0);
+  const Slot next = written_ + (races_next() ? 0 : 1);
+  return next - (has_jitter_ ? key_.block(next, 3, 0, 0)[0] * 0x1p-32 : 0);
 }
 
 bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < place_of_write(); }
 
 Tick Generator::due() const {
   if (!history_.has_begun() || is_stopped_ || written_ == scenario_.publish.versions) return kNever;
+  constexpr std::uint32_t kMostLag = 10 * kMillisecond;
+  const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMostLag : 0;
   return static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
-                           static_cast<double>(scenario_.publish.interval));
+                           static_cast<double>(scenario_.publish.interval)) +
+         std::min(lag, scenario_.publish.interval);
 }
 
 /// The first node from `first` on that is up and has a free client.
@@ -91,7 +101,8 @@ std::optional<Operation> Generator::take(Tick now) {
   const bool reads = reads_next();
   const Block drawn = reads ? key_.block(static_cast<std::uint32_t>(reads_.size()), 2, 0, 0)
                             : key_.block(written_ + 1, 0, 0, 0);
-  const std::optional<NodeId> node = free_node(drawn[0]);
+  const auto others = static_cast<NodeId>(std::max<std::size_t>(free_.size(), 2) - 1);
+  const std::optional<NodeId> node = free_node(races_next() ? last_node_ + 1 + drawn[0] % others : drawn[0]);
   if (!node) return {};
   Operation operation = {.function = reads ? Operation::Function::read : Operation::Function::write,
                          .node = *node,
@@ -104,6 +115,8 @@ std::optional<Operation> Generator::take(Tick now) {
   } else {
     operation.version = ++written_;
     operation.value = value_of(kind_of(scenario_), scenario_, operation.version);
+    give_key(scenario_, operation);
+    last_node_ = *node;
   }
   return waiting_[operation.number] = operation;
 }

@@ -41,6 +41,7 @@ class Generator final : public history::Observer {
   bool is_done() const { return due() == kNever && waiting_.empty(); }
 
  private:
+  bool races_next() const;
   double place_of_write() const;
   bool reads_next() const;
   Tick due() const;
@@ -56,6 +57,7 @@ class Generator final : public history::Observer {
   std::map<std::uint64_t, history::Operation> waiting_;  // by number
   std::vector<double> reads_;  // each after how many writes, with a fraction; the next is last
   Slot written_ = 0;
+  NodeId last_node_ = 0;  // that got a write
   bool is_stopped_ = false;
 };
 

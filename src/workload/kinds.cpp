@@ -20,8 +20,8 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(broadcast), ROW(g_set), ROW(g_counter), ROW(pn_counter),
-                                          ROW(versions)};
+  static const std::vector<Kind> table = {ROW(broadcast),  ROW(g_set),    ROW(g_counter),
+                                          ROW(pn_counter), ROW(versions), ROW(map)};
 #undef ROW
   return table;
 }

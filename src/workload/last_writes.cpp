@@ -7,6 +7,7 @@
 
 #include "workload/generator.hpp"
 #include "workload/kinds.hpp"
+#include "workload/map.hpp"
 
 namespace hearsay::workload {
 
@@ -33,14 +34,16 @@ std::optional<Operation> LastWrites::take(Tick now) {
   own = {now + kClientWaits + kMillisecond, history_.operations() + 1, own.tries + (own.open == 0 ? 0 : 1)};
   const Kind& kind = kind_of(scenario_);
   ++version_;
-  return Operation{.function = Operation::Function::write,
-                   .node = node,
-                   .purpose = history::Purpose::after,
-                   .client = node,
-                   .number = own.open,
-                   .version = version_,
-                   .value = kind.is_sum() ? 1 : value_of(kind, scenario_, version_),
-                   .invoked = now};
+  Operation write = {.function = Operation::Function::write,
+                     .node = node,
+                     .purpose = history::Purpose::after,
+                     .client = node,
+                     .number = own.open,
+                     .version = version_,
+                     .value = kind.is_sum() ? 1 : value_of(kind, scenario_, version_),
+                     .invoked = now};
+  give_key(scenario_, write);
+  return write;
 }
 
 void LastWrites::observe(const history::Record& record) {

@@ -113,7 +113,7 @@ function sendingOf(
 export function talk(said, changes = {}, more = {}) {
   const types = [...new Set(said.map(({ type }) => type))];
   const messages = said.map((each, i) => sendingOf(each, said[i - 1]?.at ?? 0, types));
-  const none = { lines: [], findings: [], holds: [], changes: [], late: [], beliefs: null };
+  const none = { lines: [], findings: [], holds: [], changes: [], late: [], usage: [], beliefs: null };
   const traffic = {
     servers: false,
     whole: true,

@@ -183,6 +183,7 @@ interface Traffic {
   messages: Sending[];
   lines: [at: number, node: number, text: string][];
   changes: [at: number, node: number, words: string, fault: number, leaves: number][]; // "is asked to leave"
+  usage: number[][]; // time, node, packets, the largest one, sockets, files, threads, memory
   late: number[]; // the nodes that are no part of the cluster at first
   findings: Finding[];
   holds: [from: number, to: number, node: number, fault: number][]; // a node was paused, slow or skewed
@@ -204,7 +205,7 @@ type Sending = [
 interface Finding {
   figure: string; // empty: it is a warning
   is_mistake: boolean; // false: a warning, or the worst case of a figure
-  story: 'version' | 'moment' | 'members';
+  story: 'version' | 'moment' | 'members' | 'usage';
   title: string;
   text: string;
   should: string;
@@ -212,7 +213,7 @@ interface Finding {
   node: number; // -1: none
   at_us: number | null;
 }
-type ViewName = 'messages' | 'members' | 'versions';
+type ViewName = 'messages' | 'members' | 'versions' | 'usage';
 /** Traffic, ready to be shown. */
 interface Journal extends Traffic {
   run: Run;

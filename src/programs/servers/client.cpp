@@ -30,6 +30,8 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
     watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
   if (server_.members)
     watchers_.push_back(&members_.emplace(*server_.members, cluster, requests_, history).watcher());
+  if (server_.agree)
+    watchers_.push_back(&statements_.emplace(*server_.agree, cluster, requests_, history).watcher());
 }
 
 void ServerClient::observe(const history::Record& record) {
@@ -60,6 +62,7 @@ void ServerClient::take(const history::NodeChange& change) {
   startup_.went_down(change.node);
   if (versions_) versions_->went_down(change.node);
   if (members_) members_->went_down(change.node);
+  if (statements_) statements_->went_down(change.node);
 }
 
 Tick ServerClient::next() const {
@@ -169,9 +172,16 @@ void ServerClient::end_last_read() {
     for (const NodeId node : versions_->mute()) history_.add(history::Silence{node, About::versions});
     if (versions_->has_read()) note_mute(versions_->mute(), versions_->watcher());
   }
+  if (statements_ && statements_->why_nothing().empty())
+    note_mute(statements_->mute(), statements_->watcher());
   if (!members_) return;
   for (const NodeId node : members_->mute()) history_.add(history::Silence{node, About::members});
   note_mute(members_->mute(), members_->watcher());
+}
+
+std::string ServerClient::why_blind() const {
+  const std::string why = versions_ ? versions_->why_nothing() : "";
+  return why.empty() && statements_ ? statements_->why_nothing() : why;
 }
 
 void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher) {

@@ -11,6 +11,7 @@
 #include "programs/servers/members.hpp"
 #include "programs/servers/operator.hpp"
 #include "programs/servers/startup.hpp"
+#include "programs/servers/statements.hpp"
 #include "programs/servers/versions.hpp"
 #include "workload/client.hpp"
 
@@ -45,11 +46,12 @@ class ServerClient final : public workload::Client {
   bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
   void ask_last() override;
   bool has_last_answers() const override {
-    return !versions_ || (!versions_->has_open_writes() && versions_->mute().empty());
+    return (!versions_ || (!versions_->has_open_writes() && versions_->mute().empty())) &&
+           (!statements_ || statements_->mute().empty());
   }
   void end_last_read() override;
   bool is_blind() const override { return versions_ && !versions_->has_read(); }
-  std::string why_blind() const override { return versions_ ? versions_->why_nothing() : ""; }
+  std::string why_blind() const override;
 
  private:
   void take(const history::NodeChange& change);
@@ -68,7 +70,8 @@ class ServerClient final : public workload::Client {
   Startup startup_;
   std::optional<Versions> versions_;
   std::optional<Members> members_;
-  std::vector<Watcher*> watchers_;  // of those two
+  std::optional<Statements> statements_;
+  std::vector<Watcher*> watchers_;  // of those three
 };
 
 }  // namespace hearsay::programs

@@ -97,21 +97,23 @@ class Packets final : public Transport {
   Wires::Hooks hooks(const Parts& parts) {
     using What = history::Message::What;
     history::History& history = parts.history;
-    Wires::Hooks hooks = {.is_up = [this](NodeId node) { return cluster_.runs(node); },
-                          .sent =
-                              [this, &history](NodeId from, NodeId to) {
-                                history.add(history::Message{cluster_.run_time(), from, to, What::sent});
-                              },
-                          .arrived =
-                              [this, &history](NodeId from, NodeId to) {
-                                history.add(history::Message{cluster_.run_time(), from, to, What::delivered});
-                              },
-                          .lost =
-                              [this, &history](NodeId from, NodeId to, std::size_t fault) {
-                                history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
-                                                             static_cast<Fate>(fault + 1)});
-                              },
-                          .inspector = &parts.inspector};
+    Wires::Hooks hooks = {
+        .is_up = [this](NodeId node) { return cluster_.runs(node); },
+        .sent =
+            [this, &history](NodeId from, NodeId to, std::size_t bytes) {
+              history.add(history::Message{
+                  .at = cluster_.run_time(), .from = from, .to = to, .what = What::sent, .bytes = bytes});
+            },
+        .arrived =
+            [this, &history](NodeId from, NodeId to) {
+              history.add(history::Message{cluster_.run_time(), from, to, What::delivered});
+            },
+        .lost =
+            [this, &history](NodeId from, NodeId to, std::size_t fault) {
+              history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
+                                           static_cast<Fate>(fault + 1)});
+            },
+        .inspector = &parts.inspector};
     if (scenario::form_of_read(parts.scenario) == "wire")
       hooks.payload = [this](NodeId to, std::string_view bytes) { client_.hear_wire(to, bytes); };
     return hooks;

@@ -30,21 +30,24 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
                    history::History& history)
     : cluster_(cluster),
       write_(given(scenario.programs.server.value().write)),
+      erase_(scenario.programs.server.value().erase),
       read_(given(scenario.programs.server.value().read)),
       requests_(requests),
       history_(history),
-      watcher_("read", read_, cluster, requests,
-               {.saw = [this](const Matches& matches) { see(matches); },
-                .wants =
-                    [this](NodeId node) {
-                      const history::Holdings& holdings = history_.holdings();
-                      return holdings.holder(node).held < holdings.versions() ||
-                             answered_[node] < last_from_ || needs_first_read(node);
-                    },
-                .follows =
-                    [this](NodeId node) {
-                      history_.add(history::Subscription{node, followed_from(node)});
-                    }}),
+      watcher_(
+          "read", read_, cluster, requests,
+          {.saw = [this](const Matches& matches) { see(matches); },
+           .wants =
+               [this, is_map = scenario::is_map(scenario)](NodeId node) {
+                 const history::Holdings& holdings = history_.holdings();
+                 return (is_map && holdings.versions() > 0 && history_.phase().phase < history::Phase::end) ||
+                        holdings.holder(node).held < holdings.versions() || answered_[node] < last_from_ ||
+                        needs_first_read(node);
+               },
+           .follows =
+               [this](NodeId node) {
+                 history_.add(history::Subscription{node, followed_from(node)});
+               }}),
       answered_(cluster.nodes(), -1),
       is_damaged_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
                   0) {}
@@ -76,7 +79,8 @@ Tick Versions::may_begin() const {
 void Versions::write(const Operation& operation) {
   history_.add(open_[operation.number] = operation);
   requests_.tell(
-      "write", write_, operation.node, {operation.version}, Requests::kTimeout,
+      operation.deletes ? "delete" : "write", operation.deletes ? given(erase_) : write_, operation.node,
+      {.version = operation.version, .key = operation.key}, Requests::kTimeout,
       [this, operation](const std::string& failure) {
         const NodeId node = operation.node;
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
@@ -88,8 +92,9 @@ void Versions::write(const Operation& operation) {
           return;
         }
         cluster_.log(node).remark(
-            cluster_.now(), fmt::format("(the write of version {} failed: {})", operation.version, failure));
-        if (refusal_.empty())
+            cluster_.now(), fmt::format("(the {} of version {} failed: {})",
+                                        operation.deletes ? "delete" : "write", operation.version, failure));
+        if (refusal_.empty() && !operation.deletes)
           refusal_ = fmt::format("on node {}: {}{}", node, failure, cluster_.log(node).tail());
       });
 }
@@ -113,14 +118,17 @@ void Versions::went_down(NodeId node) {
 
 void Versions::see(const Matches& matches) {
   history::Sample sample = {cluster_.run_time(), matches.node, {}, matches.is_whole};
-  for (const std::string& text : matches.found) {
+  for (std::size_t i = 0; i < matches.found.size(); ++i) {
+    const std::string& text = matches.found[i];
     Version version = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
     if (error == std::errc::invalid_argument || end != text.data() + text.size()) continue;
-    if (version > 0 && version <= history_.holdings().versions())
+    const std::string key = i < matches.keys.size() ? matches.keys[i] : "";
+    if (was_written(version, key))
       sample.versions.push_back(static_cast<Slot>(version - 1));
     else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
-      note_stray(matches.node, text);
+      note_stray(matches.node, key.empty() ? shortened(text)
+                                           : fmt::format("{} under the key {}", shortened(text), shown(key)));
   }
   has_read_ |= !sample.versions.empty();
   if (matches.is_whole) {
@@ -128,6 +136,13 @@ void Versions::see(const Matches& matches) {
     sample.unchanged_until = std::exchange(answered_[matches.node], matches.asked) - cluster_.began();
   }
   history_.add(std::move(sample));
+}
+
+/// A group may have found more than the number of a key, such as "k3".
+bool Versions::was_written(Version version, std::string_view key) const {
+  if (version <= 0 || version > history_.holdings().versions()) return false;
+  const history::Holdings::Write& write = history_.holdings().write(static_cast<Slot>(version - 1));
+  return !write.deletes && (key.empty() || key.find(fmt::to_string(write.key)) != std::string_view::npos);
 }
 
 /// A number that nobody wrote.
@@ -171,7 +186,7 @@ std::vector<NodeId> Versions::mute() const {
 
 std::string Versions::why_nothing() const {
   const bool has_none = history_.holdings().acknowledged() == 0;
-  if (has_none && !refusal_.empty())
+  if ((has_none || (!has_read_ && erase_)) && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = read_.form == scenario::Ask::Form::wire && cluster_.nodes() == 1;
   if (has_none || has_read_ || needs_no_message) return "";

@@ -45,12 +45,14 @@ class Versions {
  private:
   void complete(std::uint64_t number, history::Operation::Result result, const std::string& error);
   void see(const Matches& matches);
+  bool was_written(Version version, std::string_view key) const;
   void note_stray(NodeId node, const std::string& number);
   bool needs_first_read(NodeId node) const;
   Tick followed_from(NodeId node) const;
 
   const Cluster& cluster_;
   const scenario::Ask& write_;
+  const std::optional<scenario::Ask>& erase_;
   const scenario::Ask& read_;
   Requests& requests_;
   history::History& history_;

@@ -85,8 +85,15 @@ void Watcher::ask(NodeId node) {
 }
 
 void Watcher::take_line(NodeId node, std::string_view line) {
-  constexpr std::size_t kMostFound = 100;  // bytes; no version and no name of a node is longer
+  constexpr std::size_t kMostFound = 4'096;  // bytes
   lines_.add(line);
+  if (ask_.has_keys) {
+    for (const std::vector<std::string_view>& groups : match_.groups_in(line)) {
+      nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMostFound));
+      last_found_ = nodes_[node].answer.found.emplace_back(groups.back().substr(0, kMostFound));
+    }
+    return;
+  }
   std::vector<std::string_view> found = gone_ ? gone_->all_in(line) : std::vector<std::string_view>();
   Matches change = {.node = node, .is_gone = !found.empty(), .asked = cluster_.now()};
   saw_gone_ |= change.is_gone;

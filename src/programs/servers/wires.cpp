@@ -196,7 +196,7 @@ void Wires::cut(const Packet& packet, const Link& link, Tick now) {
 void Wires::note_sent(const Batch& batch) {
   ledger_.sent(batch, {});
   const Fate fate = batch.fate()[0];
-  if (hooks_.sent) hooks_.sent(batch.from()[0], batch.to()[0]);
+  if (hooks_.sent) hooks_.sent(batch.from()[0], batch.to()[0], batch.bytes());
   if (fate != kGoesOn && hooks_.lost) hooks_.lost(batch.from()[0], batch.to()[0], fate - std::size_t{1});
   const Traffic::Unit unit = batch.traffic().unit;
   events_.add({.at = batch.at()[0],

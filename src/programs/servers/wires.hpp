@@ -38,7 +38,7 @@ class Wires {
     std::function<bool(NodeId node)> is_up = {};
 
     /// From time 0 on: a packet left, and a packet arrived at a node that is up.
-    std::function<void(NodeId from, NodeId to)> sent = {};
+    std::function<void(NodeId from, NodeId to, std::size_t bytes)> sent = {};
     std::function<void(NodeId from, NodeId to)> arrived = {};
 
     /// A fault took a packet, a request or a response. `fault` is an index into the evidence.

@@ -43,7 +43,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario,
     add_as_facts(failure.expectation, scenario, candidates);
   if (outcome.programs)
     for (const measure::Finding& finding : checks::failures_in(*outcome.programs))
-      candidates.push_back(that_none(finding.figure));
+      candidates.push_back({.that = checks::figure_named(finding.figure)->expectation(), .where = {}});
   else
     candidates.push_back(that_none("lost"));
   const std::vector<verdict::Condition> conditions = verdict::conditions(scenario);
@@ -66,8 +66,7 @@ std::vector<Expectation> expectations_for(const verdict::Failure& target,
   std::vector<Expectation> all;
   const auto add = [&](const Expectation& each, const checks::Figure* figure) {
     const bool is_default = figure != nullptr && figure->zero == checks::Figure::Zero::always &&
-                            each.that == that_none(figure->name).that &&
-                            each.severity == scenario::Severity::fail;
+                            each.that == figure->expectation() && each.severity == scenario::Severity::fail;
     if (!is_default) all.push_back(each);
   };
   add(target.expectation, target.figure);

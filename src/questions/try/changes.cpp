@@ -14,16 +14,6 @@ namespace {
 
 using faults::Draw;
 
-PlannedFault written(std::string name, std::string kind, std::string noun, std::string keys, Duration at,
-                     std::optional<Duration> length = {}) {
-  return {std::move(name),
-          std::move(kind),
-          std::move(noun),
-          [keys = std::move(keys)](NodeId, Duration) { return keys; },
-          at,
-          length};
-}
-
 PlannedFault late(const std::string& nodes, bool is_listed, Duration at) {
   return written("join", "join", "a late join",
                  fmt::format("nodes = {}{}", nodes, is_listed ? "\npeers = \"all\"" : ""), at);

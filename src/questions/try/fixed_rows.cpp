@@ -119,11 +119,11 @@ class FixedRows {
     std::vector<std::pair<const TestCase*, TestResult>> waiting;
     std::exception_ptr thrown;
     const TestCase* refused = nullptr;
-    const TestCase* unformed = nullptr;
+    std::vector<const TestCase*> unformed;
     const auto take = [&](std::size_t i, runner::Runs run) {
       if (run.thrown && tests[i].has_late_nodes() && runner::outcome_unless_refused(run) == nullptr &&
           !tester_.runner.interrupted()) {
-        unformed = &tests[i];
+        unformed.push_back(&tests[i]);
         return true;
       }
       if (run.thrown && !tester_.runner.interrupted()) {
@@ -145,8 +145,8 @@ class FixedRows {
     tester_.runner.run_each(tester_.scenarios_of(tests), take, watch);
     if (refused != nullptr) return judge_refused(*refused, thrown);
     for (const auto& [test, result] : waiting) judge(*test, result);
-    if (unformed != nullptr)
-      tester_.tell(Kind::untested, unformed->name,
+    for (const TestCase* test : unformed)
+      tester_.tell(Kind::untested, test->name,
                    "does not apply: the other nodes form no cluster without the late one");
   }
 
@@ -202,7 +202,7 @@ class FixedRows {
     std::optional<Waited> waited;
     for (const bool may_aim : {true, false}) {
       waited.reset();
-      if (result.fails() && trial_.has_virtual_time)
+      if (result.fails() && trial_.has_virtual_time && !test.only_warns)
         result = waited.emplace(tester_.wait_for(test, result)).result;
       const bool has_other_traffic =
           !test.if_idle.empty() &&
@@ -216,6 +216,9 @@ class FixedRows {
     }
     if (!result.fails()) {
       judge_held(test, result, waited);
+    } else if (test.only_warns) {
+      tester_.tell(Kind::warning, test.name,
+                   fmt::format("with {} nodes in all, {}", test.nodes, what_failed(result)));
     } else if (waited && waited->end == Waited::End::unknown && waited->has_progress) {
       tester_.tell(Kind::untested, test.name,
                    fmt::format("not tested: after {} without faults, nodes were still catching up",
@@ -242,7 +245,7 @@ class FixedRows {
     if (!result.is_judged() || result.found().busy) {
       tester_.tell(Kind::untested, test.name,
                    "not tested: " + why_untested(result.judgement) + refusals_in(result));
-      if (test.name != kMixed && (!test.may_not_apply || result.found().cut_short))
+      if (test.name != kMixed && !test.only_warns && (!test.may_not_apply || result.found().cut_short))
         tester_.undecided.push_back(test);
     } else if (!test.faults.empty() && !has_hit && !result.loses_versions()) {
       const bool lacks_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
@@ -261,7 +264,7 @@ class FixedRows {
   }
 
   std::string how_it_held_late(const TestCase& test, const Waited& waited) const {
-    if (subject_.has_members || waited.result.loses_versions())
+    if (subject_.has_members || subject_.has_agree || subject_.is_map() || waited.result.loses_versions())
       return what_held(test, waited.result) + "; all was well only " + how_late(waited);
     return "all versions on all nodes, but only " + how_late(waited) + refusals_in(waited.result);
   }

@@ -33,11 +33,17 @@ std::string of_versions(const TestCase& test, const measure::Outcome& outcome) {
                        checks::losses_in(programs), summary.published,
                        rounded_up(test.deadline + test.clients.quiet.value_or(kUsualQuiet)),
                        test.faults.empty() ? "last write" : "faults");
+  if (programs.count_of(checks::kDiverged) + programs.count_of(checks::kUndone) +
+          programs.count_of(checks::kMisordered) >
+      0)
+    return fmt::format("some keys are wrong after {} writes", summary.published);
   const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
                                programs.count_of(checks::kUnsynced) >
                            0;
   if (!test.is_durable || has_excuses) return "all nodes have the later versions";
-  std::string text = fmt::format("all {} versions on all nodes", summary.published);
+  std::string text = programs.tally_of(checks::kDiverged)
+                         ? fmt::format("all nodes serve the same after {} writes", summary.published)
+                         : fmt::format("all {} versions on all nodes", summary.published);
   const auto median = measure::latency(summary, 0.5);
   if (!test.clients.timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
@@ -74,9 +80,15 @@ std::string refusals_in(const TestResult& result) {
 
 std::string what_held(const TestCase& test, const TestResult& result) {
   std::vector<std::string> parts;
-  if (!result.outcome.versions.empty() && (test.is_durable || result.found().tally_of(checks::kMissing)))
+  if (!result.outcome.versions.empty() && (test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(test, result.outcome));
   for (const checks::Figure* figure : checks::figures()) parts.push_back(of_figure(*figure, result.found()));
+  if (const auto differences = result.found().tally_of(checks::kDisagreements);
+      differences && differences->sum == 0 &&
+      result.found().count_of(checks::kBehind) + result.found().count_of(checks::kOutsiders) +
+              result.found().count_of(checks::kUnsynced) ==
+          0)
+    parts.emplace_back("all agree");
   if (goes_unnoticed(test, result))
     parts.emplace_back(test.versions == 0 ? "no node noticed the fault"
                                           : "no node noticed that another one was away");

@@ -88,8 +88,7 @@ class Search final : private runner::Watch {
   void note_pass(const TestCase& test, const TestResult& result) {
     ++tester_.trial.runs;
     reach_.add(test, result);
-    if (test.only_crashes_fail) return;
-    tester_.note_pass(test, result);
+    if (!test.only_crashes_fail) tester_.note_pass(test, result);
     tester_.warn(test, result);
   }
 

@@ -15,6 +15,7 @@
 
 #include "questions/try/changes.hpp"
 #include "questions/try/profile.hpp"
+#include "questions/try/repeats.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -77,7 +78,9 @@ class ServerTests {
     TestCase blank = for_servers("", "", seed_, subject_.nodes.value_or(kUsualNodes));
     write_during(blank, subject_, kWritesOfRow, 30 * kSecond);
     add_changing_rows(subject_, seed_, blank, rows_);
+    if (subject_.is_map()) add_rows_of_maps();
     if (subject_.has_versions) add_backlog();
+    add_repeating_rows(subject_, blank, rows_);
     add_mixture();
     return std::move(rows_);
   }
@@ -129,6 +132,24 @@ class ServerTests {
         crashes);
   }
 
+  /// All nodes have the first values before the fault begins, and no later write hides what it did.
+  void add_rows_of_maps() {
+    constexpr std::uint64_t kWrites = 120;
+    constexpr std::uint32_t kKeys = 25;
+    PlannedFault absence = fault(subject_.one_process ? "deaf" : "alone", 2 * about_a_minute());
+    absence.at = 20 * kSecond;
+    write_during(
+        add("old values", "One node is cut off for two minutes, and keeps values that the others replace.",
+            kMinute, absence),
+        subject_, kWrites, 40 * kSecond);
+    rows_.back().keys = kKeys;
+    if (subject_.one_process) return;
+    write_during(add("wrong clock", "The wall clock of one node is set back.", kMinute,
+                     with_keys(fault("step", 0), "nodes = { count = 1 }\nstep = \"-90s\"")),
+                 subject_, kWrites, kMinute);
+    rows_.back().keys = kKeys;
+  }
+
   /// What a server keeps for a lost peer has a limit.
   void add_backlog() {
     const Duration length = 2 * about_a_minute();
@@ -161,9 +182,13 @@ FaultMenu menu_of(std::span<const std::string_view> names) {
 }
 
 std::string title_of_server(const Subject& subject) {
-  return fmt::format("a server with {}, on a virtual network", !subject.has_members   ? "versions"
-                                                               : subject.has_versions ? "versions and members"
-                                                                                      : "members");
+  std::vector<std::string_view> parts;
+  if (subject.has_versions)
+    parts.emplace_back(!subject.is_map() ? "versions" : subject.has_deletes ? "keys and deletes" : "keys");
+  if (subject.has_members) parts.emplace_back("members");
+  if (subject.has_agree) parts.emplace_back("a text to agree on");
+  return fmt::format("a server with {}, on a virtual network",
+                     fmt::join(parts, parts.size() > 2 || subject.has_deletes ? ", and " : " and "));
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
     if (figure == nullptr || !figure->counts_findings()) subject.left_out.push_back(each.that);
     if (figure == nullptr || figure->zero == Zero::never) continue;
     std::erase(of_calm, figure->name);
-    if (figure->zero != Zero::always || each.that != fmt::format("{} == 0", figure->name) ||
+    if (figure->zero != Zero::always || each.that != figure->expectation() ||
         each.severity != scenario::Severity::fail)
       subject.expectations.push_back(each);
   }
@@ -63,9 +63,14 @@ Subject subject_of(const scenario::Scenario& scenario) {
   if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) subject.keys = *nodes;
   subject.crash = programs.durable && subject.keys.find("durable") != nullptr;
   subject.zero_figures = checks::figures_that_are(Zero::always, scenario);
+  subject.has_deletes = programs.server && programs.server->erase;
+  subject.has_agree = programs.server && programs.server->agree;
   if (programs.server) describe_changes(*programs.server, scenario, subject);
   for (const std::string_view key : {"command", "speaks", "workload", "logs", "durable"})
     subject.keys.erase(key);
+  if (const scenario::Table* publish = table_in(*scenario.written, "publish");
+      publish != nullptr && publish->find("keys") != nullptr)
+    subject.keys_of_map = scenario.publish.keys;
   if (const scenario::Table* cluster = table_in(*scenario.written, "cluster")) {
     if (cluster->find("nodes") != nullptr) subject.nodes = scenario.cluster.nodes;
     if (const scenario::Table* groups = table_in(*cluster, "groups")) subject.groups = *groups;
@@ -80,7 +85,8 @@ std::vector<scenario::Expectation> expectations_of(const Subject& subject, bool 
   std::vector<scenario::Expectation> all = subject.expectations;
   std::erase_if(all, [&](const scenario::Expectation& each) {
     const checks::Figure& figure = *figure_of(each);
-    if (figure.is_loss) return !has_versions || (!has_faults && each.severity == scenario::Severity::warn);
+    if (!has_versions && (figure.story == checks::Figure::Story::version)) return true;
+    if (figure.is_loss) return !has_faults && each.severity == scenario::Severity::warn;
     return has_faults && figure.zero == Zero::without_faults;
   });
   return all;

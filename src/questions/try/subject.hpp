@@ -28,6 +28,9 @@ struct Subject {
   bool has_versions = true;
   bool has_members = false;
   bool one_process = false;
+  bool has_deletes = false;
+  bool has_agree = false;
+  std::optional<std::uint32_t> keys_of_map = {};
   bool has_one_contact = false;  ///< nodes join the first one, or only that takes writes
   bool forms_once = false;       ///< one `setup` forms the cluster
   bool has_join = false;
@@ -40,6 +43,8 @@ struct Subject {
   std::vector<scenario::Expectation> expectations =
       {};                                  ///< on findings; without those that all programs have
   std::vector<std::string> left_out = {};  ///< expectations that hold only for the file's own faults
+
+  bool is_map() const { return workload == scenario::kWorkloadOfMaps; }
 
   /// Whether a new node has a way in.
   bool can_join() const { return has_join || !forms_once; }

@@ -22,12 +22,14 @@ std::vector<TestCase> fixed_tests(const Subject& subject, std::uint64_t seed) {
 std::vector<std::string> test_names() {
   std::vector<std::string> names;
   for (const scenario::Transport transport : {scenario::Transport::lines, scenario::Transport::packets}) {
-    const Subject any = {.command = "",
-                         .workload = std::string(workload::kinds().front().name),
-                         .crash = true,
-                         .from = "old",
-                         .profile = &profile_of(transport),
-                         .has_members = true};
+    const Subject any = {
+        .command = "",
+        .workload = std::string(transport == scenario::Transport::lines ? workload::kinds().front().name
+                                                                        : scenario::kWorkloadOfMaps),
+        .crash = true,
+        .from = "old",
+        .profile = &profile_of(transport),
+        .has_members = true};
     for (const TestCase& test : fixed_tests(any, 1))
       if (std::ranges::count(names, test.name) == 0) names.push_back(test.name);
   }

@@ -103,7 +103,9 @@ std::string nodes_in_toml(const TestCase& test, const Subject& subject) {
 
 std::string versions_in_toml(const TestCase& test, const Subject& subject) {
   if (!subject.has_versions) return "";
-  return fmt::format("versions = {}\ninterval = \"{}\"\n", test.versions, format_duration(test.interval));
+  const std::uint32_t keys = subject.keys_of_map.value_or(test.keys);
+  return fmt::format("versions = {}\ninterval = \"{}\"\n{}", test.versions, format_duration(test.interval),
+                     keys == 0 ? "" : fmt::format("keys = {}\n", keys));
 }
 
 std::string expectations_in_toml(const TestCase& test, const Subject& subject) {
@@ -113,7 +115,8 @@ std::string expectations_in_toml(const TestCase& test, const Subject& subject) {
   if (test.only_crashes_fail) {
     all.clear();
     for (const std::string_view name : subject.zero_figures)
-      if (name != checks::kCrashes)
+      if (name != checks::kCrashes &&
+          (test.versions > 0 || checks::figure_named(name)->story != checks::Figure::Story::version))
         all.push_back(
             {.that = fmt::format("{} == 0", name), .where = {}, .severity = scenario::Severity::warn});
   }
@@ -140,6 +143,16 @@ PlannedFault planned(std::string_view name, const faults::Draw& draw, Duration a
           .length = each.has_length ? std::optional(length) : std::nullopt,
           .least_nodes = each.least_nodes,
           .maelstrom_has_it = each.maelstrom_has_it};
+}
+
+PlannedFault written(std::string name, std::string kind, std::string noun, std::string keys, Duration at,
+                     std::optional<Duration> length) {
+  return {std::move(name),
+          std::move(kind),
+          std::move(noun),
+          [keys = std::move(keys)](NodeId, Duration) { return keys; },
+          at,
+          length};
 }
 
 bool TestCase::rolls() const {
@@ -188,10 +201,15 @@ TestResult::TestResult(const TestCase& test, const Subject& subject, measure::Ou
 }
 
 bool TestResult::is_judged() const {
-  return (!outcome.versions.empty() && (is_durable || found().tally_of(checks::kMissing))) ||
+  return (!outcome.versions.empty() && (is_durable || has_judged_versions())) ||
+         found().tally_of(checks::kDisagreements) ||
          std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
            return figure->story == checks::Figure::Story::members && found().tally_of(figure->name);
          });
+}
+
+bool TestResult::has_judged_versions() const {
+  return found().tally_of(checks::kMissing) || found().tally_of(checks::kDiverged);
 }
 
 bool TestResult::loses_versions() const { return checks::losses_in(found()) > 0; }

@@ -45,6 +45,10 @@ struct PlannedFault {
 /// The fault with this name, as its kind draws it. `draw` decides its strength and its nodes.
 PlannedFault planned(std::string_view name, const faults::Draw& draw, Duration at, Duration length);
 
+/// A fault whose other keys are these lines of TOML.
+PlannedFault written(std::string name, std::string kind, std::string noun, std::string keys, Duration at,
+                     std::optional<Duration> length = {});
+
 struct TestCase {
   std::string name;
   std::string about;  ///< a comment for the scenario file
@@ -53,6 +57,7 @@ struct TestCase {
   std::string topology = {};  ///< empty: the default
   std::string latency = kFastLinks;
   std::uint64_t versions = 0;
+  std::uint32_t keys = 0;  ///< of a map, unless the user has chosen; 0: the default
   Duration interval = 20 * kMillisecond;
   Duration deadline =
       kUsualDeadline;  ///< without `length`, the scenario gets a later one if its faults need that
@@ -64,6 +69,7 @@ struct TestCase {
 
   bool is_durable = true;  ///< false: only the versions after the last kill or start are judged
   bool only_crashes_fail = false;
+  bool only_warns = false;  ///< its cluster may be larger than the program allows
   bool may_not_apply =
       false;  ///< its cluster may not form, or it may judge nothing. That is no doubt about the program
   std::string why_not = {};  ///< it does not apply to this description; empty: it may
@@ -91,8 +97,9 @@ struct TestResult {
   const measure::Programs& found() const { return outcome.programs.value(); }
   bool fails() const { return judgement.verdict == verdict::Verdict::fail; }
 
-  /// Whether the run had something to judge: versions, or beliefs.
+  /// Whether the run had something to judge: versions, beliefs, or answers to `agree`.
   bool is_judged() const;
+  bool has_judged_versions() const;
 
   /// Whether an acknowledged version did not reach all nodes. For some programs that is no failure.
   bool loses_versions() const;

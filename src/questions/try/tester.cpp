@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "checks/flaws.hpp"
 #include "questions/try/draws.hpp"
 #include "questions/try/profile.hpp"
@@ -44,10 +45,28 @@ void Tester::warn(const TestCase& test, const TestResult& result) {
   const auto tell_once = [&](const std::string& kind, const std::string& text) {
     if (warned.insert(kind).second) tell(TryLine::Kind::warning, test.name, where + text);
   };
+  for (const auto& [message, has_held] : result.found().sometimes) sometimes[message] |= has_held;
+  if (test.only_crashes_fail) return;
   for (const verdict::Failure& failure : result.failures)
     if (failure.warns() && !failure.is_loss) tell_once(failure.finding.flaw.kind, failure.text());
   for (const measure::Finding& warning : result.found().findings_of(checks::kWarning))
     tell_once(warning.flaw.kind, warning.text);
+}
+
+void Tester::tell_sometimes() const {
+  constexpr std::size_t kMostNamed = 50;
+  std::vector<std::string> unmet;
+  for (const auto& [message, has_held] : sometimes)
+    if (!has_held) unmet.push_back(hearsay::shown(message));
+  const std::size_t count = unmet.size();
+  if (count > kMostNamed) unmet.resize(kMostNamed), unmet.emplace_back("and more");
+  if (count > 0)
+    tell(TryLine::Kind::warning, "sometimes",
+         fmt::format("{} of {} never held, so no run tested that: {}", count,
+                     shown_count(sometimes.size(), "assertion"), fmt::join(unmet, ", ")));
+  else if (!sometimes.empty())
+    tell(TryLine::Kind::passed, "sometimes",
+         fmt::format("each of {} held in some run", shown_count(sometimes.size(), "assertion")));
 }
 
 Waited Tester::wait_for(const TestCase& test, const TestResult& failed) {

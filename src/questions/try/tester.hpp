@@ -3,6 +3,7 @@
 // What the steps of `hearsay try` share: what they know of the program, and how they tell it.
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -30,8 +31,9 @@ struct Tester {
   std::uint64_t failed_work = 0;              ///< of the run that failed first
   std::optional<measure::Outcome> loss = {};  ///< of `trial.loss`
   std::vector<TestCase> undecided = {};
-  std::set<std::string> survived = {};  ///< the kinds of faults that hit in a run that passed
-  std::set<std::string> warned = {};    ///< the kinds of warnings that were told
+  std::set<std::string> survived = {};         ///< the kinds of faults that hit in a run that passed
+  std::map<std::string, bool> sometimes = {};  ///< assertions: whether they held in some run
+  std::set<std::string> warned = {};           ///< the kinds of warnings that were told
 
   std::vector<scenario::Scenario> scenarios_of(const std::vector<TestCase>& tests) const;
 
@@ -48,6 +50,9 @@ struct Tester {
 
   /// If the program is only slow, later runs wait as long from the start. A longer search may wait longer.
   Waited wait_for(const TestCase& test, const TestResult& failed);
+
+  /// Names the assertions that should hold some time, and never did.
+  void tell_sometimes() const;
 
   void note_pass(const TestCase& test, const TestResult& result);
   void note_failure(TestCase test, const Waited& waited);

@@ -26,6 +26,7 @@ Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& list
   Tester tester = {runner, plan, listener};
   Trial& trial = tester.trial;
   if (run_fixed_tests(tester)) search(tester);
+  if (!trial.failure) tester.tell_sometimes();
   if (trial.failure) trial.loss.reset();
   if (trial.has_virtual_time && !runner.interrupted()) {
     if (trial.failure && trial.failure->has_run) examine_failure(tester, *trial.failure);

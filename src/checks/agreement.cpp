@@ -1,0 +1,128 @@
+// In the end, all nodes that are up give the same matches to `agree`.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/changes.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/key_story.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Agreement final : public Check {
+ public:
+  explicit Agreement(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* said = std::get_if<history::Statement>(&record))
+      matches_[said->node] = said->matches;
+    else if (const auto* change = std::get_if<history::NodeChange>(&record);
+             change != nullptr && change->goes_down())
+      matches_.erase(change->node);
+    else
+      return;
+    are_alike_ = std::ranges::all_of(
+        matches_, [this](const auto& each) { return each.second == matches_.begin()->second; });
+  }
+
+  /// Nodes are asked only after the faults.
+  Tick settles() const override {
+    if (history_.phase().phase < history::Phase::wait) return 0;
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (history_.is_up(node) && !matches_.contains(node)) return kNever;
+    return are_alike_ ? 0 : kNever;
+  }
+
+  void conclude(measure::Programs& found) const override {
+    if (!history_.phase().is_whole || matches_.empty()) return;
+    found.measure(kDisagreements);
+    if (are_alike_) return;
+    std::map<std::string, std::vector<NodeId>> givers;
+    for (const auto& [node, matches] : matches_)
+      for (const std::string& match : matches) givers[match].push_back(node);
+    std::erase_if(givers, [this](const auto& each) { return each.second.size() == matches_.size(); });
+    measure::Finding finding = difference(givers);
+    if (const std::optional<NodeId> node = newcomer_that_lacks(givers)) {
+      finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
+                                 history_.lives().of(*node).novelty, finding.text);
+      finding.flaw = kNoCatchUp;
+      warn(context_, kBehind, finding, found);
+    } else if (!warn_if_excused(context_, finding, found)) {
+      found.add(kDisagreements, std::move(finding));
+    }
+  }
+
+ private:
+  using Givers = std::map<std::string, std::vector<NodeId>>;  // of each match that some node lacks
+
+  std::vector<NodeId> all_but(const std::vector<NodeId>& nodes) const {
+    std::vector<NodeId> others;
+    for (const auto& [node, matches] : matches_)
+      if (!std::ranges::binary_search(nodes, node)) others.push_back(node);
+    return others;
+  }
+
+  measure::Finding difference(const Givers& givers) const {
+    constexpr std::size_t kMostShown = 4;
+    std::vector<std::string> parts;
+    NodeId odd = kInitiator;
+    for (const auto& [match, nodes] : givers) {
+      if (parts.size() == kMostShown) break;
+      const std::vector<NodeId> others = all_but(nodes);
+      const bool is_rare = nodes.size() <= others.size();
+      const std::vector<NodeId>& few = is_rare ? nodes : others;
+      if (parts.empty()) odd = few.front();
+      parts.push_back(fmt::format("{}{} {}{} {}", is_rare ? "only " : "", nodes_in_words(few),
+                                  is_rare ? "give" : "lack", few.size() == 1 ? "s" : "", shown(match)));
+    }
+    if (givers.size() > parts.size())
+      parts.push_back(fmt::format("they differ in {} more", givers.size() - parts.size()));
+    return {.text = fmt::format("nodes do not agree in the end: {}", fmt::join(parts, "; ")),
+            .flaw = {"disagrees", "all nodes should give the same answer to \"agree\" in the end"},
+            .node = odd,
+            .at = history_.phase().at};
+  }
+
+  /// If only nodes lack anything that need not have what was before them.
+  std::optional<NodeId> newcomer_that_lacks(const Givers& givers) const {
+    for (const auto& [match, nodes] : givers)
+      for (const NodeId node : all_but(nodes))
+        if (!history_.lives().of(node).lacks_past) return {};
+    return all_but(givers.begin()->second).front();
+  }
+
+  Context context_;
+  const history::History& history_;
+  std::map<NodeId, std::set<std::string>> matches_;  // of the last answer in each node's present life
+  bool are_alike_ = true;
+};
+
+}  // namespace
+
+Kind agreement() {
+  return {.name = "agreement",
+          .figures = {{.name = kDisagreements,
+                       .meaning = "1 if nodes that are up give different answers to \"agree\" in the end",
+                       .may_mend = true,
+                       .title = "Nodes do not agree"}},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.programs.server && scenario.programs.server->agree;
+              },
+          .needs = "nobody asks the nodes; this needs a server with \"agree\" in [nodes]",
+          .make = make<Agreement>};
+}
+
+}  // namespace hearsay::checks

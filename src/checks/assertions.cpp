@@ -1,0 +1,126 @@
+// A program must keep its own assertions. It writes them as lines of JSON, as the libraries of Antithesis do.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kViolations = "violations";
+
+class Assertions final : public Check {
+ public:
+  explicit Assertions(const Context& context) : history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    const auto* line = std::get_if<history::Assertion>(&record);
+    if (line == nullptr || trimmed(line->line).empty()) return;
+    constexpr int kMostDepth = 8;
+    const Json all = Json::parse(
+        line->line, [](int depth, Json::parse_event_t, const Json&) { return depth <= kMostDepth; }, false);
+    if (all.is_object() && !all.contains("antithesis_assert"))
+      return;  // the libraries also tell other things
+    try {
+      take(all.at("antithesis_assert"), *line);
+    } catch (const Json::exception&) {
+      doubt(*line, "that is none: " + shown(line->line));
+    }
+  }
+
+  void conclude(measure::Programs& found) const override {
+    found.measure(kViolations);
+    for (const measure::Finding& finding : broken_) found.add(kViolations, finding);
+    if (doubt_) found.add(kWarning, *doubt_);
+    found.sometimes = sometimes_;
+  }
+
+ private:
+  using Json = nlohmann::json;
+
+  /// A line without a hit only declares its assertion.
+  void take(const Json& assertion, const history::Assertion& line) {
+    constexpr std::size_t kMost = 10'000;
+    constexpr std::size_t kKeptOfMessage = 400;
+    const std::string message = assertion.at("message").get<std::string>().substr(0, kKeptOfMessage);
+    const std::string type = assertion.value("assert_type", "always");
+    const bool is_hit = assertion.value("hit", true);
+    const bool is_place = type == "reachability";
+    if (!is_place && type != "always" && type != "sometimes")
+      return doubt(line, "of the unknown type " + shown(type));
+    const bool holds = is_hit && (is_place || assertion.at("condition").get<bool>());
+    if (type == "sometimes" || (is_place && assertion.value("must_hit", false))) {
+      if (sometimes_.size() == kMost && !sometimes_.contains(message))
+        return doubt(line, "beyond the limit of 10,000 different ones");
+      sometimes_[message] |= holds;
+    } else if (is_hit && holds == is_place && broken_.size() < kMost && messages_.insert(message).second) {
+      broken_.push_back(finding_of(assertion, message, is_place, line));
+    }
+  }
+
+  measure::Finding finding_of(const Json& assertion, const std::string& message, bool is_place,
+                              const history::Assertion& line) const {
+    const auto field = [](const Json& object, const char* key) {
+      const auto found = object.is_object() ? object.find(key) : object.end();
+      return found == object.end() ? Json() : *found;
+    };
+    const auto text_of = [](const Json& value) {
+      return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+    };
+    std::string text = fmt::format(
+        "node {} {} {} {}", line.node, is_place ? "reached what must be unreachable" : "broke the assertion",
+        shown(message), history_.has_begun() ? "at " + shown_time(line.at) : "while it started");
+    const Json place = field(assertion, "location");
+    if (const Json file = field(place, "file"); file.is_string()) {
+      const Json number = field(place, "begin_line");
+      text += ", in " + shown(std::filesystem::path(file.get<std::string>()).filename().string() +
+                              (number.is_number() ? ":" + number.dump() : ""));
+    }
+    if (const Json details = field(assertion, "details"); !details.empty())
+      text += ", with " + shown(text_of(details));
+    return {.text = text,
+            .flaw = {"assertion", "a program should keep its own assertions"},
+            .node = line.node,
+            .at = history_.has_begun() ? line.at : 0};
+  }
+
+  void doubt(const history::Assertion& line, const std::string& why) {
+    if (!doubt_)
+      doubt_ = {.text = fmt::format("not judged: node {} wrote an assertion {}", line.node, why),
+                .flaw = kUnreadAssertion,
+                .node = line.node};
+  }
+
+  const history::History& history_;
+  std::vector<measure::Finding> broken_;
+  std::set<std::string> messages_;  // of those
+  std::map<std::string, bool> sometimes_;
+  std::optional<measure::Finding> doubt_;
+};
+
+}  // namespace
+
+Kind assertions() {
+  return {.name = "assertions",
+          .figures = {{.name = kViolations,
+                       .meaning = "assertions of the program that were false, or unreachable and reached",
+                       .gravity = 10,
+                       .title = "Node {node} breaks an assertion"}},
+          .applies = [](const scenario::Scenario&) { return true; },
+          .make = make<Assertions>};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,18 @@
+#pragma once
+
+// The values of [nodes], and the placeholders in its texts.
+
+#include <vector>
+
+#include "scenario/fields.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::scenario {
+
+/// Reads [nodes.values].
+Values read_values(Fields& nodes, std::vector<Problem>& problems);
+
+/// Reports placeholders that are misspelled or out of place, and values that no text uses.
+void check_placeholders(const Programs& programs, Fields& nodes, Fields& top, std::vector<Problem>& problems);
+
+}  // namespace hearsay::scenario
