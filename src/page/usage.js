@@ -51,9 +51,12 @@ export function showUsage(run, chosen, choose) {
   const to = Math.max(1, run.duration_us / 1000);
   const x = (/** @type {number} */ ms) => AMOUNTS + (ms / to) * (width - AMOUNTS);
   const step = stepOf(to, Math.max(1, Math.min(10, (width - AMOUNTS) / 70)));
-  for (let ms = 0; x(ms) < width - 20; ms += step) write(pen, axisTime(ms, step), x(ms), 10, { align: 'center' });
+  for (let ms = 0; x(ms) < width - 20; ms += step)
+    write(pen, axisTime(ms, step), x(ms), 10, { align: 'center' });
   lanes.forEach((lane, row) => drawLane(pen, { from: 0, to, width, x }, lane, 34 + row * LANE));
-  series.forEach((lines, i) => drawChart({ pen, x, width, top: top + i * CHART }, RESOURCES[i].name, lines, chosen));
+  series.forEach((lines, i) =>
+    drawChart({ pen, x, width, top: top + i * CHART }, RESOURCES[i].name, lines, chosen),
+  );
   tellUsage(series, chosen, choose);
 }
 
@@ -71,7 +74,12 @@ function drawChart({ pen, x, width, top }, name, lines, chosen) {
     strokeLine(pen, [AMOUNTS, y(amount)], [width, y(amount)]);
   }
   for (const node of [...lines.keys()].sort((a, b) => Number(a === chosen) - Number(b === chosen))) {
-    Object.assign(pen, node === chosen ? { strokeStyle: colours.fg, lineWidth: 2 } : { strokeStyle: colours.ink, lineWidth: 1 });
+    Object.assign(
+      pen,
+      node === chosen
+        ? { strokeStyle: colours.fg, lineWidth: 2 }
+        : { strokeStyle: colours.ink, lineWidth: 1 },
+    );
     pen.beginPath();
     lines[node].forEach(([ms, amount], i) => {
       if (i) pen.lineTo(x(ms), y(lines[node][i - 1][1]));
@@ -86,13 +94,24 @@ function tellUsage(series, chosen, choose) {
   const nodes = [...series[0].keys()].filter((node) => node < MOST_LISTED || node === chosen);
   /** @param {number} node */
   const pick = (node) =>
-    make('button', { class: 'button', 'aria-pressed': String(node === chosen), onclick: () => choose(node) }, `n${node}`);
+    make(
+      'button',
+      { class: 'button', 'aria-pressed': String(node === chosen), onclick: () => choose(node) },
+      `n${node}`,
+    );
   /** @param {number[][][]} lines @param {number} i */
   const sentence = (lines, i) => {
     const amounts = lines[chosen].map(([, amount]) => amount);
-    const [first, most, last] = [amounts[0], Math.max(...amounts), amounts.at(-1)].map((each) => amountText(each ?? 0));
+    const [first, most, last] = [amounts[0], Math.max(...amounts), amounts.at(-1)].map((each) =>
+      amountText(each ?? 0),
+    );
     return make('p', {}, `${RESOURCES[i].name}: ${first} at first, ${last} in the end, at most ${most}.`);
   };
   const sentences = series[0][chosen].length ? series.map(sentence) : [make('p', {}, 'It was never up.')];
-  refill(byId('amounts'), make('h2', {}, `Node ${chosen}`), ...sentences, make('div', { class: 'marks' }, ...nodes.map(pick)));
+  refill(
+    byId('amounts'),
+    make('h2', {}, `Node ${chosen}`),
+    ...sentences,
+    make('div', { class: 'marks' }, ...nodes.map(pick)),
+  );
 }

@@ -20,7 +20,10 @@ const usage = { node: 0 };
 /** @param {Run} run @returns {ViewName[]} */
 const viewsOf = ({ traffic, lives }) =>
   /** @type {const} */ (['messages', 'members', 'versions', 'usage']).filter(
-    (view) => ({ messages: true, members: traffic?.beliefs, versions: lives.length, usage: traffic?.usage.length })[view],
+    (view) =>
+      ({ messages: true, members: traffic?.beliefs, versions: lives.length, usage: traffic?.usage.length })[
+        view
+      ],
   );
 
 /** @param {Run} run @param {Traffic} traffic */

@@ -21,6 +21,13 @@ class AssertionFile {
   /// that the file has just passed; empty: none.
   std::string follow(bool is_over, const std::function<void(std::string_view line)>& each);
 
+  /// Call this for each line of standard output. The library for Python names the file there, and adds an
+  /// empty line. It does so only because Hearsay gave it the file, so these lines are not the program's.
+  bool is_named_by(std::string_view line) {
+    const bool follows = std::exchange(was_named_, line.starts_with("Assertion output will be sent to: "));
+    return was_named_ || (follows && line.empty());
+  }
+
   /// The next life of the node begins without a file.
   void remove();
 
@@ -29,6 +36,7 @@ class AssertionFile {
   std::size_t offset_ = 0;
   std::size_t bytes_ = 0;
   std::string partial_;
+  bool was_named_ = false;
   bool skips_ = false;  // the rest of a line that is too long
 };
 

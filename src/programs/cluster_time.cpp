@@ -122,6 +122,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   }
   for (; line; line = program.standard().take_line()) {
     steps += 1 + line->size() / kBytesOfStep;
+    if (machine.assertions.is_named_by(*line)) continue;
     options_.has_network ? tell(*line) : listener.wrote(node, *std::move(line));
   }
   if (!machine.runs) return steps;  // the listener has killed it

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
@@ -19,6 +20,18 @@ inline scenario::Scenario written_scenario(const std::string& workload = "broadc
   return scenario;
 }
 
+/// The same for a server. `change` completes its description.
+inline scenario::Scenario written_server(const std::string& workload, auto change) {
+  scenario::Scenario scenario = written_scenario(workload);
+  scenario::Server server = {.write = scenario::Ask{}, .read = scenario::Ask{}};
+  change(server);
+  scenario.programs.server = server;
+  return scenario;
+}
+inline scenario::Scenario written_server(const std::string& workload = "versions") {
+  return written_server(workload, [](scenario::Server&) {});
+}
+
 class Written {
  public:
   /// All nodes are up at time 0.
@@ -31,6 +44,34 @@ class Written {
   }
 
   void add(const history::Record& record) { history_.add(record); }
+
+  /// The next version. Its answer comes at once.
+  Slot write(Tick at, NodeId node, std::uint32_t key = 0, bool deletes = false,
+             history::Operation::Result result = history::Operation::Result::ok) {
+    const Slot slot = history_.holdings().versions();
+    history::Operation write = {.function = history::Operation::Function::write,
+                                .node = node,
+                                .number = slot + 1U,
+                                .version = slot + 1,
+                                .value = slot + 1,
+                                .invoked = at,
+                                .key = key,
+                                .deletes = deletes};
+    add(write);
+    write.completed = at;
+    write.result = result;
+    add(write);
+    return slot;
+  }
+
+  void read(Tick at, NodeId node, std::vector<Slot> versions) {
+    add(history::Sample{at, node, std::move(versions), true});
+  }
+  void read_all(Tick at, const std::vector<Slot>& versions) {
+    for (NodeId node = 0; node < history_.nodes(); ++node) read(at, node, versions);
+  }
+
+  const Checks& checks() const { return checks_; }
 
   measure::Programs end(Tick at = 60 * kSecond) {
     add(history::PhaseChange{at, history::Phase::end});

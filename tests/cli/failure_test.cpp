@@ -85,7 +85,7 @@ TEST_F(AFailure, OfTryLeavesOneFolderAndShowsTheStackTrace) {
   EXPECT_THAT(tried.err, AllOf(HasSubstr("open hearsay-failure/page.html"),
                                ContainsRegex("\\| +File .*node\", line 12"), HasSubstr("| KeyError: 1\n")));
   EXPECT_THAT(files_in("hearsay-failure"),
-              ::testing::ElementsAre("messages.jsonl", "n0.log", "n1.log", "page.html", "result.json",
+              ::testing::ElementsAre("history.jsonl", "messages.jsonl", "n0.log", "n1.log", "page.html", "result.json",
                                      "scenario.toml"));
   EXPECT_EQ(here({"run", "hearsay-failure/scenario.toml"}).exit_code, 1);
 
@@ -119,7 +119,7 @@ TEST_F(AFailure, ReplacesTheLastOneButNothingOfTheUser) {
   folder_.write("hearsay-failure/scenario.toml", "# mine, too");
   EXPECT_THAT(test().err, HasSubstr("is now hearsay-failure/scenario.toml.1"));
   EXPECT_THAT(files_in("hearsay-failure"),
-              ::testing::ElementsAre("messages.jsonl", "n0.log", "n1.log", "notes", "page.html",
+              ::testing::ElementsAre("history.jsonl", "messages.jsonl", "n0.log", "n1.log", "notes", "page.html",
                                      "result.json", "scenario.toml", "scenario.toml.1"));
   EXPECT_EQ(file("hearsay-failure/scenario.toml.1"), "# mine, too");
 

@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 #include <string>
+#include <set>
 
 #include "control/api.hpp"
 #include "control/json_tree.hpp"
@@ -60,8 +61,8 @@ TEST_F(BadFault, WithVeryManyKeysIsNotLookedThrough) {
 
 TEST_F(BadFault, KindsAreTakenWithWhatTheyNeed) {
   for (const auto& [kind, lines] : testing::needed_lines()) {
-    EXPECT_EQ(post(posted(kind, lines)).status, kind == "upgrade" ? 400 : 201)
-        << kind;  // only programs have releases
+    const std::set<std::string_view> of_programs = {"upgrade", "action", "join", "power-off", "stop"};
+    EXPECT_EQ(post(posted(kind, lines)).status, of_programs.contains(kind) ? 400 : 201) << kind;
     api_.answer({.method = "DELETE",
                  .path = "/faults/it",
                  .host = "127.0.0.1:9000",

@@ -145,3 +145,15 @@ test('a run without messages has a page', async () => {
   await says(page, '#marks', '0 messages');
   for (const key of ['ArrowDown', '+', 'Escape']) await page.locator('#scroller').press(key);
 });
+
+test('a leak opens at what its node uses', async () => {
+  const leak = finding({ figure: 'leaks', story: 'usage', version: 0, node: 1, title: 'Node 1 leaks' });
+  const usage = [0, 1].flatMap((node) =>
+    [1, 2, 3].map((i) => [i * 50_000, node, 4, 90, 3 + node * i, 7, 2, 2 ** 21]),
+  );
+  const page = await openReport(talk(SAID, { findings: [leak], usage }));
+  await says(page, '#amounts', /^Node 1.*Open sockets: 4 at first, 6 in the end, at most 6\./);
+  assert.deepEqual(await barriers(page), []);
+  await page.getByRole('button', { name: 'n0', exact: true }).click();
+  await says(page, '#amounts', /Open sockets: 3 at first, 3 in the end.*Memory, MiB: 2 at first/);
+});

@@ -40,6 +40,12 @@ def learn(version):
     if version not in versions:
         versions.add(version)
         log(f"got version {version}")
+        if "asserts" in quirks:
+            with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a") as file:
+                print('{"antithesis_assert": {"message": "below three", "condition": %s}}' % str(version < 3).lower(), file=file)
+                print('{"antithesis_assert": {"message": "a million", "assert_type": "sometimes", "hit": false}}', file=file)
+        if "leaks" in quirks:
+            buffer.append(socket.socket())
         for subscriber in subscribers:
             subscriber.send(b"news %d\r\n" % version)
 
@@ -143,7 +149,8 @@ while True:
             learn(int(line))
         if "invents" in quirks and versions:
             learn(777)
-        tell([] if "once" in quirks else sorted(versions))
+        for _ in range(3 if "storms" in quirks and has_seen_a_death else 1):
+            tell([] if "once" in quirks else sorted(versions))
         for peer in sorted(alive):
             if time.monotonic() - heard[peer] > timeout and "trusts" not in quirks:
                 alive.remove(peer)

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <random>
 #include <set>
 #include <string>
@@ -22,8 +23,10 @@ namespace {
 /// Tells what happens in a model as the history of a program whose nodes are read after each change.
 class AsProgram final : public run::Observer, measure::EventSink {
  public:
-  explicit AsProgram(const scenario::Scenario& scenario)
+  /// `writes` are the versions of an earlier run of a model with keys.
+  explicit AsProgram(const scenario::Scenario& scenario, std::vector<measure::VersionRecord> writes = {})
       : scenario_(scenario),
+        writes_(std::move(writes)),
         network_(scenario, {}),
         ledger_(run::make_ledger(scenario)),
         held_(scenario.cluster.nodes),
@@ -47,7 +50,9 @@ class AsProgram final : public run::Observer, measure::EventSink {
 
   void happened(const measure::Event& event) override {
     using Kind = measure::Event::Kind;
-    if (event.kind == Kind::publish) write(event);
+    if (event.kind == Kind::publish && writes_.empty()) write(event);
+    if (event.kind == Kind::learn && !writes_.empty() && event.version > ledger_.opened())
+      write(event);  // the writer learns it first
     if (event.kind == Kind::learn) held_[event.to].push_back(static_cast<Slot>(event.version - 1));
     if (event.kind == Kind::down) {
       const bool wipes = std::exchange(lives_[event.to], event.life) != event.life;
@@ -57,15 +62,33 @@ class AsProgram final : public run::Observer, measure::EventSink {
     }
     if (event.kind == Kind::up) start(event.to, event.at);
     if (event.kind == Kind::up || event.kind == Kind::learn)
-      history_.add(history::Sample{event.at, event.to, held_[event.to], true});
+      history_.add(history::Sample{event.at, event.to, served_by(event.to), true});
+  }
+
+  std::vector<Slot> served_by(NodeId node) const {
+    std::vector<Slot> served = held_[node];
+    std::erase_if(served, [&](Slot slot) {
+      return deletes(slot) || (!writes_.empty() && std::ranges::any_of(held_[node], [&](Slot other) {
+        return key_of(other) == key_of(slot) && writes_[slot].write->stamp < writes_[other].write->stamp;
+      }));
+    });
+    return served;
+  }
+
+  bool deletes(Slot slot) const { return !writes_.empty() && !writes_[slot].write->entries.at(0).value; }
+
+  std::uint32_t key_of(Slot slot) const {
+    return writes_.empty() ? 0 : static_cast<std::uint32_t>(writes_[slot].write->entries.at(0).key.back());
   }
 
   void write(const measure::Event& publish) {
     ledger_.open(publish.version, publish.at);
     history::Operation operation = {.function = history::Operation::Function::write,
-                                    .node = 0,
+                                    .node = writes_.empty() ? 0 : publish.to,
                                     .version = publish.version,
-                                    .invoked = publish.at};
+                                    .invoked = publish.at,
+                                    .key = key_of(static_cast<Slot>(publish.version - 1))};
+    operation.deletes = deletes(static_cast<Slot>(publish.version - 1));
     history_.add(operation);
     operation.completed = publish.at;
     operation.result = history::Operation::Result::ok;
@@ -78,6 +101,7 @@ class AsProgram final : public run::Observer, measure::EventSink {
   }
 
   const scenario::Scenario& scenario_;
+  std::vector<measure::VersionRecord> writes_;
   history::History history_{scenario_, true};
   Timeline timeline_{scenario_, history_};
   run::Network network_;
@@ -126,6 +150,31 @@ TEST(Timeline, GivesTheCommitsCoverageAndRecoveryOfAModel) {
     EXPECT_EQ(got.recovery.value().unhealed, wanted.recovery.value().unhealed) << seed;
   }
   EXPECT_EQ(ends.size(), 2U) << "some versions commit, and some are lost";
+}
+
+TEST(Timeline, GivesTheCommitsAndTheStalenessOfAModelWithKeys) {
+  std::uint64_t overtaken = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const scenario::Scenario model = runner::load_text(
+        fmt::format(
+            "seed = {}\ncluster.nodes = 5\ngossip = {{ protocol = 'anti-entropy', interval = '200ms' }}\n"
+            "publish = {{ versions = 12, interval = '130ms', entries = 1, keys = 3 }}\n"
+            "fault = [{{ name = 'loss', kind = 'drop', probability = 0.4 }}]\n",
+            seed),
+        "model.toml", {});
+    run::Observer nobody;
+    scenario::Scenario map = model;
+    map.programs.workload = scenario::kWorkloadOfMaps;
+    AsProgram program(map, sim::run_event_by_event(model, nobody).versions);
+    const measure::Outcome wanted = sim::run_event_by_event(model, program);
+    const measure::Outcome got = program.outcome(wanted.duration);
+    for (std::size_t i = 0; i < wanted.versions.size(); ++i)
+      EXPECT_EQ(got.versions.at(i).committed, wanted.versions[i].committed) << seed;
+    EXPECT_EQ(got.served.value().staleness.p50, wanted.served.value().staleness.p50) << seed;
+    EXPECT_EQ(got.served.value().staleness.max, wanted.served.value().staleness.max) << seed;
+    overtaken += measure::summarize(wanted).overtaken;
+  }
+  EXPECT_GT(overtaken, 100U);
 }
 
 }  // namespace

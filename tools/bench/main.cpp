@@ -12,6 +12,7 @@
 #include "tools/bench/delay.hpp"
 #include "tools/bench/faults.hpp"
 #include "tools/bench/harness.hpp"
+#include "tools/bench/judging.hpp"
 #include "tools/bench/programs.hpp"
 #include "tools/bench/sim/harness.hpp"
 
@@ -117,6 +118,9 @@ int run(int argc, char** argv) {
   add_live(app, plan);
   add_sim(app, sim_plan);
   add_programs(app, programs_plan);
+  app.add_subcommand("judging", "How the time of the checks grows with a history")->callback([] {
+    hearsay::bench::run_judging(10'000);
+  });
   add_delay(app);
   add_faults(app);
   add_one(app, one);

@@ -102,7 +102,7 @@ std::string nodes_in_toml(const TestCase& test, const Subject& subject) {
 }
 
 std::string versions_in_toml(const TestCase& test, const Subject& subject) {
-  if (!subject.has_versions) return "";
+  if (!subject.has_versions) return "versions = 0\n";
   const std::uint32_t keys = subject.keys_of_map.value_or(test.keys);
   return fmt::format("versions = {}\ninterval = \"{}\"\n{}", test.versions, format_duration(test.interval),
                      keys == 0 ? "" : fmt::format("keys = {}\n", keys));

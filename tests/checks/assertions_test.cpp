@@ -1,0 +1,64 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using ::testing::HasSubstr;
+
+measure::Programs asserting(const std::vector<std::string>& objects) {
+  scenario::Scenario scenario = written_scenario();
+  scenario.publish.versions = 0;
+  Written run(scenario);
+  for (const std::string& object : objects)
+    run.add(history::Assertion{3 * kSecond, 1, R"({"antithesis_assert": {)" + object + "}}"});
+  return run.end();
+}
+
+TEST(Assertions, AFalseOneFailsWithItsPlaceOnce) {
+  const std::string broken =
+      R"("message": "sums fit", "assert_type": "always", "hit": true, "condition": false, "location": {"file": "/src/sum.go", "begin_line": 12}, "details": {"sum": 3})";
+  const std::vector<measure::Finding> found = failures_in(asserting({broken, broken}));
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].text,
+            R"(node 1 broke the assertion "sums fit" at 3s, in "sum.go:12", with "{"sum":3}")");
+}
+
+TEST(Assertions, OnlyAHitCounts) {
+  const std::string place =
+      R"("message": "no way", "assert_type": "reachability", "must_hit": false, "condition": false, )";
+  EXPECT_TRUE(asserting({R"("message": "a", "hit": false, "condition": false)",
+                         R"("message": "b", "condition": true)", place + R"("hit": false)"})
+                  .findings.empty());
+  EXPECT_THAT(failures_in(asserting({place + R"("hit": true)"})).at(0).text,
+              HasSubstr("reached what must be unreachable"));
+}
+
+TEST(Assertions, OneThatShouldHoldSomeTimeNeverFails) {
+  const measure::Programs found =
+      asserting({R"("message": "a", "assert_type": "sometimes", "condition": true)",
+                 R"("message": "a", "assert_type": "sometimes", "condition": false)",
+                 R"("message": "b", "assert_type": "sometimes", "condition": false)",
+                 R"("message": "c", "assert_type": "reachability", "must_hit": true, "hit": false)"});
+  EXPECT_TRUE(found.findings.empty());
+  EXPECT_EQ(found.sometimes, (std::map<std::string, bool>{{"a", true}, {"b", false}, {"c", false}}));
+}
+
+TEST(Assertions, ALineThatIsNoneOnlyWarns) {
+  for (const std::string& object :
+       {std::string("cut off"), std::string(R"("message": 3)"), R"("x": )" + std::string(100'000, '[')}) {
+    const measure::Programs found = asserting({object});
+    EXPECT_TRUE(failures_in(found).empty());
+    EXPECT_THAT(found.findings_of(kWarning).at(0).text,
+                HasSubstr("not judged: node 1 wrote an assertion that is none"));
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::checks

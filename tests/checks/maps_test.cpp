@@ -1,0 +1,140 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using ::testing::HasSubstr;
+
+class WrittenMap : public ::testing::Test {
+ protected:
+  static std::string kinds_in(const measure::Programs& found) {
+    std::string kinds;
+    for (const measure::Finding& finding : failures_in(found)) kinds += finding.flaw.kind;
+    return kinds;
+  }
+
+  /// Node 0 writes key 1, and all nodes serve that at 2 s.
+  static Slot spread(Written& run) {
+    const Slot first = run.write(kSecond, 0, 1);
+    run.read_all(2 * kSecond, {first});
+    return first;
+  }
+
+  Written run_{written_server("map")};
+};
+
+TEST_F(WrittenMap, AnOverwrittenValueIsNotLost) {
+  spread(run_);
+  const Slot second = run_.write(5 * kSecond, 1, 1);
+  EXPECT_EQ(run_.checks().settles(), kNever);
+  run_.read_all(6 * kSecond, {second});
+  EXPECT_EQ(run_.checks().settles(), 0);
+  const measure::Programs found = run_.end();
+  EXPECT_EQ(kinds_in(found), "");
+  EXPECT_EQ(found.tally_of("diverged").value().sum, 0);
+}
+
+TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
+  const Slot first = spread(run_);
+  run_.write(4 * kSecond, 1, 1, true);
+  run_.read(5 * kSecond, 0, {});
+  run_.read(5 * kSecond, 1, {});
+  run_.read_all(9 * kSecond, {first});
+  EXPECT_EQ(failures_in(run_.end()).at(0).text,
+            "a deleted key comes back: in the end, key 1 is 1 on all nodes. Node 0 wrote 1 at 1s. Node 1 "
+            "served that at 2s, and deleted the key at 4s. Node 2 kept 1, and node 1 served it again at 9s");
+}
+
+TEST_F(WrittenMap, AWriteThatIsCloseOrUnansweredMayLose) {
+  const Slot first = spread(run_);
+  run_.write(4 * kSecond - 1, 1, 1);
+  run_.write(8 * kSecond, 2, 1, true, history::Operation::Result::failed);
+  run_.read_all(9 * kSecond, {first});
+  EXPECT_EQ(kinds_in(run_.end()), "");
+}
+
+TEST_F(WrittenMap, AnOldValueMayStayBesideANewOne) {
+  const Slot first = spread(run_);
+  const Slot second = run_.write(8 * kSecond, 1, 1);
+  run_.read_all(9 * kSecond, {second, first});
+  EXPECT_EQ(kinds_in(run_.end()), "");
+}
+
+TEST_F(WrittenMap, WhatAnEarlierLifeServedDoesNotCount) {
+  using What = history::NodeChange::What;
+  const Slot first = spread(run_);
+  for (const What what : {What::wiped, What::starts, What::ready})
+    run_.add(history::NodeChange{3 * kSecond, 1, what});
+  run_.write(8 * kSecond, 1, 1, true);
+  run_.read_all(9 * kSecond, {first});
+  EXPECT_EQ(kinds_in(run_.end()), "");
+}
+
+TEST_F(WrittenMap, ADeleteThatOnlyADeadMachineHadIsNotJudged) {
+  const Slot first = spread(run_);
+  run_.write(8 * kSecond, 1, 1, true);
+  run_.add(history::NodeChange{.at = 8 * kSecond,
+                               .node = 1,
+                               .what = history::NodeChange::What::killed,
+                               .way = history::NodeChange::Way::power_off});
+  run_.read(9 * kSecond, 0, {first});
+  run_.read(9 * kSecond, 2, {first});
+  EXPECT_EQ(kinds_in(run_.end()), "");
+}
+
+TEST_F(WrittenMap, AKeyVanishesOnlyByADelete) {
+  spread(run_);
+  run_.write(3 * kSecond, 2, 2, true);
+  run_.write(4 * kSecond, 1, 2);
+  run_.read_all(9 * kSecond, {});
+  const measure::Programs found = run_.end();
+  EXPECT_EQ(kinds_in(found), "write-lost");
+  EXPECT_THAT(failures_in(found).at(0).text, HasSubstr("no node serves key 1"));
+}
+
+TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
+  const Slot one = run_.write(kSecond, 0, 1);
+  const Slot other = run_.write(kSecond, 1, 1);
+  run_.read_all(9 * kSecond, {one});
+  run_.read(9 * kSecond, 1, {other});
+  EXPECT_EQ(failures_in(run_.end()).at(0).text,
+            "nodes differ in key 1 in the end: nodes 0 and 2 serve 1; node 1 serves 2. Of its writes, node 0 "
+            "wrote 1 at 1s; node 1 wrote 2 at 1s");
+}
+
+TEST_F(WrittenMap, AWrongClockOnlyWarns) {
+  scenario::Scenario scenario = written_server("map");
+  scenario.faults.emplace_back().effect = scenario::Effect::steps;
+  Written run(scenario);
+  const Slot first = spread(run);
+  run.write(5 * kSecond, 1, 1);
+  run.read_all(9 * kSecond, {first});
+  const measure::Programs found = run.end();
+  EXPECT_EQ(kinds_in(found), "");
+  EXPECT_THAT(found.findings_of(kWarning).at(0).text,
+              HasSubstr("made a clock wrong, an old value comes back"));
+}
+
+TEST(Agreement, NamesWhatDiffersAndForgetsDeadNodes) {
+  for (const bool dies : {false, true}) {
+    Written run(written_server("versions", [](scenario::Server& server) { server.agree.emplace(); }));
+    run.add(history::Statement{kSecond, 0, {"red", "blue"}});
+    run.add(history::Statement{kSecond, 1, {"red", "pink"}});
+    run.add(history::Statement{kSecond, 2, {"blue", "red"}});
+    if (dies) run.add(history::NodeChange{kSecond, 1, history::NodeChange::What::killed});
+    const std::vector<measure::Finding> found = run.end().findings_of("disagreements");
+    ASSERT_EQ(found.size(), dies ? 0U : 1U);
+    for (const measure::Finding& finding : found)
+      EXPECT_EQ(finding.text,
+                "nodes do not agree in the end: node 1 lacks \"blue\"; only node 1 gives \"pink\"");
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::checks

@@ -1,0 +1,117 @@
+// Checks that hold a run against its own beginning, or against one without faults.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using ::testing::HasSubstr;
+
+/// The warnings of a run without writes in which a fault hits 24 times, and node 0 uses `amount` in each
+/// repeat.
+std::vector<measure::Finding> after_repeats(std::uint64_t measure::Usage::*what,
+                                            const std::function<std::uint64_t(std::uint64_t)>& amount) {
+  scenario::Scenario scenario = written_server();
+  scenario.publish.versions = 0;
+  scenario::Fault& flap = scenario.faults.emplace_back();
+  flap.name = "flap";
+  flap.window.every = 10 * kSecond;
+  Written run(scenario);
+  for (std::uint64_t repeat = 0; repeat < 24; ++repeat) {
+    measure::Usage usage = {static_cast<Tick>(10 * repeat + 1) * kSecond, 0};
+    usage.*what = amount(repeat);
+    run.add(history::Message{usage.at, 0, 1, history::Message::What::dropped, 1});
+    run.add(usage);
+  }
+  return run.end(240 * kSecond).findings_of(kWarning);
+}
+
+TEST(Growth, WhatGrowsWithEachRepeatIsTold) {
+  EXPECT_EQ(after_repeats(&measure::Usage::sockets, [](auto i) { return 5 + i; }).at(0).text,
+            "the open sockets of node 0 grow with each repeat of \"flap\": from 5 to 27 in 24 repeats");
+  EXPECT_EQ(after_repeats(&measure::Usage::memory, [](auto i) { return (4 + i) << 20; }).at(0).flaw.kind,
+            "leaks-memory");
+  EXPECT_EQ(after_repeats(&measure::Usage::largest, [](auto i) { return 200 + 20 * i; }).at(0).flaw.kind,
+            "packets-grow");
+}
+
+TEST(Growth, APoolOrALateCollectorIsNoLeak) {
+  EXPECT_TRUE(after_repeats(&measure::Usage::sockets, [](std::uint64_t i) {
+                return 4 * std::min<std::uint64_t>(i, 17);
+              }).empty());
+  EXPECT_TRUE(after_repeats(&measure::Usage::threads, [](auto i) { return 8 + i / 5; }).empty());
+  EXPECT_TRUE(after_repeats(&measure::Usage::memory, [](auto i) { return (2 + i) << 18; }).empty());
+  EXPECT_TRUE(after_repeats(&measure::Usage::memory, [](auto i) { return (100 + 2 * i) << 20; }).empty());
+}
+
+/// Node 0 sends a packet each second until `busy_until`, and a calm run sends so many in ten.
+std::vector<measure::Finding> after_traffic(Tick busy_until, std::uint64_t calm) {
+  Written run(written_server());
+  measure::Programs found;
+  for (Tick at = kSecond; at < 5 * kMinute; at += kSecond) {
+    if (at < busy_until) run.add(history::Message{at, 0, 1, history::Message::What::sent});
+    run.add(history::Step{at});
+    if (at != kMinute) continue;
+    found = run.end(at);
+    EXPECT_EQ(found.tally_of("traffic").value().sum, 10);
+    run.add(history::Calm{true, calm});
+    run.add(history::PhaseChange{at, history::Phase::rest});
+  }
+  EXPECT_FALSE(run.checks().are_in_doubt());
+  run.checks().conclude_after(found);
+  return found.findings_of("restless");
+}
+
+TEST(Rest, OnlyTrafficThatStaysFarAboveThatOfACalmRunIsAStorm) {
+  EXPECT_THAT(after_traffic(kNever, 0).at(0).text,
+              HasSubstr("still send 10 packets in 10s, 10 of them from node 0 to node 1"));
+  EXPECT_TRUE(after_traffic(3 * kMinute, 0).empty());
+  EXPECT_TRUE(after_traffic(kNever, 7).empty());
+}
+
+std::uint64_t duplicates_in(const std::vector<std::vector<Slot>>& news, bool restarts) {
+  Written run(written_server());
+  for (int i = 0; i < 2; ++i) run.write(kSecond, 0);
+  for (const std::vector<Slot>& versions : news) {
+    run.add(history::Sample{2 * kSecond, 1, versions, false});
+    if (restarts) run.add(history::NodeChange{2 * kSecond, 1, history::NodeChange::What::killed});
+  }
+  return run.end().count_of("duplicates");
+}
+
+TEST(Duplicates, CountWithinOneLifeAndBeyondWhatAPatternAlwaysFinds) {
+  EXPECT_EQ(duplicates_in({{0}, {1}, {0}}, false), 1U);
+  EXPECT_EQ(duplicates_in({{0}, {1}, {0}}, true), 0U);
+  EXPECT_EQ(duplicates_in({{0}, {0}, {1}, {1}}, false), 0U);
+}
+
+/// Node 2 is paused from 1 s to 31 s. Node 0 takes a write at 2 s, which node 1 shows at `seen`.
+std::uint64_t stalls_if(Tick seen, Duration usual) {
+  scenario::Scenario scenario = written_server();
+  scenario.faults.emplace_back().effect = scenario::Effect::pauses;
+  Written run(scenario);
+  run.add(history::NodeChange{kSecond, 2, history::NodeChange::What::paused});
+  run.add(history::Sample{seen, 1, {run.write(2 * kSecond, 0)}, false});
+  run.add(history::NodeChange{31 * kSecond, 2, history::NodeChange::What::resumed});
+  measure::Programs found = run.end();
+  run.add(history::Calm{true, 0, usual});
+  run.checks().conclude_after(found);
+  return found.count_of("stalled");
+}
+
+TEST(Progress, SlowIsNotWrong) {
+  EXPECT_EQ(stalls_if(31 * kSecond, 2 * kSecond), 1U);
+  EXPECT_EQ(stalls_if(31 * kSecond, 30 * kSecond), 0U);
+  EXPECT_EQ(stalls_if(9 * kSecond, 2 * kSecond), 0U);
+}
+
+}  // namespace
+}  // namespace hearsay::checks
