@@ -40,7 +40,8 @@ void End::sent(std::size_t bytes) {
 void End::flush() {
   while (!unsent().empty()) {
     const ssize_t written = write(input_.number(), unsent().data(), unsent().size());
-    if (written < 0 && errno == EPIPE) sent(unsent().size());  // the node closed its input
+    refuses_ |= written < 0 && errno == EPIPE;  // the node closed its input
+    if (refuses_) sent(unsent().size());
     if (written <= 0) break;
     sent(static_cast<std::size_t>(written));
     may_be_in_pipe_ = true;

@@ -22,6 +22,9 @@ class End {
   /// The node reads what was given, and then the end of the file.
   void close() { is_closed_ = has_news_ = true; }
 
+  /// Whether the node has read all that was given. One that has closed its input never has.
+  bool has_read_all() { return !refuses_ && unsent().empty() && is_pipe_empty(); }
+
   /// Takes the next whole line that the node wrote, without its line end.
   std::optional<std::string> take_line();
 
@@ -74,6 +77,7 @@ class End {
   std::size_t searched_ = 0;  // `received_` has no line end between `taken_` and here
   bool may_be_in_pipe_ = false;
   bool is_closed_ = false;
+  bool refuses_ = false;
   bool has_ended_ = false;
   bool has_news_ = false;
 };

@@ -42,6 +42,12 @@ struct File {
   std::shared_ptr<net::Socket> socket = {};
   Options options = {};
 
+  pid_t owner = 0;              ///< that gets SIGIO, with O_ASYNC
+  std::uint64_t signalled = 0;  ///< the edges of the socket at the last such signal
+
+  /// Of a netlink socket on a virtual network: the other end of the Unix socket that stands for it.
+  Descriptor kernel = {};
+
   // ---- An epoll file, and the virtual sockets in it, by descriptor.
   struct Watch {
     std::weak_ptr<File> file;

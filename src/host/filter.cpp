@@ -54,6 +54,9 @@ Instructions decide_call(const TrappedCall& call) {
   const Condition& when = call.when;
   code.push_back(when.values.empty() ? kTrap : load_argument(when.argument));
   if (when.values.empty()) return code;
+  if (when.family != 0)
+    code.insert(code.end(), {jump_if(BPF_JGE, when.family, 0, 1),
+                             jump_if(BPF_JGT, when.family | 0xFF, 0, when.values.size() + 1)});
   for (std::size_t i = 0; i < when.values.size(); ++i)
     code.push_back(jump_if(BPF_JEQ, when.values[i], when.values.size() - i, 0));
   code.push_back(when.unless ? kTrap : kAllow);

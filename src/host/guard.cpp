@@ -1,7 +1,9 @@
 #include "host/guard.hpp"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
+#include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -19,6 +21,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "host/descriptor.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -33,7 +36,14 @@ std::string& room() {
 
 void remove_room() {
   std::error_code error;
-  if (!room().empty()) std::filesystem::remove_all(room(), error);
+  if (room().empty()) return;
+  for (const auto& link : std::filesystem::directory_iterator(room(), error)) {
+    const std::filesystem::path folder = std::filesystem::read_symlink(link, error);
+    const Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    if (link.path().filename() == folder.filename() && flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
+      std::filesystem::remove_all(folder, error);
+  }
+  std::filesystem::remove_all(room(), error);
 }
 
 /// Passes a signal on to the guarded process, unless it comes from the terminal: that sends ^C to both
@@ -120,6 +130,12 @@ std::string make_folder() {
   std::string path = place + "/hearsay-XXXXXX";
   if (mkdtemp(path.data()) == nullptr) throw CannotRun(path + ": cannot make a folder there");
   return path;
+}
+
+std::string entrust_folder(const std::string& path) {
+  if (room().empty()) return "";
+  const std::string link = room() + path.substr(path.rfind('/'));
+  return symlink(path.c_str(), link.c_str()) == 0 ? link : "";
 }
 
 /// Stops them first, so that none of them starts another process meanwhile. Processes of other users are left

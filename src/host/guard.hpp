@@ -17,25 +17,12 @@ void be_guarded();
 /// guard the caller must remove it. Throws CannotRun.
 std::string make_folder();
 
+/// The guard also removes this folder, unless somebody else has locked it by then. Returns a file whose
+/// removal takes that back; empty: there is no guard.
+std::string entrust_folder(const std::string& path);
+
 /// Kills all descendants of this process, even those that detached from their parents.
 void end_descendants();
-
-/// A folder for the files of nodes. The destructor removes it.
-class Folder {
- public:
-  Folder() : path_(make_folder()) {}
-  ~Folder() {
-    std::error_code error;
-    std::filesystem::remove_all(path_, error);
-  }
-  Folder(const Folder&) = delete;
-  Folder& operator=(const Folder&) = delete;
-
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_;
-};
 
 /// Its destructor ends all processes that nodes started and left behind.
 struct NothingLeft {

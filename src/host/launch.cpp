@@ -2,7 +2,9 @@
 
 #include <errno.h>
 #include <fmt/format.h>
+#include <linux/capability.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -64,11 +66,26 @@ struct Plan {
   Filter* filter;
 };
 
+/// Even root cannot change the real network without these. Each call may fail if the process lacks them
+/// anyway.
+void give_up_network() {
+  __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, 2> sets = {};
+  syscall(SYS_capget, &header, sets.data());
+  for (const unsigned capability : {unsigned{CAP_NET_ADMIN}, unsigned{CAP_NET_RAW}}) {
+    syscall(SYS_prctl, PR_CAPBSET_DROP, capability, 0, 0, 0);
+    for (std::uint32_t* set : {&sets[0].effective, &sets[0].permitted, &sets[0].inheritable})
+      *set &= ~(1U << capability);
+  }
+  syscall(SYS_capset, &header, sets.data());
+}
+
 /// Runs in the new process, which shares our memory until it calls exec. Resets the signals that this process
 /// handles, ignores or blocks, and the limit on open files.
 [[gnu::noinline]] void become(const Plan& plan) {
   constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
+  give_up_network();
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
   const std::array<std::uint64_t, 4> by_default = {};  // the kernel's sigaction, which no sanitizer sees
   for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);

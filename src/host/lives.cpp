@@ -73,6 +73,7 @@ void Supervisor::forget_ended() {
     for (std::size_t each = machine_.threads.size(); each-- > 0;)
       if (machine_.threads[each]->process == process) forget(*machine_.threads[each]);
     std::erase_if(machine_.timers, [&](const Timer& timer) { return timer.process == process; });
+    if (machine_.receives == process) machine_.receives = nullptr;
     if (last_process_ == process) last_process_ = nullptr;
     if (birth_ && birth_->parent == process) birth_.reset();
     processes.erase(processes.begin() + static_cast<std::ptrdiff_t>(i));

@@ -54,6 +54,7 @@ struct Machine {
   bool has_debugger = false;
   Disk* disk = nullptr;
   Nanos date_of_boot = kDateOfBoot;                           ///< a step of the wall clock moves it
+  std::string folder = {};                                    ///< of the node
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
   std::vector<std::unique_ptr<Process>> processes = {};
@@ -77,6 +78,12 @@ struct Machine {
 
   /// This process has just opened a file whose writes are all synced; 0: none has.
   pid_t opens_synced = 0;
+
+  /// Files on their way through a Unix socket, and a process that may just have got some of them.
+  std::vector<std::shared_ptr<File>> passed = {};
+  Process* receives = nullptr;
+
+  std::vector<std::weak_ptr<File>> owned = {};  ///< virtual sockets that have an owner
 
   /// The instant at which a clock shows `time`.
   Nanos instant_of(const timespec& time, bool is_date) const {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "host/calls/disk.hpp"
+#include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
 #include "host/calls/timers.hpp"
 #include "host/go_runtime.hpp"
@@ -52,6 +53,7 @@ void Supervisor::run(Tick now) {
   if (std::ranges::none_of(machine_.threads, reads_input)) standard.flush();
   standard.news_seen();
   fire_timers(machine_);
+  signal_owners(machine_);
   work();
   rest();
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
@@ -164,6 +166,8 @@ void Supervisor::handle(Thread& thread) {
   Call call(machine_, thread);
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
   note_synced_files(machine_);
+  take_passed_files(machine_);
+  signal_owners(machine_);
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
   settle(thread, machine_.has_stopped ? Answer::wait({}) : row.handle(call));
 }

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <string>
 
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "tests/host/written.hpp"
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "host/disk.hpp"
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 
 namespace hearsay::host {

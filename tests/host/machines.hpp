@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"

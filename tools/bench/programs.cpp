@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "cli/load.hpp"
 #include "host/calls/table.hpp"
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "programs/programs.hpp"
 #include "tools/bench/process.hpp"

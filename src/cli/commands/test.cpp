@@ -24,6 +24,7 @@
 #include "cli/kept_run.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "questions/maelstrom.hpp"

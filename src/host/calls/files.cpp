@@ -11,6 +11,7 @@
 
 #include <array>
 #include <cerrno>
+#include <fstream>
 #include <string>
 
 #include "host/calls/files.hpp"
@@ -30,6 +31,23 @@ Answer open_text(Call& call, const std::string& text, int flags) {
   return give_file(call, File::Kind::plain, std::move(file), flags);
 }
 
+/// The real text, without the flags that recommend the processor's own clock. That clock is real, and cannot
+/// be trapped, since Go reads it all the time. The speed of a processor would differ from run to run.
+const std::string& text_of_processors() {
+  static const std::string text = [] {
+    std::ifstream real("/proc/cpuinfo");
+    std::string all;
+    for (std::string line; std::getline(real, line); all += line + '\n') {
+      for (const std::string_view flag :
+           {" constant_tsc", " nonstop_tsc", " tsc_reliable", " tsc_known_freq"})
+        if (const std::size_t at = line.find(flag); at != std::string::npos) line.erase(at, flag.size());
+      if (line.starts_with("cpu MHz")) line = "cpu MHz\t\t: 2000.000";
+    }
+    return all;
+  }();
+  return text;
+}
+
 Answer on_open(Call& call) {
   const int first = call.number() == SYS_openat ? 1 : 0;
   const std::string path = call.process.text_at(call.argument(first));
@@ -39,9 +57,13 @@ Answer on_open(Call& call) {
     const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
     return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
   }
-  if (call.machine.network != nullptr)
+  if (path == "/proc/cpuinfo") return open_text(call, text_of_processors(), flags);
+  if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
+  if (call.machine.network != nullptr) {
+    if (const std::optional<Answer> refusal = mind_opening(call, path, flags)) return *refusal;
     if (const std::optional<std::string> text = text_of_machine(call, path))
       return open_text(call, *text, flags);
+  }
   // Java names a file there after its process id, and warns on standard output if two runs have the same.
   if (path.starts_with("/tmp/hsperfdata_")) return Answer::give(-EACCES);
   const std::string real = real_path(call.machine, path);

@@ -84,9 +84,10 @@ std::set<std::string>& own_sockets(const Call& call) {
 /// A name that is taken cannot be bound, so it stays that of another program. Replaces the port by 0, so that
 /// parallel runs each get a free port and do not conflict.
 Answer on_bind(Call& call) {
-  if (std::string local = local_address(call, call.argument(1), call.argument(2));
-      !local.empty() && !is_taken(local))
-    own_sockets(call).insert(std::move(local));
+  const std::string local = local_address(call, call.argument(1), call.argument(2));
+  if (!local.empty() && !is_taken(local)) own_sockets(call).insert(local);
+  if (!local.empty() && call.machine.network != nullptr)
+    net::Remarks::add(call.machine.network->remarks.bound, local);
   const auto family = call.get<sa_family_t>(1);
   static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
   if (family == AF_INET || family == AF_INET6)

@@ -113,6 +113,7 @@ std::vector<Buffer> buffers_of(const Call& call) {
 std::optional<Answer> go_on_if_readable(Call& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (file && events_of(call, *file, POLLIN) == 0) return {};
+  if (call.number() == SYS_recvmsg && !call.machine.passed.empty()) call.machine.receives = &call.process;
   return Answer::go_on();
 }
 

@@ -18,6 +18,7 @@ struct Condition {
   std::size_t argument = 0;
   std::vector<std::uint32_t> values = {};
   bool unless = false;
+  std::uint32_t family = 0;  ///< if not 0: also all values that differ from this one only in their last byte
 };
 
 struct TrappedCall {

@@ -20,6 +20,12 @@ bool Address::is_loopback() const {
   return is_v4() ? ip[12] == 127 : ip == kOfV6;
 }
 
+bool Address::is_broadcast() const {
+  return ip == v4({255, 255, 255, 255}).ip || (is_v4() && is_loopback() && ip[15] == 255);
+}
+
+bool Address::is_multicast() const { return is_v4() ? ip[12] >> 4 == 14 : ip[0] == 255; }
+
 std::string Address::ip_text() const {
   if (is_v4()) return fmt::format("{}.{}.{}.{}", ip[12], ip[13], ip[14], ip[15]);
   std::array<char, INET6_ADDRSTRLEN> text = {};

@@ -19,6 +19,9 @@ struct Address {
   bool is_v4() const;
   bool is_any() const;  ///< 0.0.0.0 or ::
   bool is_loopback() const;
+  bool is_broadcast() const;  ///< 255.255.255.255, or 127.x.y.255
+  bool is_multicast() const;
+  bool is_for_many() const { return is_broadcast() || is_multicast(); }
 
   Address with_port(std::uint16_t other) const { return {ip, other}; }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,6 +38,10 @@ struct Packet {
 
   /// It belongs to a client of Hearsay. It leaves its machine only if it is for another one.
   bool is_of_client = false;
+
+  /// The address of a broadcast or a multicast. `to` is then one of the machines, each of which gets its own
+  /// packet.
+  std::optional<Address> group = {};
 };
 
 /// The RST that the receiver of a TCP packet answers if it has no such connection. Give the sender's machine

@@ -27,6 +27,7 @@ Socket::Socket(Stack& stack, Protocol protocol, bool is_v6, bool is_of_client)
 
 Socket::~Socket() {
   --stack_.sockets_;
+  while (!groups_.empty()) set_member(*groups_.begin(), false);
   unbind();
   drop_backlog();
   if (!connection_) return;
@@ -39,7 +40,8 @@ Socket::~Socket() {
 }
 
 void Socket::set(const Options& options) {
-  options_ = options;
+  const bool was_corked = std::exchange(options_, options).is_corked;
+  if (was_corked && !options.is_corked && begun_) send("");
   if (!connection_) return;
   connection_->tcp.set(options.tcp);
   stack_.settle(connection_);
@@ -48,21 +50,22 @@ void Socket::set(const Options& options) {
 // ---- Addresses.
 
 bool Socket::takes(const Address& to) const {
+  if (stack_.shares_host() && local_.is_loopback() && stack_.directory().machine_at(to)) return true;
   if (!local_.is_any()) return local_.ip == to.ip;
   return local_.is_v4() ? to.is_v4() : !to.is_v4() || !options_.is_v6_only;
 }
 
 int Socket::bind(Address address) {
   if (is_bound_ || connection_) return -EINVAL;
-  if (!address.is_any() && !stack_.is_own(address)) return -EADDRNOTAVAIL;
-  const bool chooses = address.port != 0;
-  if (!chooses) address.port = stack_.free_port();
+  if (!address.is_any() && !stack_.is_own(address) && !address.is_for_many()) return -EADDRNOTAVAIL;
+  chose_port_ = address.port != 0;
+  if (!chose_port_) address.port = stack_.free_port();
   const Address before = std::exchange(local_, address);
   if (stack_.is_taken(*this, address)) {
     local_ = before;
     return -EADDRINUSE;
   }
-  chose_port_ = chooses;
+  if (stack_.host_ != nullptr) stack_.host_->owners[{protocol_, address.port}] = stack_.machine_;
   is_bound_ = true;
   stack_.bound_.emplace(address.port, this);
   return 0;
@@ -80,12 +83,16 @@ std::optional<Address> Socket::peer() const {
   return connection_->tcp.state() == Tcp::State::open ? std::optional(connection_->remote) : std::nullopt;
 }
 
+const Tcp* Socket::tcp() const { return connection_ ? &connection_->tcp : nullptr; }
+
 const Address& Socket::remote() const { return connection_->remote; }
 
 /// The address from which this socket sends to `to`. Nothing if it is bound to localhost, which no other
 /// machine could answer.
 std::optional<Address> Socket::source_for(const Address& to) const {
-  if (local_.is_any()) return stack_.source_for(to).with_port(local_.port);
+  if (to.is_for_many() || (stack_.shares_host() && !stack_.is_own(to)))
+    return to.is_v4() ? stack_.directory().address(stack_.machine_, local_.port) : Address{};
+  if (local_.is_any() || local_.is_for_many()) return stack_.source_for(to).with_port(local_.port);
   return stack_.is_own(to) || stack_.directory().is_for_machines(local_) ? std::optional(local_)
                                                                          : std::nullopt;
 }
@@ -134,7 +141,9 @@ int Socket::connect(Address to) {
     if (to.is_v4()) to = Address::localhost(to.port);
     to.ip.back() = 1;
   }
+  to = stack_.meant(protocol_, to);
   if (protocol_ == Protocol::tcp) return connect_stream(to);
+  if (to.is_broadcast() && !options_.may_broadcast) return -EACCES;
   if (stack_.lacks_route(to)) return -ENETUNREACH;
   if (!is_bound_) bind(local_);
   const std::optional<Address> source = source_for(to);
@@ -192,9 +201,16 @@ std::size_t Socket::room() const {
   return connection_ ? connection_->tcp.room() : protocol_ == Protocol::udp ? kMostDatagram : 0;
 }
 
-std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& to) {
+std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& to, bool more) {
   if (const int error = take_error()) return -error;
-  if (protocol_ == Protocol::udp) return send_datagram(bytes, to);
+  if (protocol_ == Protocol::udp && !begun_ && !more && !options_.is_corked) return send_datagram(bytes, to);
+  if (protocol_ == Protocol::udp) {
+    auto [all, first_to] = std::exchange(begun_, {}).value_or(std::pair(std::string(), to));
+    if (all.append(bytes).size() > kMostDatagram) return -EMSGSIZE;
+    if (more || options_.is_corked) begun_.emplace(std::move(all), first_to);
+    return begun_ ? std::ssize(bytes)
+                  : std::min<std::int64_t>(send_datagram(all, first_to), std::ssize(bytes));
+  }
   if (!connection_ || connection_->is_over() || connection_->tcp.is_finished()) return -EPIPE;
   if (is_connecting() || room() == 0) return -EAGAIN;
   const std::size_t count = connection_->tcp.write(bytes, stack_.now_);
@@ -207,13 +223,35 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   if (bytes.size() > kMostDatagram) return -EMSGSIZE;
   Address target = to ? *to : *peer_;
   if (target.is_any()) target = Address::localhost(target.port);
-  if (!stack_.can_reach(target)) return -ENETUNREACH;
+  target = stack_.meant(protocol_, target);
+  if (target.is_broadcast() && !options_.may_broadcast) return -EACCES;
+  if (target.is_multicast() && !target.is_v4()) stack_.lacks("multicast over IPv6");
+  if (target.is_for_many() ? !target.is_v4() : !stack_.can_reach(target)) return -ENETUNREACH;
   if (!is_bound_) bind(local_);
   const std::optional<Address> source = source_for(target);
   if (!source || target.port == 0) return -EINVAL;
-  stack_.send({.from = *source, .to = target, .bytes = std::string(bytes), .is_of_client = is_of_client_});
+  Packet packet = {.from = *source, .to = target, .bytes = std::string(bytes), .is_of_client = is_of_client_};
+  if (target.is_for_many())  // the other nodes of one host get a multicast only by the loop
+    stack_.send_to_all(std::move(packet), target.is_broadcast() || options_.loops_multicast,
+                       target.is_broadcast() ||
+                           (stack_.shares_host() ? options_.loops_multicast : !options_.keeps_multicast));
+  else
+    stack_.send(std::move(packet));
   stack_.loop_back();
   return stack_.lacks_route(target) ? -ENETUNREACH : std::ssize(bytes);
+}
+
+int Socket::set_member(const Address& group, bool is_member) {
+  if (!group.is_multicast()) return -EINVAL;
+  if (groups_.contains(group) == is_member) return is_member ? -EADDRINUSE : -EADDRNOTAVAIL;
+  if (is_member) {
+    stack_.groups_.insert(group);
+    groups_.insert(group);
+  } else {
+    stack_.groups_.erase(stack_.groups_.find(group));
+    groups_.erase(groups_.find(group));
+  }
+  return 0;
 }
 
 /// Only a connected socket hears that nobody listens.
@@ -249,7 +287,8 @@ Socket::Received Socket::receive_datagram(std::size_t most, bool peeks) {
   if (const int error = take_error()) return {.error = -error};
   if (datagrams_.empty()) return {.error = reads_no_more_ ? 0 : -EAGAIN};
   const Packet& first = datagrams_.front();
-  Received received = {0, first.bytes.substr(0, most), first.from, first.bytes.size()};
+  Received received = {0, first.bytes.substr(0, most), first.from, first.bytes.size(),
+                       first.group.value_or(first.to)};
   if (peeks) return received;
   if (received.size > most && !stack_.is_own(first.from)) stack_.truncation_ = {received.size, most};
   buffered_ -= received.size + kCostOfDatagram;

@@ -8,6 +8,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -32,6 +33,10 @@ class Socket {
     bool resets_at_close = false;           ///< SO_LINGER with a time of 0
     std::size_t datagram_buffer = 212'992;  ///< each datagram counts 768 bytes more, as in Linux
     Tcp::Options tcp = {};
+    bool may_broadcast = false;
+    bool loops_multicast = true;
+    bool keeps_multicast = false;  ///< its time to live is 0
+    bool is_corked = false;        ///< UDP_CORK
   };
 
   Socket(Stack& stack, Protocol protocol, bool is_v6, bool is_of_client);
@@ -50,8 +55,12 @@ class Socket {
   /// Null if no connection waits.
   std::shared_ptr<Socket> accept();
 
-  /// Returns how many bytes it took, or -EAGAIN. Only UDP looks at `to`.
-  std::int64_t send(std::string_view bytes, const std::optional<Address>& to = {});
+  /// Returns how many bytes it took, or -EAGAIN. Only UDP looks at `to`, and at `more`: the datagram goes on
+  /// in the next call.
+  std::int64_t send(std::string_view bytes, const std::optional<Address>& to = {}, bool more = false);
+
+  /// Joins or leaves a group of multicast.
+  int set_member(const Address& group, bool is_member);
 
   /// How many bytes `send` would take now.
   std::size_t room() const;
@@ -61,6 +70,7 @@ class Socket {
     std::string bytes = {};  ///< of TCP: empty without an error at the end of the stream
     Address from = {};
     std::size_t size = 0;  ///< of the whole datagram
+    Address to = {};       ///< as its sender wrote it
   };
   Received receive(std::size_t most, bool peeks = false);
 
@@ -82,6 +92,8 @@ class Socket {
   const Address& local() const { return local_; }
   std::optional<Address> peer() const;
   const Address& remote() const;  ///< of a connection, also of one that has ended
+
+  const Tcp* tcp() const;  ///< null: it has no connection
 
   const Options& options() const { return options_; }
   void set(const Options& options);
@@ -135,6 +147,9 @@ class Socket {
   std::size_t buffered_ = 0;
   int error_ = 0;
   bool reads_no_more_ = false;
+  std::optional<std::pair<std::string, std::optional<Address>>>
+      begun_;  // a datagram that goes on, and where to
+  std::set<Address> groups_;
 };
 
 }  // namespace hearsay::host::net

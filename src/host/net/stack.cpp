@@ -112,14 +112,46 @@ std::uint16_t Stack::free_port() {
   constexpr std::uint32_t kFirst = 32'768;
   constexpr std::uint32_t kCount = 28'232;
   static_assert(kCount > kMostSockets);
-  for (;;)
-    if (const auto port = static_cast<std::uint16_t>(kFirst + ports_given_++ % kCount);
-        !bound_.contains(port))
+  std::uint32_t& given = host_ != nullptr ? host_->ports_given : ports_given_;
+  const auto has = [](std::uint16_t port) {
+    return [port](const Stack* stack) { return stack->bound_.contains(port); };
+  };
+  for (std::uint32_t tries = 0;; ++tries)
+    if (const auto port = static_cast<std::uint16_t>(kFirst + given++ % kCount);
+        !bound_.contains(port) &&
+        (host_ == nullptr || tries > kCount || std::ranges::none_of(host_->machines, has(port))))
       return port;
 }
 
-/// Unlike in Linux, a connection in TIME_WAIT never keeps a port busy.
+Address Stack::shown(const Address& address) const {
+  return host_ != nullptr && directory_.machine_at(address) ? Address::localhost(address.port) : address;
+}
+
+/// The address that a program means by `to`.
+Address Stack::meant(Protocol protocol, const Address& to) const {
+  if (host_ == nullptr || !is_own(to) || to.is_for_many() || find(protocol, to, {}) != nullptr) return to;
+  const auto owner = host_->owners.find({protocol, to.port});
+  return owner == host_->owners.end() || owner->second == machine_
+             ? to
+             : directory_.address(owner->second, to.port);
+}
+
 bool Stack::is_taken(const Socket& by, const Address& address) const {
+  if (host_ == nullptr) return is_taken_here(by, address);
+  return std::ranges::any_of(host_->machines,
+                             [&](const Stack* stack) { return stack->is_taken_here(by, address); });
+}
+
+/// Unlike in Linux, a connection keeps its port busy only until the program closes it.
+bool Stack::is_taken_here(const Socket& by, const Address& address) const {
+  const auto keeps_port = [&](const auto& each) {
+    const Socket* const other = each.second->socket;
+    return each.first.first.port == address.port && other != nullptr && other != &by &&
+           by.takes(each.first.first) && !(by.options().reuses_address && other->options().reuses_address) &&
+           !(by.options().reuses_port && other->options().reuses_port);
+  };
+  if (by.protocol() == Protocol::tcp && by.chose_port_ && std::ranges::any_of(connections_, keeps_port))
+    return true;
   const auto [first, end] = bound_.equal_range(address.port);
   return std::any_of(first, end, [&](const auto& each) {
     const Socket& other = *each.second;
@@ -216,6 +248,15 @@ void Stack::send(Packet packet) {
   leaving_.push_back(std::move(packet));
 }
 
+/// No switch is between the machines, so each of them gets the packet.
+void Stack::send_to_all(Packet packet, bool loops, bool leaves_machine) {
+  packet.group = packet.to;
+  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
+    packet.to = directory_.address(machine, packet.to.port);
+    if (machine == machine_ ? loops : leaves_machine) send(packet);
+  }
+}
+
 void Stack::loop_back() {
   if (std::exchange(is_looping_, true)) return;
   for (; !looping_.empty(); looping_.pop_front()) take_in(looping_.front());
@@ -247,11 +288,22 @@ void Stack::take_in(const Packet& packet) {
     send(reset_in_answer_to(packet));
 }
 
+/// As in Linux, all sockets of a port get a multicast once any socket of the machine has joined its group.
 void Stack::take_datagram(const Packet& packet) {
+  if (const std::optional<Address>& group = packet.group) {
+    if (group->is_multicast() && !groups_.contains(group->with_port(0))) return;
+    for (auto [each, end] = bound_.equal_range(packet.to.port); each != end; ++each)
+      if (Socket& socket = *each->second;
+          socket.protocol() == Protocol::udp && !socket.peer_ && socket.takes(*group))
+        socket.take_datagram(packet);
+    return;
+  }
   if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
   if (packet.is_refusal) return;
   if (packet.to.port == kPortOfDns && !directory_.is_for_machines(packet.to))
     note_outside(name_in_query(packet.bytes));
+  else if (!packet.is_of_client && !directory_.is_for_machines(packet.to))
+    Remarks::add(remarks.unheard, packet.to.port);
   send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
 }
 
@@ -260,8 +312,10 @@ void Stack::take_syn(const Packet& packet) {
   const Socket* listener = find(Protocol::tcp, packet.to, packet.from);
   if (listener == nullptr) {
     if (!packet.is_of_client && !directory_.is_for_machines(packet.to) &&
-        !had_listener_.contains(packet.to.port))
+        !had_listener_.contains(packet.to.port)) {
       note_outside(on_localhost(packet.to.port));
+      Remarks::add(remarks.unheard, packet.to.port);
+    }
     return send(reset_in_answer_to(packet));
   }
   if (listener->waiting_.size() > listener->most_waiting_) return;

@@ -17,7 +17,9 @@
 
 #include "base/time.hpp"
 #include "host/net/directory.hpp"
+#include "host/net/one_host.hpp"
 #include "host/net/packet.hpp"
+#include "host/net/remarks.hpp"
 #include "host/net/socket.hpp"
 
 namespace hearsay::host::net {
@@ -99,6 +101,19 @@ class Stack {
   /// here when it has worked, and the others then look at their sockets.
   std::optional<std::uint64_t> hidden_work;
 
+  Remarks remarks;
+  void lacks(std::string what) { Remarks::add(remarks.lacking, std::move(what)); }
+
+  /// From now on it shares its localhost with the other machines of `host`, which must outlive it.
+  void share(OneHost& host) {
+    host_ = &host;
+    host.machines.push_back(this);
+  }
+  bool shares_host() const { return host_ != nullptr; }
+
+  /// An address as programs see it.
+  Address shown(const Address& address) const;
+
   std::size_t machine() const { return machine_; }
   const Directory& directory() const { return directory_; }
 
@@ -108,6 +123,9 @@ class Stack {
 
   void note_listener(std::uint16_t port);
   bool is_own(const Address& address) const;
+  Address meant(Protocol protocol, const Address& to) const;
+  bool is_taken_here(const Socket& by, const Address& address) const;
+  void send_to_all(Packet packet, bool loops, bool leaves_machine);
   bool can_reach(const Address& to);
   bool lacks_route(const Address& to) const;
   Address source_for(const Address& to) const;
@@ -126,6 +144,7 @@ class Stack {
   std::size_t machine_;
   const Directory& directory_;
   bool loops_out_;
+  OneHost* host_ = nullptr;
   bool is_on_ = true;
   Tick now_ = 0;
   std::size_t sockets_ = 0;
@@ -142,6 +161,7 @@ class Stack {
   std::set<std::string> outside_;
   std::set<std::uint16_t> had_listener_;
   std::set<std::string> paths_;
+  std::multiset<Address> groups_;  // that its sockets have joined
 };
 
 }  // namespace hearsay::host::net

@@ -72,6 +72,9 @@ class Tcp {
 
   enum class State { syn_sent, syn_received, open, time_wait, closed };
   State state() const { return state_; }
+  Duration round_trip() const { return round_trip_; }  ///< negative: it is not known yet
+  std::size_t segment() const { return segment_; }
+  double congestion_window() const { return congestion_window_; }
   bool has_opened() const { return has_opened_; }
   bool is_finished() const { return is_finished_; }
   bool peer_has_finished() const { return peer_has_finished_; }

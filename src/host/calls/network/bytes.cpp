@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -68,7 +69,9 @@ bool for_each_piece(const Transfer& transfer, std::uint64_t from, std::uint64_t 
 }
 
 /// Sends what fits of a message, from its byte `from` on.
-std::int64_t send_part(Call& call, net::Socket& socket, const Transfer& transfer, std::uint64_t from) {
+std::int64_t send_part(Call& call, File& file, const Transfer& transfer, std::uint64_t from) {
+  net::Socket& socket = *file.socket;
+  if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->lacks("urgent data of TCP");
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
   std::optional<net::Address> to;
   if (is_datagram && transfer.name != 0)
@@ -79,41 +82,57 @@ std::int64_t send_part(Call& call, net::Socket& socket, const Transfer& transfer
   const auto copy = [&](std::uint64_t address, std::uint64_t done, std::uint64_t count) {
     return call.process.read(address, bytes.data() + done, count);
   };
-  return for_each_piece(transfer, from, bytes.size(), copy) ? socket.send(bytes, to) : -EFAULT;
+  return for_each_piece(transfer, from, bytes.size(), copy)
+             ? socket.send(bytes, to, (flags_of_transfer(call) & MSG_MORE) != 0)
+             : -EFAULT;
 }
 
 /// Receives into a message, from its byte `from` on.
-std::int64_t receive_part(Call& call, net::Socket& socket, const Transfer& transfer, std::uint64_t from) {
+std::int64_t receive_part(Call& call, File& file, const Transfer& transfer, std::uint64_t from) {
+  net::Socket& socket = *file.socket;
   const int flags = flags_of_transfer(call);
+  const bool is_datagram = socket.protocol() == net::Protocol::udp;
+  if ((flags & MSG_ERRQUEUE) != 0) call.machine.network->lacks("the queue of a socket's errors");
   if ((flags & (MSG_ERRQUEUE | MSG_OOB)) != 0) return (flags & MSG_OOB) != 0 ? -EINVAL : -EAGAIN;
   const net::Socket::Received received = socket.receive(transfer.size() - from, (flags & MSG_PEEK) != 0);
   if (received.error != 0) return received.error;
   const auto copy = [&](std::uint64_t address, std::uint64_t done, std::uint64_t count) {
     return call.process.write(address, received.bytes.data() + done, count);
   };
-  if (!for_each_piece(transfer, from, received.bytes.size(), copy)) return -EFAULT;
-  if (socket.protocol() == net::Protocol::udp)
+  const bool discards = !is_datagram && (flags & MSG_TRUNC) != 0;
+  if (!discards && !for_each_piece(transfer, from, received.bytes.size(), copy)) return -EFAULT;
+  if (is_datagram)
     write_address(call, socket, received.from, transfer.name, transfer.name_size);
   else if (transfer.name != 0)
     call.process.put(transfer.name_size, socklen_t{0});
   if (transfer.header != 0) {
-    call.process.put(transfer.header + offsetof(msghdr, msg_controllen), std::size_t{0});
-    call.process.put(transfer.header + offsetof(msghdr, msg_flags),
-                     received.size > received.bytes.size() ? int{MSG_TRUNC} : 0);
+    std::string control = is_datagram ? control_messages(call, file, received.to) : "";
+    const auto header = control.empty() ? msghdr{} : call.process.at<msghdr>(transfer.header);
+    const bool is_cut = control.size() > header.msg_controllen;
+    if (is_cut) control.clear();
+    if (!control.empty())
+      call.process.write(reinterpret_cast<std::uint64_t>(header.msg_control), control.data(), control.size());
+    call.process.put(transfer.header + offsetof(msghdr, msg_controllen), control.size());
+    call.process.put(
+        transfer.header + offsetof(msghdr, msg_flags),
+        (received.size > received.bytes.size() ? int{MSG_TRUNC} : 0) | (is_cut ? int{MSG_CTRUNC} : 0));
   }
   return static_cast<std::int64_t>((flags & MSG_TRUNC) != 0 ? received.size : received.bytes.size());
 }
 
-/// sendmmsg and recvmmsg. They wait only for their first message.
-std::optional<Answer> move_many(Call& call, net::Socket& socket, bool sends) {
-  std::uint64_t count = 0;
-  for (; count < std::min<std::uint64_t>(static_cast<unsigned>(call.integer(2)), IOV_MAX); ++count) {
+/// sendmmsg and recvmmsg. The thread counts the messages that have moved.
+std::optional<Answer> move_many(Call& call, File& file, bool sends) {
+  std::uint64_t& count = call.thread.moved;
+  const bool waits_for_all =
+      !sends && (flags_of_transfer(call) & MSG_WAITFORONE) == 0 && call.argument(4) == 0;
+  while (count < std::min<std::uint64_t>(static_cast<unsigned>(call.integer(2)), IOV_MAX)) {
     const Transfer transfer = transfer_of(call, count, sends);
-    const std::int64_t result = (sends ? send_part : receive_part)(call, socket, transfer, 0);
-    if (result == -EAGAIN && count == 0) return {};
+    const std::int64_t result = (sends ? send_part : receive_part)(call, file, transfer, 0);
+    if (result == -EAGAIN && (count == 0 || waits_for_all)) return {};
     if (result < 0) return Answer::give(count == 0 ? result : static_cast<std::int64_t>(count));
     call.process.put(transfer.header + offsetof(mmsghdr, msg_len), static_cast<unsigned>(result));
-    if (socket.protocol() == net::Protocol::tcp) return Answer::give(1);
+    ++count;
+    if (sends && static_cast<std::uint64_t>(result) < transfer.size()) break;
   }
   return Answer::give(static_cast<std::int64_t>(count));
 }
@@ -147,20 +166,25 @@ std::optional<Answer> send_all(Call& call, std::uint64_t size, auto step) {
 }
 
 std::optional<Answer> send_bytes(Call& call, File& file) {
-  if (is_of_many(call)) return move_many(call, *file.socket, true);
+  if (is_of_many(call)) return move_many(call, file, true);
   const Transfer transfer = transfer_of(call, 0, true);
   return send_all(call, transfer.size(),
-                  [&](std::uint64_t from) { return send_part(call, *file.socket, transfer, from); });
+                  [&](std::uint64_t from) { return send_part(call, file, transfer, from); });
 }
 
 std::optional<Answer> receive_bytes(Call& call, File& file) {
-  if (is_of_many(call)) return move_many(call, *file.socket, false);
+  if (is_of_many(call)) return move_many(call, file, false);
   const Transfer transfer = transfer_of(call, 0, false);
   const bool is_stream = file.socket->protocol() == net::Protocol::tcp;
   const bool wants_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
   if (is_stream && transfer.size() == 0) return Answer::give(0);
+  const bool peeks_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK | MSG_DONTWAIT)) ==
+                                          (MSG_WAITALL | MSG_PEEK);
+  if (peeks_all && is_blocking(file) && file.socket->unread() < transfer.size() &&
+      (file.socket->events() & (POLLRDHUP | POLLHUP | POLLERR)) == 0)
+    return {};
   for (;;) {
-    const std::int64_t result = receive_part(call, *file.socket, transfer, call.thread.moved);
+    const std::int64_t result = receive_part(call, file, transfer, call.thread.moved);
     std::optional<Answer> answer = add_step(call, result, wants_all ? transfer.size() : 0);
     if (answer || result == -EAGAIN) return answer;
   }
@@ -177,11 +201,21 @@ Answer on_receive_bytes(Call& call, File& file) {
                         (flags_of_transfer(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) == 0);
 }
 
+/// We cannot move the position of the process's file. So the process gets another descriptor in its place.
+void move_position(Call& call, const std::string& path, off_t position) {
+  const int flags = static_cast<int>(file_info(call.process.id(), call.integer(1), "flags:", 8));
+  Descriptor anew(open(path.c_str(), flags | O_CLOEXEC));
+  lseek(anew.number(), position, SEEK_SET);
+  call.add_file(std::make_shared<File>(File{File::Kind::plain, std::move(anew)}), flags, call.integer(1));
+}
+
 std::optional<Answer> send_file(Call& call, File& file) {
   const std::string path = fmt::format("/proc/{}/fd/{}", call.process.id(), call.integer(1));
   const Descriptor source(open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  const bool has_offset = call.argument(2) != 0;
   return send_all(call, call.argument(3), [&](std::uint64_t from) -> std::int64_t {
-    const auto offset = call.get<off_t>(2);
+    const off_t offset =
+        has_offset ? call.get<off_t>(2) : file_info(call.process.id(), call.integer(1), "pos:", 10);
     std::string bytes(
         std::min<std::uint64_t>(call.argument(3) - from, std::max<std::size_t>(file.socket->room(), 1)),
         '\0');
@@ -189,18 +223,17 @@ std::optional<Answer> send_file(Call& call, File& file) {
     if (count <= 0) return count == 0 ? 0 : -EINVAL;
     const std::int64_t sent =
         file.socket->send(std::string_view(bytes).substr(0, static_cast<std::size_t>(count)));
-    if (sent > 0) call.put(2, offset + sent);
+    if (sent > 0) has_offset ? call.put(2, offset + sent) : move_position(call, path, offset + sent);
     return sent;
   });
 }
 
-/// We cannot move the position of the process's file, nor fill its pipes. Programs fall back on read and
-/// write after EINVAL, since Linux gives that for some files, too.
 Answer on_sendfile(Call& call, File& file) {
-  if (call.argument(2) == 0) return Answer::give(-EINVAL);
   return wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<send_file>);
 }
 
+/// We cannot fill the pipes of a process. Programs fall back on read and write after EINVAL, since Linux
+/// gives that for some files, too.
 Answer on_splice(Call& call) {
   const bool has_socket = virtual_socket(call, call.integer(0)) || virtual_socket(call, call.integer(2));
   return has_socket ? Answer::give(-EINVAL) : Answer::go_on();

@@ -1,15 +1,19 @@
 // What a server learns about its machine. Servers tell each other such facts, so none of them may come from
 // the real machine's load.
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/resource.h>
 #include <sys/utsname.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
 #include <cstring>
+#include <filesystem>
 #include <string>
 
+#include "host/calls/network/interfaces.hpp"
 #include "host/calls/network/network.hpp"
 #include "host/net/stack.hpp"
 
@@ -35,10 +39,11 @@ Answer on_getrusage(Call& call) {
 }
 
 std::string hosts_of(const net::Stack& stack) {
-  std::string text = "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
+  std::string text =
+      stack.shares_host() ? "127.0.0.1 localhost\n" : "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
   for (std::size_t machine = 0; machine < stack.directory().size(); ++machine)
-    text +=
-        fmt::format("{} {}\n", stack.directory().address(machine).ip_text(), stack.directory().name(machine));
+    text += fmt::format("{} {}\n", stack.shown(stack.directory().address(machine)).ip_text(),
+                        stack.directory().name(machine));
   return text;
 }
 
@@ -63,13 +68,41 @@ std::optional<std::string> text_of_machine(const Call& call, const std::string& 
   if (path == "/proc/self/stat" ||
       (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.shown_id)))
     return stat_of(call);
-  if (path != "/proc/stat") return {};
+  if (path != "/proc/stat") return text_of_interfaces(*call.machine.network, path);
   return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0",
                      call.machine.date_of_boot / kNanosInSecond);
 }
 
+std::optional<Answer> mind_opening(const Call& call, const std::string& path, int flags) {
+  if ((flags & O_ACCMODE) == O_RDONLY ||
+      (call.number() == SYS_openat && call.integer(0) != AT_FDCWD && !path.starts_with('/')))
+    return {};
+  net::Stack& stack = *call.machine.network;
+  std::error_code error;
+  const std::filesystem::path from =
+      path.starts_with('/')
+          ? ""
+          : std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", call.process.id()), error);
+  const std::string whole = (from / path).lexically_normal();
+  if (whole == "/dev/net/tun") {
+    stack.lacks("TUN and TAP devices");
+    return Answer::give(-EPERM);
+  }
+  if (whole.starts_with("/proc/sys/") || whole.starts_with("/sys/")) return Answer::give(-EROFS);
+  const bool is_cache =
+      whole.find("/__pycache__/") != std::string::npos || whole.find("/.cache/") != std::string::npos;
+  if (!is_cache && !whole.starts_with("/dev/") && !whole.starts_with("/proc/") &&
+      !whole.starts_with(call.machine.folder))
+    net::Remarks::add(stack.remarks.written, whole);
+  return {};
+}
+
 Family network_machine_calls() {
-  return {{HEARSAY_CALL(uname), on_uname}, {HEARSAY_CALL(getrusage), on_getrusage}};
+  const auto refuse = [](Call&) { return Answer::give(-EPERM); };
+  return {{HEARSAY_CALL(sethostname), refuse},
+          {HEARSAY_CALL(setdomainname), refuse},
+          {HEARSAY_CALL(uname), on_uname},
+          {HEARSAY_CALL(getrusage), on_getrusage}};
 }
 
 }  // namespace hearsay::host

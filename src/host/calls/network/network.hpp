@@ -18,12 +18,16 @@ namespace hearsay::host {
 /// The virtual socket that a descriptor refers to; null if it is anything else.
 std::shared_ptr<File> virtual_socket(const Call& call, int descriptor);
 
-/// A handler for calls whose first argument is a virtual socket. Other files get the usual handler.
+/// Handles a call whose first argument is no virtual socket. It may be one of netlink, or have an abstract
+/// name.
+Answer handle_other_file(Call& call);
+
+/// A handler for calls whose first argument is a virtual socket.
 template <Answer (*kHandle)(Call&, File&)>
 Answer for_socket(Call& call) {
   const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
   call.thread.moved = 0;
-  return file ? kHandle(call, *file) : handle_without_network(call);
+  return file ? kHandle(call, *file) : handle_other_file(call);
 }
 
 /// The same for `Wait::attempt`. Another thread may have closed the socket.
@@ -42,12 +46,15 @@ bool is_blocking(const File& file);
 /// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set.
 Nanos timeout_of(const File& file, int option);
 
+/// The control messages that the options of a socket ask for, for a datagram that was sent to this address.
+std::string control_messages(const Call& call, const File& file, const net::Address& to);
+
 /// Reads a sockaddr. Returns 0 or a negative errno.
 int read_address(const Call& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
                  net::Address& address);
 
 /// Writes a sockaddr, and its size to the socklen_t at `size_at`. Does nothing if `at` is null.
-void write_address(const Call& call, const net::Socket& socket, const net::Address& address, std::uint64_t at,
+void write_address(const Call& call, const net::Socket& socket, const net::Address& meant, std::uint64_t at,
                    std::uint64_t size_at);
 
 /// Whether an epoll file has an event of a virtual socket.
@@ -55,6 +62,14 @@ bool has_virtual_events(const File& epoll);
 
 /// Ends a call of epoll_wait with its events, if a virtual socket has one.
 std::optional<Answer> give_virtual_events(Call& call, File& epoll);
+
+/// Call these before each trapped call, and the second also when packets have come.
+void take_passed_files(Machine& machine);
+void signal_owners(Machine& machine);
+
+/// Refuses to open a file through which a program could change the real machine, and notes others that it
+/// writes.
+std::optional<Answer> mind_opening(const Call& call, const std::string& path, int flags);
 
 /// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
 std::optional<std::string> text_of_machine(const Call& call, const std::string& path);

@@ -10,9 +10,11 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <map>
 #include <string>
 #include <utility>
 
+#include "host/calls/network/interfaces.hpp"
 #include "host/calls/network/network.hpp"
 
 namespace hearsay::host {
@@ -23,11 +25,6 @@ using Option = std::pair<int, int>;  // its level and its name
 constexpr int kUsualBuffer = 212'992;
 constexpr socklen_t kMostOption = 256;  // bytes
 constexpr std::size_t kMostOptions = 100;
-
-template <class T>
-std::string bytes_of_value(const T& value) {
-  return {reinterpret_cast<const char*>(&value), sizeof value};
-}
 
 template <class T>
 T option_of(const File& file, Option option, T usual = {}) {
@@ -60,7 +57,11 @@ net::Socket::Options effects_of(const File& file) {
                   .idle = seconds(TCP_KEEPIDLE, usual.idle),
                   .interval = seconds(TCP_KEEPINTVL, usual.interval),
                   .probes = option_of(file, {SOL_TCP, TCP_KEEPCNT}, usual.probes),
-                  .user_timeout = option_of<int>(file, {SOL_TCP, TCP_USER_TIMEOUT}) * kMillisecond}};
+                  .user_timeout = option_of<int>(file, {SOL_TCP, TCP_USER_TIMEOUT}) * kMillisecond},
+          .may_broadcast = is_set(SOL_SOCKET, SO_BROADCAST),
+          .loops_multicast = option_of<char>(file, {SOL_IP, IP_MULTICAST_LOOP}, 1) != 0,
+          .keeps_multicast = option_of<char>(file, {SOL_IP, IP_MULTICAST_TTL}, 1) == 0,
+          .is_corked = is_set(SOL_UDP, UDP_CORK)};
 }
 
 /// Programs do without these, since older kernels lack them, too.
@@ -70,8 +71,45 @@ bool is_unknown(const File& file, Option option) {
                                  {SOL_TCP, TCP_ULP},
                                  {SOL_UDP, UDP_SEGMENT},
                                  {SOL_UDP, UDP_GRO}};
-  return std::ranges::count(kUnknown, option) > 0 || (option.first == SOL_IPV6 && !file.socket->is_v6()) ||
+  constexpr Option kLast[] = {
+      {SOL_SOCKET, 75}, {SOL_IP, 50}, {SOL_IPV6, 78}, {SOL_TCP, 37}, {SOL_UDP, 104}};  // of Linux 6.1
+  const Option* const last = std::ranges::find(kLast, option.first, &Option::first);
+  return last == std::end(kLast) || option.second < 0 || option > *last ||
+         std::ranges::count(kUnknown, option) > 0 || (option.first == SOL_IPV6 && !file.socket->is_v6()) ||
          (option.first == SOL_TCP && file.socket->protocol() != net::Protocol::tcp);
+}
+
+/// The group of an ip_mreq, an ipv6_mreq or a group_req. Nothing if the option has none.
+std::optional<net::Address> group_in(Option option, std::string value) {
+  value.resize(sizeof(group_req));
+  const bool is_request = (option.first == SOL_IP || option.first == SOL_IPV6) &&
+                          (option.second == MCAST_JOIN_GROUP || option.second == MCAST_LEAVE_GROUP);
+  const std::size_t at = is_request ? offsetof(group_req, gr_group) : 0;
+  net::Address group = net::Address::v4({});
+  if (option == Option{SOL_IP, IP_ADD_MEMBERSHIP} || option == Option{SOL_IP, IP_DROP_MEMBERSHIP} ||
+      (is_request && value[at] == AF_INET))
+    std::memcpy(&group.ip[12], &value[is_request ? at + offsetof(sockaddr_in, sin_addr) : 0], 4);
+  else if (option == Option{SOL_IPV6, IPV6_JOIN_GROUP} || option == Option{SOL_IPV6, IPV6_LEAVE_GROUP} ||
+           is_request)
+    std::memcpy(group.ip.data(), &value[is_request ? at + offsetof(sockaddr_in6, sin6_addr) : 0],
+                group.ip.size());
+  else
+    return {};
+  return group;
+}
+
+/// Options that read back, but lack their effect.
+void note_lacking(const Call& call, const File& file, Option option) {
+  const std::map<Option, const char*> lacking = {
+      {{SOL_SOCKET, SO_RCVLOWAT}, "SO_RCVLOWAT"},
+      {{SOL_SOCKET, SO_TIMESTAMPING}, "SO_TIMESTAMPING"},
+      {{SOL_SOCKET, SO_ATTACH_FILTER}, "filters on sockets"},
+      {{SOL_IP, IP_ADD_SOURCE_MEMBERSHIP}, "multicast from chosen sources"},
+      {{SOL_IP, MCAST_JOIN_SOURCE_GROUP}, "multicast from chosen sources"}};
+  const auto found = lacking.find(option);
+  if (found != lacking.end() &&
+      (option != Option{SOL_SOCKET, SO_RCVLOWAT} || option_of<int>(file, option) > 1))
+    call.machine.network->lacks(found->second);
 }
 
 Answer set_option(Call& call, File& file) {
@@ -80,7 +118,12 @@ Answer set_option(Call& call, File& file) {
   if (file.options.size() >= kMostOptions) return Answer::give(-ENOMEM);
   std::string value(std::min(static_cast<socklen_t>(call.argument(4)), kMostOption), '\0');
   if (!call.process.read(call.argument(3), value.data(), value.size())) return Answer::give(-EFAULT);
+  if (const std::optional<net::Address> group = group_in(option, value))
+    return Answer::give(file.socket->set_member(*group, option.second == IP_ADD_MEMBERSHIP ||
+                                                            option.second == IPV6_JOIN_GROUP ||
+                                                            option.second == MCAST_JOIN_GROUP));
   file.options[option] = std::move(value);
+  note_lacking(call, file, option);
   file.socket->set(effects_of(file));
   return Answer::give(0);
 }
@@ -102,20 +145,47 @@ std::optional<int> number_of_option(File& file, Option option) {
   if (level == SOL_TCP && name == TCP_KEEPINTVL) return static_cast<int>(tcp.interval / kSecond);
   if (level == SOL_TCP && name == TCP_KEEPCNT) return tcp.probes;
   if (level == SOL_TCP && name == TCP_MAXSEG) return kSegment;
+  if (option == Option{SOL_IP, IP_MTU} || option == Option{SOL_IPV6, IPV6_MTU}) return kMtuOfEthernet;
   return {};
 }
 
+tcp_info info_of(const net::Socket& socket) {
+  using State = net::Tcp::State;
+  const net::Tcp* const tcp = socket.tcp();
+  tcp_info info = {};
+  info.tcpi_state = socket.is_listening() ? TCP_LISTEN : TCP_CLOSE;
+  if (tcp == nullptr || tcp->state() == State::closed || tcp->state() == State::time_wait) return info;
+  const bool is_acknowledged = tcp->unacknowledged() == 0;
+  info.tcpi_state = tcp->state() != State::open ? TCP_SYN_SENT
+                    : tcp->peer_has_finished()  ? (tcp->is_finished() ? TCP_LAST_ACK : TCP_CLOSE_WAIT)
+                    : tcp->is_finished()        ? (is_acknowledged ? TCP_FIN_WAIT2 : TCP_FIN_WAIT1)
+                                                : TCP_ESTABLISHED;
+  info.tcpi_snd_mss = info.tcpi_rcv_mss = info.tcpi_advmss = static_cast<std::uint32_t>(tcp->segment());
+  info.tcpi_pmtu = kMtuOfEthernet;
+  info.tcpi_rtt = static_cast<std::uint32_t>(std::max<Duration>(tcp->round_trip(), 1));
+  info.tcpi_snd_cwnd = static_cast<std::uint32_t>(tcp->congestion_window());
+  return info;
+}
+
 std::string value_of_option(File& file, Option option) {
+  constexpr std::pair<Option, int> kAtFirst[] = {{{SOL_SOCKET, SO_RCVLOWAT}, 1},
+                                                 {{SOL_SOCKET, SO_SNDLOWAT}, 1},
+                                                 {{SOL_IP, IP_TTL}, 64},
+                                                 {{SOL_IP, IP_MULTICAST_TTL}, 1},
+                                                 {{SOL_IP, IP_MULTICAST_LOOP}, 1},
+                                                 {{SOL_IP, IP_MULTICAST_ALL}, 1},
+                                                 {{SOL_IPV6, IPV6_UNICAST_HOPS}, 64},
+                                                 {{SOL_IPV6, IPV6_MULTICAST_HOPS}, 1},
+                                                 {{SOL_IPV6, IPV6_MULTICAST_LOOP}, 1}};
   if (const std::optional<int> number = number_of_option(file, option)) return bytes_of_value(*number);
   if (const auto found = file.options.find(option); found != file.options.end()) return found->second;
+  for (const auto& [each, value] : kAtFirst)
+    if (each == option) return bytes_of_value(value);
   if (option == Option{SOL_SOCKET, SO_LINGER}) return bytes_of_value(linger{});
   if (option == Option{SOL_SOCKET, SO_RCVTIMEO} || option == Option{SOL_SOCKET, SO_SNDTIMEO})
     return bytes_of_value(timeval{});
   if (option == Option{SOL_IP, IP_OPTIONS}) return "";
-  if (option != Option{SOL_TCP, TCP_INFO}) return bytes_of_value(0);
-  std::string info(sizeof(tcp_info), '\0');  // its first byte is the state
-  info[0] = file.socket->is_listening() ? TCP_LISTEN : file.socket->peer() ? TCP_ESTABLISHED : TCP_CLOSE;
-  return info;
+  return option == Option{SOL_TCP, TCP_INFO} ? bytes_of_value(info_of(*file.socket)) : bytes_of_value(0);
 }
 
 Answer get_option(Call& call, File& file) {
@@ -129,11 +199,41 @@ Answer get_option(Call& call, File& file) {
 
 Answer count_bytes(Call& call, File& file) {
   const bool is_input = call.integer(1) == FIONREAD;
+  if (file.socket->is_listening()) return Answer::give(-EINVAL);
   call.put(2, static_cast<int>(is_input ? file.socket->unread() : file.socket->unacknowledged()));
   return Answer::give(0);
 }
 
+Answer on_ioctl(Call& call) {
+  return call.integer(1) == FIONREAD || call.integer(1) == SIOCOUTQ ? for_socket<count_bytes>(call)
+                                                                    : ask_about_interfaces(call);
+}
+
 }  // namespace
+
+std::string control_messages(const Call& call, const File& file, const net::Address& to) {
+  std::string all;
+  const auto add = [&](Option asked, int type, const auto& value) {
+    if (option_of<int>(file, asked) == 0) return;
+    all += bytes_of_value(cmsghdr{CMSG_LEN(sizeof value), asked.first, type}) + bytes_of_value(value);
+    all.resize(CMSG_ALIGN(all.size()));
+  };
+  const net::Stack& stack = *call.machine.network;
+  const net::Address seen = stack.shown(to);
+  const net::Address own = to.is_for_many() ? stack.shown(stack.directory().address(stack.machine())) : seen;
+  in_pktinfo four = {
+      to.is_for_many() || stack.directory().is_for_machines(seen) ? kEthernet : kLoopback, {}, {}};
+  in6_pktinfo six = {{}, static_cast<unsigned>(four.ipi_ifindex)};
+  std::memcpy(&four.ipi_spec_dst, &own.ip[12], sizeof four.ipi_spec_dst);
+  std::memcpy(&four.ipi_addr, &seen.ip[12], sizeof four.ipi_addr);
+  std::memcpy(&six.ipi6_addr, seen.ip.data(), sizeof six.ipi6_addr);
+  add({SOL_SOCKET, SO_TIMESTAMP}, SCM_TIMESTAMP, timeval_of(call.machine.date_of_boot + call.machine.now));
+  add({SOL_SOCKET, SO_TIMESTAMPNS}, SCM_TIMESTAMPNS,
+      timespec_of(call.machine.date_of_boot + call.machine.now));
+  add({SOL_IPV6, IPV6_RECVPKTINFO}, IPV6_PKTINFO, six);
+  if (to.is_v4()) add({SOL_IP, IP_PKTINFO}, IP_PKTINFO, four);
+  return all;
+}
 
 Nanos timeout_of(const File& file, int option) {
   const Nanos timeout = nanos(option_of<timeval>(file, {SOL_SOCKET, option}));
@@ -143,7 +243,7 @@ Nanos timeout_of(const File& file, int option) {
 Family network_option_calls() {
   return {{HEARSAY_CALL(setsockopt), for_socket<set_option>},
           {HEARSAY_CALL(getsockopt), for_socket<get_option>},
-          {HEARSAY_CALL(ioctl), for_socket<count_bytes>, {1, {FIONREAD, SIOCOUTQ}}}};
+          {HEARSAY_CALL(ioctl), on_ioctl, {1, {FIONREAD, SIOCOUTQ}, false, SIOCADDRT & ~0xFFU}}};
 }
 
 }  // namespace hearsay::host

@@ -1,6 +1,7 @@
 // Calls that make virtual sockets, and connect them.
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -11,6 +12,7 @@
 #include <cstring>
 #include <utility>
 
+#include "host/calls/network/netlink.hpp"
 #include "host/calls/network/network.hpp"
 #include "host/net/stack.hpp"
 
@@ -31,14 +33,22 @@ Answer give_socket(Call& call, std::shared_ptr<net::Socket> made, int flags, Fil
 /// Other families and raw sockets could reach the real network.
 Answer on_new_socket(Call& call) {
   const int family = call.integer(0);
-  if (family == AF_UNIX || family == AF_NETLINK) return handle_without_network(call);
-  if (family != AF_INET && family != AF_INET6) return Answer::give(-EAFNOSUPPORT);
+  const auto lacks = [&](std::string what, int error) {
+    call.machine.network->lacks(std::move(what));
+    return Answer::give(-error);
+  };
+  if (family == AF_UNIX) return handle_without_network(call);
+  if (family == AF_NETLINK) return open_netlink(call);
+  if (family != AF_INET && family != AF_INET6)
+    return lacks(family == AF_PACKET ? "raw sockets" : fmt::format("sockets of the family {}", family),
+                 EAFNOSUPPORT);
   const int type = call.integer(1) & ~(SOCK_NONBLOCK | SOCK_CLOEXEC);
   if (type != SOCK_STREAM && type != SOCK_DGRAM)
-    return Answer::give(type == SOCK_RAW ? -EPERM : -ESOCKTNOSUPPORT);
+    return type == SOCK_RAW ? lacks("raw sockets", EPERM) : lacks("SCTP or DCCP", ESOCKTNOSUPPORT);
   const bool is_tcp = type == SOCK_STREAM;
   if (call.integer(2) != 0 && call.integer(2) != (is_tcp ? IPPROTO_TCP : IPPROTO_UDP))
-    return Answer::give(-EPROTONOSUPPORT);
+    return call.integer(2) == IPPROTO_MPTCP ? Answer::give(-EPROTONOSUPPORT)
+                                            : lacks("protocols other than UDP and TCP", EPROTONOSUPPORT);
   return give_socket(call,
                      call.machine.network->open(is_tcp ? net::Protocol::tcp : net::Protocol::udp,
                                                 family == AF_INET6, call.machine.is_client),
@@ -145,9 +155,10 @@ int read_address(const Call& call, const net::Socket& socket, std::uint64_t at, 
   return 0;
 }
 
-void write_address(const Call& call, const net::Socket& socket, const net::Address& address, std::uint64_t at,
+void write_address(const Call& call, const net::Socket& socket, const net::Address& meant, std::uint64_t at,
                    std::uint64_t size_at) {
   if (at == 0) return;
+  const net::Address address = call.machine.network->shown(meant);
   sockaddr_in6 six = {AF_INET6, htons(address.port), 0, {}, 0};
   sockaddr_in four = {AF_INET, htons(address.port), {}, {}};
   std::memcpy(&six.sin6_addr, address.ip.data(), sizeof six.sin6_addr);

@@ -1,0 +1,27 @@
+#pragma once
+
+// What the programs of one machine did that may explain why they do not work.
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace hearsay::host::net {
+
+/// Each set has at most kMost entries.
+struct Remarks {
+  static constexpr std::size_t kMost = 64;
+
+  std::set<std::string> lacking = {};    ///< what programs used, and the host does not have: "raw sockets"
+  std::set<std::string> written = {};    ///< paths outside of the node's folder that they opened to write
+  std::set<std::string> bound = {};      ///< the same for Unix sockets
+  std::set<std::uint16_t> unheard = {};  ///< ports of localhost that they tried, and where nobody listened
+
+  template <typename T>
+  static void add(std::set<T>& to, T what) {
+    if (to.size() < kMost) to.insert(std::move(what));
+  }
+};
+
+}  // namespace hearsay::host::net
