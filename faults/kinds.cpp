@@ -117,6 +117,8 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
   }
   if (const std::optional<Takedown> way = takedown_in(fault); way && way->moves && !fault.has(kRestart))
     refuse("address", "needs \"restart_after\": a node that stays down gets no new address");
+  if (fault.has("address") && fault.is("address", "new") && scenario::has_one_host(scenario))
+    refuse("address", "cannot be \"new\" with \"one_host\": all nodes have the same address");
   if (kind.misfits != nullptr)
     for (const scenario::Misfit& misfit : kind.misfits(fault, scenario))
       refuse(misfit.key, misfit.why, misfit.allowed);

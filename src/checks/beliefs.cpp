@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "history/views.hpp"
+
 namespace hearsay::checks {
 
 // ---- The truth changes.
@@ -110,9 +112,10 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   const bool was_known = std::exchange(between.is_known, true);
   if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
   has_changed_ = true;
-  if (!has_begun_) return;
+  if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
-    if (!nodes_[about].runs && between.declared != kNever && between.declared >= nodes_[about].left) {
+    if (!are_partial_ && !nodes_[about].runs && between.declared != kNever &&
+        between.declared >= nodes_[about].left) {
       between.returns.push_back(now);
       ++returns_;
     }
@@ -135,15 +138,25 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
 std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
   std::vector<NodeId> nodes;
   if (nodes_[about].is_absent || nodes_[about].is_leaving()) return nodes;
+  const auto is_wrong = [&](NodeId node) {
+    if (are_partial_ && nodes_[about].runs) return is_apart_[about] && !is_apart_[node];
+    return pair(node, about).is_known && pair(node, about).is_alive != nodes_[about].runs;
+  };
   for (NodeId node = 0; node < count(); ++node)
-    if (node != about && nodes_[node].watches() && pair(node, about).is_known &&
-        pair(node, about).is_alive != nodes_[about].runs)
-      nodes.push_back(node);
+    if (node != about && nodes_[node].watches() && is_wrong(node)) nodes.push_back(node);
   return nodes;
+}
+
+void Beliefs::find_parts() {
+  std::vector<bool> runs(count());
+  for (NodeId node = 0; node < count(); ++node) runs[node] = nodes_[node].runs;
+  is_apart_ = history::apart_from_most(
+      runs, [this](NodeId node, NodeId about) { return pair(node, about).is_alive; });
 }
 
 void Beliefs::look(Tick now) {
   if (!std::exchange(has_changed_, false)) return;
+  if (are_partial_) find_parts();
   const bool is_watched = std::ranges::any_of(nodes_, &Node::watches);
   bool all_see_all = true;
   bool all_are_right = true;

@@ -30,9 +30,14 @@ class Beliefs {
   static constexpr Duration kGrace = 30 * kSecond;
 
   /// All nodes are starting, and believe nobody alive. `sees_only_news`: a read does not show what a
-  /// restarted node remembers, so that is unknown until the node tells it.
-  explicit Beliefs(NodeId nodes, bool sees_only_news = false)
-      : nodes_(nodes), pairs_(std::size_t{nodes} * nodes), sees_only_news_(sees_only_news) {}
+  /// restarted node remembers, so that is unknown until the node tells it. `are_partial`: a node knows only
+  /// some others, and may drop any of them; the views need only connect all.
+  explicit Beliefs(NodeId nodes, bool sees_only_news = false, bool are_partial = false)
+      : nodes_(nodes),
+        pairs_(std::size_t{nodes} * nodes),
+        sees_only_news_(sees_only_news),
+        are_partial_(are_partial),
+        is_apart_(nodes) {}
 
   /// Time 0 has come. What nodes believed before does not count.
   void begin() { has_begun_ = true; }
@@ -130,6 +135,7 @@ class Beliefs {
   const Pair& pair(NodeId node, NodeId about) const { return pairs_[std::size_t{node} * count() + about]; }
   bool is_excused(NodeId node, NodeId about, Tick now) const;
   std::vector<NodeId> wrong_about(NodeId about) const;
+  void find_parts();
   void healed(const std::string& cause, Tick now);
   void end_merge(Tick now);
   static void add(Case wait, bool is_broken_off, measure::Tally& times, std::optional<Case>& longest);
@@ -145,6 +151,8 @@ class Beliefs {
   std::vector<Node> nodes_;
   std::vector<Pair> pairs_;
   bool sees_only_news_;
+  bool are_partial_;
+  std::vector<bool> is_apart_;  // from the largest part that partial views connect
   std::size_t hindrances_ = 0;  // how many pairs are cut, and nodes paused
   bool has_begun_ = false;
   bool has_changed_ = true;

@@ -54,6 +54,14 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
         .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
         .node = node,
         .at = killed};
+  if (are_partial_) {
+    std::string text =
+        fmt::format("the views fall apart: at {}, no chain of views connects node {} with node {}",
+                    shown_time(end), about, node);
+    if (const history::Outages::Absence* absence = outages.absence(about, 0, true))
+      text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", about));
+    return {.text = text, .flaw = kNeverMerges, .node = about, .at = calm_since};
+  }
   if (std::optional<measure::Finding> unknown = stranger(about, node, outages, end))
     return *std::move(unknown);
   const Pair& between = pair(node, about);

@@ -24,7 +24,9 @@ class Forbid final : public Check {
 
   void observe(const history::Record& record) override {
     const auto* line = std::get_if<history::LogLine>(&record);
-    if (line == nullptr || first_.contains(line->node) || !pattern_.is_in(line->text)) return;
+    if (line == nullptr || first_.contains(line->node) ||
+        !pattern_.is_in(windows_[line->node].add(pattern_, line->text)))
+      return;
     const std::string when = history_.has_begun() ? "at " + shown_time(line->at) : "while it started";
     first_[line->node] = {
         .text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when, shown(line->text)),
@@ -44,6 +46,7 @@ class Forbid final : public Check {
   scenario::Pattern pattern_;
   std::map<NodeId, measure::Finding> first_;  // of each node
   std::vector<NodeId> order_;
+  std::map<NodeId, scenario::LineWindow> windows_;
 };
 
 }  // namespace

@@ -18,7 +18,8 @@ class Membership final : public Check {
  public:
   explicit Membership(const Context& context)
       : context_(context),
-        beliefs_(context.history.nodes(), scenario::period_of_members(context.scenario) == 0) {}
+        beliefs_(context.history.nodes(), scenario::period_of_members(context.scenario) == 0,
+                 scenario::has_partial_views(context.scenario)) {}
 
   void observe(const history::Record& record) override {
     if (const auto* step = std::get_if<history::Step>(&record)) beliefs_.look(step->at);

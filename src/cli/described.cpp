@@ -34,54 +34,7 @@ constexpr std::array kKnownServers = {
     KnownServer{"serf", "agent", "on Debian and Ubuntu: apt install serf"},
     KnownServer{"consul", "agent", "HashiCorp and conda-forge have builds"},
     KnownServer{"redis-server", "", "on Debian and Ubuntu: apt install redis-server"},
- KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager"}};
-
-constexpr std::string_view kDescription =
-    R"(# A server, for Hearsay. Alone on a virtual machine, it listened on {0}.
-# Edit this file, then run it without faults, and then under many:
-#     {1} run {2}
-#     {1} try {2}
-
-[nodes]
-# Each node is a machine of its own. The command must tell the server where it
-# is, and who the others are: {{address}}, {{port}}, {{name}}, and its folder {{dir}}.
-# A word with {{peer}} is repeated for each other node: --join={{peer}}:{{port}}.
-# {{peers}} has their addresses, joined by commas.{5}
-command = {3}
-port = {4}                    # where it takes requests of clients
-
-# How to give a node a version, and how to see which versions it has.
-write = {{ http = "PUT /gossip", body = "{{version}}" }}
-read = {{ http = "GET /versions", match = '\d+', every = "500ms" }}
-# write = {{ run = "my-client put v{{version}}" }}
-# write = {{ send = "PUT v{{version}}\r\n", match = '^OK' }}
-# read = {{ log = 'received v(\d+)' }}
-
-# Whom a node believes alive. With this, "write" and "read" may be left out.
-# members = {{ http = "GET /members", match = '(n\d+) alive', every = "1s" }}
-# members = {{ log = 'joined: (\S+)', gone = 'failed: (\S+)' }}
-
-# ready = {{ log = 'is ready' }}           # default: it listens on its port
-# setup = {{ run = "my-client join {{first}}" }}   # when all nodes are ready
-# logs = "logs"                          # keeps what each node writes
-
-# [nodes.files]                          # each node finds these in {{dir}}
-# "node.conf" = "listen {{address}}:{{port}}"
-
-# [[fault]]                              # `try` draws its own faults
-# name = "loss"
-# kind = "drop"
-# probability = "20%"
-)";
-
-std::string ports_in_words(const programs::Listening& seen) {
-  std::vector<std::string> parts;
-  for (const auto& [protocol, ports] : {std::pair("TCP", seen.tcp), std::pair("UDP", seen.udp)})
-    if (!ports.empty())
-      parts.push_back(
-          fmt::format("{} port{} {}", protocol, ports.size() > 1 ? "s" : "", fmt::join(ports, ", ")));
-  return fmt::format("{}", fmt::join(parts, " and "));
-}
+    KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager"}};
 
 bool is_installed(const std::string& program) {
   const auto runs = [](const std::filesystem::path& path) {
@@ -174,18 +127,7 @@ std::string why_undescribed(const std::string& command, const programs::Listenin
       "{0} listens on {1}: it is a server. Hearsay knows {2}. Any other one needs a short description of how "
       "to "
       "start and ask it. This writes one to edit:\n  {3} init --node {4} server.toml",
-      command, ports_in_words(seen), listed(names, "and"), program_name(), shell_word(command));
-}
-
-std::string description_to_edit(const std::string& command, const programs::Listening& seen,
-                                const std::string& file) {
-  const std::vector<std::uint16_t>& ports = seen.tcp.empty() ? seen.udp : seen.tcp;
-  const bool took_port = command.find("{port}") != std::string::npos;
-  return fmt::format(kDescription, ports_in_words(seen), program_name(), printable(shell_file(file)),
-                     scenario::toml_string(command), took_port ? programs::kPortOfFirstLook : ports.front(),
-                     seen.only_localhost
-                         ? "\n# So far it listens only on localhost, where no other node can reach it."
-                         : "");
+      command, seen.ports_in_words(), listed(names, "and"), program_name(), shell_word(command));
 }
 
 }  // namespace hearsay::cli

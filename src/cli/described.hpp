@@ -28,8 +28,4 @@ bool is_plain_node(const std::string& command);
 /// The error for a server that nobody has described.
 std::string why_undescribed(const std::string& command, const programs::Listening& seen);
 
-/// A commented description to start from. `file` is its name.
-std::string description_to_edit(const std::string& command, const programs::Listening& seen,
-                                const std::string& file);
-
 }  // namespace hearsay::cli

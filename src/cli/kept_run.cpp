@@ -11,6 +11,7 @@
 #include "base/unicode.hpp"
 #include "cli/annotate.hpp"
 #include "cli/arguments.hpp"
+#include "cli/environment.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/variants.hpp"
 #include "measure/journal.hpp"
@@ -65,6 +66,7 @@ void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& r
   folder.write("messages.jsonl", report::message_lines(journal, result.scenario));
   folder.write("history.jsonl", journal.history);
   if (!journal.pcap.empty()) folder.write("traffic.pcap", journal.pcap);
+  folder.write(kEnvironmentFile, digest_of_environment());
   folder.write("result.json", report::to_json({result}));
   folder.write("page.html", page_of(result, recorded));
   if (!journal.is_whole)

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/unicode.hpp"
+#include "cli/environment.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 
@@ -52,6 +53,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
   const auto load_one = [&](const fs::path& file) {
     scenarios.push_back(scenario::read(file, runner::known(), settings));
     runner::validate(scenarios.back());
+    tell_of_other_environment(file);
     for (std::string* command : scenario::commands_in(scenarios.back()))
       *command = checked_command(*command, scenarios.back().programs.folder);
   };

@@ -21,6 +21,7 @@
 #include "host/command.hpp"
 #include "host/descriptor.hpp"
 #include "host/errors.hpp"
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "host/last_words.hpp"
 #include "scenario/pattern.hpp"
@@ -96,7 +97,9 @@ std::optional<measure::Finding> ask_checker(const scenario::Programs& programs,
                             create(outputs[1])};
   const host::Command command = {
       scenario::filled_command(programs.checks.get<std::string>("check"), {programs.values}),
-      programs.folder};
+      programs.folder.find("{dir}") == std::string::npos
+          ? scenario::filled(programs.folder, {programs.values})
+          : ""};
   const int status =
       wait_for_checker(host::start(host::launches_of(command, folder.path()),
                                    {files[0].number(), files[1].number(), files[2].number()}, nullptr),

@@ -8,6 +8,7 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "host/virtual_clock.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -18,12 +19,16 @@ std::vector<std::string> names_of_machines(NodeId count) {
   return names;
 }
 
+constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
+
 }  // namespace
 
 Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
     : programs_(std::move(programs)),
       nodes_(nodes),
       options_(std::move(options)),
+      folder_(options_.identity.empty() ? host::Folder()
+                                        : host::Folder(options_.identity, options_.is_abandoned)),
       faults_(nodes),
       directory_(names_of_machines(options_.shares_machine ? 1 : nodes)) {
   const bool keeps_logs = !programs_.logs.empty();
@@ -40,8 +45,23 @@ Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
          .log = std::make_unique<Log>(options_.has_network ? Log::Files{.timed = keeps_logs ? log : ""}
                                                            : Log::Files{.source = log}),
          .folder = fmt::format("{}/{}", folder_.path(), name),
-         .command = programs_.command});
+         .command = programs_.command,
+         .clock_step = date() - kUsualDate});
+    if (!is_one_host()) continue;
+    all_.back().stack->share(host_);
+    for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
+      host_.owners[{protocol, scenario::port_of_node(programs_.server.value(),
+                                                     static_cast<NodeId>(machine))}] = machine;
   }
+}
+
+Tick Cluster::date() const { return programs_.date ? *programs_.date * kSecond : kUsualDate; }
+
+std::optional<NodeId> Cluster::node_at(std::uint16_t port) const {
+  for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
+    if (const auto owner = host_.owners.find({protocol, port}); owner != host_.owners.end())
+      return static_cast<NodeId>(owner->second);
+  return {};
 }
 
 std::vector<host::net::Stack*> Cluster::stacks() const {
@@ -67,7 +87,8 @@ scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
           .version = details.version,
           .address =
               [this](NodeId each) {
-                return (options_.shares_machine ? host::net::Address::localhost() : directory_.address(each))
+                return (options_.shares_machine || is_one_host() ? host::net::Address::localhost()
+                                                                 : directory_.address(each))
                     .ip_text();
               },
           .has_joined =
@@ -95,7 +116,8 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
   const Machine& machine = of(node);
   const scenario::Filling with = filling(node, details);
   host::Setup setup = {
-      .command = {scenario::filled_command(line, with), programs_.folder, options_.environment, !is_client},
+      .command = {scenario::filled_command(line, with), scenario::filled(programs_.folder, with),
+                  options_.environment, !is_client},
       .folder = machine.folder,
       .log = machine.log->source(),
       .is_abandoned = options_.is_abandoned,
@@ -179,9 +201,9 @@ void Cluster::move(NodeId node) {
 
 /// Clocks stay between 1970 and the years that their nanoseconds can count.
 void Cluster::step_clock(NodeId node, Duration step) {
-  constexpr Duration kMost = kHour * 24 * 365 * 50;
+  constexpr Duration kYears = kHour * 24 * 365 * 50;
   Machine& machine = of(node);
-  step = std::clamp(machine.clock_step + step, -kMost, kMost) - machine.clock_step;
+  step = std::clamp(machine.clock_step + step, -kYears, 3 * kYears) - machine.clock_step;
   machine.clock_step += step;
   if (machine.runs) machine.program->step_clock(step);
 }

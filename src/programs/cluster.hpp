@@ -16,6 +16,7 @@
 
 #include "base/random.hpp"
 #include "host/disk.hpp"
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
@@ -39,7 +40,9 @@ class Cluster {
     /// Each machine has a network stack, and all that a program writes is its log. Without this, programs
     /// talk on standard input and output, and log to standard error.
     bool has_network = false;
-    bool shares_machine = false;    ///< one program on one machine holds all nodes
+    bool shares_machine = false;  ///< one program on one machine holds all nodes
+    std::string identity =
+        {};  ///< names the folder of the run, so that a repeat has the same one; empty: any name will do
     bool traps_all_writes = false;  ///< so that any node can be stopped at a write
     bool traps_files = false;       ///< so that it can also be stopped at a change of a file, or move
     bool may_lose_power = false;
@@ -103,6 +106,9 @@ class Cluster {
   /// The nodes that run on the machine of a node are those from it until this one.
   NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
 
+  /// On one host: the node that has a port.
+  std::optional<NodeId> node_at(std::uint16_t port) const;
+
   /// What the placeholders of a node stand for.
   scenario::Filling filling(NodeId node, const Details& details) const;
 
@@ -121,6 +127,9 @@ class Cluster {
 
   /// Moves the wall clock of a machine, for its program and for all later ones. Works only in virtual time.
   void step_clock(NodeId node, Duration step);
+
+  /// The date that the clocks showed at the start, in microseconds since 1970.
+  Tick date() const;
 
   /// The machine gets another address. Its program must be down.
   void move(NodeId node);
@@ -202,6 +211,7 @@ class Cluster {
     std::size_t reads = 0;      // among these
   };
 
+  bool is_one_host() const { return programs_.server && programs_.server->one_host; }
   NodeId first_of(NodeId node) const { return options_.shares_machine ? 0 : node; }
   Machine& of(NodeId node) { return all_[first_of(node)]; }
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
@@ -224,6 +234,7 @@ class Cluster {
   host::Folder folder_;
   run::Nodes faults_;
   host::net::Directory directory_;
+  host::net::OneHost host_;
   std::vector<Machine> all_;
 };
 

@@ -40,28 +40,14 @@ class Phases {
       calm_since_ = last_;
   }
 
-  OneRun run() {
-    try {
-      for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read})
-        if (goes_on()) (this->*phase)();
-    } catch (const host::Abandoned&) {
-      interrupted_ = true;
-    }
-    const bool is_whole = goes_on();
-    std::string why_blind = is_whole ? world_.client().why_blind() : "";
-    measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
-    measure::Programs& found = outcome.programs.value();
-    const bool has_crashed = found.count_of(checks::kCrashes) > 0;
-    try {
-      const bool is_sound =
-          is_whole && !has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty();
-      if (is_sound && checks::failures_in(found).empty()) rest();
-      if (is_sound && goes_on()) write_again();
-    } catch (const host::Abandoned&) {
-      interrupted_ = true;
-    }
-    world_.finish(goes_on(), found);
-    return {std::move(outcome), has_crashed ? "" : std::move(why_blind)};
+  OneRun run() try {
+    OneRun made = run_all();
+    if (!made.why_blind.empty()) made.why_blind = world_.transport().explained(made.why_blind);
+    return made;
+  } catch (const CannotRun& error) {
+    const std::string explained = world_.transport().explained(error.what());
+    if (explained == error.what()) throw;
+    throw CannotRun(explained);
   }
 
   /// In place of `run`: how many nodes take a write.
@@ -101,6 +87,30 @@ class Phases {
     bool interrupted() override { return outer.interrupted(); }
     run::Observer& outer;
   };
+
+  OneRun run_all() {
+    try {
+      for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read})
+        if (goes_on()) (this->*phase)();
+    } catch (const host::Abandoned&) {
+      interrupted_ = true;
+    }
+    const bool is_whole = goes_on();
+    std::string why_blind = is_whole ? world_.client().why_blind() : "";
+    measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
+    measure::Programs& found = outcome.programs.value();
+    const bool has_crashed = found.count_of(checks::kCrashes) > 0;
+    try {
+      const bool is_sound =
+          is_whole && !has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty();
+      if (is_sound && checks::failures_in(found).empty()) rest();
+      if (is_sound && goes_on()) write_again();
+    } catch (const host::Abandoned&) {
+      interrupted_ = true;
+    }
+    world_.finish(goes_on(), found);
+    return {std::move(outcome), has_crashed ? "" : std::move(why_blind)};
+  }
 
   Tick now() const { return world_.now(); }
   bool goes_on() { return !interrupted_ && !floods_ && !world_.found().cut_short; }

@@ -74,6 +74,9 @@ class Transport : public history::Observer {
   /// After the checks: adds what only the transport and its client know.
   virtual void conclude(measure::Programs& /*found*/) const {}
 
+  /// The error of a run that cannot be judged, with what may have caused it.
+  virtual std::string explained(const std::string& error) const { return error; }
+
   /// Ends the programs of a whole run. Throws CannotRun if that shows their description to be wrong.
   virtual void stop_programs(const measure::Programs& found) = 0;
 

@@ -3,28 +3,70 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+
+#include "base/unicode.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
-re2::RE2::Options options_for_bytes() {
+std::shared_ptr<const re2::RE2> compile(const std::string& text, bool is_utf8, bool has_line_ends = true) {
   re2::RE2::Options options;
-  options.set_encoding(re2::RE2::Options::EncodingLatin1);
+  options.set_encoding(is_utf8 ? re2::RE2::Options::EncodingUTF8 : re2::RE2::Options::EncodingLatin1);
   options.set_log_errors(false);
-  return options;
+  options.set_never_nl(!has_line_ends);
+  return std::make_shared<const re2::RE2>(text, options);
+}
+
+bool is_utf8(std::string_view text) {
+  for (std::optional<Character> first; !text.empty(); text.remove_prefix(first->bytes))
+    if (!(first = first_character(text))) return false;
+  return true;
+}
+
+/// A pattern that names a byte, as \xff does, is about bytes.
+bool asks_for_characters(const std::string& text) {
+  static const auto beyond_ascii = compile(R"([\x80-\xff]|\\[pP])", false);
+  static const auto names_byte = compile(R"(\\x[89a-fA-F])", false);
+  return re2::RE2::PartialMatch(text, *beyond_ascii) && !re2::RE2::PartialMatch(text, *names_byte);
+}
+
+/// A pattern that can never fit compiles to a single instruction.
+bool needs_line_end(const std::string& text) {
+  if (text.find("\\n") == std::string::npos && text.find('\n') == std::string::npos) return false;
+  return std::ranges::any_of(std::array{false, true},
+                             [&](bool as_utf8) { return compile(text, as_utf8, false)->ProgramSize() == 1; });
+}
+
+/// Lines come without their \r, and the last one also without its \n.
+std::string for_joined_lines(std::string text) {
+  re2::RE2::GlobalReplace(&text, *compile(R"((?:\\r|\r)(\\n|\n))", false), R"(\1)");
+  re2::RE2::Replace(&text, *compile(R"((^|[^\\])(?:\\n|\n)$)", false), R"(\1$)");
+  return "(?m)" + text;
 }
 
 }  // namespace
 
-Pattern::Pattern(const std::string& text)
-    : compiled_(std::make_shared<const re2::RE2>(text, options_for_bytes())) {}
+Pattern::Pattern(const std::string& text) : spans_lines_(needs_line_end(text)) {
+  const std::string used = spans_lines_ ? for_joined_lines(text) : text;
+  compiled_ = compile(used, false);
+  if (compiled_->ok() && !asks_for_characters(text)) return;
+  if (auto for_utf8 = compile(used, true); for_utf8->ok())
+    (compiled_->ok() ? for_utf8_ : compiled_) = std::move(for_utf8);
+}
+
+const re2::RE2& Pattern::compiled_for(std::string_view text) const {
+  return for_utf8_ && is_utf8(text) ? *for_utf8_ : *compiled_;
+}
 
 std::string Pattern::mistake() const { return compiled_->error(); }
 
 int Pattern::groups() const { return compiled_->NumberOfCapturingGroups(); }
 
 bool Pattern::is_in(std::string_view line) const {
-  return re2::RE2::PartialMatch({line.data(), line.size()}, *compiled_);
+  return re2::RE2::PartialMatch({line.data(), line.size()}, compiled_for(line));
 }
 
 std::vector<std::string_view> Pattern::all_in(std::string_view line) const {
@@ -38,10 +80,11 @@ std::vector<std::string_view> Pattern::all_in(std::string_view line) const {
 
 std::vector<std::vector<std::string_view>> Pattern::groups_in(std::string_view line) const {
   std::vector<std::vector<std::string_view>> all;
+  const re2::RE2& compiled = compiled_for(line);
   std::vector<re2::StringPiece> parts(static_cast<std::size_t>(groups()) + 1);
   for (std::size_t from = 0;
-       from <= line.size() && compiled_->Match({line.data(), line.size()}, from, line.size(),
-                                               re2::RE2::UNANCHORED, parts.data(), groups() + 1);) {
+       from <= line.size() && compiled.Match({line.data(), line.size()}, from, line.size(),
+                                             re2::RE2::UNANCHORED, parts.data(), groups() + 1);) {
     all.emplace_back();
     for (std::size_t i = groups() > 0 ? 1 : 0; i < parts.size(); ++i)
       all.back().emplace_back(parts[i].data(), parts[i].size());
@@ -49,6 +92,33 @@ std::vector<std::vector<std::string_view>> Pattern::groups_in(std::string_view l
         static_cast<std::size_t>(parts[0].data() - line.data()) + std::max<std::size_t>(parts[0].size(), 1);
   }
   return all;
+}
+
+std::size_t Pattern::end_in(std::string_view text) const {
+  const re2::RE2& compiled = compiled_for(text);
+  std::size_t end = std::string_view::npos;
+  re2::StringPiece match;
+  for (std::size_t from = 0;
+       from <= text.size() &&
+       compiled.Match({text.data(), text.size()}, from, text.size(), re2::RE2::UNANCHORED, &match, 1);
+       from = end + (match.empty() ? 1 : 0))
+    end = static_cast<std::size_t>(match.data() - text.data()) + match.size();
+  return end;
+}
+
+std::string_view LineWindow::add(const Pattern& pattern, std::string_view line) {
+  if (!pattern.spans_lines()) return line;
+  if (used_ > 0) {
+    text_.erase(0, std::exchange(used_, 0));
+    lines_ = 1 + static_cast<std::size_t>(std::ranges::count(text_, '\n'));
+  }
+  for (; lines_ >= kMostLines || text_.size() > kMostBytes; --lines_)
+    text_.erase(0, lines_ > 1 ? text_.find('\n') + 1 : text_.size());
+  text_.append(lines_++ > 0 ? "\n" : "").append(line);
+  const std::size_t end = pattern.end_in(text_);
+  if (end == std::string_view::npos) return {};
+  used_ = end;
+  return text_;
 }
 
 }  // namespace hearsay::scenario

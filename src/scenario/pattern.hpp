@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -12,7 +13,8 @@ class RE2;
 namespace hearsay::scenario {
 
 /// A regular expression of the user, in the syntax of RE2. Its time is linear in the text. Texts are bytes,
-/// so they need not be UTF-8. A value type; threads may share it.
+/// so they need not be UTF-8. Only a pattern with characters beyond ASCII, or with \p, reads valid UTF-8 as
+/// characters. A value type; threads may share it.
 class Pattern {
  public:
   explicit Pattern(const std::string& text);
@@ -31,8 +33,34 @@ class Pattern {
   /// For each match in the line: all groups, or the whole match if there is no group.
   std::vector<std::vector<std::string_view>> groups_in(std::string_view line) const;
 
+  /// Whether it can only fit a text with a line end. Then ^ and $ fit at each line.
+  bool spans_lines() const { return spans_lines_; }
+
+  /// Where its last match in the text ends; npos: there is none.
+  std::size_t end_in(std::string_view text) const;
+
  private:
+  const re2::RE2& compiled_for(std::string_view text) const;
+
   std::shared_ptr<const re2::RE2> compiled_;
+  std::shared_ptr<const re2::RE2> for_utf8_;  // may be null
+  bool spans_lines_ = false;
+};
+
+/// The last lines of one log or answer, for a pattern that spans lines.
+class LineWindow {
+ public:
+  static constexpr std::size_t kMostLines = 100;
+  static constexpr std::size_t kMostBytes = 65'536;  ///< of the lines before the last
+
+  /// Takes the next line, and returns the text in which the pattern has its new matches. That lasts until the
+  /// next call. For any other pattern it is just the line.
+  std::string_view add(const Pattern& pattern, std::string_view line);
+
+ private:
+  std::string text_;
+  std::size_t used_ = 0;  // by matches
+  std::size_t lines_ = 0;
 };
 
 }  // namespace hearsay::scenario

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <filesystem>
 #include <optional>
 #include <utility>
 
@@ -16,30 +18,68 @@ namespace {
 constexpr std::string_view kOfWords = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-/// {word}, or a text for other nodes: {peers:each}, {nodes:each} or {target:each}.
+constexpr std::string_view kOfNumbers = "0123456789";
+constexpr std::string_view kBytes = "bytes";
+
+/// {word}, {word+1}, or a word with a text: {peers:each}, {nodes( ):each}, {version:06}.
 struct Braces {
   std::string_view word;
-  std::string_view each;
-  std::size_t end;  ///< after the closing brace
-  bool has_text = false;
+  std::size_t end = 0;  ///< after the closing brace
+  std::optional<std::string_view> text = {};
+  std::string_view separator = ",";
+  std::uint32_t plus = 0;
 };
 
 bool is_list(std::string_view word) { return word == "peers" || word == "nodes"; }
 
+/// At most five digits.
+std::optional<std::uint32_t> small_number(std::string_view text) {
+  if (text.empty() || text.size() > 5 || text.find_first_not_of(kOfNumbers) != kNowhere) return {};
+  return std::stoul(std::string(text));
+}
+
+/// "00 ff" gives two bytes.
+std::optional<std::string> bytes_in_hex(std::string_view text) {
+  std::string bytes;
+  for (text = trimmed(text); !text.empty(); text = trimmed(text.substr(2))) {
+    unsigned byte = 0;
+    if (text.size() < 2 || std::from_chars(text.data(), text.data() + 2, byte, 16).ptr != text.data() + 2)
+      return {};
+    bytes += static_cast<char>(byte);
+  }
+  return bytes;
+}
+
+bool takes_text(std::string_view word, std::string_view text) {
+  if (word == "version" || word == kKey)
+    return text.size() <= 3 && text.starts_with('0') && small_number(text);
+  return is_list(word) || word == kTarget || word == "first" || (word == kBytes && bytes_in_hex(text));
+}
+
 /// The braces that open at `at`, if they may be a placeholder.
 std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_command) {
   if (text[at] != '{' || (is_command && at > 0 && text[at - 1] == '$')) return {};
-  const std::size_t after = text.find_first_not_of(kOfWords, at + 1);
+  std::size_t after = text.find_first_not_of(kOfWords, at + 1);
   if (after == kNowhere || after == at + 1) return {};
-  const std::string_view word = text.substr(at + 1, after - at - 1);
-  if (text[after] == '}') return Braces{word, "{address}", after + 1};
-  if (text[after] != ':' || (!is_list(word) && word != kTarget)) return {};
-  int open = 1;
-  for (std::size_t end = after; end < text.size(); ++end) {
-    open += (text[end] == '{' ? 1 : 0) - (text[end] == '}' ? 1 : 0);
-    if (open == 0) return Braces{word, text.substr(after + 1, end - after - 1), end + 1, true};
+  Braces braces = {text.substr(at + 1, after - at - 1)};
+  const bool has_plus = text[after] == '+' && (braces.word == "id" || braces.word == "port");
+  if (has_plus || (text[after] == '(' && is_list(braces.word))) {
+    const std::size_t close = text.find(has_plus ? '}' : ')', after);
+    if (close == kNowhere) return {};
+    const std::string_view inside = braces.separator = text.substr(after + 1, close - after - 1);
+    braces.plus = small_number(inside).value_or(0);
+    after = has_plus ? close : close + 1;
+    if (after == text.size() || (has_plus && !small_number(inside))) return {};
   }
-  return {};
+  braces.end = after + 1;
+  if (text[after] == '}') return braces;
+  if (text[after] != ':') return {};
+  for (int open = 1; open > 0; ++braces.end) {
+    if (braces.end == text.size()) return {};
+    open += (text[braces.end] == '{' ? 1 : 0) - (text[braces.end] == '}' ? 1 : 0);
+  }
+  braces.text = text.substr(after + 1, braces.end - after - 2);
+  return takes_text(braces.word, *braces.text) ? std::optional(braces) : std::nullopt;
 }
 
 /// Follows the quotes of a shell command, so that a value can be added at any place.
@@ -121,10 +161,14 @@ class Filler {
   }
 
   void add(std::string_view text, NodeId node) {
+    NodeId of_port = node;
     for (std::size_t at = 0; at < text.size();) {
       const std::optional<Braces> braces = braces_at(text, at, is_command_);
-      if (braces && add_placeholder(*braces, node)) {
+      if (braces && add_placeholder(*braces, braces->word == "port" ? of_port : node)) {
         at = braces->end;
+        of_port = is_on_one_host() && text.substr(at).starts_with(":{port")
+                      ? node_named_by(braces->word).value_or(node)
+                      : node;
       } else {
         quoting_.pass(text[at]);
         text_ += text[at++];
@@ -132,16 +176,25 @@ class Filler {
     }
   }
 
+  bool is_on_one_host() const { return with_.server != nullptr && with_.server->one_host; }
+
+  std::optional<NodeId> node_named_by(std::string_view word) const {
+    if (word == kTarget) return with_.target;
+    if (with_.server == nullptr || (word != "first" && word != "peer")) return {};
+    return word == "first" ? with_.first : peer_;
+  }
+
   bool add_placeholder(const Braces& braces, NodeId node) {
     if (with_.server != nullptr && is_list(braces.word) && !is_in_list_) {
       add_list(braces);
       return true;
     }
-    if (braces.word == kTarget && (braces.has_text || !with_.values.contains(kTarget))) {
-      if (with_.target) add(braces.each, *with_.target);
-      return with_.target.has_value();
+    const auto own = braces.text ? with_.values.end() : with_.values.find(braces.word);
+    if (const std::optional<NodeId> other = node_named_by(braces.word); other && own == with_.values.end()) {
+      add(braces.text.value_or("{address}"), *other);
+      return true;
     }
-    const std::optional<std::string> value = text_of(braces.word, node);
+    const std::optional<std::string> value = own != with_.values.end() ? own->second : text_of(braces, node);
     if (value) text_ += is_command_ ? quoting_.as_text(*value) : *value;
     return value.has_value();
   }
@@ -151,8 +204,8 @@ class Filler {
     bool is_first = true;
     for (NodeId node = 0; node < with_.nodes; ++node) {
       if (node == with_.node && list.word == "peers") continue;
-      if (!std::exchange(is_first, false)) add(",", node);
-      add(list.each, node);
+      if (!std::exchange(is_first, false)) add(list.separator, node);
+      add(list.text.value_or(is_on_one_host() ? "{address}:{port}" : "{address}"), node);
     }
     is_in_list_ = false;
   }
@@ -163,20 +216,21 @@ class Filler {
     return joined;
   }
 
-  std::optional<std::string> text_of(std::string_view word, NodeId node) const {
-    if (const auto value = with_.values.find(word); value != with_.values.end()) return value->second;
+  std::optional<std::string> text_of(const Braces& braces, NodeId node) const {
+    const std::string_view word = braces.word;
     if (with_.server == nullptr) return {};
-    if (word == "id") return fmt::to_string(node);
+    if (word == "id") return fmt::to_string(node + braces.plus);
     if (word == "name") return name_of_node(node);
     if (word == "address") return with_.address(node);
-    if (word == "port") return fmt::to_string(port_of_node(*with_.server, node));
+    if (word == "port") return fmt::to_string(port_of_node(*with_.server, node) + braces.plus);
     if (word == "dir") return with_.dir;
+    if (word == "here") return std::filesystem::current_path().string();
     if (word == "count") return fmt::to_string(count());
     if (word == "last") return fmt::to_string(with_.nodes - 1);
-    if (word == "first") return with_.address(with_.first);
-    if (word == "peer") return with_.address(peer_);
-    if (word == "version") return fmt::to_string(with_.version);
-    if (word == kKey && with_.key != 0) return fmt::to_string(with_.key);
+    if (word == kBytes && braces.text && !is_command_) return bytes_in_hex(*braces.text);
+    const std::uint32_t digits = small_number(braces.text.value_or("")).value_or(1);
+    if (word == "version") return fmt::format("{:0{}}", with_.version, digits);
+    if (word == kKey && with_.key != 0) return fmt::format("{:0{}}", with_.key, digits);
     return {};
   }
 
@@ -193,7 +247,7 @@ class Filler {
 std::string name_of_node(NodeId node) { return fmt::format("n{}", node); }
 
 std::uint16_t port_of_node(const Server& server, NodeId node) {
-  return static_cast<std::uint16_t>(server.port + (server.one_process ? node : 0));
+  return static_cast<std::uint16_t>(server.port + (server.one_process || server.one_host ? node : 0));
 }
 
 std::string filled(std::string_view text, const Filling& with) { return Filler(with, false).fill(text); }
@@ -211,7 +265,9 @@ const std::vector<std::string_view>& placeholders_of_servers() {
 std::vector<std::string_view> words_in_braces(std::string_view text, bool is_command) {
   std::vector<std::string_view> words;
   for (std::size_t at = text.find('{'); at != kNowhere; at = text.find('{', at + 1))
-    if (const std::optional<Braces> braces = braces_at(text, at, is_command)) words.push_back(braces->word);
+    if (const std::optional<Braces> braces = braces_at(text, at, is_command);
+        braces && braces->word != kBytes)
+      words.push_back(braces->word);
   return words;
 }
 

@@ -42,8 +42,9 @@ struct Filling {
 };
 
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and
-/// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas. {target:TEXT} gives it for
-/// the target.
+/// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas, or as
+/// {peers(SEPARATOR):TEXT} says. {target:TEXT} and {first:TEXT} give it for that node. On one host, the
+/// {port} of {peer}:{port} is that of the peer; the same holds for {first} and {target}.
 std::string filled(std::string_view text, const Filling& with);
 
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.

@@ -21,6 +21,20 @@ constexpr std::int64_t kMostClients = 10'000;
 constexpr std::int64_t kMostReads = 1'000'000;
 constexpr std::int64_t kMostSteps = 1'000'000'000'000;
 
+ValueType<std::int64_t> date_of_start() {
+  const std::string allowed =
+      "a date from 1980 to 2099, without quotes, such as 2026-12-01 or 2026-12-01T18:30:00";
+  return {allowed, [allowed](const Node& node) -> Reading<std::int64_t> {
+            constexpr std::int64_t kFirst = 315'532'800;
+            constexpr std::int64_t kEnd = 4'102'444'800;
+            const Date* date = node.as<Date>();
+            if (date == nullptr) return {{}, mismatch(allowed, node)};
+            if (date->seconds < kFirst || date->seconds >= kEnd)
+              return {{}, fmt::format("must be {}, not {}", allowed, date->text)};
+            return {date->seconds, {}};
+          }};
+}
+
 /// The variables that `fields` set, each as NAME=value.
 void read_environment(Fields& fields, std::vector<std::string>& environment) {
   const Member* member = fields.find("env");
@@ -95,6 +109,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
   read_environment(fields, programs.environment);
   fields.read("logs", plain_text("logs"), programs.logs);
   fields.read("durable", yes_or_no(), programs.durable);
+  if (fields.read("date", date_of_start(), programs.date) && programs.time == "real")
+    fields.refuse(*fields.find("date"), "needs virtual time: remove time = \"real\" from [nodes]");
   programs.values = read_values(fields, problems);
   programs.server = read_server(fields, problems);
   if (programs.server) {
@@ -155,10 +171,12 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
         {where, fmt::format("[nodes] starts one process for each node: at most {} nodes are possible, not {}",
                             kMostProcesses, scenario.cluster.nodes)});
   const std::optional<Server>& server = scenario.programs.server;
-  if (server && server->one_process && server->port + scenario.cluster.nodes - 1 > 65'535)
+  if (server && (server->one_process || server->one_host) &&
+      server->port + scenario.cluster.nodes - 1 > 65'535)
     problems.push_back(
-        {where, fmt::format("\"one_process\" gives node {} port {}; the highest port is 65535",
-                            scenario.cluster.nodes - 1, server->port + scenario.cluster.nodes - 1)});
+        {where, fmt::format("\"{}\" gives node {} port {}; the highest port is 65535",
+                            server->one_host ? "one_host" : "one_process", scenario.cluster.nodes - 1,
+                            server->port + scenario.cluster.nodes - 1)});
   const Member* publish = top.find("publish");
   const Table* table = publish == nullptr ? nullptr : publish->node.as<Table>();
   if (table == nullptr) return;

@@ -89,6 +89,14 @@ bool has_one_process(const Scenario& scenario) {
   return scenario.programs.server && scenario.programs.server->one_process;
 }
 
+bool has_one_host(const Scenario& scenario) {
+  return scenario.programs.server && scenario.programs.server->one_host;
+}
+
+bool has_partial_views(const Scenario& scenario) {
+  return has_members(scenario) && scenario.programs.server->members->is_partial;
+}
+
 bool never_rests(const Scenario& scenario) { return scenario.programs.server.has_value(); }
 
 bool starts_with_placeholder(const Scenario& scenario, std::string_view word) {
@@ -106,7 +114,7 @@ bool starts_with_placeholder(const Scenario& scenario, std::string_view word) {
 }
 
 std::string_view form_of_read(const Scenario& scenario) {
-  constexpr std::array<std::string_view, 5> kForms = {"run", "http", "send", "log", "wire"};
+  constexpr std::array<std::string_view, 6> kForms = {"run", "http", "send", "log", "wire", "stdin"};
   const std::optional<Server>& server = scenario.programs.server;
   return server && server->read ? kForms.at(static_cast<std::size_t>(server->read->form)) : "";
 }

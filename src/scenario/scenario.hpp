@@ -111,8 +111,8 @@ inline constexpr std::string_view kWorkloadOfMaps = "map";
 
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct Programs {
-  std::string command = {};                   ///< for a shell
-  std::string folder = {};                    ///< where it starts; empty: where Hearsay was started
+  std::string command = {};  ///< for a shell
+  std::string folder = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
   std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
   std::string workload = "broadcast";
   std::string topology = "grid";
@@ -126,6 +126,7 @@ struct Programs {
   bool durable = true;                    ///< what a node acknowledged must survive a kill or a stop
   Parameters checks = {};                 ///< the keys that checks declare
   Transport transport = Transport::lines;
+  std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
 
   // Commands set these two for one run. No file does, and they change no result.
   bool keeps_journal = false;
@@ -310,6 +311,8 @@ Duration period_of_members(const Scenario& scenario);
 
 /// Whether one program holds all nodes, so that none can fail alone.
 bool has_one_process(const Scenario& scenario);
+bool has_one_host(const Scenario& scenario);
+bool has_partial_views(const Scenario& scenario);
 
 /// Whether nodes may talk all the time, and the run ends when all is well. Then the number of messages says
 /// little.

@@ -15,11 +15,12 @@ namespace hearsay::scenario {
 /// A way to tell a server something, or to learn something from it. It acts inside the server's machine.
 struct Ask {
   enum class Form {
-    run,   ///< `text` is a shell command
-    http,  ///< `text` is a method and a path: "PUT /gossip"
-    send,  ///< `text` goes to a TCP port
-    log,   ///< what the server writes to standard output and error
-    wire,  ///< what the network delivers to the server
+    run,    ///< `text` is a shell command
+    http,   ///< `text` is a method and a path: "PUT /gossip"
+    send,   ///< `text` goes to a TCP port
+    log,    ///< what the server writes to standard output and error
+    wire,   ///< what the network delivers to the server
+    input,  ///< `text` goes to its standard input, and the log answers
   };
 
   Form form = Form::log;
@@ -33,6 +34,12 @@ struct Ask {
   Location where = {};
   bool has_keys = false;          ///< of the `read` of a map: its pattern finds a key before each version
   bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
+  std::map<std::string, std::string> headers = {};  ///< of http, with placeholders
+  std::optional<std::string> json = {};             ///< a pointer to the part of the answer that counts
+  std::string list =
+      {};  ///< of log: a pattern for the part of a line that lists all; `match` finds each in it
+  std::string names = {};   ///< of `members`: what the program calls each node, with placeholders
+  bool is_partial = false;  ///< of `members`: a node knows only some others
 };
 
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
@@ -41,6 +48,7 @@ inline constexpr std::string_view kRemove = "remove";
 struct Server {
   std::uint16_t port = 0;
   bool one_process = false;         ///< one program holds all nodes; node i has port + i
+  bool one_host = false;            ///< all nodes share one localhost; node i has port + i
   std::optional<Ask> ready = {};    ///< nothing: a node is ready when it listens on its port
   std::optional<Ask> setup = {};    ///< once, when all nodes are ready
   std::optional<Ask> write = {};    ///< there are `write` and `read`, or neither: then there are no versions

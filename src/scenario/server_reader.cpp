@@ -15,9 +15,9 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::array<std::string_view, 14> kKeysOfServers = {
-    "port",    "one_process", "ready", "setup", "write", "delete", "read",
-    "members", "agree",       "files", "join",  "leave", "remove", "actions"};
+constexpr std::array<std::string_view, 15> kKeysOfServers = {
+    "port",  "one_process", "ready", "setup", "write",  "delete",  "read",    "members",
+    "agree", "files",       "join",  "leave", "remove", "actions", "one_host"};
 constexpr std::int64_t kHighestPort = 65'535;
 
 ValueType<std::string> any_text(std::string_view example) {
@@ -33,6 +33,16 @@ ValueType<std::string> request_line() {
   const std::string allowed = R"(a method and a path, such as "GET /versions")";
   return {allowed, [allowed](const Node& node) -> Reading<std::string> {
             static const Pattern form(R"(^[A-Z]+ /[^\x00-\x20\x7f]*$)");
+            const Text* text = node.as<Text>();
+            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
+            return {text->text, {}};
+          }};
+}
+
+ValueType<std::string> json_pointer() {
+  const std::string allowed = R"(a JSON pointer, such as "/items")";
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            static const Pattern form(R"(^(/([^~]|~[01])*)?$)");
             const Text* text = node.as<Text>();
             if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
             return {text->text, {}};
@@ -80,27 +90,63 @@ class AskReader {
     form("run", Ask::Form::run, plain_text("serf members"));
     form("http", Ask::Form::http, request_line());
     form("send", Ask::Form::send, any_text(R"("PING\r\n")"));
+    form("stdin", Ask::Form::input, any_text(R"("put {version}\n")"));
     if (watches() || key_ == "ready") form("log", Ask::Form::log, regular_expression());
     if (key_ == "read") form("wire", Ask::Form::wire, regular_expression());
     return written;
   }
 
   void read_details() {
-    fields_.read("match", regular_expression(), ask_.match);
+    const std::string of_form = ask_.match;
+    if (fields_.read("match", regular_expression(), ask_.match) && ask_.form == Ask::Form::log && watches())
+      ask_.list = of_form;
+    read_headers();
+    if (std::string pointer; fields_.read("json", json_pointer(), pointer)) ask_.json = pointer;
     fields_.read("body", any_text("\"{version}\""), ask_.body);
     fields_.read("port", whole_number(1, kHighestPort, 8080), ask_.port);
-    if (key_ == "members") fields_.read("gone", regular_expression(), ask_.gone);
+    if (key_ == "members") {
+      std::string view;
+      fields_.read("gone", regular_expression(), ask_.gone);
+      fields_.read("names", plain_text("node-{id+1}"), ask_.names);
+      fields_.read("view", choice({"full", "partial"}), view);
+      ask_.is_partial = view == "partial";
+    }
     if (watches() || key_ == "agree") fields_.read("every", duration(1, "500ms"), ask_.every);
     std::string on;
     if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
     ask_.on_first = on == "first";
   }
 
+  void read_headers() {
+    const Member* headers = fields_.find("headers");
+    if (headers == nullptr) return;
+    static const Pattern name(R"(^[\w!#$%&'*+.^`|~-]+$)");
+    const Table* table = headers->node.as<Table>();
+    const auto is_right = [](const Member& header) {
+      const Text* value = header.node.as<Text>();
+      return name.is_in(header.key) && value != nullptr &&
+             value->text.find_first_of("\r\n") == std::string::npos;
+    };
+    if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+      return fields_.refuse(
+          *headers,
+          R"(must be a table of names and texts of one line, such as { Authorization = "Bearer 123" })");
+    for (const Member& header : table->members) ask_.headers[header.key] = header.node.as<Text>()->text;
+  }
+
   void check() {
+    refuse_unless("headers", ask_.form == Ask::Form::http, "is only for \"http\"");
+    refuse_unless("json", is_asked() && ask_.form != Ask::Form::input,
+                  R"(is only for "http", "run" and "send")");
+    refuse_unless("gone", ask_.list.empty(),
+                  "cannot be combined with \"log\" and \"match\": a node that a list lacks is gone");
+    refuse_unless("names", !words_in_braces(ask_.names, false).empty(),
+                  "needs a placeholder, such as {id+1}");
     refuse_unless("body", ask_.form == Ask::Form::http, "is only for \"http\"");
     refuse_unless("port", ask_.form == Ask::Form::http || ask_.form == Ask::Form::send,
                   "is only for \"http\" and \"send\"");
-    refuse_unless("match", is_asked(), "is not needed: \"log\" and \"wire\" are patterns themselves");
+    refuse_unless("match", is_asked() || !ask_.list.empty(),
+                  "is not needed: \"log\" and \"wire\" are patterns themselves");
     refuse_unless("every", is_asked(), "is not for \"log\" and \"wire\": they are followed all the time");
     refuse_unless("every", ask_.every >= kMillisecond, "must be at least 1ms");
     refuse_unless("gone", ask_.every == 0,
@@ -113,11 +159,11 @@ class AskReader {
     if (ask_.match.empty())
       report(
           R"(needs "match": a pattern that finds the name or the address of each live node, such as '^(\S+) alive')");
-    else if (ask_.every == 0 && ask_.gone.empty())
+    else if (ask_.every == 0 && ask_.gone.empty() && ask_.list.empty())
       report(
           is_asked()
               ? R"(needs "every", such as "500ms"; or "gone", if one endless answer tells each change)"
-              : R"(needs "gone": a pattern for lines which say that a node is dead, such as 'failed: (\S+)')");
+              : R"(needs "gone": a pattern for lines which say that a node is dead, such as 'failed: (\S+)'; or "match", if one line lists all members)");
   }
 
   void refuse_unless(std::string_view key, bool is_right, const std::string& why) {
@@ -224,6 +270,7 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
   Server server;
   nodes.require("port", whole_number(1, kHighestPort, 8000), server.port);
   nodes.read("one_process", yes_or_no(), server.one_process);
+  nodes.read("one_host", yes_or_no(), server.one_host);
   server.ready = read_ask("ready", nodes, problems);
   server.setup = read_ask("setup", nodes, problems);
   server.write = read_ask("write", nodes, problems);
@@ -237,6 +284,12 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
   read_files(nodes, server, problems);
   add_default_asks(server, nodes.where());
   if (!server.one_process) return server;
+  if (server.one_host)
+    nodes.refuse(*nodes.find("one_host"),
+                 "cannot be combined with \"one_process\", whose nodes share a host already");
+  if (server.read && server.read->form == Ask::Form::input)
+    nodes.refuse(*nodes.find("read"),
+                 R"(cannot use "stdin" with "one_process": all nodes share one log; use "http" or "wire")");
   if (server.members)
     nodes.refuse(*nodes.find("members"), "cannot be combined with \"one_process\": no node can fail alone");
   if (server.read && server.read->form == Ask::Form::log && nodes.find("read") != nullptr &&

@@ -4,6 +4,8 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <chrono>
+#include <sstream>
 #include <utility>
 
 #include "base/text.hpp"
@@ -49,10 +51,33 @@ class Converter {
       case toml::node_type::table:
         node.value = convert(*from.as_table());
         break;
+      case toml::node_type::date:
+        node.value =
+            Date{text_of(from.as_date()->get()), seconds_of(toml::date_time(from.as_date()->get(), {}))};
+        break;
+      case toml::node_type::date_time:
+        node.value = Date{text_of(from.as_date_time()->get()), seconds_of(from.as_date_time()->get())};
+        break;
+      case toml::node_type::time:
+        node.value = Date{text_of(from.as_time()->get())};
+        break;
       default:
         break;
     }
     return node;
+  }
+
+  static std::string text_of(const auto& value) {
+    std::ostringstream text;
+    text << value;
+    return text.str();
+  }
+
+  static std::int64_t seconds_of(const toml::date_time& at) {
+    const std::chrono::sys_days day = std::chrono::year(at.date.year) / at.date.month / at.date.day;
+    const std::int64_t minutes = (day.time_since_epoch().count() * 24 + at.time.hour) * 60 + at.time.minute -
+                                 (at.offset ? at.offset->minutes : 0);
+    return minutes * 60 + at.time.second;
   }
 
   Array convert(const toml::array& from) const {

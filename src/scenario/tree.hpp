@@ -4,6 +4,7 @@
 // merged in this form, so that every error still names the very place it is about.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -39,8 +40,12 @@ struct Text {
   Location first;  ///< of its first character, after the quotes
 };
 
-/// A date or a time of day: legal TOML, but no key takes one.
-struct Date {};
+/// A date, a time of day, or both.
+struct Date {
+  std::string text = {};  ///< as TOML
+  std::optional<std::int64_t> seconds =
+      {};  ///< since 1970, in UTC unless it has an offset; nothing: it is only a time of day
+};
 
 struct Node {
   Location where;

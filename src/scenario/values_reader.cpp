@@ -45,6 +45,8 @@ class PlaceholderCheck {
     if (!ask) return;
     look_at(ask->text, key, ask->where, ask->form == Ask::Form::run);
     look_at(ask->body, key, ask->where, false);
+    look_at(ask->names, key, ask->where, false);
+    for (const auto& [name, value] : ask->headers) look_at(value, key, ask->where, false);
   }
 
   /// Looks at the key "command" of each of these tables.
@@ -107,6 +109,7 @@ void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
   check.look_at(programs.command, "command", place("command"), true);
   if (programs.checks.has("check"))
     check.look_at(programs.checks.get<std::string>("check"), "check", place("check"), true);
+  check.look_at(programs.folder, "dir", place("dir"), false);
   check.look_at_commands(nodes.find("group"));
   check.look_at_commands(top.find("fault"));
   for (const std::string& variable : programs.environment)

@@ -50,7 +50,7 @@ struct Write {
   std::string operator()(double value) const { return written_real(value); }
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(const Text& value) const { return toml_string(value.text); }
-  std::string operator()(Date) const { return "1970-01-01"; }
+  std::string operator()(const Date& value) const { return value.text; }
   std::string operator()(const Array& value) const { return joined(value, "[", "]"); }
   std::string operator()(const Table& value) const { return joined(value.members, "{ ", " }"); }
 };

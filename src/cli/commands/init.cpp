@@ -15,6 +15,7 @@
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/described.hpp"
+#include "cli/draft.hpp"
 #include "cli/print.hpp"
 #include "cli/shell_command.hpp"
 #include "cli/subject.hpp"
@@ -131,7 +132,7 @@ std::string text_for_program(const InitOptions& options) {
     return questions::toml_of(questions::test_named(row, probed->subject, options.seed), probed->subject);
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
-    return description_to_edit(command, server.ports, file);
+    return draft_description(command, server.ports, file);
   }
 }
 

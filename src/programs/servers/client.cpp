@@ -42,8 +42,10 @@ void ServerClient::observe(const history::Record& record) {
   }
   const auto* line = std::get_if<history::LogLine>(&record);
   if (line == nullptr) return;
-  for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node)
+  for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node) {
     startup_.hear(node, line->text);
+    requests_.hear_log(node, line->text);
+  }
   for (Watcher* watcher : watchers_) watcher->hear(scenario::Ask::Form::log, line->node, line->text);
 }
 
@@ -108,7 +110,7 @@ Tick ServerClient::forms() const {
           fmt::format("the answer to {} in [nodes] has ended, so it cannot be followed; to ask again and "
                       "again, add every = \"500ms\"",
                       quote(watcher->key())));
-  if (!startup_.is_set_up() || (members_ && !history_.do_all_believe_all())) return kNever;
+  if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
   return versions_ ? versions_->may_begin() : 0;
 }
 
@@ -121,7 +123,7 @@ std::string ServerClient::why_not_formed() const {
   if (!startup_.is_set_up())
     return fmt::format("\"setup\" in [nodes] did not end within {}{}", within,
                        cluster_.log(cluster_.first()).tail());
-  if (members_ && !history_.do_all_believe_all())
+  if (members_ && !members_->has_formed())
     return fmt::format("the cluster did not form within {}: {}", within, members_->why_apart());
   return versions_.value().watcher().why_nothing("a version");
 }

@@ -1,61 +1,164 @@
 #include "programs/servers/first_look.hpp"
 
-#include <algorithm>
+#include <fmt/format.h>
 #include <csignal>
+
+#include <algorithm>
+#include <iterator>
 #include <optional>
+#include <string_view>
+#include <utility>
 
 #include "host/errors.hpp"
 #include "host/guard.hpp"
-#include "host/net/stack.hpp"
-#include "host/node.hpp"
+#include "programs/cluster.hpp"
 #include "programs/maelstrom/protocol.hpp"
-#include "scenario/placeholders.hpp"
+#include "programs/servers/causes.hpp"
+#include "programs/servers/http_client.hpp"
 
 namespace hearsay::programs {
+namespace {
 
-Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted) try {
-  using host::net::Protocol;
-  constexpr Duration kToOpenPorts = 5 * kSecond;
-  constexpr int kMostSteps = 10'000;  // a program may flood its output
+using host::net::Protocol;
+
+class Look final : Cluster::Listener {
+ public:
+  static constexpr NodeId kNodes = 3;
+
+  Look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted)
+      : server_(programs.server.value()),
+        cluster_(programs, kNodes,
+                 {.randomness = Key(1, "probe"),
+                  .is_abandoned = is_interrupted,
+                  .has_network = true,
+                  .environment = {"no_proxy=*", "PYTHONUNBUFFERED=1"}}) {}
+
+  Listening alone() {
+    Json init = programs::init(0, 1);
+    init["msg_id"] = 1;
+    cluster_.start(0);
+    cluster_.send(0, line_of("c1", name_of(0), init));
+    pass(5 * kSecond);
+    return speaks_maelstrom_ ? Listening() : conclude();
+  }
+
+  Listening with_others() {
+    for (NodeId node = 0; node < kNodes; ++node) cluster_.start(node, node * 100 * kMillisecond);
+    pass(15 * kSecond);
+    Listening seen = conclude();
+    if (!cluster_.runs(0)) return seen;
+    std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
+                         [this](std::uint16_t port) { return answers_in_http(port); });
+    if (!cluster_.runs(0)) return seen;
+    cluster_.send(0, "help");
+    pass(kSecond);
+    seen.reads_input = !cluster_.runs(0) || cluster_.program(0).standard().has_read_all();
+    seen.log = seen_.log;
+    return seen;
+  }
+
+ private:
+  void logged(NodeId node, std::string_view line, bool) override {
+    constexpr std::size_t kMostLines = 200;
+    speaks_maelstrom_ |= line.find("init_ok") != std::string_view::npos;
+    if (node == 0 && seen_.log.size() < kMostLines) seen_.log.emplace_back(line);
+  }
+
+  void ended(NodeId node, const std::string& how, bool) override {
+    if (seen_.end.empty())
+      seen_.end = fmt::format("node {} {}{}", node, how, cluster_.log(node).last_words());
+  }
+
+  void pass(Duration time) {
+    constexpr std::uint64_t kMostSteps = 20'000;  // a program may flood its output
+    const Tick end = cluster_.now() + time;
+    for (std::uint64_t steps = 0;
+         steps < kMostSteps && !speaks_maelstrom_ && cluster_.runs(0) && cluster_.now() < end; ++steps) {
+      Tick until = end;
+      for (const host::net::Stack* stack : cluster_.stacks()) until = std::min(until, stack->next());
+      cluster_.wait(carry_packets() ? std::min(until, cluster_.now() + kMillisecond) : until);
+      for (host::net::Stack* stack : cluster_.stacks()) stack->run(cluster_.now());
+      steps += cluster_.run(*this);
+      for (auto [protocol, ports] : {std::pair(Protocol::tcp, &seen_.tcp), {Protocol::udp, &seen_.udp}})
+        if (std::vector<std::uint16_t> open = cluster_.stack(0).ports(protocol); !open.empty())
+          *ports = std::move(open);
+    }
+  }
+
+  /// Returns whether there were any.
+  bool carry_packets() {
+    bool any = false;
+    for (host::net::Stack* stack : cluster_.stacks())
+      for (const host::net::Packet& packet : stack->take_packets()) {
+        host::net::Stack& to =
+            cluster_.stack(static_cast<NodeId>(cluster_.directory().machine_at(packet.to).value()));
+        const bool is_taken = packet.protocol == Protocol::tcp ||
+                              std::ranges::count(to.ports(Protocol::udp), packet.to.port) > 0;
+        seen_.talks |= !packet.bytes.empty() && !packet.is_refusal && is_taken;
+        to.receive(packet);
+        any = true;
+      }
+    return any;
+  }
+
+  bool answers_in_http(std::uint16_t port) {
+    const std::optional<host::net::Address> to = cluster_.stack(0).listener_at(port);
+    const auto client = to ? cluster_.stack(0).open(Protocol::tcp, !to->is_v4(), true) : nullptr;
+    if (!to || client == nullptr) return false;
+    client->connect(*to);
+    client->send(http_request("GET /", to->text(), ""));
+    pass(kSecond);
+    return client->receive(16).bytes.starts_with("HTTP/1");
+  }
+
+  Listening conclude() {
+    host::net::Stack& stack = cluster_.stack(0);
+    seen_.sought.assign(stack.remarks.unheard.begin(), stack.remarks.unheard.end());
+    seen_.only_localhost = !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
+      const auto client = stack.open(Protocol::tcp, false, true);
+      return client == nullptr || client->connect(cluster_.directory().address(0, port)) == 0 ||
+             client->take_error() != 0;
+    });
+    const Causes causes(server_, cluster_);
+    seen_.causes = causes.lacking().empty() ? causes.collision() : causes.lacking();
+    return seen_;
+  }
+
+  const scenario::Server& server_;
+  Cluster cluster_;
+  Listening seen_;
+  bool speaks_maelstrom_ = false;
+};
+
+Listening look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted,
+               Listening (Look::*how)()) try {
   std::signal(SIGPIPE, SIG_IGN);
   const host::NothingLeft nothing_left;
-  const host::Folder folder;
-  const scenario::Server server = {.port = kPortOfFirstLook};
-  const scenario::Values values;
-  const host::net::Directory directory({scenario::name_of_node(0)});
-  const auto address = [&](NodeId) { return directory.address(0).ip_text(); };
-  host::net::Stack stack(0, directory);
-  host::Node node(
-      {.command = {scenario::filled_command(command, {values, &server, 1, 0, folder.path(), 0, address})},
-       .folder = folder.path(),
-       .log = "",
-       .randomness = Key(1, "probe"),
-       .is_abandoned = is_interrupted,
-       .network = &stack});
-  Json init = programs::init(0, 1);
-  init["msg_id"] = 1;
-  node.standard().give(line_of("c1", name_of(0), init) + '\n');
-  node.start();
-  Tick now = 0;
-  for (int steps = 0; steps < kMostSteps; ++steps) {
-    for (std::optional<std::string> line; (line = node.standard().take_line()); ++steps)
-      if (line->find("init_ok") != std::string::npos) return {};
-    if (!node.ending().empty()) return {};
-    now = std::max(now, std::min(node.next(), stack.next()));
-    if (now > kToOpenPorts) break;
-    stack.run(now);
-    if (node.next() <= now) node.run(now);
-  }
-  Listening seen = {stack.ports(Protocol::tcp), stack.ports(Protocol::udp)};
-  seen.only_localhost = !seen.tcp.empty() && std::ranges::none_of(seen.tcp, [&](std::uint16_t port) {
-    const auto client = stack.open(Protocol::tcp, false, true);
-    return client != nullptr && client->connect(directory.address(0, port)) != 0 && client->take_error() == 0;
-  });
-  return seen;
+  return (Look(programs, is_interrupted).*how)();
 } catch (const host::NotVirtual&) {
   return {};
 } catch (const host::Abandoned&) {
   return {};
+}
+
+}  // namespace
+
+std::string Listening::ports_in_words() const {
+  std::vector<std::string> parts;
+  for (const auto& [protocol, ports] : {std::pair("TCP", tcp), std::pair("UDP", udp)})
+    if (!ports.empty())
+      parts.push_back(
+          fmt::format("{} port{} {}", protocol, ports.size() > 1 ? "s" : "", fmt::join(ports, ", ")));
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
+  return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
+              &Look::alone);
+}
+
+Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted) {
+  return look(programs, is_interrupted, &Look::with_others);
 }
 
 }  // namespace hearsay::programs

@@ -1,11 +1,13 @@
 #pragma once
 
-// Finds out whether an unknown program is a server, without opening a real port.
+// Finds out whether an unknown program is a server, and of which kind, without opening a real port.
 
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
+
+#include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
 
@@ -14,13 +16,24 @@ inline constexpr std::uint16_t kPortOfFirstLook = 8000;  ///< what {port} stands
 struct Listening {
   std::vector<std::uint16_t> tcp = {};
   std::vector<std::uint16_t> udp = {};
-  bool only_localhost = false;  ///< it has ports of TCP, but no other machine can reach any of them
+  bool only_localhost = false;           ///< it has ports of TCP, but no other machine can reach any of them
+  std::vector<std::uint16_t> http = {};  ///< those of TCP that answer in HTTP
+  std::vector<std::uint16_t> sought = {};  ///< ports of localhost that it tried, and where nobody listened
+  bool reads_input = false;
+  bool talks = false;                 ///< with other nodes
+  std::string end = {};               ///< "node 1 exited with status 2"; empty: all still run
+  std::string causes = {};            ///< what the machines lack, or what nodes share; may be empty
+  std::vector<std::string> log = {};  ///< its first lines
 
+  std::string ports_in_words() const;
   bool any() const { return !tcp.empty() || !udp.empty(); }
 };
 
 /// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
-/// are none if it speaks Maelstrom's protocol, ends, or cannot have virtual time, or if interrupted.
+/// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
 Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted);
+
+/// The same for the first of three nodes of a server, which all run. It also asks that node a little.
+Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted);
 
 }  // namespace hearsay::programs

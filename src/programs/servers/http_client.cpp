@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <http_parser.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/text.hpp"
@@ -10,14 +11,23 @@
 
 namespace hearsay::programs {
 
-std::string http_request(std::string_view line, std::string_view host, std::string_view body) {
-  std::string text = fmt::format(
-      "{} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nAccept-Encoding: identity\r\n", line, host);
+std::string http_request(std::string_view line, std::string_view host, std::string_view body,
+                         const std::map<std::string, std::string>& headers) {
+  std::string text = fmt::format("{} HTTP/1.1\r\n", line);
+  const auto add_usual = [&](std::string_view name, const auto& value) {
+    if (std::ranges::none_of(headers,
+                             [&](const auto& own) { return lower_case(own.first) == lower_case(name); }))
+      text += fmt::format("{}: {}\r\n", name, value);
+  };
+  add_usual("Host", host);
+  add_usual("Connection", "close");
+  add_usual("Accept-Encoding", "identity");
   if (!body.empty()) {
     const bool is_json = trimmed(body).starts_with('{') || trimmed(body).starts_with('[');
-    text += fmt::format("Content-Type: {}\r\n", is_json ? "application/json" : "text/plain");
+    add_usual("Content-Type", is_json ? "application/json" : "text/plain");
   }
-  if (!body.empty() || !line.starts_with("GET ")) text += fmt::format("Content-Length: {}\r\n", body.size());
+  if (!body.empty() || !line.starts_with("GET ")) add_usual("Content-Length", body.size());
+  for (const auto& [name, value] : headers) text += fmt::format("{}: {}\r\n", name, value);
   return text.append("\r\n").append(body);
 }
 

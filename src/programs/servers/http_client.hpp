@@ -2,6 +2,7 @@
 
 // HTTP/1 for the clients of servers: the text of a request, and a reader of the answer.
 
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -9,7 +10,9 @@
 namespace hearsay::programs {
 
 /// `line` is a method and a path. The request asks the server to close the connection after its answer.
-std::string http_request(std::string_view line, std::string_view host, std::string_view body);
+/// `headers` win over those that it has anyway.
+std::string http_request(std::string_view line, std::string_view host, std::string_view body,
+                         const std::map<std::string, std::string>& headers = {});
 
 class HttpAnswer {
  public:

@@ -28,12 +28,18 @@ class Members {
   /// The nodes whose last answer failed.
   std::vector<NodeId> mute() const;
 
+  /// Before time 0: whether all nodes see each other, or partial views connect them.
+  bool has_formed() const;
+
   /// The end of an error which says why the nodes do not all see each other.
   std::string why_apart() const;
 
  private:
+  std::optional<NodeId> node_named(std::string_view text) const;
+  std::vector<bool> apart() const;
   void see(const Matches& matches);
 
+  const scenario::Ask& ask_;
   const Cluster& cluster_;
   history::History& history_;
   Watcher watcher_;

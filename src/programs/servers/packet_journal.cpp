@@ -31,8 +31,8 @@ PacketJournal::PacketJournal(Inspector* inspector)
   if (is_on()) inspector_->add_to_pcap(pcap_header());
 }
 
-void PacketJournal::capture(const Packet& packet, Tick now) {
-  if (!packet.is_refusal) inspector_->add_to_pcap(pcap_record(packet, now));
+void PacketJournal::capture(const Packet& packet, Tick date) {
+  if (!packet.is_refusal) inspector_->add_to_pcap(pcap_record(packet, date));
 }
 
 std::uint64_t PacketJournal::add(const Packet& packet, const Sending& sending, bool is_copy, Fate fault) {

@@ -24,7 +24,7 @@ class PacketJournal {
   bool is_on() const { return inspector_ != nullptr; }
 
   /// A packet leaves its machine, at this time of the machines' clock. No fault has seen it.
-  void capture(const Packet& packet, Tick now);
+  void capture(const Packet& packet, Tick date);
 
   /// Who sends a packet to whom, and when in the run. `from` is kInitiator if nobody knows the sender.
   struct Sending {

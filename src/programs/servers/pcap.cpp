@@ -5,8 +5,6 @@
 #include <initializer_list>
 #include <utility>
 
-#include "host/virtual_clock.hpp"
-
 namespace hearsay::programs {
 namespace {
 
@@ -64,10 +62,10 @@ std::string pcap_header() {
   return in_network_order({{0xA1B2C3D4, 4}, {2, 2}, {4, 2}, {0, 8}, {1 << 18, 4}, {kRawIp, 4}});
 }
 
-std::string pcap_record(const host::net::Packet& packet, Tick now) {
+std::string pcap_record(const host::net::Packet& packet, Tick at) {
   std::string bytes = transport_header(packet) + packet.bytes;
   bytes.insert(0, ip_header(packet, bytes.size()));
-  const auto date = static_cast<std::uint64_t>((host::kDateOfBoot + host::kUpAtZero) / 1'000 + now);
+  const auto date = static_cast<std::uint64_t>(at);
   return in_network_order({{date / kSecond, 4}, {date % kSecond, 4}, {bytes.size(), 4}, {bytes.size(), 4}}) +
          bytes;
 }

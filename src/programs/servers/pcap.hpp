@@ -12,8 +12,8 @@ namespace hearsay::programs {
 /// The beginning of the file.
 std::string pcap_header();
 
-/// A datagram or a packet of TCP. Its date is the one that the clocks of the machines show at `now`. UDP and
+/// A datagram or a packet of TCP. `at` is in microseconds since 1970. UDP and
 /// TCP have no checksums, and selective acknowledgements are left out.
-std::string pcap_record(const host::net::Packet& packet, Tick now);
+std::string pcap_record(const host::net::Packet& packet, Tick at);
 
 }  // namespace hearsay::programs

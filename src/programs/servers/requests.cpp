@@ -7,11 +7,13 @@
 #include <optional>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "programs/servers/json_part.hpp"
 
 namespace hearsay::programs {
 
@@ -35,8 +37,8 @@ Tick Requests::next() const {
   Tick next = kNever;
   for (const Request& request : requests_) {
     if (request.began == kNever) return cluster_.now();
-    next = std::min(
-        {next, request.gives_up(), request.command ? cluster_.next(request.node, *request.command) : kNever});
+    next = std::min({next, request.gives_up(), request.answered,
+                     request.command ? cluster_.next(request.node, *request.command) : kNever});
   }
   return next;
 }
@@ -46,6 +48,8 @@ std::uint64_t Requests::work() {
     try {
       if (request->began == kNever)
         begin(*request);
+      else if (request->is_input())
+        work_on_input(*request);
       else if (!request->command)
         work_on_socket(*request);
       else if (cluster_.next(request->node, *request->command) <= cluster_.now())
@@ -71,6 +75,10 @@ void Requests::begin(Request& request) {
   constexpr std::uint64_t kStepsOfCommand = 100;  // it costs as much as so many wakings of a server
   request.began = cluster_.now();
   ++steps_;
+  if (request.is_input())
+    return cluster_.program(request.node)
+        .standard()
+        .give(scenario::filled(request.ask->text, cluster_.filling(request.node, request.details)));
   if (request.ask->form != scenario::Ask::Form::run) return connect(request);
   steps_ += kStepsOfCommand;
   request.command = cluster_.command(request.node, request.ask->text, request.details);
@@ -93,11 +101,29 @@ void Requests::work_on_command(Request& request, bool has_run) {
                                 request.failure));
 }
 
+// ---- Standard input.
+
+void Requests::hear_log(NodeId node, std::string_view line) {
+  for (Request& request : requests_)
+    if (request.is_input() && request.node == node && request.began != kNever) hear(request, line);
+}
+
+void Requests::work_on_input(Request& request) {
+  if (request.fits || request.answered <= cluster_.now()) return end(request, "");
+  if (request.must_fit != nullptr || request.follows() || request.answered != kNever ||
+      !cluster_.program(request.node).standard().has_read_all())
+    return;
+  if (!request.line) return end(request, "");
+  request.answered = cluster_.now() + kAnswerInLog;
+}
+
 // ---- Connections.
 
 void Requests::connect(Request& request) {
   const scenario::Ask& ask = *request.ask;
-  const std::uint16_t port = ask.port != 0 ? ask.port : scenario::port_of_node(server_, request.node);
+  const std::uint16_t port =
+      ask.port == 0 ? scenario::port_of_node(server_, request.node)
+                    : static_cast<std::uint16_t>(ask.port + (server_.one_host ? request.node : 0));
   host::net::Stack& stack = cluster_.stack(request.node);
   const std::optional<host::net::Address> to = stack.listener_at(port);
   if (!to) return end(request, fmt::format("nothing listens on TCP port {}", port));
@@ -107,7 +133,10 @@ void Requests::connect(Request& request) {
   request.unsent = scenario::filled(ask.text, with);
   if (ask.form == scenario::Ask::Form::http) {
     request.http = std::make_unique<HttpAnswer>(ask.text.starts_with("HEAD "));
-    request.unsent = http_request(request.unsent, to->text(), scenario::filled(ask.body, with));
+    std::map<std::string, std::string> headers = ask.headers;
+    for (auto& [name, value] : headers) value = scenario::filled(value, with);
+    request.unsent =
+        http_request(request.unsent, stack.shown(*to).text(), scenario::filled(ask.body, with), headers);
   }
   if (const int error = request.socket->connect(*to); error != 0 && error != -EINPROGRESS)
     return end(request, std::generic_category().message(-error));
@@ -132,8 +161,9 @@ void Requests::work_on_socket(Request& request) {
       end(request, "");
     else
       take(request, received.bytes);
-    if (!request.is_over && !request.http && request.must_fit != nullptr &&
-        (request.fits || request.must_fit->is_in(request.partial)))
+    if (!request.is_over && !request.http && request.must_fit != nullptr && !request.ask->json &&
+        (request.fits || request.must_fit->is_in(
+                             scenario::LineWindow(request.window).add(*request.must_fit, request.partial))))
       end(request, "");
   }
 }
@@ -172,7 +202,22 @@ void Requests::hear(Request& request, std::string_view line) {
   constexpr std::size_t kMostSaid = 400;
   if (line.ends_with('\r')) line.remove_suffix(1);
   if (!trimmed(line).empty()) request.said = line.substr(0, kMostSaid);
-  request.fits = request.fits || (request.must_fit != nullptr && request.must_fit->is_in(line));
+  if (!request.ask->json) return hear_text(request, line);
+  if (request.follows()) return hear_json(request, line);
+  if (request.document.size() <= kMostLine) request.document.append(line) += '\n';
+}
+
+/// An endless answer has one document in each line. Its other lines are passed over.
+void Requests::hear_json(Request& request, std::string_view text) {
+  const auto lines = lines_at(text, request.ask->json.value());
+  if (!lines && !request.follows())
+    request.failure = text.size() > kMostLine ? "the answer is longer than 16 MiB" : "the answer is not JSON";
+  for (const std::string& line : lines.value_or(std::vector<std::string>())) hear_text(request, line);
+}
+
+void Requests::hear_text(Request& request, std::string_view line) {
+  request.fits = request.fits || (request.must_fit != nullptr &&
+                                  request.must_fit->is_in(request.window.add(*request.must_fit, line)));
   if (request.line) request.line(line);
 }
 
@@ -181,7 +226,8 @@ void Requests::end(Request& request, const std::string& failure) {
   if (!request.partial.empty()) hear(request, std::exchange(request.partial, {}));
   request.is_over = true;
   request.failure = failure;
-  if (failure.empty() && request.must_fit != nullptr && !request.fits)
+  if (failure.empty() && request.ask->json && !request.follows()) hear_json(request, request.document);
+  if (request.failure.empty() && request.must_fit != nullptr && !request.fits)
     request.failure = request.said.empty() ? "the answer is empty, and does not fit \"match\""
                                            : "no line of the answer fits \"match\"";
   if (!request.failure.empty() && !request.said.empty())
@@ -191,6 +237,9 @@ void Requests::end(Request& request, const std::string& failure) {
 void Requests::give_up(Request& request) {
   const std::string within = format_duration(request.timeout);
   if (request.command) return end(request, "it did not end within " + within);
+  if (request.is_input() && !cluster_.program(request.node).standard().has_read_all())
+    return end(request, "the server did not read its standard input within " + within);
+  if (request.is_input() && request.must_fit == nullptr) return end(request, "");
   if (request.http) return end(request, "no whole answer came within " + within);
   end(request, (request.must_fit != nullptr ? "no line that fits \"match\" came within "
                                             : "the server did not close the connection within ") +

@@ -1,8 +1,8 @@
 #pragma once
 
-// The requests of clients to servers. Each runs a command, makes a request of HTTP, or sends bytes over TCP.
-// It acts inside the machine of its node, so faults on messages hit only what a command sends to other
-// machines.
+// The requests of clients to servers. Each runs a command, makes a request of HTTP, or sends bytes over TCP
+// or to standard input. It acts inside the machine of its node, so faults on messages hit only what a command
+// sends to other machines.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,6 +23,8 @@ class Requests {
  public:
   /// How long a client waits for an answer.
   static constexpr Duration kTimeout = 5 * kSecond;
+  static constexpr Duration kAnswerInLog =
+      100 * kMillisecond;  ///< how long one lasts after the server has read its input
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;  ///< a longer line fails the request
 
   /// Both must outlive this object.
@@ -35,13 +37,17 @@ class Requests {
 
   /// A request that must be acknowledged. A command must exit with 0, and HTTP must answer 2xx. If there is a
   /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
-  /// must close the connection. The ask must outlive the request. `key` names it in errors.
+  /// must close the connection. For `stdin` without `match`, the server must read the bytes. The ask must
+  /// outlive the request. `key` names it in errors.
   void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
             Duration timeout, Done done);
 
   /// A request whose answer is wanted, line by line. `timeout` may be kNever.
   void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout, Line line,
               Done done);
+
+  /// A line of a node's log. It may answer a request to standard input.
+  void hear_log(NodeId node, std::string_view line);
 
   /// Ends the requests to a node. Do not call this from `Done` or `Line`.
   void cancel(NodeId node);
@@ -68,24 +74,32 @@ class Requests {
     std::shared_ptr<host::net::Socket> socket = {};
     std::unique_ptr<HttpAnswer> http = {};
     std::string unsent = {};
-    std::string partial = {};  // the last line of the answer, without its end
-    std::string said = {};     // the last line that had any text, for errors
+    std::string partial = {};   // the last line of the answer, without its end
+    std::string said = {};      // the last line that had any text, for errors
+    std::string document = {};  // the lines so far, if the answer is JSON
+    scenario::LineWindow window = {};
+    Tick answered = kNever;  // by the log
     bool fits = false;
     bool is_over = false;
     std::string failure = {};
 
+    bool is_input() const { return ask->form == scenario::Ask::Form::input; }
+    bool follows() const { return line && timeout == kNever; }
     Tick gives_up() const { return timeout == kNever ? kNever : began + timeout; }
   };
 
   void begin(Request& request);
   void connect(Request& request);
   void work_on_command(Request& request, bool has_run);
+  void work_on_input(Request& request);
   void work_on_socket(Request& request);
   static void take(Request& request, std::string_view bytes);
   static void take_http(Request& request, std::string_view bytes);
   static void hear(Request& request, std::string_view line);
+  static void hear_json(Request& request, std::string_view text);
+  static void hear_text(Request& request, std::string_view line);
   static void end(Request& request, const std::string& failure);
-  static void give_up(Request& request);
+  void give_up(Request& request);
 
   const scenario::Server& server_;
   Cluster& cluster_;

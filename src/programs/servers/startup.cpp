@@ -24,7 +24,7 @@ Startup::Startup(const scenario::Server& server, Cluster& cluster, Requests& req
 void Startup::hear(NodeId node, std::string_view line) {
   if (!log_pattern_ || !is_starting(node)) return;
   lines_.add(line);
-  nodes_[node].has_told |= log_pattern_->is_in(line);
+  nodes_[node].has_told |= log_pattern_->is_in(nodes_[node].window.add(*log_pattern_, line));
 }
 
 /// By TCP or UDP.

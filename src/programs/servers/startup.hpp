@@ -53,6 +53,7 @@ class Startup {
     bool has_told = false;  // that it is ready
     Tick due = kNever;      // when it is asked next
     std::string failure = {};
+    scenario::LineWindow window = {};
   };
 
   bool asks() const { return server_.ready && !log_pattern_; }

@@ -10,9 +10,13 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+#include "programs/servers/causes.hpp"
 #include "programs/servers/client.hpp"
 #include "programs/servers/wires.hpp"
 #include "programs/transport.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -22,6 +26,7 @@ class Packets final : public Transport {
   explicit Packets(const Parts& parts)
       : cluster_(parts.cluster),
         holdings_(parts.history.holdings()),
+        causes_(parts.scenario.programs.server.value(), parts.cluster),
         client_(parts.scenario, parts.cluster, parts.history),
         wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {
     for (host::net::Stack* stack : cluster_.stacks())
@@ -37,6 +42,7 @@ class Packets final : public Transport {
     if (const auto* change = std::get_if<history::PhaseChange>(&record);
         change != nullptr && change->phase == history::Phase::load)
       wires_.begin(cluster_.now());
+    if (const auto* line = std::get_if<history::LogLine>(&record)) causes_.hear(line->text);
   }
 
   Tick next() const override {
@@ -69,7 +75,13 @@ class Packets final : public Transport {
     return {};
   }
 
-  void conclude(measure::Programs& found) const override { client_.conclude(found); }
+  void conclude(measure::Programs& found) const override {
+    client_.conclude(found);
+    if (checks::failures_in(found).empty()) return;
+    for (const std::string& cause : {causes_.lacking(), causes_.collision()})
+      if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
+  }
+  std::string explained(const std::string& error) const override { return causes_.before(error); }
   void stop_programs(const measure::Programs& found) override {
     refuse_shared_data();
     client_.stop_servers(found);
@@ -113,7 +125,8 @@ class Packets final : public Transport {
               history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
                                            static_cast<Fate>(fault + 1)});
             },
-        .inspector = &parts.inspector};
+        .inspector = &parts.inspector,
+        .date = cluster_.date()};
     if (scenario::form_of_read(parts.scenario) == "wire")
       hooks.payload = [this](NodeId to, std::string_view bytes) { client_.hear_wire(to, bytes); };
     return hooks;
@@ -121,9 +134,24 @@ class Packets final : public Transport {
 
   Cluster& cluster_;
   const history::Holdings& holdings_;
+  Causes causes_;
   ServerClient client_;
   Wires wires_;
 };
+
+/// Runs that may go on side by side differ in one of these.
+std::string identity_of_run(const scenario::Scenario& scenario) {
+  const scenario::Programs& programs = scenario.programs;
+  std::string text =
+      fmt::format("{} {} {} {} {} {}", scenario.seed, scenario.cluster.nodes, scenario.publish.versions,
+                  scenario.publish.interval, scenario.run.length, programs.command);
+  for (const auto& [name, value] : programs.values) text += ' ' + value;
+  for (const scenario::Fault& fault : scenario.faults) text += fmt::format(" {} {}", fault.name, fault.kind);
+  if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
+      faults != nullptr && !scenario.faults.empty())
+    text += scenario::toml_lines({{*faults}});
+  return text;
+}
 
 /// A proxy of the real machine cannot be reached from here. Python buffers output that goes to a pipe.
 void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options) {
@@ -134,6 +162,7 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
   options.traps_files |= options.traps_all_writes;
   options.environment = {"no_proxy=*", "NO_PROXY=*", "PYTHONUNBUFFERED=1"};
   options.files = server.files;
+  options.identity = identity_of_run(scenario);
 }
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.

@@ -11,6 +11,8 @@
 namespace hearsay::programs {
 namespace {
 
+constexpr std::size_t kMostFound = 4'096;  // bytes
+
 bool needs_requests(const scenario::Ask& ask) {
   return ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::wire;
 }
@@ -27,6 +29,7 @@ Watcher::Watcher(std::string_view key, const scenario::Ask& ask, const Cluster& 
       match_(ask.match),
       nodes_(cluster.nodes()) {
   if (!ask.gone.empty()) gone_.emplace(ask.gone);
+  if (!ask.list.empty()) list_.emplace(ask.list);
 }
 
 void Watcher::start(NodeId node) {
@@ -75,6 +78,7 @@ void Watcher::act() {
 void Watcher::ask(NodeId node) {
   Watched& watched = nodes_[node];
   watched.due = kNever;
+  watched.windows = {};
   watched.answer = {.node = node, .is_whole = true, .asked = cluster_.now()};
   follow(node, cluster_.now());
   if (follows()) watched.failure.clear();
@@ -85,24 +89,38 @@ void Watcher::ask(NodeId node) {
 }
 
 void Watcher::take_line(NodeId node, std::string_view line) {
-  constexpr std::size_t kMostFound = 4'096;  // bytes
   lines_.add(line);
+  const std::string_view text = nodes_[node].windows[1].add(list_ ? *list_ : match_, line);
+  if (list_) {
+    for (const std::vector<std::string_view>& groups : list_->groups_in(text))
+      take_list(node, groups.front());
+    return;
+  }
   if (ask_.has_keys) {
-    for (const std::vector<std::string_view>& groups : match_.groups_in(line)) {
+    for (const std::vector<std::string_view>& groups : match_.groups_in(text)) {
       nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMostFound));
       last_found_ = nodes_[node].answer.found.emplace_back(groups.back().substr(0, kMostFound));
     }
     return;
   }
-  std::vector<std::string_view> found = gone_ ? gone_->all_in(line) : std::vector<std::string_view>();
+  std::vector<std::string_view> found =
+      gone_ ? gone_->all_in(nodes_[node].windows[0].add(*gone_, line)) : std::vector<std::string_view>();
   Matches change = {.node = node, .is_gone = !found.empty(), .asked = cluster_.now()};
   saw_gone_ |= change.is_gone;
-  if (found.empty()) found = match_.all_in(line);
+  if (found.empty()) found = match_.all_in(text);
   if (found.empty()) return;
   last_found_ = found.back().substr(0, kMostFound);
   for (const std::string_view each : found)
     (follows() ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMostFound));
   if (follows()) hooks_.saw(change);
+}
+
+/// A version that a later list lacks is not taken back, as in any other log.
+void Watcher::take_list(NodeId node, std::string_view list) {
+  Matches all = {.node = node, .is_whole = key_ == "members", .asked = cluster_.now()};
+  for (const std::string_view each : match_.all_in(list))
+    last_found_ = all.found.emplace_back(each.substr(0, kMostFound));
+  hooks_.saw(all);
 }
 
 void Watcher::ended(NodeId node, const std::string& failure) {
@@ -135,10 +153,15 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
   if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }) ||
       (lines_.empty() && !last_failure_.empty()))
     return last_failure_;
+  if (!lines_.empty() && list_)
+    return fmt::format("{} finds nothing in what '{}' picks from the log{}", pattern, shortened(ask_.list),
+                       lines_.closest_to(ask_.list));
   if (!lines_.empty()) return pattern + " fits no line" + lines_.closest_to(ask_.match);
+  if (ask_.json)
+    return fmt::format("no answer to {} in [nodes] has anything at {}", quote(key_), shown(*ask_.json));
   if (ask_.form == scenario::Ask::Form::wire)
     return "no datagram and no body of an HTTP request reached any node";
-  if (ask_.form != scenario::Ask::Form::log)
+  if (ask_.form != scenario::Ask::Form::log && ask_.form != scenario::Ask::Form::input)
     return fmt::format("all answers to {} in [nodes] are empty", quote(key_));
   return "the log is empty: the server writes it to a file, or buffers it; `stdbuf -oL` before the command "
          "may help";

@@ -3,6 +3,7 @@
 // Watches all nodes for `read` or `members`. With `every`, it asks again and again, and each answer is a
 // node's whole state. Else it follows the log, the wire, or one endless answer, and each line is a change.
 
+#include <array>
 #include <functional>
 #include <optional>
 #include <string>
@@ -73,12 +74,14 @@ class Watcher {
     Tick since = kNever;
     std::string failure = {};
     Matches answer = {};
+    std::array<scenario::LineWindow, 2> windows = {};  // for `gone`, and for the other pattern
   };
 
   Tick due(NodeId node) const;
   void follow(NodeId node, Tick since);
   void ask(NodeId node);
   void take_line(NodeId node, std::string_view line);
+  void take_list(NodeId node, std::string_view list);
   void ended(NodeId node, const std::string& failure);
 
   std::string_view key_;
@@ -88,6 +91,7 @@ class Watcher {
   Hooks hooks_;
   scenario::Pattern match_;
   std::optional<scenario::Pattern> gone_;
+  std::optional<scenario::Pattern> list_;
   std::vector<Watched> nodes_;
   NearLines lines_;
   std::string last_found_;

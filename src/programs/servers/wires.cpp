@@ -17,11 +17,12 @@ Streams::Options stream_options(const scenario::Scenario& scenario, bool keeps_b
   const auto asks_by_http = [&](const std::optional<scenario::Ask>& ask) {
     return ask && ask->form == scenario::Ask::Form::http && (ask->port == 0 || ask->port == server.port);
   };
-  return {.keeps_bodies = keeps_bodies,
-          .port = server.port,
-          .ports = static_cast<std::uint16_t>(server.one_process ? scenario.cluster.nodes : 1),
-          .expects_http =
-              asks_by_http(server.write) || asks_by_http(server.read) || asks_by_http(server.members)};
+  return {
+      .keeps_bodies = keeps_bodies,
+      .port = server.port,
+      .ports = static_cast<std::uint16_t>(server.one_process || server.one_host ? scenario.cluster.nodes : 1),
+      .expects_http =
+          asks_by_http(server.write) || asks_by_http(server.read) || asks_by_http(server.members)};
 }
 
 std::uint64_t hash_of_packet(const host::net::Packet& packet) {
@@ -109,7 +110,7 @@ void Wires::send(Packet packet, Tick now) {
   is_addressed_[link.to] = true;
   const bool is_judged = between && now >= began_;
   Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
-  if (journal_.is_on()) journal_.capture(packet, now);
+  if (journal_.is_on()) journal_.capture(packet, hooks_.date + now);
   if (packet.protocol == host::net::Protocol::tcp) {
     const std::string whole = journal_.is_on() ? packet.bytes : "";
     const Streams::Reading reading = streams_.read(

@@ -50,6 +50,7 @@ class Wires {
 
     /// Gets all packets, if it keeps a journal.
     Inspector* inspector = nullptr;
+    Tick date = 0;  ///< that the clocks show at the start, for those packets
   };
 
   /// `machines` has one stack for each node. With `one_process` it has one in all, which loops out. They and

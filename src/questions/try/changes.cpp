@@ -201,7 +201,7 @@ const std::vector<KindOfChange>& all_changes() {
       {"damage", &Plot::damage},
       {"power loss", &Plot::power_loss},
       {"empty folder", &Plot::empty_folder, [](const Subject& it) { return it.can_join(); }},
-      {"new address", &Plot::new_address},
+      {"new address", &Plot::new_address, [](const Subject& it) { return !it.one_host; }},
       {"step", &Plot::step},
       {"no route", &Plot::no_route},
       {"action", &Plot::action, [](const Subject& it) { return !it.actions.empty(); }},

@@ -59,7 +59,8 @@ Subject subject_of(const scenario::Scenario& scenario) {
                      .profile = &profile_of(programs.transport),
                      .has_versions = scenario.publish.versions > 0,
                      .has_members = scenario::has_members(scenario),
-                     .one_process = scenario::has_one_process(scenario)};
+                     .one_process = scenario::has_one_process(scenario),
+                     .one_host = scenario::has_one_host(scenario)};
   if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) subject.keys = *nodes;
   subject.crash = programs.durable && subject.keys.find("durable") != nullptr;
   subject.zero_figures = checks::figures_that_are(Zero::always, scenario);

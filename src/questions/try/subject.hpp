@@ -28,6 +28,7 @@ struct Subject {
   bool has_versions = true;
   bool has_members = false;
   bool one_process = false;
+  bool one_host = false;
   bool has_deletes = false;
   bool has_agree = false;
   std::optional<std::uint32_t> keys_of_map = {};

@@ -1,0 +1,84 @@
+#include "programs/servers/causes.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <cmath>
+#include <cstdint>
+#include <map>
+#include <set>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::programs {
+namespace {
+
+bool is_about_dates(std::string_view line) {
+  static const scenario::Pattern words(
+      "(?i)(certificate|x509).*(not yet valid|not valid "
+      "yet|expired)|(NotYetValid|NotValidYet|certificate_expired)");
+  return (line.find("alid") != std::string_view::npos || line.find("xpired") != std::string_view::npos) &&
+         words.is_in(line);
+}
+
+}  // namespace
+
+void Causes::hear(std::string_view line) {
+  doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
+}
+
+std::string Causes::lacking() const {
+  std::set<std::string> all;
+  for (const host::net::Stack* stack : cluster_.stacks())
+    all.insert(stack->remarks.lacking.begin(), stack->remarks.lacking.end());
+  return all.empty() ? ""
+                     : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
+}
+
+std::string Causes::collision() const {
+  std::map<std::string, std::size_t> users;
+  for (const auto paths : {&host::net::Remarks::bound, &host::net::Remarks::written})
+    for (const host::net::Stack* stack : cluster_.stacks())
+      for (const std::string& path : stack->remarks.*paths)
+        if (const std::size_t first = users.try_emplace(path, stack->machine()).first->second;
+            first != stack->machine())
+          return fmt::format(
+              "nodes {} and {} both use {}: machines share all files. Give each node its own, in the folder "
+              "{{dir}}",
+              first, stack->machine(), printable(path));
+  return "";
+}
+
+/// A port of the nodes, or one next to it, is probably that of a peer.
+std::string Causes::other_localhost() const {
+  constexpr int kNear = 20;
+  if (server_.one_host || server_.one_process) return "";
+  for (const host::net::Stack* stack : cluster_.stacks())
+    for (const std::uint16_t port : stack->remarks.unheard)
+      if (std::abs(port - server_.port) <= kNear)
+        return fmt::format(
+            "node {} looks for a peer at port {} of localhost, but each node is a machine of its own. With "
+            "one_host = true in [nodes], they share one",
+            stack->machine(), port);
+  return "";
+}
+
+std::string Causes::wrong_date(const std::string& error) const {
+  if (!doubts_certificate_ && !is_about_dates(error)) return "";
+  return fmt::format(
+      "a certificate is not valid on {:%F}, which the clocks of the nodes show. \"date\" in [nodes] sets "
+      "them",
+      fmt::gmtime(cluster_.date() / kSecond));
+}
+
+std::string Causes::before(const std::string& error) const {
+  std::string text;
+  for (const std::string& cause : {lacking(), wrong_date(error), collision(), other_localhost()})
+    if (!cause.empty()) text += cause + ".\n";
+  return text.empty() ? error : text + "That may be why " + error;
+}
+
+}  // namespace hearsay::programs

@@ -1,0 +1,37 @@
+#pragma once
+
+// What the machines saw that may explain why servers do not work. It comes before any blame on a pattern or a
+// log.
+
+#include <string>
+#include <string_view>
+
+#include "programs/cluster.hpp"
+
+namespace hearsay::programs {
+
+class Causes {
+ public:
+  /// Both must outlive this object.
+  Causes(const scenario::Server& server, const Cluster& cluster) : server_(server), cluster_(cluster) {}
+
+  /// A line of any log.
+  void hear(std::string_view line);
+
+  /// The error of a run that could not be judged, after the causes that may explain it.
+  std::string before(const std::string& error) const;
+
+  /// Each of these is a sentence without its full stop, or empty.
+  std::string lacking() const;
+  std::string collision() const;
+
+ private:
+  std::string other_localhost() const;
+  std::string wrong_date(const std::string& error) const;
+
+  const scenario::Server& server_;
+  const Cluster& cluster_;
+  bool doubts_certificate_ = false;
+};
+
+}  // namespace hearsay::programs
