@@ -65,6 +65,38 @@ TEST(OnANetwork, AUnixSocketServesOnlyItsOwnMachine) {
   EXPECT_THAT(machines[1].outside(), ::testing::ElementsAre(::testing::EndsWith("/door")));
 }
 
+TEST(OnANetwork, BroadcastReachesAllMachinesAndMulticastItsGroup) {
+  Machines machines(3);
+  const std::string begin = "import socket as S\nit = S.socket(S.AF_INET, S.SOCK_DGRAM)\n";
+  const std::string hear =
+      "it.bind((\"\", 9))\nwhile (got := it.recvfrom(9))[0] != b\"end\": print(S.gethostname(), got[0], "
+      "got[1][0])";
+  machines.start(
+      1, python(begin + "it.setsockopt(0, S.IP_ADD_MEMBERSHIP, S.inet_aton(\"239.1.2.3\") + bytes(4))\n" +
+                hear));
+  machines.start(2, python(begin + hear));
+  machines.start(0, python(begin + R"(import time
+try: it.sendto(b"early", ("255.255.255.255", 9))
+except PermissionError: it.setsockopt(S.SOL_SOCKET, S.SO_BROADCAST, 1)
+for text, to in (b"group", "239.1.2.3"), (b"all", "255.255.255.255"), (b"end", "127.0.255.255"): time.sleep(1), it.sendto(text, (to, 9)))"));
+  machines.run();
+  EXPECT_EQ(machines.text(), "n1 b'group' 127.0.1.1\nn1 b'all' 127.0.1.1\nn2 b'all' 127.0.1.1\n");
+}
+
+TEST(OnANetwork, AMachineHasItsOwnInterfacesAndAbstractNames) {
+  Machines machines(2);
+  const std::string program = python(R"(import fcntl, socket as S, time
+it = S.socket(S.AF_UNIX)
+it.bind("\0the same name")
+print(S.if_nameindex(), S.inet_ntoa(fcntl.ioctl(S.socket(), 0x8915, b"eth0".ljust(40, b"\0"))[20:24]), it.getsockname())
+time.sleep(1))");
+  for (const std::size_t machine : {0, 1}) machines.start(machine, program);
+  machines.run();
+  EXPECT_EQ(machines.text(),
+            "[(1, 'lo'), (2, 'eth0')] 127.0.1.1 b'\\x00the same name'\n[(1, 'lo'), (2, 'eth0')] 127.0.1.2 "
+            "b'\\x00the same name'\n");
+}
+
 TEST(OnANetwork, AKilledServerClosesItsConnectionsAndItsPort) {
   Machines machines(2);
   Node& server = machines.start(

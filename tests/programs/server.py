@@ -81,6 +81,9 @@ def answer(client, text):
         elif head.startswith("PUT /gossip "):
             write(int(body))
             client.send(b"HTTP/1.1 204 No Content\r\n\r\n")
+        elif head.startswith("GET /locked ") and f"\r\nKey: of {address}" in head:
+            body = b'{"time": 3,\n"all": {"items": %s}}' % str([f"v{each}" for each in sorted(versions)]).replace("'", '"').encode()
+            client.send(b"HTTP/1.0 200 OK\r\n\r\n" + body)
         elif head.startswith("GET /zipped "):
             client.send(b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\n1")
         elif head.startswith("GET /versions "):

@@ -69,8 +69,9 @@ class AsProgram final : public run::Observer, measure::EventSink {
     std::vector<Slot> served = held_[node];
     std::erase_if(served, [&](Slot slot) {
       return deletes(slot) || (!writes_.empty() && std::ranges::any_of(held_[node], [&](Slot other) {
-        return key_of(other) == key_of(slot) && writes_[slot].write->stamp < writes_[other].write->stamp;
-      }));
+               return key_of(other) == key_of(slot) &&
+                      writes_[slot].write->stamp < writes_[other].write->stamp;
+             }));
     });
     return served;
   }
@@ -168,8 +169,15 @@ TEST(Timeline, GivesTheCommitsAndTheStalenessOfAModelWithKeys) {
     AsProgram program(map, sim::run_event_by_event(model, nobody).versions);
     const measure::Outcome wanted = sim::run_event_by_event(model, program);
     const measure::Outcome got = program.outcome(wanted.duration);
+    std::set<std::string> deleted;
+    for (const measure::VersionRecord& version : wanted.versions)
+      if (const Entry& entry = version.write->entries.at(0); !entry.value) deleted.insert(entry.key);
     for (std::size_t i = 0; i < wanted.versions.size(); ++i)
-      EXPECT_EQ(got.versions.at(i).committed, wanted.versions[i].committed) << seed;
+      if (deleted.contains(wanted.versions[i].write->entries.at(0).key))  // no read shows that a delete has
+                                                                          // reached an absent key
+        EXPECT_LE(got.versions.at(i).committed, wanted.versions[i].committed) << seed;
+      else
+        EXPECT_EQ(got.versions.at(i).committed, wanted.versions[i].committed) << seed;
     EXPECT_EQ(got.served.value().staleness.p50, wanted.served.value().staleness.p50) << seed;
     EXPECT_EQ(got.served.value().staleness.max, wanted.served.value().staleness.max) << seed;
     overtaken += measure::summarize(wanted).overtaken;

@@ -54,8 +54,52 @@ TEST(Server, KeepsItsTextsWhenItIsWrittenAgain) {
   EXPECT_EQ(again.match, "\\+OK");
 }
 
+TEST(Server, KeepsItsDateWhenItIsWrittenAgain) {
+  const Scenario first = with_server("date = 2000-01-01T01:00:30+01:00");
+  EXPECT_EQ(first.programs.date, 946'684'830);
+  EXPECT_EQ(read_text(to_toml(*first.written), "t.toml", known()).programs.date, first.programs.date);
+}
+
+TEST(Pattern, ReadsCharactersOnlyIfItAsksForThem) {
+  EXPECT_THAT(Pattern("^[✓✗] (.)").all_in("✗ é"), ElementsAre("é"));
+  EXPECT_THAT(Pattern(R"(\x{2713}(\d))").all_in("✓1"), ElementsAre("1"));
+  EXPECT_THAT(Pattern("→ (.)").all_in("\xff→ \xfe"), ElementsAre("\xfe"));
+  EXPECT_THAT(Pattern("^(.)").all_in("é"), ElementsAre("\xc3"));
+  EXPECT_TRUE(Pattern(R"(^\xff)").is_in("\xff"));
+}
+
+TEST(Pattern, SpansLinesOnlyIfItNeedsALineEnd) {
+  for (const char* text : {R"([^\n]+)", R"(a\n?)", R"(a(\n|$))", R"(a\\n)"})
+    EXPECT_FALSE(Pattern(text).spans_lines()) << text;
+  const Pattern pattern(R"(^ip\r\n(\S+)\n(?:.*\n)?up\n)");
+  LineWindow window;
+  std::vector<std::string> found;
+  for (const char* line : {"ip", "a", "up", "up", "ip", "b", "port", "down", "ip", "c", "port", "up"})
+    for (const std::string_view each : pattern.all_in(window.add(pattern, line))) found.emplace_back(each);
+  EXPECT_THAT(found, ElementsAre("a", "c"));
+}
+
+TEST(Placeholders, HaveSeparatorsOffsetsBytesAndPortsOfOthers) {
+  const Values values = {{"here", "mine"}};
+  const Server server = {.port = 7000, .one_host = true};
+  const Filling with = {values, &server, 3, 1, "", 42, [](NodeId) { return "lo"; }};
+  EXPECT_EQ(filled("{nodes(\n):server.{id+1}={port+100}}", with),
+            "server.1=7100\nserver.2=7101\nserver.3=7102");
+  EXPECT_EQ(filled("{peers} -j={peer}:{port} {first}:{port} {first:{name}} {port}", with),
+            "lo:7000,lo:7002 -j=lo:7000 -j=lo:7002 lo:7000 n0 7001");
+  EXPECT_EQ(filled("{bytes:01 fF}{version:04} {here} {bytes:x} {id+} {peers(}", with),
+            "\x01\xff"
+            "0042 mine {bytes:x} {id+} {peers(}");
+}
+
 TEST(Server, ErrorsSayWhatIsAllowed) {
   for (const auto& [more, said] : std::vector<std::pair<std::string, std::string>>{
+           {"date = '2026-12-01'", "without quotes"},
+           {"date = 1970-01-01", "from 1980 to 2099"},
+           {"one_host = true\none_process = true", "cannot be combined with \"one_process\""},
+           {"ready = { http = 'GET /', headers = { a = \"b\\nc\" } }", "texts of one line"},
+           {"ready = { http = 'GET /', json = 'items' }", "a JSON pointer"},
+           {"members = { log = 'a', gone = 'b', names = 'x' }", "needs a placeholder"},
            {"read = { log = 'v(' }", "no regular expression of RE2: missing )"},
            {"read = { log = 'v{version}' }", "cannot have the placeholder {version}"},
            {"read = { log = 'v', http = 'GET /' }", "must have only one of"},

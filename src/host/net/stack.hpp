@@ -88,6 +88,9 @@ class Stack {
   /// The ports that have a TCP listener, or a UDP socket that was bound to them; ascending.
   std::vector<std::uint16_t> ports(Protocol protocol) const;
 
+  /// The ports that have ever had a TCP listener.
+  const std::set<std::uint16_t>& had_listener() const { return had_listener_; }
+
   /// What programs tried to reach outside of the machines, and were refused: "10.0.0.7:80", "localhost:5432"
   /// if nobody here ever listened there, the path of a socket, or the host name in a DNS query. At most
   /// kMostOutside.

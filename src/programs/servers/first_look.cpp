@@ -92,9 +92,10 @@ class Look final : Cluster::Listener {
       for (const host::net::Packet& packet : stack->take_packets()) {
         host::net::Stack& to =
             cluster_.stack(static_cast<NodeId>(cluster_.directory().machine_at(packet.to).value()));
-        const bool is_taken = packet.protocol == Protocol::tcp ||
-                              std::ranges::count(to.ports(Protocol::udp), packet.to.port) > 0;
-        seen_.talks |= !packet.bytes.empty() && !packet.is_refusal && is_taken;
+        const bool is_taken = packet.protocol == Protocol::tcp
+                                  ? !packet.bytes.empty()
+                                  : std::ranges::count(to.ports(Protocol::udp), packet.to.port) > 0;
+        seen_.talks |= is_taken && !packet.is_refusal;
         to.receive(packet);
         any = true;
       }
@@ -113,12 +114,15 @@ class Look final : Cluster::Listener {
 
   Listening conclude() {
     host::net::Stack& stack = cluster_.stack(0);
+    if (!seen_.any())
+      seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());  // it has ended at once
     seen_.sought.assign(stack.remarks.unheard.begin(), stack.remarks.unheard.end());
-    seen_.only_localhost = !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
-      const auto client = stack.open(Protocol::tcp, false, true);
-      return client == nullptr || client->connect(cluster_.directory().address(0, port)) == 0 ||
-             client->take_error() != 0;
-    });
+    seen_.only_localhost =
+        cluster_.runs(0) && !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
+          const auto client = stack.open(Protocol::tcp, false, true);
+          return client == nullptr || client->connect(cluster_.directory().address(0, port)) == 0 ||
+                 client->take_error() != 0;
+        });
     const Causes causes(server_, cluster_);
     seen_.causes = causes.lacking().empty() ? causes.collision() : causes.lacking();
     return seen_;

@@ -330,6 +330,41 @@ def datagrams():
             result(b.send, bytes(70_000)), result(a.send, b"x"))
 
 
+@case
+def corked_datagram():
+    a, b = datagram_sockets()
+    b.send(b"one ", S.MSG_MORE)
+    b.send(b"piece")
+    return a.recv(1, S.MSG_PEEK | S.MSG_TRUNC)[:1], a.recv(99)
+
+
+@case
+def destination_of_a_datagram():
+    a, b = datagram_sockets()
+    ip_pktinfo = 8
+    a.setsockopt(S.IPPROTO_IP, ip_pktinfo, 1)
+    b.send(b"x")
+    return [S.inet_ntoa(data[8:12]) == a.getsockname()[0] for _, _, data in a.recvmsg(9, 99)[1]]
+
+
+@case
+def state_and_unknown_option():
+    a, b = pair()
+    return a.getsockopt(S.IPPROTO_TCP, S.TCP_INFO, 1), result(b.setsockopt, S.IPPROTO_TCP, 999, 1)
+
+
+@case
+def passed_to_a_child():
+    (a, b), (ours, theirs) = pair(), S.socketpair()
+    if (child := os.fork()) == 0:
+        b.close()
+        S.socket(fileno=S.recv_fds(theirs, 1, 1)[1][0]).send(b"from the child")
+        os._exit(0)
+    S.send_fds(ours, [b"x"], [b.fileno()])
+    b.close()
+    return a.recv(14, S.MSG_PEEK | S.MSG_WAITALL), os.waitpid(child, 0)[1]
+
+
 def datagram_for_nobody():
     address, holder = silent_port(S.SOCK_DGRAM)
     sender = S.socket(S.AF_INET, S.SOCK_DGRAM)

@@ -1,0 +1,136 @@
+// Programs as they are: on one host, with standard input, with partial views; and the errors that name a
+// cause.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::ContainsRegex;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class AsItIs : public WithServers {
+ protected:
+  static constexpr const char* kCourse = "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/course.py ";
+  static constexpr const char* kWords = R"(write = { stdin = "say v{version}\n", match = '^[✓✗] said' }
+      read = { stdin = "list\n", match = '^word\n +v(\d+)', every = "500ms" }
+      )";
+
+  static std::string course(const std::string& quirks, const std::string& more, bool is_one_host = true) {
+    return std::string(
+               "cluster.nodes = 4\nclients.quiet = '10s'\nrun.length = '10s'\n[nodes]\nport = "
+               "7000\nstart_within = '5s'\ncommand = '") +
+           kCourse + "{port} {peers( ):{port}} " + quirks + "'\n" + (is_one_host ? "one_host = true\n" : "") +
+           more;
+  }
+
+  static std::string view(const std::string& more = "") {
+    return R"(members = { log = 'view: (.*)', match = '\d+')" + more + " }\n";
+  }
+
+  std::string refusal_of(const std::string& scenario) const {
+    const Ended ended = command("run", scenario, {"--repeat", "1"});
+    EXPECT_EQ(ended.exit_code, 69) << ended.out << ended.err;
+    return ended.err;
+  }
+};
+
+TEST_F(AsItIs, NodesOnOneHostTakeStandardInputAndFeelFaults) {
+  const nlohmann::json result = result_of(
+      course("", kWords + view() + fault("split", "partition", "between = [0, '*']\nat = '2s'\nfor = '4s'")),
+      {"--repeat", "1"});
+  EXPECT_EQ(result["verdict"], "pass");
+  EXPECT_EQ(result["versions"]["committed"], 10);
+  EXPECT_GT(result["commit_latency_ms"]["max"], 3'000);
+  EXPECT_EQ(result["programs"]["read"], "stdin");
+}
+
+TEST_F(AsItIs, AWriteThatNobodyReadsIsNotAcknowledged) {
+  EXPECT_THAT(refusal_of("publish.versions = 1\n" +
+                         course("deaf", "write = { stdin = \"say {version}\\n\" }\nread = { log = 'word' }")),
+              HasSubstr("did not read its standard input within 5s"));
+}
+
+TEST_F(AsItIs, PartialViewsMustOnlyConnectTheLiving) {
+  const std::string partial = view(", view = 'partial'");
+  const std::string one_dies = fault("end", "kill", "nodes = 1\nat = '2s'");
+  EXPECT_THAT(refusal_of(course("ring", view())), HasSubstr("did not form"));
+  EXPECT_EQ(command("run", course("ring", partial + one_dies), {"--repeat", "1"}).exit_code, 0);
+  EXPECT_THAT(command("run", course("ring clings", partial + one_dies), {"--repeat", "1"}).out,
+              HasSubstr("never seen dead"));
+  EXPECT_THAT(command("run", course("ring", partial + fault("end", "kill", "nodes = [1, 3]\nat = '2s'")),
+                      {"--repeat", "1"})
+                  .out,
+              HasSubstr("the views fall apart"));
+}
+
+TEST_F(AsItIs, ARequestHasHeadersAndAPartOfJson) {
+  const std::string read =
+      R"(read = { http = "GET /locked", headers = { Key = "of {address}" }, match = '^v(\d+)$', every = "100ms", json = )";
+  EXPECT_EQ(result_of(server("", read + "'/all/items' }"), {"--repeat", "1"})["versions"]["committed"], 10);
+  EXPECT_THAT(refusal_of("publish.versions = 1\n" + server("", read + "'/items' }")),
+              HasSubstr("has anything at \"/items\""));
+}
+
+TEST_F(AsItIs, AnErrorNamesItsCauseFirst) {
+  EXPECT_THAT(refusal_of(course("raw", view())), ContainsRegex("machines lack: raw sockets.*exited"));
+  EXPECT_THAT(refusal_of(course("locks", view())), ContainsRegex("nodes . and . both use /.*/node.pid"));
+  EXPECT_THAT(refusal_of(course("tls", view())),
+              HasSubstr("not valid on 2026-01-01, which the clocks of the nodes show. \"date\""));
+  EXPECT_THAT(refusal_of(course("7001", view(), false)), HasSubstr("one_host = true"));
+}
+
+TEST_F(AsItIs, EachNodeMayStartInItsFolderAtADate) {
+  const Ended ended = command(
+      "run", course("locks", view() + "dir = '{dir}'\ndate = 2031-05-17\nlogs = 'logs'"), {"--repeat", "1"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_THAT(text_of(folder_.path("logs/n2.log")), HasSubstr("today is 2031-05-17"));
+}
+
+TEST_F(AsItIs, TheFolderOfANodeIsTheSameInARepeat) {
+  const std::string says_folder =
+      "write = { send = \"SAY {version} {dir}\\n\" }\nread = { log = '^(\\d+) /' }\nlogs = 'logs'\n";
+  const auto log = [&] {
+    command("run", "publish = { versions = 6, deadline = '1s' }\n" + server("", says_folder),
+            {"--repeat", "1"});
+    return text_of(folder_.path("logs/n0.log")) + text_of(folder_.path("logs/n1.log"));
+  };
+  const std::string first = log();
+  EXPECT_THAT(first, HasSubstr("/hearsay-"));
+  EXPECT_EQ(log(), first);
+}
+
+TEST_F(AsItIs, ARepeatSaysIfTheEnvironmentDiffers) {
+  const std::string scenario = course("", view());
+  hearsay({"run", folder_.write("it.toml", scenario), "--repeat", "1", "--keep", folder_.path("kept")},
+          {.environment = {"SECRET=one"}});
+  const std::string file = folder_.write("kept/scenario.toml", scenario);
+  EXPECT_THAT(text_of(folder_.path("kept/environment.digest")), ::testing::MatchesRegex("[0-9a-f]{16}\n"));
+  EXPECT_THAT(hearsay({"run", file, "--repeat", "1"}, {.environment = {"SECRET=one"}}).err,
+              Not(HasSubstr("environment")));
+  EXPECT_THAT(hearsay({"run", file, "--repeat", "1"}, {.environment = {"SECRET=two"}}).err,
+              HasSubstr("environment variables differ"));
+}
+
+TEST_F(AsItIs, InitWritesWhatItSees) {
+  const std::string text = hearsay({"init", "--node", std::string(kCourse) + "7000 7001 7002", "-"}).out;
+  EXPECT_THAT(text, AllOf(HasSubstr("course.py {port} {peers( ):{port}}\""), HasSubstr("\none_host = true"),
+                          HasSubstr("three nodes talked"), HasSubstr("\nwrite = { stdin = "),
+                          ContainsRegex("\ndate = 20..-..-.."), HasSubstr("#   view: [")));
+  EXPECT_THAT(refusal_of("publish.versions = 1\n" + text), HasSubstr("fits no line"))
+      << "only its words are left to edit";
+  EXPECT_THAT(hearsay({"init", "--node",
+                       "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/server.py {address} {peers}", "-"})
+                  .out,
+              AllOf(HasSubstr("\nwrite = { http = "), Not(HasSubstr("one_host"))));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
