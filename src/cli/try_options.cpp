@@ -27,9 +27,8 @@ void take_old_release(TryOptions& options) {
   options.command.resize(1);
 }
 
-/// Warns of options of `try` that stand after the program, which therefore gets them. Returns whether there
-/// are any.
-bool warn_of_late_options(const TryOptions& options, const CLI::App& command) {
+/// Warns of options of `try` that stand after the program, which therefore gets them.
+void warn_of_late_options(const TryOptions& options, const CLI::App& command) {
   const std::vector<std::string>& words = options.command;
   std::string late;
   std::string program = " " + shell_word(words[0]);
@@ -41,14 +40,13 @@ bool warn_of_late_options(const TryOptions& options, const CLI::App& command) {
     if (is_late && name == words[i] && name != "--crash" && i + 1 < words.size())
       late += " " + shell_word(words[++i]);
   }
-  if (late.empty()) return false;
+  if (late.empty()) return;
   options.outputs.say(
       report::wrapped(
           fmt::format(
               "! Your program gets{}, as all words after its name. If that is meant for Hearsay, run:", late),
           2, columns_of(1)) +
       fmt::format("\n  {} try{}{}{}\n\n", program_name(), options_of(options), late, program));
-  return true;
 }
 
 }  // namespace
@@ -76,7 +74,7 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   if (options.store.empty() && shards.shard) options.store = shards.part_file("try", ".json");
   options.keeps_failure = !shards.shard || command.count("--keep") > 0;
   options.outputs.check(options.store.empty() ? std::vector<std::string>() : std::vector{options.store});
-  options.has_late_options = warn_of_late_options(options, command);
+  warn_of_late_options(options, command);
 }
 
 }  // namespace hearsay::cli

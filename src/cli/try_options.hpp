@@ -26,7 +26,6 @@ struct TryOptions {
   ShardOptions shards;
   std::string store;
   bool keeps_failure = true;
-  bool has_late_options = false;
 };
 
 /// The command for the shell. Throws InputError.

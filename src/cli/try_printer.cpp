@@ -11,6 +11,8 @@
 #include "cli/print.hpp"
 #include "cli/search_parts.hpp"
 #include "cli/shell_command.hpp"
+#include "faults/kinds.hpp"
+#include "questions/try/coverage.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/suite.hpp"
 #include "report/table.hpp"
@@ -30,11 +32,20 @@ std::string command_to_repeat(const questions::TestCase& failed, const questions
   const Duration quiet = failed.clients.quiet.value_or(questions::kUsualQuiet);
   if (quiet != written.clients.quiet.value_or(questions::kUsualQuiet))
     settings += " --set clients.quiet=" + format_duration(quiet);
-  for (std::size_t i = 0; i < std::min(failed.faults.size(), written.faults.size()); ++i)
-    if (const questions::PlannedFault& fault = failed.faults[i];
-        fault.length && fault.length != written.faults[i].length)
-      settings +=
-          " --set " + shell_word(fmt::format("fault.{}.for={}", fault.name, format_duration(*fault.length)));
+  if (failed.versions != written.versions)
+    settings += fmt::format(" --set publish.versions={}", failed.versions);
+  if (failed.length > 0 && questions::length_of_run(failed) != questions::length_of_run(written))
+    settings += " --set run.length=" + format_duration(questions::length_of_run(failed));
+  for (std::size_t i = 0; i < std::min(failed.faults.size(), written.faults.size()); ++i) {
+    const questions::PlannedFault& fault = failed.faults[i];
+    const auto set = [&](std::string_view key, std::optional<Duration> time, std::optional<Duration> usual) {
+      if (time && time != usual && !key.empty())
+        settings +=
+            " --set " + shell_word(fmt::format("fault.{}.{}={}", fault.name, key, format_duration(*time)));
+    };
+    set("at", fault.at, written.faults[i].at);
+    set(faults::kind_named(fault.kind).length_key, fault.length, written.faults[i].length);
+  }
   const std::string command = tried_command(options.command);
   std::string file = "hearsay-repeat.toml";  // the shell empties it, so it must not be an input
   while ((command + with).find(file) != std::string::npos) file.insert(file.rfind('.'), "-again");
@@ -76,13 +87,19 @@ void print_loss(const questions::Counterexample& loss, const std::string& to_rep
   outputs.say("to repeat: " + to_repeat + '\n');
 }
 
-std::string without_failure(const questions::Trial& trial, bool advises_crash) {
+std::string without_failure(const questions::Trial& trial, const questions::Subject& subject) {
+  std::string text =
+      '\n' + report::wrapped(questions::what_was_covered(trial, subject), 0, columns_of(1)) + '\n';
+  const std::vector<questions::Gap> gaps = questions::gaps_of(trial, subject);
+  if (!gaps.empty()) text += "Not tested:\n";
+  for (const questions::Gap& gap : gaps)
+    text +=
+        "  " + report::wrapped(fmt::format("{}: needs {}", gap.what, gap.remedy), 4, columns_of(1)) + '\n';
   const std::string runs = trial.has_virtual_time ? fmt::format(" in {} runs", trial.runs) : "";
   const std::string untested =
       trial.untested.empty() ? ""
                              : fmt::format(", but not all was tested: {}", fmt::join(trial.untested, ", "));
-  return fmt::format("\nNo failure was found{}{}.{}\n", runs, untested,
-                     advises_crash ? " To kill nodes as well, add --crash." : "");
+  return text + fmt::format("\nNo failure was found{}{}.\n", runs, untested);
 }
 
 }  // namespace
@@ -91,19 +108,17 @@ void TryPrinter::searched(std::uint64_t rounds, std::uint64_t survived) {
   if (on_searched_) on_searched_(rounds, survived);
 }
 
-void TryPrinter::progress(const std::string& line) { progress_line().progress(line); }
+void TryPrinter::progress(const std::string& line) { heartbeat_.set(line); }
 
-void TryPrinter::takes_long(const std::string& time) {
-  progress("");
-  tell(fmt::format("this program is slow: the other tests may take {}\n", time));
+void TryPrinter::takes_long(const std::string& sentence) {
+  heartbeat_.between([&] { tell(sentence + '\n'); });
 }
 
 void TryPrinter::found(const questions::TryLine& line) {
-  progress("");
   using End = report::Tried::Row::End;
   constexpr std::array kEnds = {End::passed, End::failed, End::untested, End::warning};
   tried_.rows.push_back({kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text});
-  outputs_.say(text_of_row(tried_.rows.back()));
+  heartbeat_.between([this] { outputs_.say(text_of_row(tried_.rows.back())); });
 }
 
 void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options) {
@@ -126,10 +141,9 @@ std::string tell_trial(const questions::Trial& trial, const questions::Subject& 
                        const TryOptions& options, report::Tried& tried) {
   const TrialOutputs& outputs = options.outputs;
   if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->test, subject, options), outputs);
-  const bool may_crash = subject.has_versions && !subject.has_members && !subject.one_process;
   tried.runs = trial.runs;
   if (!trial.failure) {
-    outputs.say(without_failure(trial, may_crash && !subject.crash && !options.has_late_options));
+    outputs.say(without_failure(trial, subject));
     if (!trial.untested.empty()) tried.verdict = verdict::Verdict::inconclusive;
     return "";
   }

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/heartbeat.hpp"
 #include "cli/try_options.hpp"
 #include "questions/try/try.hpp"
 #include "report/tried.hpp"
@@ -24,12 +25,13 @@ class TryPrinter final : public questions::TryListener {
  private:
   void searched(std::uint64_t rounds, std::uint64_t survived) override;
   void progress(const std::string& line) override;
-  void takes_long(const std::string& time) override;
+  void takes_long(const std::string& sentence) override;
   void found(const questions::TryLine& line) override;
 
   const TrialOutputs& outputs_;
   report::Tried& tried_;
   Searched on_searched_;
+  Heartbeat heartbeat_;
 };
 
 /// Says what the program is, and which of its expectations are left out.

@@ -9,6 +9,7 @@ namespace hearsay::runner {
 namespace {
 
 std::atomic<bool> was_interrupted = false;
+std::atomic<bool> goes_on = false;
 static_assert(std::atomic<bool>::is_always_lock_free, "else a signal handler must not touch it");
 
 void on_interrupt(int) {
@@ -23,6 +24,8 @@ void catch_interrupts() {
   if (std::signal(SIGHUP, on_interrupt) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);  // for nohup
 }
 
-bool interrupted() { return was_interrupted; }
+bool interrupted() { return was_interrupted && !goes_on; }
+
+void go_on_after_interrupt() { goes_on = was_interrupted.load(); }
 
 }  // namespace hearsay::runner

@@ -11,6 +11,9 @@ void catch_interrupts();
 /// Whether ^C or SIGTERM has come. Safe to call from any thread.
 bool interrupted();
 
+/// Makes `interrupted` false again, for some last work. Another signal still ends the program at once.
+void go_on_after_interrupt();
+
 /// Thrown if the user interrupts before a run has begun.
 class Interrupted : public std::exception {};
 

@@ -16,6 +16,10 @@ std::string in_words(double seconds);
 /// Estimates how long work will take, from the time since its construction.
 class Stopwatch {
  public:
+  Duration passed() const {
+    return (std::chrono::steady_clock::now() - begin_) / std::chrono::microseconds(1);
+  }
+
   /// The time for `left` units of work, in words, if `done` units are done. `done` must not be 0.
   std::string time_for(auto left, auto done) const {
     const std::chrono::duration<double> spent = std::chrono::steady_clock::now() - begin_;
@@ -25,6 +29,9 @@ class Stopwatch {
  private:
   std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
 };
+
+/// The processor time of all programs that have ended. Unlike the clock, it does not grow on a busy machine.
+Duration processor_time_of_programs();
 
 /// Hears how far the work has come. Calls never overlap.
 class Listener {
@@ -49,6 +56,12 @@ class ProgressLine {
   /// Tells `text`, unless the line changed a moment ago. `done` is the share of the work that is done since
   /// construction. If it is not 0, the line also says how long the rest will take.
   void say(const std::string& text, double done = 0);
+
+  /// For a text that may stand for long.
+  void say_now(const std::string& text) {
+    shown_.reset();
+    say(text);
+  }
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -32,10 +32,18 @@ namespace {
 int try_here(const questions::TryPlan& plan, const TryOptions& options, report::Tried tried) {
   runner::LocalRunner local(options.jobs);
   TryPrinter printer(options.outputs, tried);
-  const questions::Trial trial = questions::try_program(local, plan, printer);
-  if (local.interrupted()) return kInterrupted;
+  questions::Trial trial = questions::try_program(local, plan, printer);
+  const bool was_interrupted = local.interrupted();
+  if (was_interrupted) {
+    if (!trial.failure) return kInterrupted;
+    tell("\ninterrupted; the failure still gets its story and its folder, unless you interrupt again\n");
+    runner::go_on_after_interrupt();
+    if (!trial.failure->smallest && trial.failure->has_run && trial.has_virtual_time)
+      questions::examine_briefly(local, plan.subject, *trial.failure, printer);
+  }
   tell_trial(trial, plan.subject, options, tried);
-  return options.outputs.conclude(tried);
+  const int exit_code = options.outputs.conclude(tried);
+  return was_interrupted ? kInterrupted : exit_code;
 }
 
 /// Saves how far it has come, so that the same command goes on from there.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "questions/try/draws.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -32,13 +33,14 @@ NodeId victim_of(const Subject& subject, const Draw& draw, NodeId nodes) {
 /// Each function adds the faults of one change.
 class Plot {
  public:
-  Plot(const Subject& subject, const Draw& draw, Duration most, TestCase& test)
+  Plot(const Subject& subject, const Draw& draw, Duration most, bool aims, TestCase& test)
       : subject_(subject),
         draw_(draw),
         test_(test),
         victim_(victim_of(subject, draw, test.nodes)),
         at_(draw.time("at", 2 * kSecond, 12 * kSecond)),
-        length_(draw.time("length", most / 2, most)) {}
+        length_(draw.time("length", most / 2, most)),
+        aims_(aims) {}
 
   Duration end() const { return end_; }
 
@@ -53,6 +55,34 @@ class Plot {
       cut_off(fmt::to_string(victim_), opens, length_);
     else
       add(planned(draw_.one_of("fault", {"loss", "one way", "delays", "split"}), draw_, opens, length_));
+  }
+
+  /// A handshake takes a few round trips, and may time out on one side alone. Each of some newcomers is cut
+  /// off at another step of it.
+  void broken_joins() {
+    constexpr NodeId kMostGuests = 4;
+    constexpr NodeId kToForm = 3;
+    constexpr Duration kHandshake = kSecond;
+    test_.latency = "100ms";
+    test_.nodes = subject_.nodes.value_or(kToForm + kMostGuests);
+    const NodeId guests = test_.nodes > kToForm ? std::min(kMostGuests, test_.nodes - kToForm) : 1;
+    const Duration step = kHandshake / guests / kMillisecond * kMillisecond;
+    const Duration first = draw_.time("first step", kMillisecond, step);
+    for (NodeId guest = 0; guest < guests; ++guest) {
+      const std::string node = fmt::to_string(test_.nodes - guests + guest);
+      const Duration at = kSecond + guest * 2 * kHandshake;
+      add(late(node, subject_.lists_peers, at));
+      test_.faults.back().name += ' ' + node;
+      cut_off(node, at + first + guest * step, draw_.time("cut", 20 * kSecond, 35 * kSecond));
+      test_.faults.back().name += ' ' + node;
+    }
+  }
+
+  /// One node misses a part of the farewell.
+  void broken_leave() {
+    take_down("leave", "stop", "a stop", "", {});
+    cut_off(fmt::to_string((victim_ + 1) % test_.nodes),
+            at_ - kSecond / 2 + draw_.any_time("after", 2 * kSecond), length_);
   }
 
   /// Some nodes have not heard of its last versions. A kill excuses no loss of a program that is durable.
@@ -150,6 +180,7 @@ class Plot {
   Duration downtime() const { return draw_.one_in(3, "short") ? draw_.any_time("down", length_) : length_; }
 
   void add(PlannedFault fault) {
+    if (aims_ && fault.length == length_) fault.of_timeout = near_one(draw_);
     end_ = std::max(end_, fault.at.value_or(0) + fault.length.value_or(0));
     test_.faults.push_back(std::move(fault));
   }
@@ -180,6 +211,7 @@ class Plot {
   NodeId victim_;
   Duration at_;
   Duration length_;
+  bool aims_;  // at a timeout
   Duration end_ = 0;
 };
 
@@ -193,12 +225,14 @@ struct KindOfChange {
 const std::vector<KindOfChange>& all_changes() {
   static const std::vector<KindOfChange> table = {
       {"busy kills", &Plot::busy_kills, [](const Subject& it) { return it.crash && it.has_versions; }},
+      {"broken joins", &Plot::broken_joins, [](const Subject& it) { return it.can_join(); }},
       {"join", &Plot::join, [](const Subject& it) { return it.can_join(); }},
       {"death", &Plot::death},
       {"quick restart", &Plot::quick_restart},
       {"dead seed", &Plot::dead_seed,
        [](const Subject& it) { return !it.has_one_contact && it.nodes.value_or(3) > 2; }},
       {"damage", &Plot::damage},
+      {"broken leave", &Plot::broken_leave},
       {"power loss", &Plot::power_loss},
       {"empty folder", &Plot::empty_folder, [](const Subject& it) { return it.can_join(); }},
       {"new address", &Plot::new_address, [](const Subject& it) { return !it.one_host; }},
@@ -260,10 +294,10 @@ std::vector<std::string_view> changes_for(const Subject& subject) {
 }
 
 Duration draw_change(std::string_view name, const Subject& subject, const Draw& draw, Duration most,
-                     TestCase& test) {
+                     bool aims, TestCase& test) {
   if (name == "join" && subject.forms_once && !subject.nodes)
     test.nodes = std::max<NodeId>(test.nodes, 4);  // three form the cluster
-  Plot plot(subject, draw, most, test);
+  Plot plot(subject, draw, most, aims, test);
   (plot.*std::ranges::find(all_changes(), name, &KindOfChange::name)->draw)();
   test.may_not_apply = true;
   return plot.end();

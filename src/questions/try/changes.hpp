@@ -27,6 +27,6 @@ std::vector<std::string_view> changes_for(const Subject& subject);
 /// Adds a change to a test that has its nodes, and returns when it is over. No fault lasts longer than
 /// `most`.
 Duration draw_change(std::string_view name, const Subject& subject, const faults::Draw& draw, Duration most,
-                     TestCase& test);
+                     bool aims_at_timeout, TestCase& test);
 
 }  // namespace hearsay::questions

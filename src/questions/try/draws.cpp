@@ -27,6 +27,7 @@ const FaultMenu& menu_for(const Subject& subject) {
 struct Topic {
   std::array<std::string_view, 2> mains = {};
   std::string_view change = {};
+  enum class Marathon { none, partition, backlog } marathon = Marathon::none;
 };
 
 std::vector<Topic> topics_of(const Subject& subject) {
@@ -39,6 +40,9 @@ std::vector<Topic> topics_of(const Subject& subject) {
     if (i < mains.size()) topics.push_back({.mains = mains[i]});
     if (i < changes.size()) topics.push_back({.change = changes[i]});
   }
+  if (!subject.profile->never_rests) return topics;
+  topics.push_back({.marathon = Topic::Marathon::partition});
+  if (subject.has_versions) topics.push_back({.marathon = Topic::Marathon::backlog});
   return topics;
 }
 
@@ -59,13 +63,17 @@ class Round {
         round_(seed % kRounds),
         topics_(topics_of(subject)),
         lap_(round_ / topics_.size()),
-        width_(ranges_of(subject, seed)),
+        is_short_(profile_.short_runs && (round_ % topics_.size() + lap_) % 3 != 2),
+        width_(is_short_ ? *profile_.short_runs : ranges_of(subject, seed)),
         test_{.name = std::string(kSearch), .about = "A run of the search of `hearsay try`.", .seed = seed} {}
 
   TestCase draw() {
     draw_cluster(subject_.nodes);
     test_.needs_virtual_time = true;
     if (!topic().change.empty()) return with_change();
+    if (topic().marathon != Topic::Marathon::none) return marathon(topic().marathon);
+    if (profile_.has_extremes && lap_ > 2 && draw_.one_in(20, "marathon"))
+      return marathon(draw_.one_of("which", {Topic::Marathon::partition, Topic::Marathon::backlog}));
     // A kill falls after an answer only if nodes are busy. So every third run has just kills and dense
     // writes.
     const bool has_only_kills = subject_.crash && profile_.changes == nullptr && round_ % 3 == 1;
@@ -84,6 +92,7 @@ class Round {
     if (kills_member) draw_kills(1, draw_length());
     if (kills_member || !subject_.has_versions) test_.versions = 0;
     if (profile_.never_rests) test_.length = end_;
+    if (is_short_) aim();
     if (profile_.changes == nullptr && lap_ > 1) vary();
     return std::move(test_);
   }
@@ -100,11 +109,46 @@ class Round {
 
   /// Clients write on afterwards, since a program that is not durable owes only those versions.
   TestCase with_change() {
-    end_ = test_.length = draw_change(topic().change, subject_, draw_, width_.fault, test_) + 15 * kSecond;
+    end_ = test_.length =
+        draw_change(topic().change, subject_, draw_, width_.fault, is_short_, test_) + 15 * kSecond;
     test_.versions = subject_.has_versions ? draw_.number("writes", width_.writes / 2, width_.writes) : 0;
     test_.interval = end_ / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1)) / kMillisecond *
                      kMillisecond;
     test_.clients.quiet = profile_.quiet;
+    if (is_short_ && !needs_writes()) test_.versions = 0;
+    return std::move(test_);
+  }
+
+  /// If a lost version is no failure, it only makes a run wait. A few runs still write, since that may crash
+  /// a node.
+  bool needs_writes() const {
+    return subject_.promises_delivery() || !subject_.has_members || draw_.one_in(4, "has writes");
+  }
+
+  /// The main fault of a short run begins while a write spreads, or ends about when a timeout does.
+  void aim() {
+    if (!needs_writes()) test_.versions = 0;
+    PlannedFault& main = test_.faults.front();
+    if (test_.versions > 0 && draw_.one_in(2, "after a write"))
+      main.at = test_.interval * std::max<Duration>(main.at.value() / test_.interval, 1) +
+                draw_.any_time("after", 200 * kMillisecond);
+    if (main.length && !draw_.one_in(3, "any length")) main.of_timeout = near_one(draw_);
+  }
+
+  /// One node is away for far longer, or misses far more, than anybody has planned for.
+  TestCase marathon(Topic::Marathon kind) {
+    const bool is_backlog = kind == Topic::Marathon::backlog;
+    const Duration length = is_backlog ? 6 * profile_.turn : draw_.time("length", 18 * kMinute, 22 * kMinute);
+    test_.nodes = subject_.nodes.value_or(3);
+    test_.latency = kFastLinks;
+    test_.versions = !subject_.has_versions ? 0 : is_backlog ? draw_.number("writes", 2'000, 4'000) : 10;
+    test_.interval = length / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1));
+    test_.faults = {planned(subject_.one_process ? "deaf" : "alone", draw_, profile_.turn / 10, length)};
+    test_.clients.quiet = profile_.quiet;
+    test_.is_extra = true;
+    if (profile_.never_rests) test_.length = length;
+    if (profile_.has_clients)
+      test_.clients = {.count = test_.nodes, .reads = 0, .quiet = profile_.quiet, .timed = false};
     return std::move(test_);
   }
 
@@ -122,11 +166,11 @@ class Round {
 
   void draw_cluster(std::optional<NodeId> nodes) {
     // Without faults, a large cluster is cheap.
-    const std::uint64_t least = topic().change.empty() && main_faults()[0].empty() && !is_widest() ? 7
-                                : main_faults()[0] == "bridge"                                     ? 3
+    const std::uint64_t least = profile_.has_extremes && main_faults()[0].empty() && !is_widest() ? 7
+                                : main_faults()[0] == "bridge"                                    ? 3
                                                                : profile_.least_nodes;
     const std::uint64_t most =
-        least == 7 || is_widest() || draw_.one_in(4, "large") ? width_.nodes : kUsualNodes;
+        least == 7 || is_short_ || is_widest() || draw_.one_in(4, "large") ? width_.nodes : kUsualNodes;
     test_.nodes =
         nodes.value_or(has_many_nodes() ? 25 : static_cast<NodeId>(draw_.number("nodes", least, most)));
     if (has_burst() && !nodes && !is_widest()) test_.nodes = static_cast<NodeId>(least);
@@ -175,7 +219,9 @@ class Round {
   /// The writes end during the faults, or after them: a later write may repair a loss, or reveal it.
   void draw_writes() {
     test_.versions = has_many_writes() ? draw_.number("writes", width_.writes / 2, width_.writes)
-                                       : draw_.number("writes", 4 * std::min<std::uint64_t>(test_.nodes, 5),
+                                       : draw_.number("writes",
+                                                      is_short_ ? width_.writes / 2
+                                                                : 4 * std::min<std::uint64_t>(test_.nodes, 5),
                                                       profile_.has_extremes ? 40 : width_.writes);
     const Duration writing = end_ / 100 * static_cast<Duration>(draw_.number("writing", 60, 130));
     const Duration interval = writing / static_cast<Duration>(test_.versions);
@@ -205,6 +251,7 @@ class Round {
   std::uint64_t round_;
   std::vector<Topic> topics_;
   std::uint64_t lap_;
+  bool is_short_;
   const Lap& width_;
   TestCase test_;
   Duration end_ = 0;  // of the main fault
@@ -219,6 +266,10 @@ std::vector<std::string_view> other_faults(const Draw& draw, std::span<const std
     if (drawn.size() < count && std::ranges::count(faults, names[index], &PlannedFault::name) == 0)
       drawn.push_back(names[index]);
   return drawn;
+}
+
+double near_one(const Draw& draw) {
+  return draw.one_of("of timeout", {0.5, 0.7, 0.8, 0.9, 1.0, 1.1, 1.5, 2.5});
 }
 
 std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round) {

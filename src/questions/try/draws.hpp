@@ -18,6 +18,10 @@ inline constexpr std::string_view kSearch = "search";
 std::vector<std::string_view> other_faults(const faults::Draw& draw, std::span<const std::string_view> names,
                                            std::size_t count, const std::vector<PlannedFault>& faults);
 
+/// A value for PlannedFault::of_timeout. The first node sees a death well before the last one, so most are
+/// below 1.
+double near_one(const faults::Draw& draw);
+
 /// The seed of a run of the search. `round` counts the runs from 0. The last six digits of the result say how
 /// far the search has come, so the seed alone describes the run.
 std::uint64_t seed_of_round(std::uint64_t seed, std::uint64_t round);

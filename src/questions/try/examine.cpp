@@ -73,17 +73,15 @@ std::vector<std::string> thresholds_in_words(const Smallest& found, const TestCa
   return lines;
 }
 
-}  // namespace
-
-void examine_failure(Tester& tester, Counterexample& failure) {
-  const Subject& subject = tester.subject;
+void examine_within(Duration most, runner::Runner& runner, const Subject& subject, Counterexample& failure,
+                    runner::Listener& listener) {
   TestCase test = failure.test;
   test.clients.quiet = test.clients.quiet.value_or(kUsualQuiet);
   test.clients.timed = test.clients.timed && !failure.waited;  // else only the timed run may fail
-  test.clients.budget = 2 * tester.failed_work + kWorkToWaitAgain;
+  test.clients.budget = 2 * failure.work + kWorkToWaitAgain;
   failure.smallest =
-      shrink(tester.runner, scenario_of(test, subject), tester.listener,
-             {.most = kToExamine, .keeps_nodes = subject.nodes.has_value(), .allows_other_losses = true});
+      shrink(runner, scenario_of(test, subject), listener,
+             {.most = most, .keeps_nodes = subject.nodes.has_value(), .allows_other_losses = true});
   if (!failure.smallest) return;
   failure.thresholds = thresholds_in_words(*failure.smallest, test, "fails");
   if (failure.smallest->faults.empty() && !subject.nodes && test.nodes < kUsualNodes)
@@ -92,6 +90,17 @@ void examine_failure(Tester& tester, Counterexample& failure) {
         test.nodes, kUsualNodes));
   if (subject.profile->beyond != nullptr && subject.from.empty())
     failure.beyond = subject.profile->beyond(mildest_faults(test, *failure.smallest));
+}
+
+}  // namespace
+
+void examine_failure(const Tester& tester, Counterexample& failure) {
+  examine_within(kToExamine, tester.runner, tester.subject, failure, tester.listener);
+}
+
+void examine_briefly(runner::Runner& runner, const Subject& subject, Counterexample& failure,
+                     runner::Listener& listener) {
+  examine_within(kSecond, runner, subject, failure, listener);
 }
 
 void examine_loss(Tester& tester, Counterexample& loss) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <exception>
 #include <optional>
@@ -13,7 +12,9 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "base/units.hpp"
+#include "checks/beliefs.hpp"
 #include "checks/flaws.hpp"
 #include "questions/try/changes.hpp"
 #include "questions/try/profile.hpp"
@@ -32,6 +33,15 @@ Duration deadline_for(const measure::Outcome& calm) {
                               4 * kUsualDeadline);
 }
 
+class LimitOfEach final : public runner::Watch {
+ public:
+  explicit LimitOfEach(std::optional<Duration> most) : most_(most) {}
+  std::optional<Duration> limit_of_each() const override { return most_; }
+
+ private:
+  std::optional<Duration> most_;
+};
+
 class FixedRows {
  public:
   explicit FixedRows(Tester& tester)
@@ -42,11 +52,12 @@ class FixedRows {
     std::vector<TestCase> tests = fixed_tests(subject_, tester_.plan.seed);
     const std::uint64_t budget = kWorkOfNode * tests.front().nodes;
     tests.front().clients.budget = budget;
-    const auto begin = std::chrono::steady_clock::now();
+    const Duration used_before = runner::processor_time_of_programs();
     const std::optional<measure::Outcome> calm = run_calm(tests.front());
     if (!calm) return false;
+    const Duration calm_time = stopwatch_.passed();
+    const std::uint64_t calm_size = size_of(tests.front());
     tests.erase(tests.begin());
-    tell_time(std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count(), tests.size());
     if (trial_.has_virtual_time && tester_.warned.contains(checks::kSlow.kind))
       tester_.quiet = 2 * kUsualDeadline;
     for (TestCase& test : tests) {
@@ -62,10 +73,19 @@ class FixedRows {
     for (const TestCase& test : tests)
       if (!test.why_not.empty()) tester_.tell(Kind::untested, test.name, "does not apply: " + test.why_not);
     std::erase_if(tests, [](const TestCase& test) { return !test.why_not.empty(); });
+    const std::vector<TestCase> dropped =
+        drop_for_slow_server(tests, runner::processor_time_of_programs() - used_before);
+    tell_time(calm_time, calm_size, tests);
     const auto others = tests.begin() + (subject_.from.empty() ? 0 : kRowsOfReleases);
-    run_all({tests.begin(), others});
-    if (!trial_.failure) run_all({others, tests.end()});  // else all would fail for the same reason
-    return trial_.has_virtual_time && !trial_.failure;
+    const auto extras = std::ranges::find(tests, true, &TestCase::is_extra);
+    const Duration most = std::max({2 * kUsualTime, 2 * tester_.plan.time, 20 * calm_time});
+    run_all({tests.begin(), others}, most);
+    if (trial_.failure) return false;  // all others would fail for the same reason
+    run_all({others, extras}, most);
+    if (trial_.failure) return false;
+    run_all({extras, tests.end()}, std::max({kUsualTime, tester_.plan.time, 2 * stopwatch_.passed()}));
+    for (const TestCase& test : dropped) trial_.left_out.push_back(test.name);
+    return trial_.has_virtual_time && !trial_.failure && dropped.empty();
   }
 
  private:
@@ -103,51 +123,84 @@ class FixedRows {
     tester_.undecided.push_back(calm);
   }
 
-  /// `calm`: the seconds that the first test took. In virtual time it had two runs, and others go in
-  /// parallel.
-  void tell_time(double calm, std::size_t tests) {
-    constexpr double kLong = 15;
-    const double rest = trial_.has_virtual_time
-                            ? calm / 2 * static_cast<double>(tests + tester_.plan.least_rounds)
-                            : calm * static_cast<double>(tests);
-    if (rest > kLong) tester_.listener.takes_long(runner::in_words(rest));
+  /// A server that needs seconds for a run gets only the first rows. `used`: by its programs, in the run
+  /// without faults.
+  std::vector<TestCase> drop_for_slow_server(std::vector<TestCase>& tests, Duration used) const {
+    constexpr Duration kSlow = 4 * kSecond;
+    constexpr std::ptrdiff_t kLeastRows = 4;
+    if (!subject_.profile->never_rests || used < kSlow) return {};
+    const std::ptrdiff_t least =
+        kLeastRows + (subject_.from.empty() ? 0 : static_cast<std::ptrdiff_t>(kRowsOfReleases));
+    const std::ptrdiff_t paid = 6 * tester_.plan.time / used;
+    const auto end = tests.begin() + std::min(std::max(paid, least), std::ssize(tests));
+    std::vector<TestCase> dropped(end, tests.end());
+    tests.erase(end, tests.end());
+    return dropped;
   }
 
-  /// A test that fails, or whose fault hits nothing, needs further runs. So it waits until all tests have
-  /// run, and those after it wait, too.
-  void run_all(const std::vector<TestCase>& tests) {
-    std::vector<std::pair<const TestCase*, TestResult>> waiting;
+  /// In virtual time the first test of a Maelstrom program had two runs. A run takes less than its size says
+  /// if the start is dear.
+  void tell_time(Duration calm, std::uint64_t calm_size, const std::vector<TestCase>& tests) {
+    constexpr double kLong = 40;
+    double runs = 0;
+    for (const TestCase& test : tests)
+      runs += subject_.profile->never_rests
+                  ? static_cast<double>(size_of(test)) / static_cast<double>(calm_size)
+                  : 1;
+    if (trial_.has_virtual_time && !subject_.profile->never_rests)
+      runs += static_cast<double>(tester_.plan.least_rounds) / 2;
+    const double one = static_cast<double>(calm) / kSecond;
+    if (one * runs > kLong)
+      tester_.listener.takes_long(
+          fmt::format("this program is slow: a run without faults took {}, so the next {} may take up to {} "
+                      "on one processor",
+                      runner::in_words(one), shown_count(tests.size(), "row"), runner::in_words(one * runs)));
+  }
+
+  /// A row is judged and told as soon as it and those before it have ended. Meanwhile the next ones run.
+  void run_all(const std::vector<TestCase>& tests, Duration most) {
     std::exception_ptr thrown;
     const TestCase* refused = nullptr;
-    std::vector<const TestCase*> unformed;
     const auto take = [&](std::size_t i, runner::Runs run) {
-      if (run.thrown && tests[i].has_late_nodes() && runner::outcome_unless_refused(run) == nullptr &&
-          !tester_.runner.interrupted()) {
-        unformed.push_back(&tests[i]);
-        return true;
-      }
-      if (run.thrown && !tester_.runner.interrupted()) {
+      if (tester_.runner.interrupted()) return false;
+      if (run.thrown && tests[i].has_late_nodes() && runner::outcome_unless_refused(run) == nullptr) {
+        tester_.tell(Kind::untested, tests[i].name,
+                     "does not apply: the other nodes form no cluster without the late one");
+      } else if (run.thrown) {
         thrown = run.thrown;
         refused = &tests[i];
+        return false;
+      } else if (run.outcome.value().interrupted) {
+        judge_too_long(tests[i], most);
+      } else {
+        judge(tests[i], TestResult(tests[i], subject_, *std::move(run.outcome)));
       }
-      if (run.thrown || !run.outcome || run.outcome->interrupted) return false;
-      TestResult result(tests[i], subject_, *std::move(run.outcome));
-      if (trial_.has_virtual_time && (!waiting.empty() || result.fails() || misses(tests[i], result)))
-        waiting.emplace_back(&tests[i], std::move(result));
-      else
-        judge(tests[i], result);
-      if (i + 1 < tests.size())
-        line_.say("trying " + tests[i + 1].name,
-                  static_cast<double>(i + 2) / static_cast<double>(tests.size() + 1));
+      if (i + 1 < tests.size()) line_.say_now("trying " + tests[i + 1].name);
       return true;
     };
-    runner::Watch watch;
+    if (!tests.empty()) line_.say_now("trying " + tests.front().name);
+    LimitOfEach watch(trial_.has_virtual_time ? std::optional(most) : std::nullopt);
     tester_.runner.run_each(tester_.scenarios_of(tests), take, watch);
-    if (refused != nullptr) return judge_refused(*refused, thrown);
-    for (const auto& [test, result] : waiting) judge(*test, result);
-    for (const TestCase* test : unformed)
-      tester_.tell(Kind::untested, test->name,
-                   "does not apply: the other nodes form no cluster without the late one");
+    if (refused != nullptr && !trial_.failure) judge_refused(*refused, thrown);
+  }
+
+  /// No row may take the time of all others. It gets a second run of a quarter of its size.
+  void judge_too_long(const TestCase& test, Duration most) {
+    const std::string took = "it took more than " + runner::in_words(static_cast<double>(most) / kSecond);
+    if (test.may_shrink && !trial_.failure) {
+      line_.say_now("trying a smaller " + test.name);
+      TestCase smaller = quarter_of(test);
+      smaller.remark = fmt::format(". This is a quarter of the row, since {}", took);
+      runner::TimeLimit limit(most / 2);
+      const runner::Runs run = tester_.runner.run({scenario_of(smaller, subject_)}, limit);
+      if (const measure::Outcome* outcome = runner::outcome_unless_refused(run))
+        return judge(smaller, TestResult(smaller, subject_, *outcome));
+    }
+    tester_.tell(Kind::untested, test.name, "left out: " + took);
+    if (test.is_extra)
+      trial_.left_out.push_back(test.name);
+    else
+      tester_.undecided.push_back(test);
   }
 
   /// A program with a fixed list of peers is correct, though no stranger can join it.
@@ -214,6 +267,7 @@ class FixedRows {
       if (!aimed) break;
       result = *std::move(aimed);
     }
+    if (tester_.runner.interrupted()) return;  // more time might have mended it
     if (!result.fails()) {
       judge_held(test, result, waited);
     } else if (test.only_warns) {
@@ -258,7 +312,12 @@ class FixedRows {
       tester_.tell(result.loses_versions() ? Kind::warning
                    : is_idle               ? Kind::untested
                                            : Kind::passed,
-                   test.name, waited ? how_it_held_late(test, *waited) : what_held(test, result));
+                   test.name,
+                   (waited ? how_it_held_late(test, *waited) : what_held(test, result)) + test.remark);
+      if (const auto deaths = result.found().tally_of(checks::kDetection);
+          deaths && deaths->greatest > kSecond / 2 && deaths->greatest < 2 * kMinute &&
+          test.faults.size() == 1)
+        tester_.timeouts.push_back(deaths->greatest);
       if (waited || result.loses_versions()) tester_.note_pass(test, result);
     }
   }
@@ -273,6 +332,7 @@ class FixedRows {
   Trial& trial_;
   const Subject& subject_;
   runner::ProgressLine line_;
+  runner::Stopwatch stopwatch_;
 };
 
 }  // namespace

@@ -74,19 +74,19 @@ std::vector<TestCase> tests_of_maelstrom(const Subject& subject, std::uint64_t s
          .faults = std::move(faults)});
   };
   add("calm", "Nothing is wrong.");
-  add("slow links", "Every message takes 100 ms.");
-  rows.back().latency = "100ms";
   add("loss", "One message in five between nodes is dropped.",
       {{"loss", "drop", "loss", always("probability = \"20%\"")}});
   add("partition", "The first nodes are cut off from all others for five seconds.", {first_nodes_cut_off()});
+  if (subject.crash)
+    add("crash", "Nodes are killed, and start again with what they wrote to $NODE_DIR.", {three_kills()});
   add("copies", "Every message arrives twice.",
       {{"copies", "duplicate", "copies", always("probability = \"100%\"")}});
+  add("slow links", "Every message takes 100 ms.");
+  rows.back().latency = "100ms";
   add("frozen node", "One node is paused for a second.", {middle_node_paused()});
   add("many writes", "Clients send all versions at the same time.");
   rows.back().interval = 0;
   rows.back().clients.count = static_cast<std::uint32_t>(rows.back().versions);
-  if (subject.crash)
-    add("crash", "Nodes are killed, and start again with what they wrote to $NODE_DIR.", {three_kills()});
   add(kMixed, "Several random faults.", mixture(seed, subject.crash));
   return rows;
 }

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,7 +33,7 @@ struct Profile {
   std::string_view speaks;  ///< the key of [nodes]; empty: such programs have none, and no workload to choose
   std::string (*title)(const Subject& subject);
 
-  /// From the easiest to the hardest. The first has no fault.
+  /// The first has no fault. Then come the cheap ones that find most, and the extra ones last.
   std::vector<TestCase> (*fixed_tests)(const Subject& subject, std::uint64_t seed);
 
   Duration quiet;    ///< between the faults and the last read, at least
@@ -45,7 +46,8 @@ struct Profile {
   std::string (*beyond)(const std::vector<PlannedFault>& faults) = nullptr;
 
   // The search.
-  std::vector<Lap> laps;  ///< the last one stays
+  std::vector<Lap> laps;               ///< the last one stays
+  std::optional<Lap> short_runs = {};  ///< two of three runs have these ranges instead
   FaultMenu faults;
   FaultMenu faults_of_one_process = {};
   /// The changes of the cluster that take turns with the main faults. Null: there are none.

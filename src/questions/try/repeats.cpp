@@ -55,9 +55,12 @@ TestCase turnover(TestCase row, const Subject& subject) {
 void add_repeating_rows(const Subject& subject, const TestCase& blank, std::vector<TestCase>& rows) {
   constexpr NodeId kMostWithGuests = 50;
   if (blank.nodes < 2) return;
-  rows.push_back(flapping(blank, subject));
+  TestCase extra = blank;
+  extra.is_extra = true;
+  extra.may_shrink = false;  // growth shows only after many repeats
+  rows.push_back(flapping(extra, subject));
   if (subject.has_members && subject.can_join() && blank.nodes <= kMostWithGuests)
-    rows.push_back(turnover(blank, subject));
+    rows.push_back(turnover(extra, subject));
 }
 
 }  // namespace hearsay::questions

@@ -29,11 +29,17 @@ class Search final : private runner::Watch {
     runner::ProgressLine line(tester_.listener);
     while (rounds_done_ < most && !tester_.trial.failure && !interrupted() && !tester_.runner.interrupted()) {
       std::vector<TestCase> tests;
-      while (tests.size() < std::min(kAtATime, most - rounds_done_))
-        tests.push_back(test_of(rounds_done_ + tests.size()));
+      std::vector<std::uint64_t> rounds;
+      for (std::uint64_t round = rounds_done_; tests.size() < kAtATime && round < most; ++round)
+        if (TestCase test = test_of(round); is_affordable(test)) {
+          tests.push_back(std::move(test));
+          rounds.push_back(round);
+        }
+      if (tests.empty()) break;
       std::optional<std::pair<TestCase, TestResult>> failed;
       const auto take = [&](std::size_t i, runner::Runs run) {
-        line.say(fmt::format("searching: {} runs done", ++rounds_done_));
+        rounds_done_ = rounds[i] + 1;
+        line.say(fmt::format("searching: {} runs done", rounds_done_.load()));
         if (std::optional<TestResult> failure = note_unless_failed(tests[i], std::move(run)))
           failed.emplace(tests[i], *std::move(failure));
         else if (!tester_.runner.interrupted())
@@ -58,10 +64,23 @@ class Search final : private runner::Watch {
   TestCase test_of(std::uint64_t round) const {
     TestCase test =
         drawn_test(tester_.subject, seed_of_round(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
+    if (const std::vector<Duration>& timeouts = tester_.timeouts; !timeouts.empty())
+      aim_at_timeout(
+          test, timeouts[faults::Draw(Key(test.seed, "timeouts")).number("which", 0, timeouts.size() - 1)]);
     test.clients.quiet = std::max(test.clients.quiet.value_or(0), tester_.quiet);
     const std::uint64_t budget = budget_of_round(tester_.subject, test.seed);
-    test.clients.budget = budget == 0 ? tester_.budget_by_time(test) : budget + 2 * tester_.calm_work;
+    test.clients.budget =
+        budget == 0 ? tester_.budget_by_time(test) : (test.is_extra ? 4 : 1) * budget + 2 * tester_.calm_work;
     return test;
+  }
+
+  /// A very long run may take about a quarter of the search. Steps stand for time, so that each machine makes
+  /// the same runs.
+  bool is_affordable(const TestCase& test) const {
+    constexpr std::uint64_t kStepsInSecond = 20'000;
+    const auto seconds = static_cast<std::uint64_t>(plan_.time / kSecond);
+    return !test.is_extra ||
+           tester_.work_of_second * size_of(test) / kUsualNodes <= kStepsInSecond * seconds / 4;
   }
 
   /// Returns the result of a run that failed.

@@ -65,23 +65,23 @@ class ServerTests {
 
   std::vector<TestCase> all() {
     add("calm", "Nothing is wrong.", 10 * kSecond);
-    add("slow links", "Every packet takes 100 ms.", 10 * kSecond).latency = "100ms";
+    add_partition();
     add("loss", "One in five datagrams, packets of TCP or requests of HTTP is dropped.", 30 * kSecond,
         with_keys(fault("loss", 30 * kSecond), "probability = \"20%\""));
-    add_partition();
-    add("copies", "Every datagram arrives twice.", 10 * kSecond,
-        with_keys(fault("copies", 10 * kSecond), "probability = \"100%\""))
-        .if_idle = "no datagrams";
+    if (!subject_.one_process) add_faults_on_nodes();
+    if (subject_.is_map()) add_rows_of_maps();
     add("resets", "Connections break.", kMinute, with_keys(fault("resets", kMinute), "probability = \"20%\""))
         .if_idle = "nothing over TCP";
-    if (!subject_.one_process) add_faults_on_nodes();
     TestCase blank = for_servers("", "", seed_, subject_.nodes.value_or(kUsualNodes));
     write_during(blank, subject_, kWritesOfRow, 30 * kSecond);
     add_changing_rows(subject_, seed_, blank, rows_);
-    if (subject_.is_map()) add_rows_of_maps();
+    add("copies", "Every datagram arrives twice.", 10 * kSecond,
+        with_keys(fault("copies", 10 * kSecond), "probability = \"100%\""))
+        .if_idle = "no datagrams";
+    add("slow links", "Every packet takes 100 ms.", 10 * kSecond).latency = "100ms";
+    add_mixture();
     if (subject_.has_versions) add_backlog();
     add_repeating_rows(subject_, blank, rows_);
-    add_mixture();
     return std::move(rows_);
   }
 
@@ -113,8 +113,6 @@ class ServerTests {
 
   void add_faults_on_nodes() {
     const std::string one_node = "nodes = { count = 1 }";
-    add("frozen node", "One node is paused for half a minute.", 30 * kSecond,
-        with_keys(fault("freeze", 30 * kSecond), one_node));
     const PlannedFault outage = with_keys(fault("outage", 30 * kSecond), "state = \"keep\"\n" + one_node);
     if (subject_.has_members) {
       PlannedFault death = outage;
@@ -124,12 +122,15 @@ class ServerTests {
       add("restart", "One node is killed, and starts again with its folder.", 30 * kSecond, outage).versions =
           0;
     }
-    if (!subject_.crash || !subject_.has_versions) return;
-    PlannedFault crashes =
-        with_keys(fault("outage", 2 * kSecond), "state = \"keep\"\nevery = \"9s\"\nlimit = 3\n" + one_node);
-    crashes.at = 3 * kSecond + kMillisecond;  // right after a write
-    add("crash", "Nodes are killed among the writes, and start again with their folders.", 30 * kSecond,
-        crashes);
+    if (subject_.crash && subject_.has_versions) {
+      PlannedFault crashes =
+          with_keys(fault("outage", 2 * kSecond), "state = \"keep\"\nevery = \"9s\"\nlimit = 3\n" + one_node);
+      crashes.at = 3 * kSecond + kMillisecond;  // right after a write
+      add("crash", "Nodes are killed among the writes, and start again with their folders.", 30 * kSecond,
+          crashes);
+    }
+    add("frozen node", "One node is paused for half a minute.", 30 * kSecond,
+        with_keys(fault("freeze", 30 * kSecond), one_node));
   }
 
   /// All nodes have the first values before the fault begins, and no later write hides what it did.
@@ -156,6 +157,7 @@ class ServerTests {
     TestCase& row = add("backlog", "One node is cut off while clients write a thousand versions.", length,
                         fault(subject_.one_process ? "deaf" : "alone", length));
     write_during(row, subject_, kWritesOfBacklog, length);
+    row.is_extra = true;
   }
 
   void add_mixture() {
@@ -205,6 +207,7 @@ Profile server_profile() {
           .laps = {{40 * kSecond, 10 * kSecond, kQuietOfTry, 40, 5},
                    {120 * kSecond, 10 * kSecond, kQuietOfTry, 80, 7},
                    {300 * kSecond, 10 * kSecond, kQuietOfTry, 120, 9}},
+          .short_runs = Lap{10 * kSecond, 3 * kSecond, kQuietOfTry, 12, 4},
           .faults = menu_of(kForMachines),
           .faults_of_one_process = menu_of(kForOneProcess),
           .changes = changes_for,

@@ -4,6 +4,8 @@
 
 #include <string_view>
 
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
 #include "questions/try/profile.hpp"
 #include "verdict/verdict.hpp"
@@ -43,6 +45,7 @@ void describe_changes(const scenario::Server& server, const scenario::Scenario& 
   const auto uses = [&](std::string_view word) { return scenario::starts_with_placeholder(scenario, word); };
   subject.has_one_contact = uses("first") || (server.write && server.write->on_first);
   subject.forms_once = server.setup && server.setup->on_first;
+  subject.sees_forgetting = !server.read || server.read->every != 0;
   subject.has_join = server.join.has_value();
   subject.lists_peers = !subject.has_join && (uses("peer") || uses("count"));
   subject.has_remove = server.actions.contains(scenario::kRemove);
@@ -51,6 +54,12 @@ void describe_changes(const scenario::Server& server, const scenario::Scenario& 
 }
 
 }  // namespace
+
+bool Subject::promises_delivery() const {
+  return std::ranges::none_of(expectations, [](const scenario::Expectation& each) {
+    return each.severity == scenario::Severity::warn && trimmed(each.that).starts_with(checks::kMissing);
+  });
+}
 
 Subject subject_of(const scenario::Scenario& scenario) {
   const scenario::Programs& programs = scenario.programs;

@@ -37,6 +37,7 @@ struct Subject {
   bool has_join = false;
   bool lists_peers = false;  ///< it has no `join`, and may know only those peers that it was started with
   bool has_remove = false;
+  bool sees_forgetting = true;  ///< a read shows all that a node has
   std::vector<std::string> actions = {};
   std::vector<std::string_view> zero_figures = {};  ///< that its runs expect to be 0
   scenario::Table keys = {};                        ///< the other keys of [nodes]
@@ -46,6 +47,9 @@ struct Subject {
   std::vector<std::string> left_out = {};  ///< expectations that hold only for the file's own faults
 
   bool is_map() const { return workload == scenario::kWorkloadOfMaps; }
+
+  /// False if the file says that a lost version only warns.
+  bool promises_delivery() const;
 
   /// Whether a new node has a way in.
   bool can_join() const { return has_join || !forms_once; }

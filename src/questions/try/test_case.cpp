@@ -171,6 +171,39 @@ Duration busy_until(const TestCase& test) {
   return std::max({faults_end(test), test.length, writes_end(test) + (is_endless ? test.deadline : 0)});
 }
 
+Duration length_of_run(const TestCase& test) { return std::max(test.length, faults_end(test)); }
+
+std::uint64_t size_of(const TestCase& test) {
+  constexpr Duration kToSettle = 30 * kSecond;
+  return static_cast<std::uint64_t>((busy_until(test) + kToSettle) / kSecond) * test.nodes + test.versions;
+}
+
+TestCase quarter_of(TestCase test) {
+  const auto shorten = [](Duration& time) {
+    time = (time / 4 + kMillisecond - 1) / kMillisecond * kMillisecond;
+  };
+  test.versions = (test.versions + 3) / 4;
+  shorten(test.length);
+  for (PlannedFault& fault : test.faults)
+    for (std::optional<Duration>* time : {&fault.at, &fault.length})
+      if (*time) shorten(**time);
+  return test;
+}
+
+void aim_at_timeout(TestCase& test, Duration timeout) {
+  const Duration before = faults_end(test);
+  for (PlannedFault& fault : test.faults)
+    if (fault.of_timeout > 0)
+      fault.length =
+          std::max<Duration>(
+              static_cast<Duration>(static_cast<double>(timeout) * fault.of_timeout) / kMillisecond, 1) *
+          kMillisecond;
+  const Duration later = std::max<Duration>(faults_end(test) - before, 0);
+  test.length += later;
+  if (test.versions > 0 && test.interval > 0)
+    test.versions += static_cast<std::uint64_t>(later / test.interval);
+}
+
 std::string toml_of(const TestCase& test, const Subject& subject) {
   const Duration to_heal =
       test.length > 0 ? 0 : ((faults_end(test) - writes_end(test)) / kSecond + 2) * kSecond;
@@ -182,8 +215,7 @@ std::string toml_of(const TestCase& test, const Subject& subject) {
                   versions_in_toml(test, subject), format_duration(std::max(test.deadline, to_heal)),
                   clients_in_toml(test.clients, subject), test.latency);
   if (test.length > 0)
-    toml +=
-        fmt::format("\n[run]\nlength = \"{}\"\n", format_duration(std::max(test.length, faults_end(test))));
+    toml += fmt::format("\n[run]\nlength = \"{}\"\n", format_duration(length_of_run(test)));
   for (const PlannedFault& fault : test.faults)
     if (test.nodes >= fault.least_nodes) toml += fault_in_toml(fault, test.nodes, subject);
   return toml + expectations_in_toml(test, subject);

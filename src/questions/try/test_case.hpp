@@ -36,6 +36,8 @@ struct PlannedFault {
       {};  ///< of a kill: until the restart; of an upgrade: for all nodes. Nothing: until the deadline
   NodeId least_nodes = 1;  ///< smaller clusters go without it
   bool maelstrom_has_it = false;
+  double of_timeout =
+      0;  ///< it lasts so many times a timeout of the program, if one is known; 0: it keeps its length
 
   /// The release that it gives to nodes.
   enum class Installs { nothing, new_release, old_release };
@@ -67,6 +69,12 @@ struct TestCase {
   Duration length = 0;       ///< faults act at least so long, also without versions; 0: until the deadline
   std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
 
+  /// An extra row costs as much as many others. It comes last, and the verdict does not need it.
+  bool is_extra = false;
+  bool may_shrink = true;  ///< with fewer writes and shorter faults it still tests something
+
+  std::string remark = {};  ///< for the end of its row
+
   bool is_durable = true;  ///< false: only the versions after the last kill or start are judged
   bool only_crashes_fail = false;
   bool only_warns = false;  ///< its cluster may be larger than the program allows
@@ -84,6 +92,18 @@ struct TestCase {
 
 /// About when the writes are over, and all faults have healed.
 Duration busy_until(const TestCase& test);
+
+/// "length" in [run] of a test that has one.
+Duration length_of_run(const TestCase& test);
+
+/// About how many seconds of a node it simulates.
+std::uint64_t size_of(const TestCase& test);
+
+/// With a quarter of the writes, the times and the lengths.
+TestCase quarter_of(TestCase test);
+
+/// Gives its faults the lengths that `of_timeout` asks for. Clients write on at the same pace.
+void aim_at_timeout(TestCase& test, Duration timeout);
 
 /// The text of its scenario file.
 std::string toml_of(const TestCase& test, const Subject& subject);

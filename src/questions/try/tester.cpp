@@ -46,6 +46,8 @@ void Tester::warn(const TestCase& test, const TestResult& result) {
     if (warned.insert(kind).second) tell(TryLine::Kind::warning, test.name, where + text);
   };
   for (const auto& [message, has_held] : result.found().sometimes) sometimes[message] |= has_held;
+  for (const measure::Evidence& fault : result.outcome.faults)
+    if (fault.hit > 0) trial.faults.insert(fault.kind);
   if (test.only_crashes_fail) return;
   for (const verdict::Failure& failure : result.failures)
     if (failure.warns() && !failure.is_loss) tell_once(failure.finding.flaw.kind, failure.text());
@@ -101,9 +103,9 @@ void Tester::note_failure(TestCase test, const Waited& waited) {
   const bool may_mend = waited.result.lacking() > 0;
   if (waited.has_progress || quiet > kUsualQuiet || !may_mend) test.clients.quiet = waited.quiet;
   test.clients.budget.reset();
-  failed_work = waited.result.found().work;
-  trial.failure =
-      Counterexample{.test = std::move(test), .kind = waited.result.failures.front().finding.flaw.kind};
+  trial.failure = Counterexample{.test = std::move(test),
+                                 .kind = waited.result.failures.front().finding.flaw.kind,
+                                 .work = waited.result.found().work};
   if (waited.runs > 0 && may_mend) trial.failure->waited = waited.quiet;
 }
 

@@ -25,10 +25,10 @@ struct Tester {
   const Subject& subject = plan.subject;
 
   Trial trial = {};
-  Duration quiet = kUsualQuiet;               ///< the longest that the program has needed
-  std::uint64_t calm_work = 0;                ///< of the run without faults
-  std::uint64_t work_of_second = 0;           ///< in that run
-  std::uint64_t failed_work = 0;              ///< of the run that failed first
+  Duration quiet = kUsualQuiet;         ///< the longest that the program has needed
+  std::uint64_t calm_work = 0;          ///< of the run without faults
+  std::uint64_t work_of_second = 0;     ///< in that run
+  std::vector<Duration> timeouts = {};  ///< how long it took in the fixed rows until all nodes saw a death
   std::optional<measure::Outcome> loss = {};  ///< of `trial.loss`
   std::vector<TestCase> undecided = {};
   std::set<std::string> survived = {};         ///< the kinds of faults that hit in a run that passed
@@ -67,7 +67,7 @@ bool run_fixed_tests(Tester& tester);
 void search(Tester& tester);
 
 /// Finds how much the failure takes, and its smallest run.
-void examine_failure(Tester& tester, Counterexample& failure);
+void examine_failure(const Tester& tester, Counterexample& failure);
 
 /// Finds how much it takes to lose versions, for a program that may.
 void examine_loss(Tester& tester, Counterexample& loss);

@@ -1,0 +1,42 @@
+#pragma once
+
+// Shows that long work goes on. A terminal gets the time of the present step, and a pipe or a log a line now
+// and then.
+
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <string>
+#include <thread>
+
+#include "runner/progress.hpp"
+
+namespace hearsay::cli {
+
+class Heartbeat {
+ public:
+  Heartbeat();
+  ~Heartbeat();
+  Heartbeat(const Heartbeat&) = delete;
+  Heartbeat& operator=(const Heartbeat&) = delete;
+
+  /// What goes on now; empty: nothing does.
+  void set(const std::string& line);
+
+  /// Lets `print` write, while no line of progress is in its way.
+  void between(const std::function<void()>& print);
+
+ private:
+  void beat();
+
+  std::mutex mutex_;  // of all that follows
+  std::condition_variable ends_;
+  bool is_over_ = false;
+  std::string line_;
+  runner::Stopwatch since_line_;
+  runner::Stopwatch since_output_;
+  runner::Stopwatch since_start_;
+  std::thread thread_;
+};
+
+}  // namespace hearsay::cli
