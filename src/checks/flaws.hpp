@@ -110,6 +110,8 @@ inline const measure::Flaw kUnreadAssertion = {
 inline const measure::Flaw kUnseen = {"unseen", "a read should show all that a node has"};
 inline const measure::Flaw kUnseenDeath = {"unseen-death",
                                            "a pattern should fit the lines that tell of a death"};
+inline const measure::Flaw kOwnUnseen = {"own-unseen",
+                                         "a read should also show what was written at its node"};
 inline const measure::Flaw kOfMachine = {"machine", "a node should need only what its virtual machine has"};
 inline const measure::Flaw kOutside = {"outside", "a node should need nothing outside of its cluster"};
 inline const measure::Flaw kReadsGoBack = {"reads-go-back",

@@ -87,8 +87,8 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
   return all;
 }
 
-/// Its own ports become {port} or {port+N}. Others near them are peers: one is the first node, and several in
-/// a row are all.
+/// Its own ports become {port} or {port+N}. Others are peers if they are near them, or if the node looked for
+/// them: one is the first node, and several in a row are all.
 std::string with_placeholders(const std::string& command, int base, const programs::Listening& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
@@ -98,7 +98,7 @@ std::string with_placeholders(const std::string& command, int base, const progra
     for (int off = 0; off <= kNear; ++off)
       for (const int own : {port - off, port + off})
         if (is_own(own)) return own;
-    return 0;
+    return std::ranges::count(seen.sought, port) > 0 ? base : 0;
   };
   const std::vector<PortInCommand> all = ports_in_command(command);
   const auto between = [&](std::size_t i) {

@@ -44,13 +44,16 @@ void Control::tell(NodeId node, NodeChange::What what, std::string words, std::o
 // ---- Nodes start.
 
 /// Nodes that start together would tick together, and every seed would show the same phase of their timers.
+/// Whoever tells all nodes to join the first one starts that one first.
 void Control::start_all(Duration within) {
   const Key offsets(scenario_.seed, "starts");
+  const Duration head_start = scenario::starts_with_placeholder(scenario_, "first") ? within / 2 : 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
     set_command(node, "");
+    const auto drawn = static_cast<Duration>(
+        scaled(static_cast<std::uint64_t>(within - head_start), offsets.block(node, 0, 0, 0)[0]));
     if (cluster_.has_joined(node))
-      start(node, static_cast<Duration>(
-                      scaled(static_cast<std::uint64_t>(within), offsets.block(node, 0, 0, 0)[0])));
+      start(node, head_start > 0 && node == cluster_.first() ? 0 : head_start + drawn);
   }
 }
 

@@ -39,6 +39,7 @@ struct Ask {
   std::string list =
       {};  ///< of log: a pattern for the part of a line that lists all; `match` finds each in it
   std::string names = {};   ///< of `members`: what the program calls each node, with placeholders
+  bool shows_own = true;    ///< of `read`: a node also shows the versions that clients wrote at it
   bool is_partial = false;  ///< of `members`: a node knows only some others
 };
 

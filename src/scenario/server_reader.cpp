@@ -111,6 +111,7 @@ class AskReader {
       fields_.read("view", choice({"full", "partial"}), view);
       ask_.is_partial = view == "partial";
     }
+    if (key_ == "read") fields_.read("own", yes_or_no(), ask_.shows_own);
     if (watches() || key_ == "agree") fields_.read("every", duration(1, "500ms"), ask_.every);
     std::string on;
     if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
@@ -151,6 +152,10 @@ class AskReader {
     refuse_unless("every", ask_.every >= kMillisecond, "must be at least 1ms");
     refuse_unless("gone", ask_.every == 0,
                   "cannot be combined with \"every\": a node that an answer lacks is gone");
+    refuse_unless("own", ask_.every == 0,
+                  "cannot be combined with \"every\": each answer is all that a node has");
+    if (ask_.form == Ask::Form::wire)
+      ask_.shows_own = false;  // the write of a client never passes the network
     if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
     ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";
     if (key_ == "agree" && ask_.match.empty()) ask_.match = ".+";

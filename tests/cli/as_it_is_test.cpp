@@ -58,6 +58,28 @@ TEST_F(AsItIs, AWriteThatNobodyReadsIsNotAcknowledged) {
               HasSubstr("did not read its standard input within 5s"));
 }
 
+TEST_F(AsItIs, ALogMayHavePromptsAndLackWhatANodeWasGivenItself) {
+  const std::string asks = "write = { stdin = \"say {version}\\n\" }\nread = { log = 'heard (\\d+)'";
+  const Ended strict =
+      command("run", "publish = { versions = 4, deadline = '2s' }\n" + course("prompts", asks + " }"),
+              {"--repeat", "1"});
+  EXPECT_EQ(strict.exit_code, 1) << strict.err;
+  EXPECT_THAT(strict.out, HasSubstr("add own = false"));
+  EXPECT_EQ(
+      result_of(course("prompts", asks + ", own = false }"), {"--repeat", "1"})["versions"]["committed"], 10);
+}
+
+TEST_F(AsItIs, TheContactOfAllStartsFirst) {
+  for (const char* seed : {"1", "2", "3"}) {
+    command("run", course("", view() + "env.CONTACT = '{first}'\nlogs = 'logs'"),
+            {"--repeat", "1", "--seed", seed});
+    const auto start_of = [&](const std::string& name) {
+      return std::stod(text_of(folder_.path("logs/" + name + ".log")));
+    };
+    EXPECT_LT(start_of("n0") + 0.4, std::min({start_of("n1"), start_of("n2"), start_of("n3")})) << seed;
+  }
+}
+
 TEST_F(AsItIs, PartialViewsMustOnlyConnectTheLiving) {
   const std::string partial = view(", view = 'partial'");
   const std::string one_dies = fault("end", "kill", "nodes = 1\nat = '2s'");

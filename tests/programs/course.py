@@ -27,7 +27,9 @@ while True:
         if ready is udp:
             data, (_, peer) = udp.recvfrom(65000)
             heard[peer] = time.monotonic()
-            words.update(data.decode().split())
+            for word in sorted(set(data.decode().split()) - words):
+                words.add(word)
+                print("heard", word, end="\n> " if "prompts" in sys.argv else "\n")
             continue
         for line in os.read(0, 4096).decode().splitlines():
             if line.startswith("say "):

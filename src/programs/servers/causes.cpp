@@ -5,6 +5,7 @@
 
 #include <cmath>
 #include <cstdint>
+#include <filesystem>
 #include <map>
 #include <set>
 
@@ -22,6 +23,12 @@ bool is_about_dates(std::string_view line) {
       "yet|expired)|(NotYetValid|NotValidYet|certificate_expired)");
   return (line.find("alid") != std::string_view::npos || line.find("xpired") != std::string_view::npos) &&
          words.is_in(line);
+}
+
+/// Libraries try paths that most machines lack.
+bool is_in_a_folder(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_directory(std::filesystem::path(path).parent_path(), error);
 }
 
 }  // namespace
@@ -44,7 +51,7 @@ std::string Causes::collision() const {
     for (const host::net::Stack* stack : cluster_.stacks())
       for (const std::string& path : stack->remarks.*paths)
         if (const std::size_t first = users.try_emplace(path, stack->machine()).first->second;
-            first != stack->machine())
+            first != stack->machine() && is_in_a_folder(path))
           return fmt::format(
               "nodes {} and {} both use {}: machines share all files. Give each node its own, in the folder "
               "{{dir}}",

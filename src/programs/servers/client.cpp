@@ -164,6 +164,13 @@ Slot ServerClient::lost_at_first() const {
   return arrived > 0 ? lost : 0;
 }
 
+bool ServerClient::shows_own_writes() const {
+  const history::Holdings& holdings = history_.holdings();
+  for (Slot slot = 0; slot < holdings.versions(); ++slot)
+    if (holdings.trail(slot, holdings.write(slot).node).seen != kNever) return true;
+  return false;
+}
+
 void ServerClient::ask_last() {
   if (versions_) versions_->ask_last();
 }
@@ -213,6 +220,11 @@ void ServerClient::conclude(measure::Programs& found) const {
                    "\"ready\" or \"setup\" in [nodes] can make clients wait",
                    lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
                .flaw = checks::kNotFormed});
+  if (found.lacking > 0 && server_.read.value().every == 0 && !shows_own_writes())
+    found.add(checks::kWarning,
+              {.text = "no node shows a version that was written at it. If the program tells only of those "
+                       "that it gets from others, add own = false to \"read\" in [nodes]",
+               .flaw = checks::kOwnUnseen});
   if (const std::string text = outside(); !text.empty())
     found.add(checks::kWarning, {.text = text.substr(2), .flaw = checks::kOutside});
 }
@@ -232,8 +244,10 @@ void ServerClient::stop_servers(const measure::Programs& found) {
   std::map<NodeId, Slot> held;
   for (const NodeId node : history_.witnesses()) {
     held[node] = holdings.holder(node).held;
-    if (!cluster_.program(node).standard().untaken().empty() &&
-        holdings.lacks_any(node, holdings.holder(node).blind_until))
+    const std::string_view rest = cluster_.program(node).standard().untaken();
+    const bool is_prompt =
+        rest.empty() || std::string_view(" >:$#?").find(rest.back()) != std::string_view::npos;
+    if (!is_prompt && holdings.lacks_any(node, holdings.holder(node).blind_until))
       refuse(node, "it ends in the middle of a line");
   }
   struct LastLines final : Cluster::Listener {

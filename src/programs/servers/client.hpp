@@ -59,6 +59,7 @@ class ServerClient final : public workload::Client {
   void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);
   void add_hints();
   Slot lost_at_first() const;
+  bool shows_own_writes() const;
   std::string outside() const;
 
   const scenario::Programs& programs_;

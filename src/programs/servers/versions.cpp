@@ -75,7 +75,6 @@ Tick Versions::may_begin() const {
 
 // ---- Writes.
 
-/// The write of a client never passes the network, so `wire` cannot see it.
 void Versions::write(const Operation& operation) {
   history_.add(open_[operation.number] = operation);
   requests_.tell(
@@ -86,7 +85,8 @@ void Versions::write(const Operation& operation) {
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
                  failure);
         if (failure.empty()) {
-          if (read_.form == scenario::Ask::Form::wire && operation.purpose == history::Purpose::load)
+          if (!read_.shows_own && operation.purpose == history::Purpose::load &&
+              history_.holdings().trail(static_cast<Slot>(operation.version - 1), node).seen == kNever)
             history_.add(history::Sample{
                 cluster_.run_time(), node, {static_cast<Slot>(operation.version - 1)}, false});
           return;
@@ -188,7 +188,7 @@ std::string Versions::why_nothing() const {
   const bool has_none = history_.holdings().acknowledged() == 0;
   if ((has_none || (!has_read_ && erase_)) && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
-  const bool needs_no_message = read_.form == scenario::Ask::Form::wire && cluster_.nodes() == 1;
+  const bool needs_no_message = !read_.shows_own && cluster_.nodes() == 1;
   if (has_none || has_read_ || needs_no_message) return "";
   return "no read showed any version: " + watcher_.why_nothing("a version that was written");
 }

@@ -93,6 +93,10 @@ std::string what_held(const TestCase& test, const TestResult& result) {
     parts.emplace_back(test.versions == 0 ? "no node noticed the fault"
                                           : "no node noticed that another one was away");
   std::erase(parts, "");
+  if (std::ranges::count(test.faults, "kill", &PlannedFault::kind) == 0)
+    for (std::string& part : parts)
+      if (constexpr std::string_view kKill = "all see the kill"; part.starts_with(kKill))
+        part.replace(0, kKill.size(), "all see it gone");
   return fmt::format("{}{}", fmt::join(parts, "; "), refusals_in(result));
 }
 
