@@ -6,7 +6,7 @@
 // Usage: memberlist NAME ADDRESS PEER...
 //
 // PUT /gossip takes a version, and GET /versions lists them. News travels as a broadcast. The library's
-// exchange of state repairs what that misses.
+// exchange of state repairs what that misses. JOIN_ONCE=1 plants a common bug: a node never joins again.
 package main
 
 import (
@@ -83,6 +83,8 @@ func keepJoining(list *memberlist.Memberlist, peer string) {
 		}
 		if !isMember {
 			list.Join([]string{peer})
+		} else if os.Getenv("JOIN_ONCE") != "" {
+			return
 		}
 		if wait < 10*time.Second {
 			wait += time.Second + time.Duration(rand.Intn(1000))*time.Millisecond

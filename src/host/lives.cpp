@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <csignal>
 
+#include "host/calls/files.hpp"
 #include "host/calls/futex.hpp"
 #include "host/calls/identity.hpp"
 #include "host/errors.hpp"
@@ -41,6 +42,7 @@ void Supervisor::begin_program(Thread& thread) {
     if (const Thread& other = *machine_.threads[i]; other.process == &process && &other != &thread)
       forget(other);
   wake_vforked(process);
+  keep_place_for_epoll(Call(machine_, thread));
 }
 
 /// When a thread has ended, the kernel changes a futex for those that join it.

@@ -76,6 +76,8 @@ struct Machine {
   std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
 
+  bool creates_files = false;  ///< since the node was last asked
+
   /// This process has just opened a file whose writes are all synced; 0: none has.
   pid_t opens_synced = 0;
 

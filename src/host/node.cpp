@@ -233,6 +233,10 @@ std::string Node::reap() {
 
 Duration Node::work() const { return processor_time_of(process_); }
 
+bool Node::may_have_new_files() {
+  return !supervisor_ || std::exchange(supervisor_->machine().creates_files, false);
+}
+
 Node::Usage Node::usage() const {
   if (!supervisor_) return {};
   Usage all = {.threads = supervisor_->machine().threads.size()};

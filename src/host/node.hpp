@@ -130,6 +130,9 @@ class Node {
   };
   Usage usage() const;
 
+  /// False if it has surely created no file since the last call.
+  bool may_have_new_files();
+
   /// A port that the program listens on; 0: none.
   int port() const;
 

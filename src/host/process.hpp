@@ -83,7 +83,8 @@ class Process {
   Nanos computed() const;
 
   Files files;
-  pid_t shown_id;             ///< what getpid returns. See calls/identity.cpp
+  pid_t shown_id;  ///< what getpid returns. See calls/identity.cpp
+  bool keeps_place_for_epoll = false;
   bool is_go = false;         ///< it runs a program in Go. See go_runtime.hpp
   bool needs_sysmon = false;  ///< Go's monitor thread must not oversleep
 

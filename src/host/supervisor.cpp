@@ -17,6 +17,7 @@
 #include "host/calls/timers.hpp"
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
+#include "host/next_call.hpp"
 
 namespace hearsay::host {
 
@@ -119,6 +120,9 @@ void Supervisor::hear_call() {
     early_calls_.pop_back();
     return hear(call);
   }
+  if (silence_.in_a_row == 0 && !machine_.has_debugger)
+    if (const std::optional<seccomp_notif> call = wait_for_call(machine_.listener.number(), kPatience))
+      return hear(*call);
   watched_.assign(1, {machine_.listener.number(), POLLIN, 0});
   for (const auto& process : machine_.processes) watched_.push_back({process->handle(), POLLIN, 0});
   if (poll(watched_.data(), watched_.size(), kPatience) == 0) return bear_silence();

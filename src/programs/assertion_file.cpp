@@ -11,6 +11,7 @@ namespace hearsay::programs {
 std::string AssertionFile::follow(bool is_over, const std::function<void(std::string_view line)>& each) {
   struct stat file = {};
   if (bytes_ > kMostBytes || stat(path_.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) return "";
+  was_seen_ = true;
   const auto size = static_cast<std::size_t>(file.st_size);
   if (size < offset_) offset_ = 0;
   std::string bytes(std::min(size - offset_, kMostBytes + 1 - bytes_), '\0');

@@ -28,6 +28,8 @@ class AssertionFile {
     return was_named_ || (follows && line.empty());
   }
 
+  bool was_seen() const { return was_seen_; }
+
   /// The next life of the node begins without a file.
   void remove();
 
@@ -36,6 +38,7 @@ class AssertionFile {
   std::size_t offset_ = 0;
   std::size_t bytes_ = 0;
   std::string partial_;
+  bool was_seen_ = false;
   bool was_named_ = false;
   bool skips_ = false;  // the rest of a line that is too long
 };

@@ -116,7 +116,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
                         std::string_view text) { tell_log(node, text, is_about_reads, listener); };
   if (steps > 0) {
     machine.log->follow(false, tell);
-    tell_assertions(node, false, listener);
+    if (machine.assertions.was_seen() || program.may_have_new_files()) tell_assertions(node, false, listener);
     machine.reads = 0;
     if (std::exchange(machine.lines, 0) == 0) listener.woke(node);
   }

@@ -118,13 +118,18 @@ TEST_F(MoreChecks, ACheckerThatBreaksIsNoFailureOfTheProgram) {
   }
 }
 
-TEST_F(MoreChecks, MemberlistKeepsMembersThatLeft) {
+TEST_F(MoreChecks, MemberlistShowsItsKnownBugs) {
   const std::string build = "GO111MODULE=off GOPATH=/usr/share/gocode go build -o " +
                             folder_.path("memberlist") + " " HEARSAY_SOURCE_DIR "/examples/memberlist.go";
   ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,cert-env33-c)
-  const Ended row =
-      hearsay({"init", "--node", HEARSAY_SOURCE_DIR "/examples/memberlist.toml", "--with", "turnover", "-"});
-  EXPECT_THAT(command("run", row.out).out, HasSubstr("! the largest packet of node 0 grows"));
+  for (const auto& [bug, says] : {std::pair("memberlist-left", "the largest packet of node 0 grows"),
+                                  {"memberlist-split", "the cluster never merges"}}) {
+    const Ended ended =
+        command("run", std::string("extends = '" HEARSAY_SCENARIOS "/known-bugs/") + bug + ".toml'",
+                {"--repeat", "1"});
+    EXPECT_EQ(ended.exit_code, 1) << bug;
+    EXPECT_THAT(ended.out, HasSubstr(says));
+  }
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "tools/bench/harness.hpp"
 #include "tools/bench/judging.hpp"
 #include "tools/bench/programs.hpp"
+#include "tools/bench/search.hpp"
 #include "tools/bench/sim/harness.hpp"
 
 namespace {
@@ -77,6 +78,23 @@ void add_programs(CLI::App& app, hearsay::bench::ProgramsPlan& plan) {
   word->callback([&plan] { hearsay::bench::run_programs(plan); });
 }
 
+struct SearchPlan {
+  std::vector<std::string> servers = {"serf", "redis-server"};
+  std::string against;
+  unsigned runs = 22;
+};
+
+void add_search(CLI::App& app, SearchPlan& plan) {
+  CLI::App* word = app.add_subcommand("search", "What `hearsay try` costs for a server");
+  word->add_option("--server", plan.servers, "Known servers, or descriptions")->capture_default_str();
+  word->add_option("--against", plan.against, "Another hearsay, to run side by side")
+      ->check(CLI::ExistingFile);
+  word->add_option("--runs", plan.runs, "The first runs of the search")
+      ->check(CLI::Range(1, 10'000))
+      ->capture_default_str();
+  word->callback([&plan] { hearsay::bench::run_search(plan.servers, plan.against, plan.runs); });
+}
+
 struct One {
   std::string name;
   unsigned nodes = 0;
@@ -113,6 +131,7 @@ int run(int argc, char** argv) {
   Plan plan;
   sim::Plan sim_plan;
   hearsay::bench::ProgramsPlan programs_plan;
+  SearchPlan search_plan;
   One one;
   OneSim one_sim;
   add_live(app, plan);
@@ -121,6 +140,7 @@ int run(int argc, char** argv) {
   app.add_subcommand("judging", "How the time of the checks grows with a history")->callback([] {
     hearsay::bench::run_judging(10'000);
   });
+  add_search(app, search_plan);
   add_delay(app);
   add_faults(app);
   add_one(app, one);

@@ -13,6 +13,7 @@
 #include <cerrno>
 #include <fstream>
 #include <string>
+#include <utility>
 
 #include "host/calls/files.hpp"
 #include "host/calls/identity.hpp"
@@ -52,6 +53,7 @@ Answer on_open(Call& call) {
   const int first = call.number() == SYS_openat ? 1 : 0;
   const std::string path = call.process.text_at(call.argument(first));
   const int flags = call.integer(first + 1);
+  call.machine.creates_files |= (flags & O_CREAT) != 0;
   if ((flags & O_DSYNC) != 0) call.machine.opens_synced = call.process.id();
   if (path == "/proc/uptime") {
     const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
@@ -85,8 +87,7 @@ Answer on_epoll_create(Call& call) {
   File epoll = {
       .kind = File::Kind::pollable, .ours = Descriptor(epoll_create1(flags | O_CLOEXEC)), .is_epoll = true};
   const auto file = std::make_shared<File>(std::move(epoll));
-  if (call.process.is_go && call.machine.network != nullptr && !is_open(call.process.id(), kEpollOfGo) &&
-      call.add_file(file, flags, kEpollOfGo) >= 0)
+  if (std::exchange(call.process.keeps_place_for_epoll, false) && call.add_file(file, flags, kEpollOfGo) >= 0)
     return Answer::give(kEpollOfGo);
   return Answer::give(call.add_file(file, flags));
 }
@@ -184,6 +185,15 @@ Family file_calls() {
           {HEARSAY_CALL(dup3), on_dup2},
           {HEARSAY_CALL(close), on_close},
           {HEARSAY_CALL(close_range), on_close_range}};
+}
+
+void keep_place_for_epoll(const Call& call) {
+  Process& process = call.process;
+  process.keeps_place_for_epoll =
+      process.is_go && call.machine.network != nullptr && !is_open(process.id(), kEpollOfGo) &&
+      call.add_file(std::make_shared<File>(File{.kind = File::Kind::plain,
+                                                .ours = Descriptor(open("/dev/null", O_RDONLY | O_CLOEXEC))}),
+                    O_CLOEXEC, kEpollOfGo) >= 0;
 }
 
 }  // namespace hearsay::host

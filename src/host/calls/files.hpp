@@ -38,4 +38,8 @@ Answer wait_to_read(Call& call, const File& file, std::optional<Answer> (*attemp
 /// The usual `attempt`: the kernel executes the call once its file is readable.
 std::optional<Answer> go_on_if_readable(Call& call);
 
+/// Call this at the first call of a program. It occupies kEpollOfGo if the program will need it. Once a
+/// process has threads, the kernel waits some 10 ms whenever its table of descriptors grows.
+void keep_place_for_epoll(const Call& call);
+
 }  // namespace hearsay::host

@@ -276,8 +276,8 @@ void add_changing_rows(const Subject& subject, std::uint64_t seed, const TestCas
   rolling.length = kAt + 7 * kSecond * blank.nodes + 20 * kSecond;
   rolling.interval =
       blank.interval * (rolling.length / kSecond) / (blank.length / kSecond) / kMillisecond * kMillisecond;
-  add("dead machine", "One machine loses power for good, and falls silent.",
-      written("death", "power-off", "a dead machine", victim, kAt));
+  add("dead machine", "The last machine loses power for good, and falls silent.",
+      written("death", "power-off", "a dead machine", fmt::format("nodes = {}", blank.nodes - 1), kAt));
 }
 
 TestCase with_all_listed(TestCase late_join) {

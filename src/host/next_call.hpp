@@ -1,0 +1,16 @@
+#pragma once
+
+#include <linux/seccomp.h>
+
+#include <optional>
+
+namespace hearsay::host {
+
+/// Waits for the next trapped call, for at most about this long, and perhaps far less. That takes one system
+/// call, while `poll` and a receive take two. Nothing: none has come, and the caller must look with `poll`.
+///
+/// The kernel has no timeout for this. So a timer of the thread sends it SIGURG, also once after the last
+/// wait.
+std::optional<seccomp_notif> wait_for_call(int listener, int milliseconds);
+
+}  // namespace hearsay::host
