@@ -63,6 +63,16 @@ questions::Subject shipped_subject(std::string_view name) {
       runner::load_text(std::string(shipped_description(name)), std::string(name), {}));
 }
 
+void replace_client(scenario::Table& keys, std::string_view program, const std::string& path) {
+  for (scenario::Member& key : keys.members) {
+    if (auto* const inner = std::get_if<scenario::Table>(&key.node.value))
+      replace_client(*inner, program, path);
+    auto* const line = key.key == "run" ? std::get_if<scenario::Text>(&key.node.value) : nullptr;
+    if (line != nullptr && line->text.starts_with(fmt::format("{} ", program)))
+      line->text.replace(0, program.size(), path);
+  }
+}
+
 /// The user's path takes the place of the program's name, also where the program is its own client.
 questions::Subject subject_of_known(const KnownServer& known, const ProgramInCommand& written) {
   if (!is_installed(written.program))
@@ -74,13 +84,7 @@ questions::Subject subject_of_known(const KnownServer& known, const ProgramInCom
   questions::Subject subject = shipped_subject(known.program);
   const std::string word = shell_word(written.program);
   subject.command.replace(0, known.program.size(), written.before + word);
-  for (scenario::Member& key : subject.keys.members) {
-    auto* const ask = std::get_if<scenario::Table>(&key.node.value);
-    scenario::Member* const run = ask == nullptr ? nullptr : ask->find("run");
-    if (run == nullptr) continue;
-    std::string& line = std::get<scenario::Text>(run->node.value).text;
-    if (line.starts_with(fmt::format("{} ", known.program))) line.replace(0, known.program.size(), word);
-  }
+  replace_client(subject.keys, known.program, word);
   return subject;
 }
 

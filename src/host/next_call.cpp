@@ -59,18 +59,31 @@ class Alarm {
     return exists_;
   }
 
+  void clear() {
+    const itimerspec never = {};
+    if (exists_ && is_alarm_set) timer_settime(timer_, 0, &never, nullptr);
+    is_alarm_set = false;
+  }
+
  private:
   timer_t timer_ = {};
   bool exists_;
 };
 
+Alarm& alarm_of_thread() {
+  thread_local Alarm alarm;
+  return alarm;
+}
+
 }  // namespace
 
 std::optional<seccomp_notif> wait_for_call(int listener, int milliseconds) {
-  thread_local Alarm alarm;
   received_call = {};
-  if (!alarm.set(milliseconds) || ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &received_call) != 0) return {};
+  if (!alarm_of_thread().set(milliseconds) || ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &received_call) != 0)
+    return {};
   return received_call;
 }
+
+void stop_waiting_for_calls() { alarm_of_thread().clear(); }
 
 }  // namespace hearsay::host

@@ -10,7 +10,9 @@ namespace hearsay::host {
 /// call, while `poll` and a receive take two. Nothing: none has come, and the caller must look with `poll`.
 ///
 /// The kernel has no timeout for this. So a timer of the thread sends it SIGURG, also once after the last
-/// wait.
+/// wait, unless `stop_waiting_for_calls` comes first.
 std::optional<seccomp_notif> wait_for_call(int listener, int milliseconds);
+
+void stop_waiting_for_calls();
 
 }  // namespace hearsay::host

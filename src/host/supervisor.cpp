@@ -34,6 +34,7 @@ Supervisor::Supervisor(Machine machine, pid_t process, Files files, std::functio
 
 /// Orphans among the node's processes are children of this process.
 Supervisor::~Supervisor() {
+  stop_waiting_for_calls();
   for (const auto& process : machine_.processes) process->kill();
   for (const auto& process : machine_.processes) process->wait_for_end();
   for (const auto& process : machine_.processes) machine_.ended.push_back(process->id());

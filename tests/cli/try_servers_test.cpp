@@ -64,7 +64,8 @@ TEST_F(TryWithServers, AKnownServerTakesAPathAndFurtherArguments) {
   const std::string text = at_home({"init", "--node", "'" + serf + "' agent -profile=wan", "-"}).out;
   EXPECT_THAT(text, HasSubstr("'" + serf + "' agent -node={name}"));
   EXPECT_THAT(text, HasSubstr("-replay -profile=wan"));
-  EXPECT_THAT(text, HasSubstr("run = \"'" + serf + "' event"));
+  EXPECT_THAT(text, HasSubstr("run = \"'" + serf + "' leave"));
+  EXPECT_THAT(text, HasSubstr("run = \"'" + serf + "' tags"));
 }
 
 TEST_F(TryWithServers, RedisRunsFromItsShippedDescription) {

@@ -52,6 +52,19 @@ TEST(TryCommand, PrintsACommandThatRepeatsAFailureOfTheSearch) {
   EXPECT_EQ(hearsay({"run", file}).exit_code, 1);
 }
 
+TEST(TryCommand, KeepsAFailureThatItHasToldAfterAnInterruption) {
+  const Folder folder;
+  const std::string kept = folder.path("kept");
+  Process process({"try", "--jobs", "1", "--keep", kept, "python3", "-S",
+                   HEARSAY_SOURCE_DIR "/examples/flawed.py", "never-again"});
+  process.wait_for("✗");
+  process.signal(SIGINT);
+  const Ended ended = process.wait();
+  EXPECT_EQ(ended.exit_code, 130) << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("the smallest run that fails"));
+  EXPECT_EQ(hearsay({"run", kept + "/scenario.toml", "--repeat", "1"}).exit_code, 1);
+}
+
 TEST(TryCommand, WarnsOfItsOptionsAfterTheProgram) {
   const Ended ended = hearsay({"try", "--nodes", "3", "false", "--crash", "-v", "--for", "1m", "--own"});
   EXPECT_THAT(ended.out, ::testing::StartsWith("! Your program gets --crash --for 1m"));

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
-#include <string>
 #include <set>
+#include <string>
 
 #include "control/api.hpp"
 #include "control/json_tree.hpp"

@@ -337,7 +337,7 @@ TEST(Wires, AFaultThatCannotApplyIsRefused) {
            {"kind = 'reset'\nprobability = 1\nprotocol = 'udp'", servers, "no connections to cut"},
            {"kind = 'drop'\nprobability = 1\nwhat = 'both'\nprotocol = 'tcp'", servers,
             "only HTTP has responses"},
-           
+
            {"kind = 'stale'\nprobability = 1", servers, "does not work with programs"},
            {"kind = 'partition'\nbetween = [0, 1]", one, "use kind = \"drop\" with \"to\""},
            {"kind = 'kill'\nnodes = 1", one, "would hit all nodes"},

@@ -75,9 +75,9 @@ TEST(Draws, GetWiderTheLongerTheSearchGoesOn) {
   EXPECT_LE(early.longest, 30 * kSecond);
   const Seen late = seen_in(1'000);
   EXPECT_THAT(late.nodes, ::testing::ElementsAre(2, 3, 4, 5, 6, 7, 8, 9, 25));
-  EXPECT_THAT(late.writes, ::testing::AllOf(::testing::Gt(900U), ::testing::Le(1'000U)));
+  EXPECT_THAT(late.writes, ::testing::AllOf(::testing::Gt(2'000U), ::testing::Le(4'000U)));
   EXPECT_LT(late.shortest, 10 * kMillisecond);
-  EXPECT_THAT(late.longest, ::testing::AllOf(::testing::Gt(110 * kSecond), ::testing::Le(120 * kSecond)));
+  EXPECT_THAT(late.longest, ::testing::AllOf(::testing::Gt(18 * kMinute), ::testing::Le(22 * kMinute)));
   EXPECT_GT(late.quiet, 240 * kSecond);
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "questions/try/coverage.hpp"
 #include "questions/try/draws.hpp"
 #include "questions/try/suite.hpp"
 #include "questions/try/try.hpp"
@@ -144,6 +145,55 @@ TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {
   EXPECT_FALSE(trial.failure);
   EXPECT_THAT(lines_,
               Contains(StartsWith("! late join: the nodes take in only peers that they were started with")));
+}
+
+TEST_F(TryServers, AFailureIsToldBeforeTheNextRowRunsAndSparesTheDearOnes) {
+  std::vector<std::string> names;
+  const Trial trial = tried([&](const Scenario& scenario) {
+    if (scenario.name == "loss") {
+      EXPECT_THAT(lines_, Contains(StartsWith("x partition")));
+    }
+    names.push_back(scenario.name);
+    return server_outcome(scenario, longest_of(scenario, "partition") > 0 ? 1 : 0);
+  });
+  EXPECT_EQ(trial.failure.value().test.name, "partition");
+  EXPECT_THAT(names, ::testing::AllOf(Contains("loss"), Not(Contains("backlog"))));
+}
+
+TEST_F(TryServers, ARowThatTakesTooLongGetsSmallerOrIsLeftOut) {
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    outcome.interrupted =
+        scenario.name == "flapping" || (scenario.name == "backlog" && scenario.publish.versions > 250);
+    return outcome;
+  });
+  EXPECT_THAT(lines_,
+              Contains(::testing::ContainsRegex("^. backlog: all 250 versions.*a quarter of the row")));
+  EXPECT_THAT(lines_, Contains(StartsWith("- flapping: left out: it took more than")));
+  EXPECT_THAT(trial.untested, IsEmpty());
+  std::vector<std::string> gaps;
+  for (const Gap& gap : gaps_of(trial, plan_.subject)) gaps.push_back(gap.what + ": " + gap.remedy);
+  EXPECT_THAT(gaps, ::testing::AllOf(Contains("flapping: a longer --for"), Contains(HasSubstr("\"remove\"")),
+                                     Not(Contains(HasSubstr("\"members\"")))));
+  EXPECT_THAT(what_was_covered(trial, plan_.subject),
+              ::testing::AllOf(HasSubstr("partition"), HasSubstr("who is believed alive")));
+}
+
+TEST_F(TryServers, MostRunsAreShortSomeEndNearATimeoutAndSomeAreVeryLong) {
+  plan_.rounds = 90;
+  std::vector<Scenario> runs;
+  tried([&](const Scenario& scenario) {
+    if (scenario.name == kSearch) runs.push_back(scenario);
+    return server_outcome(scenario);
+  });
+  const auto count = [&](auto is_of_kind) { return std::ranges::count_if(runs, is_of_kind); };
+  EXPECT_GT(count([](const Scenario& run) { return run.cluster.nodes <= 4 && run.publish.versions < 40; }),
+            45);
+  EXPECT_GT(
+      count([](const Scenario& run) { return run.faults.front().window.length == 5'535 * kMillisecond; }), 0)
+      << "0.9 times the detection";
+  EXPECT_GT(count([](const Scenario& run) { return longest_of(run, "partition") >= 18 * kMinute; }), 0);
+  EXPECT_GT(count([](const Scenario& run) { return run.publish.versions >= 2'000; }), 0);
 }
 
 TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {

@@ -103,7 +103,7 @@ TEST(Server, ErrorsSayWhatIsAllowed) {
            {"read = { log = 'v(' }", "no regular expression of RE2: missing )"},
            {"read = { log = 'v{version}' }", "cannot have the placeholder {version}"},
            {"read = { log = 'v', http = 'GET /' }", "must have only one of"},
-           {"read = {}", R"(must have one of "run", "http", "send", "log" and "wire")"},
+           {"read = {}", R"(must have one of "run", "http", "send", "stdin", "log" and "wire")"},
            {"read = 'GET /'", "must be a table"},
            {"read = { http = '/versions' }", "a method and a path"},
            {"read = { log = 'v', every = '1s' }", "followed all the time"},
