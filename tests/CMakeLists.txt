@@ -129,7 +129,9 @@ endif()
 
 # The program must print what the documents show.
 if(NOT HEARSAY_SANITIZE)
-  foreach(page README.md docs/guide.md docs/http.md docs/ci.md docs/clusters.md)
+  file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/*.md ${PROJECT_SOURCE_DIR}/docs/*.md)
+  list(REMOVE_ITEM pages docs/reference.md)
+  foreach(page ${pages})
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
     set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000)
   endforeach()

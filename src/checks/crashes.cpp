@@ -29,14 +29,7 @@ class Crashes final : public Check {
     if (const auto* finding = std::get_if<measure::Finding>(&record)) add(*finding);
     if (const auto* change = std::get_if<history::NodeChange>(&record);
         change != nullptr && !change->how.empty())
-      add({.text = fmt::format("node {} {} {}{}{}", change->node, change->how,
-                               history_.has_begun() ? "at " + shown_time(change->at) : "before clients began",
-                               last_message(*change), change->last_words),
-           .flaw = change->what == history::NodeChange::What::hung ? kHang : kCrash,
-           .node = change->node,
-           .at = history_.has_begun() ? change->at : 0,
-           .log = change->log,
-           .figure = std::string(kCrashes)});
+      add(finding_of(*change));
     const auto* operation = std::get_if<history::Operation>(&record);
     if (operation != nullptr && operation->result == history::Operation::Result::open &&
         history_.is_virtual())
@@ -91,13 +84,27 @@ class Crashes final : public Check {
       last = {message.from, std::string(message.line), message.at, is_again};
   }
 
-  /// ", after node 4 sent it …". Empty if the node got no message just before.
-  std::string last_message(const history::NodeChange& crash) const {
-    const auto last = last_.find(crash.node);
-    if (last == last_.end() || crash.at - last->second.at >= crash_within_) return "";
-    const nlohmann::json body = nlohmann::json::parse(last->second.line)["body"];
-    return fmt::format(", after node {} {} {}", last->second.from,
-                       body.contains("in_reply_to") ? "answered it:" : "sent it", shown(body.dump()));
+  /// The text quotes the message that the node got just before, if there is one.
+  measure::Finding finding_of(const history::NodeChange& crash) const {
+    measure::Finding finding = {
+        .text = fmt::format("node {} {} {}", crash.node, crash.how,
+                            history_.has_begun() ? "at " + shown_time(crash.at) : "before clients began"),
+        .flaw = crash.what == history::NodeChange::What::hung ? kHang : kCrash,
+        .node = crash.node,
+        .at = history_.has_begun() ? crash.at : 0,
+        .log = crash.log,
+        .figure = std::string(kCrashes)};
+    if (const auto found = last_.find(crash.node);
+        found != last_.end() && crash.at - found->second.at < crash_within_) {
+      const Last& last = found->second;
+      const nlohmann::json body = nlohmann::json::parse(last.line)["body"];
+      finding.text +=
+          fmt::format(", after node {} {} {}", last.from,
+                      body.contains("in_reply_to") ? "answered it:" : "sent it", shown(body.dump()));
+      finding.quoted = measure::Finding::Quoted{last.from, last.at};
+    }
+    finding.text += crash.last_words;
+    return finding;
   }
 
   Context context_;

@@ -52,6 +52,7 @@ measure::Finding KeyStory::diverged(const std::map<std::vector<Slot>, std::vecto
     if (nodes.size() < fewest->size()) fewest = &nodes;
   }
   std::vector<std::string> deeds;
+  deeds.reserve(told.size());
   for (const Slot write : told) deeds.push_back(deed(write));
   const Tick last = holdings_.write(key_.writes.back()).asked;
   return {

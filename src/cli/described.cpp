@@ -33,6 +33,7 @@ struct KnownServer {
 constexpr std::array kKnownServers = {
     KnownServer{"serf", "agent", "on Debian and Ubuntu: apt install serf"},
     KnownServer{"consul", "agent", "HashiCorp and conda-forge have builds"},
+    KnownServer{"nomad", "agent", "HashiCorp and conda-forge have builds"},
     KnownServer{"redis-server", "", "on Debian and Ubuntu: apt install redis-server"},
     KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager"}};
 

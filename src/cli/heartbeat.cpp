@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <cmath>
 #include <future>
 #include <utility>
 
@@ -45,7 +46,7 @@ void Heartbeat::between(const std::function<void()>& print) {
 void Heartbeat::beat() {
   constexpr Duration kInLog = 30 * kSecond;
   const auto in_words = [](const runner::Stopwatch& since) {
-    return runner::in_words(static_cast<double>(since.passed() / kSecond));
+    return runner::in_words(std::floor(static_cast<double>(since.passed()) / kSecond));
   };
   std::unique_lock lock(mutex_);
   while (!ends_.wait_for(lock, std::chrono::seconds(1), [this] { return is_over_; })) {

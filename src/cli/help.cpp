@@ -21,34 +21,43 @@ struct Example {
 
 /// The overview shows the first example of each command, in this order.
 constexpr std::array kExamples = std::to_array<Example>({
-    {"try ./my-node", "What is wrong in my program?"},
+    {"try server.toml", "What is wrong in my server?"},
+    {"try ./my-node", "And in my Maelstrom program?"},
+    {"try serf", "And in a known server?"},
     {"try --crash python3 node.py", "And when nodes crash?"},
-    {"test -w broadcast --bin ./my-node", "What would Maelstrom say?"},
-    {"shrink my.toml > small.toml", "The smallest run that fails?"},
+    {"init server.toml --node ./my-server", "How do I describe my server?"},
     {"init my.toml", "What is a scenario like?"},
-    {"init my.toml --node ./my-node", "And one for my program?"},
     {"run my.toml", "Does my gossip hold?"},
     {"run my.toml --loss 30% --html run.html", "What does 30% loss do?"},
     {"run scenarios --junit results.xml", "Do all of them hold?"},
-    {"explain my.toml", "Why were versions lost?"},
-    {"explain my.toml --version 7", "Why was version 7 lost?"},
-    {"limit my.toml", "How much loss is too much?"},
-    {"limit my.toml --vary gossip.fanout=1..9", "Which fanout is enough?"},
-    {"compare my.toml --loss 0..70%:10%", "What does more loss do?"},
-    {"compare my.toml --vary gossip.fanout=2,3", "Which fanout is better?"},
-    {"compare old.toml new.toml --gate", "Is the new one worse?"},
     {"check my.toml", "Did my change make it worse?"},
     {"check my.toml --update", "How do I save a baseline?"},
     {"check my.toml --against ./old-node", "Is my new program worse?"},
+    {"explain my.toml", "Why were versions lost?"},
+    {"explain my.toml --version 7", "Why was version 7 lost?"},
+    {"shrink my.toml > small.toml", "The smallest run that fails?"},
+    {"compare my.toml --loss 0..70%:10%", "What does more loss do?"},
+    {"compare my.toml --vary gossip.fanout=2,3", "Which fanout is better?"},
+    {"compare old.toml new.toml --gate", "Is the new one worse?"},
+    {"limit my.toml", "How much loss is too much?"},
+    {"limit my.toml --vary gossip.fanout=1..9", "Which fanout is enough?"},
     {"sweep my.toml --loss 0..70%:1%", "What is the whole curve?"},
     {"report my.db --html curve.html", "What did the sweep measure?"},
     {"merge my.*-of-4.db --store my.db", "And all of its shards?"},
+    {"test -w broadcast --bin ./my-node", "What would Maelstrom say?"},
     {"up", "What does gossip look like?"},
     {"up my.toml --control 127.0.0.1:9000", "And mine, on port 9000?"},
     {"list faults", "Which faults are there?"},
     {"list protocols", "Which protocols are there?"},
     {"list formats", "How can results be written?"},
 });
+
+constexpr std::string_view kProgram =
+    "The program is a file that describes your server, as `hearsay init --node` writes it. Or it is a known "
+    "server: serf, consul, nomad, redis-server or prometheus-alertmanager. Or it speaks Maelstrom's "
+    "protocol, which "
+    "is "
+    "JSON lines on standard input and output.";
 
 std::string_view name_of(const Example& example) {
   return example.command.substr(0, example.command.find(' '));
@@ -75,7 +84,8 @@ class Help final : public CLI::Formatter {
  public:
   std::string make_usage(const CLI::App* app, std::string name) const override {
     std::string text = CLI::Formatter::make_usage(app, std::move(name));
-    if (app->get_prefix_command()) text.insert(text.find_last_not_of('\n') + 1, " program [arguments ...]");
+    if (app->get_prefix_command())
+      text.insert(text.find_last_not_of('\n') + 1, fmt::format(" program [arguments ...]\n\n{}", kProgram));
     const auto is_of = [app](const Example& example) { return name_of(example) == app->get_name(); };
     if (std::ranges::none_of(kExamples, is_of)) return text;
     text += "\nExamples:\n";
@@ -96,6 +106,11 @@ class Help final : public CLI::Formatter {
 }  // namespace
 
 void shape_help(CLI::App& app) { app.formatter(std::make_shared<Help>()); }
+
+void group_commands(CLI::App& app, const std::string& heading) {
+  for (CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
+    if (command->get_group() == app.get_group()) command->group(heading);
+}
 
 std::string overview() {
   std::string text = "Hearsay tells how much fault gossip survives, and why it broke.\n\n";

@@ -9,6 +9,9 @@ namespace hearsay::cli {
 /// Sets the format of the help of `app` and its commands: first examples of whole commands, then options.
 void shape_help(CLI::App& app);
 
+/// Puts the commands that have no heading yet under this one.
+void group_commands(CLI::App& app, const std::string& heading);
+
 /// An overview of Hearsay: for each command, a question and an example that answers it.
 std::string overview();
 

@@ -203,8 +203,9 @@ class Suite {
 }  // namespace
 
 std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options) {
-  std::string line = fmt::format("{}: seed {}, world {}, {} nodes, {} versions", scenario.file, scenario.seed,
-                                 scenario.world, scenario.cluster.nodes, scenario.publish.versions);
+  std::string line =
+      fmt::format("{}: seed {}, {}, {} nodes, {} versions", scenario.file, scenario.seed,
+                  scenario::what_runs(scenario), scenario.cluster.nodes, scenario.publish.versions);
   if (options.repeat && *options.repeat > 1) line += fmt::format(", {} runs", *options.repeat);
   if (options.check_determinism) line += ", checked for determinism";
   if (options.timeout) line += ", timeout " + format_duration(*options.timeout);

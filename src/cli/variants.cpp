@@ -122,7 +122,7 @@ std::string in_common(const std::vector<Variant>& variants, std::uint32_t repeat
   using scenario::Scenario;
   std::string all =
       if_common(variants, [](const Scenario& each) { return fmt::format("seed {}", each.seed); });
-  all += if_common(variants, [](const Scenario& each) { return "world " + each.world; });
+  all += if_common(variants, scenario::what_runs);
   all += if_common(variants,
                    [](const Scenario& each) { return fmt::format("{} versions", each.publish.versions); });
   if (repeat > 1) all += fmt::format(", {} runs each", repeat);

@@ -119,7 +119,7 @@ Node to_node(const Json& value, const std::string& place) {
 
 struct ToJson {
   Json operator()(const Text& text) const { return text.text; }
-  Json operator()(scenario::Date) const { return nullptr; }
+  Json operator()(const scenario::Date&) const { return nullptr; }
   Json operator()(const Array& array) const {
     Json all = Json::array();
     for (const Node& node : array) all.push_back(std::visit(*this, node.value));

@@ -95,8 +95,6 @@ class Holdings {
     std::vector<NodeId> sure = {};
     std::optional<NodeId> unsure = {};  ///< one that lacks it, but need not show it
     bool is_held = false;               ///< by one of them
-
-    bool is_judged() const { return !sure.empty() || !unsure; }
   };
   Lack lack_of(Slot slot, const std::vector<NodeId>& among) const;
 

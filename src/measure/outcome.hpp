@@ -190,6 +190,13 @@ struct Finding {
   /// The figure that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
   /// expectation judges. A run has at most one of those for each kind of flaw.
   std::string figure = {};
+
+  /// The message to `node` that the text quotes. Stores do not keep it.
+  struct Quoted {
+    NodeId from;
+    Tick arrived;
+  };
+  std::optional<Quoted> quoted = {};
 };
 
 /// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.

@@ -1,11 +1,10 @@
 // The entries of the message diagram: arrows, lines of logs, and notes.
 
 import { colourOf, colours, drawMark, lookOf, strokeLine, write } from './canvas.js';
-import { ROW, travels } from './rows.js';
+import { LEGIBLE, ROW, travels } from './rows.js';
 import { shortened } from './text.js';
 import { briefOf, isLost } from './traffic.js';
 
-const LEGIBLE = 15; // the least room for a label
 const CLOSEST = 1.3; // where entries stand closer, only some are drawn
 
 /** How far a message gets that does not arrive. A partition stops it at the wall. @param {Run} run @param {Entry} message */
@@ -86,12 +85,12 @@ export function drawLabel(sheet, entry) {
   const [x0, y0, x1] = courseOf(sheet, entry);
   const colour =
     entry.strong || entry === sheet.chosen || entry.fault >= 0 ? inkOf(sheet, entry) : colours.soft;
-  if (entry.kind === 'line') return writeParts(sheet, [[entry.body, colours.soft, 400]], x0 + 9, y0, 1);
+  if (entry.kind === 'line') return drawLogText(sheet, entry, y0);
   if (entry.kind === 'note') return writeParts(sheet, [[entry.body, colour, 600]], x0 + 9, y0 - 8, 1);
   const fault = sheet.journal.run.faults[entry.fault]?.name;
   /** @type {Wording} */
   const parts = [
-    [`#${entry.number} `, colours.soft, 400],
+    [`#${entry.number} ${entry.copy ? 'copy of ' : ''}`, colours.soft, 400],
     [`${shortened(entry.type, 28)} `, colour, entry.strong ? 650 : 500],
     [fault ? `${entry.end === 'dropped' ? 'dropped' : 'hit'} by ${shortened(fault, 20)}  ` : '', colour, 400],
     [briefOf(sheet.journal, entry), colours.soft, 400],
@@ -100,11 +99,23 @@ export function drawLabel(sheet, entry) {
   writeParts(sheet, parts, x0 + way * 9, y0 - 9, way);
 }
 
+/** The text stands right of all arrows. A narrow page has no room for it. @param {Sheet} sheet @param {Entry} line @param {number} y */
+function drawLogText(sheet, { from, body }, y) {
+  const { logs, width, journal } = sheet;
+  if (logs === width) return;
+  /** @type {Wording} */
+  const parts = [
+    [`${journal.names[from]}  `, colours.soft, 600],
+    [body, colours.soft, 400],
+  ];
+  writeParts({ ...sheet, left: logs + 10, logs: width }, parts, logs + 10, y, 1);
+}
+
 /**
- * Writes texts in a row, to the right of x or to its left. They move or are cut to stay on the canvas.
+ * Writes texts in a row, to the right of x or to its left. They move or are cut to stay among the lines of nodes.
  * @param {Sheet} sheet @param {Wording} parts @param {number} x @param {number} y @param {number} way
  */
-export function writeParts({ pen, left, width }, parts, x, y, way) {
+export function writeParts({ pen, left, logs: width }, parts, x, y, way) {
   let free = Math.max(0, Math.min(width - left - 6, 560));
   const fitted = parts.map(([text, colour, weight]) => {
     write(pen, '', 0, 0, { weight });
@@ -132,7 +143,8 @@ export function entryAt(sheet, visible, x, y) {
   let [nearest, least] = [/** @type {Entry | null} */ (null), 20];
   for (const entry of visible) {
     const [x0, y0, x1, y1] = courseOf(sheet, entry);
-    const [dx, dy] = [entry.kind === 'message' ? x1 - x0 : entry.room < LEGIBLE ? 1 : 240, y1 - y0];
+    const reach = entry.room < LEGIBLE ? 1 : entry.kind === 'line' ? sheet.width - x0 : 240;
+    const [dx, dy] = [entry.kind === 'message' ? x1 - x0 : reach, y1 - y0];
     const along = Math.max(0, Math.min(1, ((x - x0) * dx + (y - y0) * dy) / (dx * dx + dy * dy)));
     const labelled = entry.room >= LEGIBLE && entry.kind !== 'line' && along > 0 && along < 1;
     const toArrow = Math.hypot(x0 + along * dx - x, y0 + along * dy - y) + (entry.strong ? 0 : 4);

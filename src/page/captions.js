@@ -11,7 +11,7 @@ const MOST_SHOWN = 20_000; // bytes of a body
 
 export function showCaptions() {
   const { chosen, plot } = desk;
-  const steps = [...(plot?.steps.keys() ?? [])].sort((a, b) => a.at - b.at || a.number - b.number);
+  const steps = [...(plot?.steps.keys() ?? [])].sort((a, b) => a.at - b.at || placeOf(a) - placeOf(b));
   refill(
     byId('steps'),
     ...(steps.length ? [make('h3', {}, 'The story'), make('ol', {}, ...steps.map(stepItem))] : []),
@@ -21,10 +21,14 @@ export function showCaptions() {
   refill(byId('marks'), ...marksOf(desk));
 }
 
+/** Within an instant. @param {Entry} entry */
+const placeOf = ({ kind, number, is_effect }) => (is_effect ? 2 ** 41 : kind === 'line' ? 2 ** 40 : number);
+
 /** "#7 gossip, n0 → n1". @param {Entry} entry */
-function nameOf({ kind, number, type, from, to, body }) {
+function nameOf({ kind, number, type, from, to, body, copy }) {
   const { names } = desk.journal;
-  if (kind === 'message') return `#${number} ${shortened(type, 40)}, ${names[from]} → ${names[to]}`;
+  if (kind === 'message')
+    return `#${number} ${copy ? 'copy of ' : ''}${shortened(type, 40)}, ${names[from]} → ${names[to]}`;
   return kind === 'line' ? `${names[from]} logs ${shortened(body, 60)}` : body;
 }
 
@@ -32,7 +36,12 @@ function nameOf({ kind, number, type, from, to, body }) {
 function stepItem(entry, place) {
   const why = desk.plot?.steps.get(entry) ?? '';
   const look = entry.fault >= 0 ? `fault-${entry.fault % 6}` : false;
-  const said = make('span', {}, make('b', { class: look }, nameOf(entry)), entry === desk.chosen ? '' : why);
+  const said = make(
+    'span',
+    {},
+    make(entry.kind === 'line' ? 'span' : 'b', { class: look }, nameOf(entry)),
+    entry === desk.chosen ? '' : why,
+  );
   const properties = {
     id: `step-${place}`,
     'aria-current': entry === desk.chosen && 'step',
@@ -88,6 +97,7 @@ function marksOf({ journal: { run, sent, logged, whole }, life }) {
       markElement(lookOf(run, fault)),
       fault < 0 ? 'failed' : `dropped by ${run.faults[fault].name}`,
     ]),
+    ...(sent.some(({ copy }) => copy) ? [[make('i', { class: 'copies' }), 'copy']] : []),
     ...(logged.length ? [[make('i', { class: 'logs' }), 'log line']] : []),
   ].map((parts) => make('span', {}, ...[parts].flat()));
 }

@@ -16,7 +16,7 @@ export const desk = {
   life: undefined,
   filter: NO_FILTER,
   entries: [],
-  rows: { points: [], folds: [], height: 0, tightest: ROW },
+  rows: { points: [], folds: [], height: 0, tightest: ROW, hasLogs: false },
   zoom: 1,
   chosen: null,
   drawn: null,

@@ -7,6 +7,7 @@ import { digits, duration, instant, shortened } from './text.js';
 
 export const HEAD = 40; // the names of the nodes stay at the top
 const GUTTER = 66; // for times
+const WIDE = 640; // a narrower canvas has no column for logs
 
 /** @param {HTMLCanvasElement} canvas @param {Desk} desk @param {number} scrolled */
 export function drawDiagram(canvas, desk, scrolled) {
@@ -28,20 +29,21 @@ export function drawDiagram(canvas, desk, scrolled) {
 }
 
 /** @param {Paper} paper @param {Desk} desk @param {number} scrolled @returns {Sheet} */
-function sheetOf(paper, { journal, chosen, plot, entries }, scrolled) {
+function sheetOf(paper, { journal, chosen, plot, entries, rows }, scrolled) {
   const left = GUTTER + 4 + 5 * Math.min(journal.run.faults.length, 4);
-  const apart = Math.min(300, (paper.width - left) / (journal.lanes.length - 0.3));
+  const logs = rows.hasLogs && paper.width >= WIDE ? Math.round(paper.width * 0.58) : paper.width;
+  const apart = (logs - left) / (journal.lanes.length - 0.4);
   /** @param {number} lane */
   const xOfLane = (lane) => Math.round(left + apart * (lane + 0.3));
   const suspect = plot?.suspect && entries.includes(plot.suspect) ? plot.suspect : null;
   /** @param {number} party */
   const x = (party) => xOfLane(journal.laneOf[party]);
-  return { ...paper, journal, chosen, suspect, left, apart, top: scrolled - HEAD, xOfLane, x };
+  return { ...paper, journal, chosen, suspect, left, logs, apart, top: scrolled - HEAD, xOfLane, x };
 }
 
 /** @param {Sheet} sheet @param {Rows} rows @param {Band} band */
 function drawBand(sheet, rows, { from, to, node, look, what, sides }) {
-  const { pen, top, height, width, left, x, apart } = sheet;
+  const { pen, top, height, logs, left, x, apart } = sheet;
   const [y0, y1] = [Math.max(-9, yOfTime(rows, from) - top), Math.min(height + 9, yOfTime(rows, to) - top)];
   if (y1 < y0) return;
   const tall = Math.max(2, y1 - y0);
@@ -51,7 +53,7 @@ function drawBand(sheet, rows, { from, to, node, look, what, sides }) {
   if (node < 0) pen.fillRect(GUTTER + 2 + 5 * (look % 4), y0, 3, tall);
   else pen.fillRect(x(node) - half, y0, 2 * half, tall);
   pen.globalAlpha = 0.08;
-  if (what === 'partition') pen.fillRect(left, y0, width - left, tall);
+  if (what === 'partition') pen.fillRect(left, y0, logs - left, tall);
   pen.globalAlpha = 1;
   if (sides) drawWalls(sheet, sides, y0, y1);
 }
@@ -92,7 +94,7 @@ function drawLifelines({ pen, height, top, journal, x, xOfLane }, { rows, life }
 
 /** @param {Sheet} sheet @param {Rows} rows */
 function drawFolds(sheet, { folds }) {
-  const { pen, top, height, left, width } = sheet;
+  const { pen, top, height, left, width, logs } = sheet;
   for (const { y, lasts, messages } of folds) {
     if (y < top || y > top + height || Math.abs(y + 6 - (sheet.chosen?.y ?? -99)) < 18) continue;
     const time = duration(lasts / 1000);
@@ -104,7 +106,7 @@ function drawFolds(sheet, { folds }) {
       for (const side of [-3, 3]) strokeLine(pen, [left, y - top + side], [width, y - top + side]);
     }
     const text = messages ? ` ${digits(messages)} messages in ${time} ` : ` ${time} later `;
-    writeParts(sheet, [[text, colours.soft, 400]], (left + width) / 2, y - top, 0);
+    writeParts(sheet, [[text, colours.soft, 400]], (left + logs) / 2, y - top, 0);
   }
 }
 
@@ -149,12 +151,13 @@ function drawLack(sheet, { finding, rows }) {
 }
 
 /** The node of the finding has a dark name. @param {Sheet} sheet @param {Desk} desk */
-function drawNames({ pen, width, journal, xOfLane, apart }, { finding }) {
+function drawNames({ pen, width, logs, journal, xOfLane, apart }, { finding }) {
   pen.fillStyle = colours.bg;
   pen.fillRect(0, 0, width, HEAD - 6);
   pen.strokeStyle = colours.line;
   pen.lineWidth = 1;
   strokeLine(pen, [0, HEAD - 5.5], [width, HEAD - 5.5]);
+  if (logs < width) write(pen, 'logs', logs + 10, 17.5, { colour: colours.soft, size: 13, weight: 600 });
   const own = journal.laneOf[finding?.node ?? -1] ?? -Infinity;
   const every = Math.ceil(30 / apart);
   journal.lanes.forEach((name, lane) => {

@@ -4,6 +4,7 @@ import { byId } from './dom.js';
 import { leastWanted, lifeOfKey } from './keys.js';
 import { stretchOf } from './lanes.js';
 import { addVersion, END, lifeOf, nodesOff, runOf } from './recording.js';
+import { headline } from './sentences.js';
 import { changed, showLife, stage } from './stage.js';
 
 const MOST_LIVES = 200; // older versions are forgotten
@@ -83,6 +84,7 @@ const stateOf = (run) =>
   JSON.stringify([
     [...nodesOff(run, END)],
     run.faults.map((fault) => [fault.name, fault.parameters, fault.windows, fault.in_force]),
+    headline(run),
     run.node_events.length,
   ]);
 

@@ -155,7 +155,7 @@ function plotUnreadable(plot, since, write, node) {
 }
 
 /** What a node got, lost and logged before a moment. @param {Journal} journal @param {Plot} plot @param {Finding} finding */
-function plotMoment(journal, plot, { node, at_us, story, is_mistake }) {
+function plotMoment(journal, plot, { node, at_us, story, is_mistake, quoted }) {
   const isOwnFault = is_mistake && story === 'moment';
   const at = at_us ?? journal.run.duration_us;
   const own = journal.sent.filter(
@@ -165,13 +165,24 @@ function plotMoment(journal, plot, { node, at_us, story, is_mistake }) {
   const lost = own.filter(isLost).slice(-3);
   const when = at_us === null ? 'the run ends' : instant(at);
   const why = `The last message that n${node} gets until ${when}.`;
-  if (!isOwnFault && lost.length)
+  const named = own.findLast(
+    ({ from, to, ended }) => to === node && from === quoted?.[0] && ended === quoted[1],
+  );
+  if (named) suspect(plot, named, 'The finding quotes it.');
+  else if (!isOwnFault && lost.length)
     suspect(plot, lost[lost.length - 1], `The last lost message of n${node} until ${when}.`);
   else if (got) suspect(plot, got, why);
   tell(plot, got, why);
   for (const message of lost) tell(plot, message, 'It is lost.');
   const lines = journal.logged.filter((line) => line.from === node && line.at <= at);
   for (const line of lines.slice(isOwnFault ? -6 : -2)) tell(plot, line, '');
-  if (at_us !== null)
-    tell(plot, entryOf({ at, from: node, to: node, body: 'the moment of the finding' }), '');
+  if (at_us !== null) tellMoment(journal, plot, { at, node, isOwnFault });
+}
+
+/** A node that crashes has a note already. @param {Journal} journal @param {Plot} plot @param {{ at: number, node: number, isOwnFault: boolean }} moment */
+function tellMoment({ edges }, plot, { at, node, isOwnFault }) {
+  const down = isOwnFault ? edges.find((edge) => edge.at === at && edge.from === node) : undefined;
+  const note = down ?? entryOf({ at, from: node, to: node, body: 'the moment of the finding' });
+  note.is_effect = true;
+  tell(plot, note, '');
 }

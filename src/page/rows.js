@@ -2,6 +2,7 @@
 // strong entry has a row of its own, and the faint ones between two strong ones share some room.
 
 export const ROW = 24;
+export const LEGIBLE = 15; // the least room for a label
 const ARRIVAL = 0.45; // of a row
 const FAINT = 3; // the most pixels for a faint entry, before any zoom
 const FOLD = 30;
@@ -13,7 +14,7 @@ const TALLEST = 15e6; // browsers scroll no further
 /** Whether a message ends on a row of its own. @param {Entry} entry */
 export const travels = ({ at, ended, end }) => ended > at && end !== 'dropped' && ended < Infinity;
 
-/** At one instant, faults come first, then what arrives, then what is sent, then what is logged. */
+/** At one instant, faults come first, then what arrives, then what is sent, then what is logged, then effects. */
 const RANKS = { note: 0, message: 2, line: 3 };
 
 /** Departures and arrivals, in order. @param {Entry[]} entries @returns {Point[]} */
@@ -21,7 +22,13 @@ export function pointsOf(entries) {
   /** @type {Point[]} */
   const points = [];
   for (const entry of entries) {
-    points.push({ at: entry.at, rank: RANKS[entry.kind], entry, arrives: false, y: 0.5 });
+    points.push({
+      at: entry.at,
+      rank: entry.is_effect ? 4 : RANKS[entry.kind],
+      entry,
+      arrives: false,
+      y: 0.5,
+    });
     if (travels(entry)) points.push({ at: entry.ended, rank: 1, entry, arrives: true, y: 0.5 });
   }
   return points.sort((a, b) => a.at - b.at || a.rank - b.rank);
@@ -43,7 +50,7 @@ function placeAll(points, zoom, height, spare) {
   const share = Math.max(FOLD, Math.min(120, (height - strong * ROW - 2 * MARGIN) / (stretches.size || 1)));
   const row = Math.min(ROW * Math.min(1, zoom), TALLEST / 2 / points.length);
   /** @type {Rows} */
-  const rows = { points, folds: [], height: MARGIN / 2, tightest: row };
+  const rows = { points, folds: [], height: MARGIN / 2, tightest: row, hasLogs: false };
   for (let i = 0; i < points.length;) {
     const size = stretches.get(i) ?? 0;
     const room = size ? Math.min(row, Math.min(FAINT, share / size) * zoom) : row;
@@ -87,6 +94,7 @@ function placeRun(rows, first, size, room) {
     point.entry.y = point.y;
     point.entry.room = room;
     if (point.entry.kind === 'message') ++messages;
+    if (point.entry.kind === 'line' && room >= LEGIBLE) rows.hasLogs = true;
   }
   if (room >= 1 || !messages || rows.height - top < FOLD * 0.6) return;
   const lasts = points[first + size - 1].at - points[first].at;

@@ -25,8 +25,20 @@ export function absence({ missing, learned }) {
   return missing.some((node) => learned[node] < Infinity) ? 'without it' : 'never heard';
 }
 
+/** The cut that a running cluster has now, or nothing. Its versions show it only after their deadline. @param {Run} run */
+function cutSentence({ live, faults, duration_us }) {
+  const open = faults.filter((fault) => live && isOpen(fault, duration_us / 1000));
+  const pair = open.flatMap(({ sides }) => sides ?? []).find((sides) => sides.every((side) => side.length));
+  if (!pair) return '';
+  const [few, many] = pair.map((side) => side.length).sort((a, b) => a - b);
+  return `${capital(counted(few, 'node'))} ${few === 1 ? 'is' : 'are'} cut off from ${inWords(many)}`;
+}
+
 /** @param {Run} run */
-export function headline(run) {
+export const headline = (run) => cutSentence(run) || versionsSentence(run);
+
+/** @param {Run} run */
+function versionsSentence(run) {
   const over = run.lives.filter((life) => life.end !== 'open');
   if (!run.lives.length) return run.live ? 'No version yet' : 'No version was published';
   if (!over.length) return `${capital(counted(run.lives.length, 'version'))} on the way`;
@@ -130,7 +142,8 @@ export function summary(run) {
   const gossip = run.gossip && gossipSentence(run.gossip); // only the user's program knows how it gossips
   const reads =
     run.traffic && 'A version counts for a node from when a read shows it there, up to its deadline.';
-  return [gossip, reads, writesSentence(run), verdictSentence(run), interruptionSentence(run)]
+  const versions = cutSentence(run) && `${versionsSentence(run)}.`;
+  return [versions, gossip, reads, writesSentence(run), verdictSentence(run), interruptionSentence(run)]
     .filter(Boolean)
     .join(' ');
 }

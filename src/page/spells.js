@@ -29,12 +29,7 @@ export function spellsOf(run, beliefs) {
     const state = up[node] && believed !== null ? stateOfBelief(believed, isUp) : null;
     if (spells[about][node].at(-1)?.state !== state) spells[about][node].push({ from, state });
   };
-  const turns = outages.flatMap(({ node, from, to }) =>
-    [from, to].map((at, isUp) => [Math.round(at * 1000), node, -1, isUp]),
-  );
-  for (const [at, node, about, yes] of [...turns.filter(([time]) => time < Infinity), ...beliefs].sort(
-    (a, b) => a[0] - b[0],
-  )) {
+  for (const [at, node, about, yes] of eventsOf(outages, beliefs)) {
     if (about < 0) up[node] = yes > 0;
     for (const other of about < 0 ? all : [about]) {
       if (about >= 0 || !yes)
@@ -44,6 +39,17 @@ export function spellsOf(run, beliefs) {
     }
   }
   return spells;
+}
+
+/**
+ * The beliefs, and with -1 for "about" when nodes go down and come up, in order.
+ * @param {Outage[]} outages @param {NonNullable<Traffic['beliefs']>} beliefs
+ */
+function eventsOf(outages, beliefs) {
+  const turns = outages.flatMap(({ node, from, to }) =>
+    [from, to].map((at, isUp) => [Math.round(at * 1000), node, -1, isUp]),
+  );
+  return [...turns.filter(([time]) => time < Infinity), ...beliefs].sort((a, b) => a[0] - b[0]);
 }
 
 /** @param {boolean} believedAlive @param {boolean} isUp @returns {Spell['state']} */

@@ -126,7 +126,9 @@ Json finding_objects(const measure::Programs& found) {
            {"should", finding.flaw.should},
            {"version", finding.version},
            {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
-           {"at_us", finding.at == kNever ? Json() : Json(finding.at)}});
+           {"at_us", finding.at == kNever ? Json() : Json(finding.at)},
+           {"quoted",
+            finding.quoted ? Json::array({finding.quoted->from, finding.quoted->arrived}) : Json()}});
   }
   return all;
 }

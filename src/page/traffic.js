@@ -46,6 +46,7 @@ export function entryOf(given) {
     size: given.size ?? 0,
     body: given.body ?? '',
     versions: given.versions ?? [],
+    is_effect: given.is_effect ?? false,
     strong: false,
     y: 0.5,
     yEnd: 0.5,

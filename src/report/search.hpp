@@ -1,6 +1,6 @@
 #pragma once
 
-// The parts of a search that `hearsay try --shard` writes, and what they say together: docs/clusters.md.
+// The parts of a search that `hearsay try --shard` writes, and what they say together: docs/ci.md.
 
 #include <cstdint>
 #include <map>

@@ -21,8 +21,11 @@ std::shared_ptr<const re2::RE2> compile(const std::string& text, bool is_utf8, b
 }
 
 bool is_utf8(std::string_view text) {
-  for (std::optional<Character> first; !text.empty(); text.remove_prefix(first->bytes))
-    if (!(first = first_character(text))) return false;
+  while (!text.empty()) {
+    const std::optional<Character> first = first_character(text);
+    if (!first) return false;
+    text.remove_prefix(first->bytes);
+  }
   return true;
 }
 

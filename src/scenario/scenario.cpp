@@ -72,6 +72,11 @@ std::vector<std::string*> commands_in(Scenario& scenario) {
   return all;
 }
 
+std::string what_runs(const Scenario& scenario) {
+  if (scenario.programs.command.empty()) return "world " + scenario.world;
+  return scenario.programs.server ? "servers" : "Maelstrom programs";
+}
+
 bool has_members(const Scenario& scenario) {
   return scenario.programs.server && scenario.programs.server->members;
 }

@@ -299,6 +299,9 @@ std::vector<std::string*> commands_in(Scenario& scenario);
 
 // ---- What a description of programs allows. Other rooms ask these, and not which kind of program it is.
 
+/// For headings: "world sim", "world live", "Maelstrom programs" or "servers".
+std::string what_runs(const Scenario& scenario);
+
 /// Whether nodes tell whom they believe alive, and how often they are asked. 0: they tell each change.
 bool has_members(const Scenario& scenario);
 

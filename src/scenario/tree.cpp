@@ -23,7 +23,7 @@ struct Describe {
   std::string operator()(double value) const { return fmt::format("{:#}", value); }
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(const Text& value) const { return quote(value.text); }
-  std::string operator()(Date) const { return "a date"; }
+  std::string operator()(const Date&) const { return "a date"; }
   std::string operator()(const Array& value) const { return value.empty() ? "an empty array" : "an array"; }
   std::string operator()(const Table& value) const {
     return value.members.empty() ? "an empty table" : "a table";

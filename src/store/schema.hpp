@@ -1,6 +1,6 @@
 #pragma once
 
-// The tables of a store; docs/store.md explains them.
+// The tables of a store; docs/formats.md explains them.
 
 #include "store/columns.hpp"
 #include "store/sqlite.hpp"

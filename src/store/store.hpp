@@ -1,6 +1,6 @@
 #pragma once
 
-// What a sweep has measured so far, in a file that outlives it: docs/store.md.
+// What a sweep has measured so far, in a file that outlives it: docs/formats.md.
 
 #include <cstddef>
 #include <cstdint>

@@ -34,11 +34,9 @@ TEST(BadUsage, IsRefused) {
   for (const Refused& refused : std::vector<Refused>{
            {{}, "hearsay run my.toml"},
            {{"nonsense"},
-            "hearsay: there is no command \"nonsense\"; known names: \"try\", \"test\", \"run\", "
-            "\"compare\", "
-            "\"check\", \"sweep\", \"report\", \"merge\", \"limit\", \"explain\", \"shrink\", \"up\", "
-            "\"list\" and "
-            "\"init\""},
+            "hearsay: there is no command \"nonsense\"; known names: \"try\", \"init\", \"run\", "
+            "\"check\", \"explain\", \"shrink\", \"compare\", \"limit\", \"sweep\", \"report\", \"merge\", "
+            "\"test\", \"up\" and \"list\""},
            {{"rnu", file}, "hearsay: there is no command \"rnu\"; did you mean \"run\"?"},
            {{"list", "fautls"}, "list: there is no command \"fautls\"; did you mean \"faults\"?"},
            {{"--seed", "3", "run", file}, "hearsay: there is no option \"--seed\"; --help lists all options"},

@@ -121,7 +121,7 @@ TEST_F(MoreChecks, ACheckerThatBreaksIsNoFailureOfTheProgram) {
 TEST_F(MoreChecks, MemberlistShowsItsKnownBugs) {
   const std::string build = "GO111MODULE=off GOPATH=/usr/share/gocode go build -o " +
                             folder_.path("memberlist") + " " HEARSAY_SOURCE_DIR "/examples/memberlist.go";
-  ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,cert-env33-c)
+  ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
   for (const auto& [bug, says] : {std::pair("memberlist-left", "the largest packet of node 0 grows"),
                                   {"memberlist-split", "the cluster never merges"}}) {
     const Ended ended =

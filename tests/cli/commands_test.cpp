@@ -230,6 +230,14 @@ TEST(Help, IsThereForEveryCommand) {
   }
 }
 
+TEST(Help, LeadsWithTheCommandsOfANewcomer) {
+  EXPECT_THAT(
+      in_one_line(hearsay({"--help"}).out),
+      MatchesRegex(".* Start here: try .* init .* run .* check .* Find the cause of a failure: explain .*"));
+  EXPECT_THAT(in_one_line(hearsay({"try", "--help"}).out),
+              MatchesRegex(".*describes your server.* Options: .*"));
+}
+
 TEST(Version, NamesCommitAndCompiler) {
   EXPECT_THAT(hearsay({"--version"}).out, MatchesRegex("hearsay [0-9.]+ \\(.+, (g\\+\\+|clang) .+\\)\n"));
 }

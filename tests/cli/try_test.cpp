@@ -55,8 +55,8 @@ TEST(TryCommand, PrintsACommandThatRepeatsAFailureOfTheSearch) {
 TEST(TryCommand, KeepsAFailureThatItHasToldAfterAnInterruption) {
   const Folder folder;
   const std::string kept = folder.path("kept");
-  Process process({"try", "--jobs", "1", "--keep", kept, "python3", "-S",
-                   HEARSAY_SOURCE_DIR "/examples/flawed.py", "never-again"});
+  const std::string flawed = HEARSAY_SOURCE_DIR "/examples/flawed.py";
+  Process process({"try", "--jobs", "1", "--keep", kept, "python3", "-S", flawed, "never-again"});
   process.wait_for("✗");
   process.signal(SIGINT);
   const Ended ended = process.wait();

@@ -4,7 +4,8 @@
     tests/docs/check.py PROGRAM PAGE
 
 Each block of ```sh is run as a script, all in one folder. A block without a language that follows a block of commands
-is what they print: "…" stands for any text, and line breaks may differ.
+is what they print: "…" stands for any text, and line breaks may differ. Each command must exit with 0, unless its
+comment ends with "exits with 1" or the like. Blocks of ```bash, which build or take long, are not run.
 """
 import os
 import pathlib
@@ -16,7 +17,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
-# Exit codes up to 2 are verdicts. A cluster that runs until ^C ends with its block. It takes free ports. So
+# A cluster that runs until ^C ends with its block. It takes free ports. So
 # curl replaces the ports of the page by them: 8000 and up for nodes, 9000 for control.
 PRELUDE = r"""
 set -eo pipefail
@@ -25,10 +26,12 @@ export TOKEN=secret HEARSAY_CONTROL_TOKEN=secret
 port_of() { sed -n "s/^$1 //p" up.log | grep -o '[0-9]*$' | head -n 1; }
 hearsay() {
   (($#)) || { command hearsay || true; return 0; }
-  [[ $1 == try ]] && set -- try --for 1s "${@:2}"
-  [[ " $* " == *" --against "* ]] && set -- "$@" --repeat 5  # not 50, which is slow
+  [[ $1 == try && -z ${EXPECTED:-} ]] && set -- try --for 1s "${@:2}"
+  [[ " $* " == *" --against "* ]] && set -- "$@" --repeat 17  # not 50, which is slow
   if [[ $1 != up ]]; then
-    command hearsay "$@" || { local code=$?; ((code <= 2)) || exit $code; }
+    local code=0
+    command hearsay "$@" || code=$?
+    ((code == ${EXPECTED:-0})) || { echo "hearsay $*: exit code $code, not ${EXPECTED:-0}" >&2 && exit 1; }
     return 0
   fi
   local words=("${@/:9000/:0}")
@@ -52,6 +55,7 @@ def blocks(text):
     found = [(text[: m.start()].count("\n") + 1, m[1], m[2]) for m in re.finditer(r"^```(\w*)\n(.*?)^```$", text, re.M | re.S)]
     for (line, language, script), (_, next_language, printed) in zip(found, found[1:] + [(0, "none", "")]):
         if language == "sh":
+            script = re.sub(r"^hearsay .*#.*exits with (\d+)$", r"EXPECTED=\1 \g<0>", script, flags=re.M)
             yield line, script, printed if next_language == "" else None
 
 
@@ -79,8 +83,6 @@ def prepare(folder, page):
     for name in ("my-node", "old-node"):
         shutil.copy(ROOT / "examples/broadcast.py", folder / name)
         (folder / name).chmod(0o755)
-    for name, loss in (("before.toml", 10), ("after.toml", 30)):
-        (folder / name).write_text(f'extends = "scenarios/loss-{loss}.toml"\n')
     (folder / "production.json").write_text('{"fanout": 3}')
     for name, text in re.findall(r"^```toml\n# (\S+\.toml)\n(.*?)^```$", page, re.M | re.S):
         (folder / name).parent.mkdir(exist_ok=True)

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "host/node.hpp"
 #include "tests/host/written.hpp"

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <filesystem>
 
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "host/node.hpp"
 

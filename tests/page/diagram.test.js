@@ -157,3 +157,20 @@ test('a leak opens at what its node uses', async () => {
   await page.getByRole('button', { name: 'n0', exact: true }).click();
   await says(page, '#amounts', /Open sockets: 3 at first, 3 in the end.*Memory, MiB: 2 at first/);
 });
+
+test('logs stand right of all arrows, and a copy says what it is', async () => {
+  const twice = talk([SAID[1], SAID[1]], { lines: [[101_000, 0, 'a long line of a log']] });
+  /** @type {Traffic} */ (twice.traffic).messages[1][7] = 1;
+  const page = await openReport(twice, 'm=2');
+  await says(page, '#detail h2', '#2 copy of news');
+  await says(page, '#marks', 'copy');
+  const places = await page.evaluate(async () => {
+    /** @type {Record<string, number>} */
+    const written = {};
+    CanvasRenderingContext2D.prototype.fillText = (text, x) => void (written[text] = x);
+    document.getElementById('close')?.click();
+    await new Promise(requestAnimationFrame);
+    return written;
+  });
+  assert.ok(places['a long line of a log'] > places.n3);
+});

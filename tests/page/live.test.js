@@ -63,7 +63,9 @@ test('the page shows the present, also while no version settles', async (t) => {
   await shows('Now: 12 of 12 nodes are up.');
   await press(page, 'Cut in two');
   await shows('The cluster is cut.');
+  await says(page, 'h1', 'Six nodes are cut off from six');
   await press(page, 'Heal split');
+  await says(page, 'h1', 'No version yet');
   await shows('Now: 12 of 12 nodes are up.');
   await page.getByRole('spinbutton', { name: 'Node' }).fill('7');
   await page.keyboard.press('Enter');

@@ -1,4 +1,4 @@
-// Takes the pictures of the README: node tests/page/picture.js && pngquant --ext .png --force docs/*.png
+// Takes the pictures of the documents: node tests/page/picture.js && pngquant --ext .png --force docs/*.png
 
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';

@@ -79,3 +79,11 @@ test('beliefs are held against the truth, and those of a node that comes up are 
   assert.deepEqual(wrongAt(spells, 2000), ['n1 believes n2 alive, though it is down.']);
   assert.deepEqual(wrongAt(spells, 6000), ['n0 believes n2 dead, though it is up.']);
 });
+
+test('the message that a crash quotes comes first, also if others followed it', () => {
+  const said = [WRITE, NEWS, { ...NEWS, at: 101, from: 2 }, { ...NEWS, at: 102, from: 3 }];
+  /** @type {Partial<Finding>} */
+  const crash = { figure: 'crashes', story: 'moment', version: 0, at_us: 110_000 };
+  assert.deepEqual(storyWith(said, crash), [4, [4]]);
+  assert.deepEqual(storyWith(said, { ...crash, quoted: [0, 105_000] }), [2, [2, 4]]);
+});

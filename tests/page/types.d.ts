@@ -212,6 +212,7 @@ interface Finding {
   version: number; // 0: none
   node: number; // -1: none
   at_us: number | null;
+  quoted?: [from: number, arrived: number] | null; // the message that the text quotes
 }
 type ViewName = 'messages' | 'members' | 'versions' | 'usage';
 /** Traffic, ready to be shown. */
@@ -239,6 +240,7 @@ interface Entry {
   size: number;
   body: string;
   versions: number[];
+  is_effect: boolean; // a note on what the messages of its instant cause
   strong: boolean;
   y: number;
   yEnd: number;
@@ -255,6 +257,7 @@ interface Rows {
   folds: { y: number; lasts: number; messages: number }[]; // quiet times, and stretches of crowded messages
   height: number;
   tightest: number; // the least room of an entry
+  hasLogs: boolean; // some line of a log has room for its text
 }
 interface Desk {
   journal: Journal;
@@ -275,6 +278,7 @@ interface Sheet extends Paper {
   chosen: Entry | null;
   suspect: Entry | null;
   left: number;
+  logs: number; // where the lines of nodes end, and the texts of logs begin
   apart: number; // from line to line
   top: number; // the place of the rows that is at the top of the canvas
   xOfLane: (lane: number) => number;

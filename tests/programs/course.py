@@ -1,6 +1,7 @@
 """A node as a course asks for it: course.py PORT PEER_PORT... [QUIRK...]
 
-All nodes are on localhost. It takes "say WORD" and "list" on standard input, and tells its words to its peers twice a second.
+All nodes are on localhost. It takes "say WORD" and "list" on standard input, and tells its words to its
+peers twice a second.
 """
 import os
 import select
@@ -23,7 +24,8 @@ udp.bind(("localhost", port))
 print(time.strftime("today is %F", time.gmtime()))
 words, heard, due = set(), {}, 0
 while True:
-    for ready in select.select([udp] + [sys.stdin] * ("deaf" not in sys.argv), [], [], max(due - time.monotonic(), 0))[0]:
+    sources = [udp] + [sys.stdin] * ("deaf" not in sys.argv)
+    for ready in select.select(sources, [], [], max(due - time.monotonic(), 0))[0]:
         if ready is udp:
             data, (_, peer) = udp.recvfrom(65000)
             heard[peer] = time.monotonic()

@@ -5,7 +5,8 @@ import sqlite3
 import sys
 
 database = sqlite3.connect(os.path.join(os.environ["NODE_DIR"], "db"), isolation_level=None)
-database.executescript(f"""pragma synchronous = {sys.argv[2]}; pragma journal_mode = wal; pragma wal_autocheckpoint = 20;
+database.executescript(f"""pragma synchronous = {sys.argv[2]}; pragma journal_mode = wal;
+                           pragma wal_autocheckpoint = 20;
                            create table if not exists versions (version, filling)""")
 print("integrity:", *database.execute("pragma integrity_check").fetchone())
 listener = socket.create_server((sys.argv[1], 8000))

@@ -42,8 +42,10 @@ def learn(version):
         log(f"got version {version}")
         if "asserts" in quirks:
             with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a") as file:
-                print('{"antithesis_assert": {"message": "below three", "condition": %s}}' % str(version < 3).lower(), file=file)
-                print('{"antithesis_assert": {"message": "a million", "assert_type": "sometimes", "hit": false}}', file=file)
+                print('{"antithesis_assert": {"message": "below three", "condition": %s}}'
+                      % str(version < 3).lower(), file=file)
+                print('{"antithesis_assert": {"message": "a million", "assert_type": "sometimes", "hit": false}}',
+                      file=file)
         if "leaks" in quirks:
             buffer.append(socket.socket())
         for subscriber in subscribers:
@@ -82,7 +84,8 @@ def answer(client, text):
             write(int(body))
             client.send(b"HTTP/1.1 204 No Content\r\n\r\n")
         elif head.startswith("GET /locked ") and f"\r\nKey: of {address}" in head:
-            body = b'{"time": 3,\n"all": {"items": %s}}' % str([f"v{each}" for each in sorted(versions)]).replace("'", '"').encode()
+            items = ", ".join(f'"v{each}"' for each in sorted(versions))
+            body = b'{"time": 3,\n"all": {"items": [%s]}}' % items.encode()
             client.send(b"HTTP/1.0 200 OK\r\n\r\n" + body)
         elif head.startswith("GET /zipped "):
             client.send(b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\n1")

@@ -1,4 +1,4 @@
-"""Writes a file in each of the ways that POSIX has, or prints what is left of them. Then it shows steps of the clock."""
+"""Writes a file in each of the ways that POSIX has, or prints what is left of them. Then shows steps of the clock."""
 import ctypes
 import mmap
 import os
@@ -18,7 +18,8 @@ def write(name, flags=0):
 
 def sleep_until_a_date():
     libc.clock_nanosleep(time.CLOCK_REALTIME, 1, (ctypes.c_long * 2)(int(time.time()) + 100, 0), None)
-    print("woke after", round(time.monotonic() - born, -1), "s, and the date is", round(time.time() - date, -1), "s later")
+    print("woke after", round(time.monotonic() - born, -1), "s, and the date is",
+          round(time.time() - date, -1), "s later")
 
 
 if os.path.exists("sub"):

@@ -80,8 +80,9 @@ auto parts(const measure::Apart& apart) {
 }
 
 auto parts(const measure::Finding& finding) {
-  const auto& [run, text, flaw, version, node, at, log, figure] = finding;
+  const auto& [run, text, flaw, version, node, at, log, figure, quoted] = finding;
   static_cast<void>(log);
+  static_cast<void>(quoted);
   const auto& [kind, should] = flaw;
   return std::tuple(run, text, kind, should, version, node, at, figure);
 }

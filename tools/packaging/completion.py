@@ -42,10 +42,9 @@ def help_of(program, *words):
     return re.sub(r"\n {20,}", " ", text)  # one option a line
 
 
-def entries(text, heading):
-    """Name and meaning of each line under a heading."""
-    lines = re.search(rf"^{heading}:\n((?:  .*\n)*)", text, re.M)
-    return re.findall(r"^  (\S+).*?  +(\S.*)$", lines[1], re.M) if lines else []
+def commands_in(text: str) -> list[tuple[str, str]]:
+    """Name and meaning of each command."""
+    return re.findall(r"^  ([a-z]+) {10,}(\S.*)$", text, re.M)
 
 
 def options(text):
@@ -59,13 +58,13 @@ def fish_quote(text):
 
 def main():
     program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
-    commands = entries(help_of(program), "Subcommands")
+    commands = commands_in(help_of(program))
     cases, of_commands = [], []
     fish = ["# Completion of hearsay for fish. Made from the program's help."]
     fish += [f"complete -c hearsay -n __fish_use_subcommand -a {name} -d {fish_quote(meaning)}" for name, meaning in commands]
     for command, _ in commands:
         text = help_of(program, command)
-        inner = " ".join(name for name, _ in entries(text, "Subcommands"))
+        inner = " ".join(name for name, _ in commands_in(text))
         names = inner or " ".join("--" + name for name, _, _ in options(text))
         of_commands.append(f'      {command}) words="{names}" ;;')
         here = f"complete -c hearsay -n '__fish_seen_subcommand_from {command}'"

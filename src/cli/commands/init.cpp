@@ -160,7 +160,8 @@ void init(const InitOptions& options) {
 
 void add_init(CLI::App& app, int&) {
   auto options = std::make_shared<InitOptions>();
-  CLI::App& command = *app.add_subcommand("init", "Write a commented scenario to start from");
+  CLI::App& command =
+      *app.add_subcommand("init", "Describe your program, or write a commented scenario to start from");
   command.add_option("file", options->name, "The file to write; - for stdout")->capture_default_str();
   CLI::Option* const node = command
                                 .add_option("--node", options->node,

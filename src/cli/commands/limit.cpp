@@ -87,8 +87,8 @@ int search(const LimitOptions& options) {
   questions::validate_search(rows, options.search);
   tell_old_keys(rows.front().scenario);
   runner::catch_interrupts();
-  options.outputs.say_line(fmt::format("{}: seed {}, world {}, {} from {} to {}", options.path,
-                                       rows.front().scenario.seed, rows.front().scenario.world,
+  options.outputs.say_line(fmt::format("{}: seed {}, {}, {} from {} to {}", options.path,
+                                       rows.front().scenario.seed, scenario::what_runs(rows.front().scenario),
                                        report::short_key(axis.key), rows.front().settings.front().value,
                                        rows.back().settings.front().value));
   questions::SearchOptions search = options.search;

@@ -143,11 +143,8 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
       ->type_name("FILE")
       ->group("Many machines");
   command.footer(
-      "Write the program and its arguments after the options: hearsay try ./my-node. The program speaks "
-      "Maelstrom's protocol, which is JSON lines on standard input and output. Or it is a known server: "
-      "serf, consul, redis-server or prometheus-alertmanager. Or it is a scenario file, whose [nodes] "
-      "describes the program. After the last fault, "
-      "all nodes "
+      "Write options before the program, which gets all words after its name. After the last fault, all "
+      "nodes "
       "must get all versions, and know who is alive. In virtual time, they may take five minutes for that.");
   command.prefix_command();  // the words after the program are its own arguments
   command.callback([options, program, &command, &exit_code] {

@@ -207,9 +207,10 @@ std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& 
   if (protocol_ == Protocol::udp) {
     auto [all, first_to] = std::exchange(begun_, {}).value_or(std::pair(std::string(), to));
     if (all.append(bytes).size() > kMostDatagram) return -EMSGSIZE;
-    if (more || options_.is_corked) begun_.emplace(std::move(all), first_to);
-    return begun_ ? std::ssize(bytes)
-                  : std::min<std::int64_t>(send_datagram(all, first_to), std::ssize(bytes));
+    if (!more && !options_.is_corked)
+      return std::min<std::int64_t>(send_datagram(all, first_to), std::ssize(bytes));
+    begun_.emplace(std::move(all), first_to);
+    return std::ssize(bytes);
   }
   if (!connection_ || connection_->is_over() || connection_->tcp.is_finished()) return -EPIPE;
   if (is_connecting() || room() == 0) return -EAGAIN;

@@ -43,7 +43,7 @@ class Look final : Cluster::Listener {
   }
 
   Listening with_others() {
-    for (NodeId node = 0; node < kNodes; ++node) cluster_.start(node, node * 100 * kMillisecond);
+    for (NodeId node = 0; node < kNodes; ++node) cluster_.start(node, 100 * kMillisecond * node);
     pass(15 * kSecond);
     Listening seen = conclude();
     if (!cluster_.runs(0)) return seen;

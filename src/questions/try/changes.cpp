@@ -70,7 +70,7 @@ class Plot {
     const Duration first = draw_.time("first step", kMillisecond, step);
     for (NodeId guest = 0; guest < guests; ++guest) {
       const std::string node = fmt::to_string(test_.nodes - guests + guest);
-      const Duration at = kSecond + guest * 2 * kHandshake;
+      const Duration at = kSecond + 2 * kHandshake * guest;
       add(late(node, subject_.lists_peers, at));
       test_.faults.back().name += ' ' + node;
       cut_off(node, at + first + guest * step, draw_.time("cut", 20 * kSecond, 35 * kSecond));

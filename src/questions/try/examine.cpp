@@ -68,8 +68,9 @@ std::vector<std::string> thresholds_in_words(const Smallest& found, const TestCa
   std::vector<std::string> lines;
   if (found.faults.empty()) lines.push_back(fmt::format("{} without any fault", verb));
   for (const Threshold& threshold : found.thresholds)
-    lines.push_back(in_words(threshold, test, verb, !found.faults.empty()));
-  std::erase(lines, "");
+    if (std::string line = in_words(threshold, test, verb, !found.faults.empty());
+        !line.empty() && std::ranges::count(lines, line) == 0)
+      lines.push_back(std::move(line));
   return lines;
 }
 

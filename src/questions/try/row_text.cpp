@@ -143,7 +143,8 @@ std::string in_short(const TestCase& test) {
                            (test.versions == 0 ? "" : fmt::format(", {} writes", test.versions));
   std::vector<std::string_view> parts = {size};
   for (const PlannedFault& fault : test.faults)
-    if (test.nodes >= fault.least_nodes && parts.back() != fault.noun) parts.emplace_back(fault.noun);
+    if (test.nodes >= fault.least_nodes && std::ranges::count(parts, fault.noun) == 0)
+      parts.emplace_back(fault.noun);
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
