@@ -79,6 +79,18 @@ class TryServers : public ::testing::Test, protected TryListener {
   std::vector<std::string> lines_;
 };
 
+TEST_F(TryServers, AServerMaySendOnlyBetweenTheFlaps) {
+  plan_.rounds = 0;
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    outcome.duration = 10 * kMinute;
+    if (scenario.name == "flapping") outcome.faults[0].hit = 0;
+    return outcome;
+  });
+  EXPECT_FALSE(trial.failure);
+  EXPECT_THAT(lines_, Contains("- flapping: no node noticed the fault: it hit no message"));
+}
+
 TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
   for (Subject subject :
        {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})

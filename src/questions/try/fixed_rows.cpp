@@ -229,10 +229,11 @@ class FixedRows {
     }
   }
 
-  /// Whether the nodes sent messages, but the faults hit none.
+  /// Whether the nodes sent messages, but the faults hit none. The extra rows are long, and their faults may
+  /// repeat: they cannot be aimed.
   static bool misses(const TestCase& test, const TestResult& result) {
     const std::vector<measure::Evidence>& faults = result.outcome.faults;
-    return !test.faults.empty() && result.is_judged() && result.outcome.messages.sent > 0 &&
+    return !test.is_extra && !test.faults.empty() && result.is_judged() && result.outcome.messages.sent > 0 &&
            std::ranges::none_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
   }
 
