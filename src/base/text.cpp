@@ -121,4 +121,12 @@ void fail(Location where, std::string what) {
   throw InputError(std::move(problems));
 }
 
+bool continues_log_line(std::string_view line) {
+  const std::size_t begin = line.find_first_not_of(" \t\r");
+  if (begin == std::string_view::npos) return true;
+  const std::size_t after_digits = line.find_first_not_of("0123456789", begin);
+  const bool has_year = after_digits == begin + 4 && (line[after_digits] == '-' || line[after_digits] == '/');
+  return begin > 0 && !has_year;
+}
+
 }  // namespace hearsay

@@ -42,4 +42,8 @@ std::string shell_word(const std::string& text);
 /// Throws an InputError of one problem.
 [[noreturn]] void fail(Location where, std::string what);
 
+/// Whether a line of a log continues an earlier one, as in a stack trace. Some programs indent all their
+/// lines, but begin each with a date.
+bool continues_log_line(std::string_view line);
+
 }  // namespace hearsay

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::history {
@@ -14,8 +15,7 @@ void Quotes::add(const LogLine& line) {
       ")?out|refus|reject|drop|discard|ignor|skip|lost|"
       "invalid|unknown|cannot|can't|could not|giv\\w+ up|\\bfull\\b|too (many|large|long|old)");
   const std::string_view text = line.text.substr(0, kKeptOfLine);
-  const bool is_of_stack_trace = text.find_first_not_of(" \t") != 0;
-  if (line.is_about_reads || is_of_stack_trace || !trouble.is_in(text)) return;
+  if (line.is_about_reads || continues_log_line(text) || !trouble.is_in(text)) return;
   std::vector<Line>& all = lines_[line.node];
   if (!all.empty() && all.back().at == line.at) all.pop_back();
   all.push_back({line.at, std::string(text)});

@@ -127,6 +127,12 @@ void wake_needed_sysmons(Machine& machine) {
   }
 }
 
+bool wake_all_sysmons(Machine& machine) {
+  for (const auto& thread : machine.threads)
+    if (oversleeps(*thread)) thread->wait.until = std::max(thread->wait.asked_until, machine.now + 1);
+  return std::ranges::any_of(machine.threads, &Thread::is_sysmon);
+}
+
 Process* overslept(const Machine& machine) {
   if (processors_of_go(machine) == 1) return nullptr;  // it cannot have fewer
   for (const auto& thread : machine.threads)

@@ -35,6 +35,9 @@ void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Wa
 /// Call this when all threads wait. Wakes each sysmon on time whose program may have no free processor.
 void wake_needed_sysmons(Machine& machine);
 
+/// Call this when a thread spins: only sysmon can take its processor. Returns whether there is a sysmon.
+bool wake_all_sysmons(Machine& machine);
+
 /// The process whose sysmon has overslept, and wakes now; null if there is none.
 Process* overslept(const Machine& machine);
 

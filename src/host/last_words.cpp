@@ -29,8 +29,7 @@ bool tells_of_error(std::string_view line) {
 
 /// Runtimes indent most lines of a stack trace. Node.js ends it with its version.
 bool is_of_stack_trace(std::string_view line) {
-  return line.find_first_not_of(" \t\r") != 0 || line.starts_with("Node.js v") ||
-         line.starts_with("Stack backtrace:");
+  return continues_log_line(line) || line.starts_with("Node.js v") || line.starts_with("Stack backtrace:");
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 
 #include "base/free_memory.hpp"
 #include "host/errors.hpp"
+#include "host/go_runtime.hpp"
 #include "host/limits.hpp"
 #include "host/net/stack.hpp"
 #include "host/supervisor.hpp"
@@ -87,13 +88,16 @@ void Supervisor::mind_loops() {
 
 /// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall
 /// back on real time. So its clock goes a little ahead, until the next thread wakes. Returns whether it did.
+/// Go gives each goroutine that spins 10 ms, so it needs longer steps.
 bool Supervisor::lets_time_pass() {
-  constexpr Nanos kMostAhead = 100 * kNanosInMillisecond;
+  constexpr Nanos kMostSteps = 100;
+  if (machine_.network == nullptr) return false;
+  const Nanos step = (wake_all_sysmons(machine_) ? 10 : 1) * kNanosInMillisecond;
   Nanos next = kForever;
   for (const auto& thread : machine_.threads)
     if (thread->state == Thread::State::waiting) next = std::min(next, thread->wait.until);
-  if (machine_.network == nullptr || next - machine_.began > kMostAhead) return false;
-  machine_.now = std::max(machine_.now, next) + kNanosInMillisecond;
+  if (next - machine_.began > kMostSteps * step) return false;
+  machine_.now = std::max(machine_.now, next) + step;
   return true;
 }
 

@@ -78,7 +78,7 @@ TEST(Confined, VirtualTimeWorksInDockerWithoutRoot) {
                     "All/"
                     "Cases.*:VirtualTime.GivesTheSameRun*:VirtualTime.RunsOtherLanguages:Turns.OfGo*:Sockets."
                     "*:OnANetwork.*",
-                    20);
+                    21);
 }
 
 TEST(Confined, VirtualTimeWorksOnAnOlderKernel) {

@@ -5,9 +5,12 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <cstdlib>
+#include <fstream>
 #include <string>
 
 #include "host/descriptor.hpp"
+#include "host/folder.hpp"
 #include "tests/host/machines.hpp"
 
 namespace hearsay::host {
@@ -116,6 +119,27 @@ TEST(OnANetwork, AThreadMaySpinUntilAnotherOneWakes) {
   machines.start(0, HEARSAY_HOST_CASES " spins");
   machines.run();
   EXPECT_EQ(machines.text(), "the end\n");
+}
+
+// With one processor, only the runtime's monitor thread can end the turn of a goroutine.
+TEST(OnANetwork, GoroutinesMaySpinUntilAnotherOneRuns) {
+  const Folder folder;
+  std::ofstream(folder.path() + "/it.go") << R"(package main
+import ("fmt"; "sync/atomic"; "time")
+func main() {
+	var stop int32
+	done := make(chan bool)
+	for i := 0; i < 3; i++ { go func() { for atomic.LoadInt32(&stop) == 0 {}; done <- true }() }
+	time.Sleep(time.Millisecond)
+	atomic.StoreInt32(&stop, 1)
+	fmt.Println(<-done, <-done, <-done)
+})";
+  const std::string build = "cd " + folder.path() + " && HOME=$PWD go build it.go";
+  ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor)
+  Machines machines(1);
+  machines.start(0, folder.path() + "/it");
+  machines.run();
+  EXPECT_EQ(machines.text(), "true true true\n");
 }
 
 TEST(OnANetwork, AServerLivesOnInItsChildAndEndsBySigterm) {

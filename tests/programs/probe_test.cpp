@@ -121,6 +121,8 @@ TEST(LastWords, AreThePanicAndNotItsStackTrace) {
             "thread 'main' panicked at src/main.rs:4:5: unknown variant");
   EXPECT_EQ(words("Error: cannot read\n\nCaused by:\n    missing field\n"), "Caused by: missing field");
   EXPECT_EQ(words("Traceback (most recent call last):\n  File \"a\"\n    b\nKeyError: 1\n"), "KeyError: 1");
+  EXPECT_THAT(words("==> Running:\n    2026/01/01 starts\n    2026-01-01T00:00:09Z cannot bind\n"),
+              ::testing::EndsWith("09Z cannot bind"));
 }
 
 }  // namespace

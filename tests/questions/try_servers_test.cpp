@@ -284,6 +284,17 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
   EXPECT_THAT(lines_, Contains("x partition: they stay apart. Try again"));
 }
 
+TEST_F(TryServers, ARowThatOnlyWarnsAlsoWaitsForASlowServer) {
+  plan_.rounds = 0;
+  tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    if (scenario.name == "turnover" && scenario.clients.quiet < 200 * kSecond)
+      add_finding(outcome, "mistaken", {.text = "it seems alive", .flaw = {"never-seen-dead", "see it"}});
+    return outcome;
+  });
+  EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ turnover"), HasSubstr("all was well only after"))));
+}
+
 std::set<std::string> releases_in(Scenario scenario) {
   std::set<std::string> all;
   for (const std::string* command : scenario::commands_in(scenario)) all.insert(*command);

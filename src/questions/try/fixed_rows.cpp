@@ -256,7 +256,7 @@ class FixedRows {
     std::optional<Waited> waited;
     for (const bool may_aim : {true, false}) {
       waited.reset();
-      if (result.fails() && trial_.has_virtual_time && !test.only_warns)
+      if (result.fails() && trial_.has_virtual_time)
         result = waited.emplace(tester_.wait_for(test, result)).result;
       const bool has_other_traffic =
           !test.if_idle.empty() &&
@@ -271,14 +271,14 @@ class FixedRows {
     if (tester_.runner.interrupted()) return;  // more time might have mended it
     if (!result.fails()) {
       judge_held(test, result, waited);
-    } else if (test.only_warns) {
-      tester_.tell(Kind::warning, test.name,
-                   fmt::format("with {} nodes in all, {}", test.nodes, what_failed(result)));
     } else if (waited && waited->end == Waited::End::unknown && waited->has_progress) {
       tester_.tell(Kind::untested, test.name,
                    fmt::format("not tested: after {} without faults, nodes were still catching up",
                                format_duration(waited->quiet)));
-      tester_.undecided.push_back(test);
+      if (!test.only_warns) tester_.undecided.push_back(test);
+    } else if (test.only_warns) {
+      tester_.tell(Kind::warning, test.name,
+                   fmt::format("with {} nodes in all, {}", test.nodes, what_failed(result)));
     } else if (passes_if_listed(test)) {
       return tester_.tell(
           Kind::warning, test.name,

@@ -200,8 +200,12 @@ void aim_at_timeout(TestCase& test, Duration timeout) {
           kMillisecond;
   const Duration later = std::max<Duration>(faults_end(test) - before, 0);
   test.length += later;
-  if (test.versions > 0 && test.interval > 0)
-    test.versions += static_cast<std::uint64_t>(later / test.interval);
+  if (test.versions == 0 || test.interval == 0) return;
+  // Dense writes must not go on through a long timeout: the run would no longer be short.
+  constexpr Duration kMostWrites = 200;
+  const Duration writing = static_cast<Duration>(test.versions) * test.interval + later;
+  if (later > 0) test.interval = std::max(test.interval, writing / kMostWrites / kMillisecond * kMillisecond);
+  test.versions = static_cast<std::uint64_t>(writing / test.interval);
 }
 
 std::string toml_of(const TestCase& test, const Subject& subject) {
