@@ -7,6 +7,16 @@
 namespace hearsay {
 namespace {
 
+std::string escape_of(std::uint32_t code) {
+  if (code == '\n') return "\\n";
+  if (code == '\r') return "\\r";
+  if (code == '\t') return "\\t";
+  return fmt::format("\\u{:04x}", code);
+}
+
+}  // namespace
+namespace {
+
 struct Lead {
   unsigned mask;
   unsigned bits;
@@ -56,7 +66,7 @@ std::string printable(std::string_view text, std::string_view kept) {
     else if (!is_control(next->code) || kept.find(text[0]) != std::string_view::npos)
       out += text.substr(0, next->bytes);
     else
-      out += next->code == '\n' ? "\\n" : fmt::format("\\u{:04x}", next->code);
+      out += escape_of(next->code);
     text.remove_prefix(next ? next->bytes : 1);
   }
   return out;

@@ -13,7 +13,7 @@ TEST(Quote, LeavesPlainTextAlone) {
 
 TEST(Quote, EscapesWhatATerminalWouldObey) {
   EXPECT_EQ(quote("a\x1b[2Jb"), "\"a\\u001b[2Jb\"");
-  EXPECT_EQ(quote("a\nb\tc\x7f"), "\"a\\nb\\u0009c\\u007f\"");
+  EXPECT_EQ(quote("a\nb\tc\x7f"), "\"a\\nb\\tc\\u007f\"");
   EXPECT_EQ(quote(std::string(1, '\0')), "\"\\u0000\"");
   EXPECT_EQ(quote("\xc2\x9b"
                   "31m"),

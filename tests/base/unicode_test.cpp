@@ -11,7 +11,7 @@ TEST(Printable, LeavesTextOfAnyScriptAlone) {
 }
 
 TEST(Printable, EscapesWhatATerminalObeys) {
-  EXPECT_EQ(printable("a\x1b]0;b\a\r\n"), "a\\u001b]0;b\\u0007\\u000d\\n");
+  EXPECT_EQ(printable("a\x1b]0;b\a\r\n"), "a\\u001b]0;b\\u0007\\r\\n");
   EXPECT_EQ(printable("\xC2\x9B"), "\\u009b");
   EXPECT_EQ(printable("\xE2\x80\xA8"), "\\u2028");
   EXPECT_EQ(printable("a\tb\n\x1b", "\t\n"), "a\tb\n\\u001b");

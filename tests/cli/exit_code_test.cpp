@@ -66,8 +66,8 @@ TEST(Failure, MayHaveManyLines) {
 
 TEST(Failure, CommandsNoTerminal) {
   EXPECT_EQ(failure_of([] { throw InputError("a\x1b[31m.toml:1\nb\r.toml"); }).why,
-            "a\\u001b[31m.toml:1\nb\\u000d.toml");
-  EXPECT_EQ(failure_of([] { throw InputError("a\r\u0080\u009b.toml"); }).why, "a\\u000d\\u0080\\u009b.toml");
+            "a\\u001b[31m.toml:1\nb\\r.toml");
+  EXPECT_EQ(failure_of([] { throw InputError("a\r\u0080\u009b.toml"); }).why, "a\\r\\u0080\\u009b.toml");
   EXPECT_EQ(failure_of([] { throw InputError("a\x80\x9b.toml"); }).why, "a\uFFFD\uFFFD.toml");
   EXPECT_EQ(failure_of([] { throw CannotRun("\x07\n"); }).why, "cannot run here: \\u0007\n");
 }

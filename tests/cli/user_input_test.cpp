@@ -183,7 +183,7 @@ TEST(Harmless, BreaksCommandsOfGitHub) {
 }
 
 TEST(Harmless, KeepsOnlyTheColoursOfVerdicts) {
-  EXPECT_EQ(harmless("\x1b[32mpass\x1b[0m\x1b[2J\r", true), "\x1b[32mpass\x1b[0m\\u001b[2J\\u000d");
+  EXPECT_EQ(harmless("\x1b[32mpass\x1b[0m\x1b[2J\r", true), "\x1b[32mpass\x1b[0m\\u001b[2J\\r");
   EXPECT_EQ(harmless("\x1b[32mpass"), "\\u001b[32mpass");
 }
 
