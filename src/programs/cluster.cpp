@@ -83,7 +83,7 @@ scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
           .server = programs_.server ? &*programs_.server : nullptr,
           .nodes = nodes_,
           .node = node,
-          .dir = of(node).folder,
+          .dir = [this](NodeId each) { return of(each).folder; },
           .version = details.version,
           .address =
               [this](NodeId each) {

@@ -223,7 +223,7 @@ class Filler {
     if (word == "name") return name_of_node(node);
     if (word == "address") return with_.address(node);
     if (word == "port") return fmt::to_string(port_of_node(*with_.server, node) + braces.plus);
-    if (word == "dir") return with_.dir;
+    if (word == "dir") return with_.dir(is_in_list_ ? with_.node : node);
     if (word == "here") return std::filesystem::current_path().string();
     if (word == "count") return fmt::to_string(count());
     if (word == "last") return fmt::to_string(with_.nodes - 1);

@@ -32,7 +32,7 @@ struct Filling {
   const Server* server = nullptr;  ///< null: only values are filled in
   NodeId nodes = 0;
   NodeId node = 0;
-  std::string dir = {};
+  std::function<std::string(NodeId)> dir = {};
   Version version = 0;
   std::function<std::string(NodeId)> address = {};                       ///< at which a server listens
   std::function<bool(NodeId)> has_joined = [](NodeId) { return true; };  ///< for {count} and {peer}
@@ -44,7 +44,8 @@ struct Filling {
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and
 /// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas, or as
 /// {peers(SEPARATOR):TEXT} says. {target:TEXT} and {first:TEXT} give it for that node. On one host, the
-/// {port} of {peer}:{port} is that of the peer; the same holds for {first} and {target}.
+/// {port} of {peer}:{port} is that of the peer; the same holds for {first} and {target}. In a list, {dir}
+/// stays the node's own folder.
 std::string filled(std::string_view text, const Filling& with);
 
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.

@@ -82,7 +82,7 @@ TEST(Pattern, SpansLinesOnlyIfItNeedsALineEnd) {
 TEST(Placeholders, HaveSeparatorsOffsetsBytesAndPortsOfOthers) {
   const Values values = {{"here", "mine"}};
   const Server server = {.port = 7000, .one_host = true};
-  const Filling with = {values, &server, 3, 1, "", 42, [](NodeId) { return "lo"; }};
+  const Filling with = {values, &server, 3, 1, {}, 42, [](NodeId) { return "lo"; }};
   EXPECT_EQ(filled("{nodes(\n):server.{id+1}={port+100}}", with),
             "server.1=7100\nserver.2=7101\nserver.3=7102");
   EXPECT_EQ(filled("{peers} -j={peer}:{port} {first}:{port} {first:{name}} {port}", with),
@@ -135,10 +135,16 @@ TEST(Server, ASettingChangesAValue) {
 TEST(Placeholders, ListPeersAndNodes) {
   const Server server = {.port = 80};
   const Values none;
-  const Filling with = {
-      none, &server, 3, 1, "/d", 7, [](NodeId node) { return "127.0.1." + std::to_string(node + 1); }};
+  const Filling with = {none,
+                        &server,
+                        3,
+                        1,
+                        [](NodeId node) { return "/d" + std::to_string(node); },
+                        7,
+                        [](NodeId node) { return "127.0.1." + std::to_string(node + 1); }};
   EXPECT_EQ(filled("{id} {name} {address}:{port} {dir} {count} {last} {first} v{version} {other}", with),
-            "1 n1 127.0.1.2:80 /d 3 2 127.0.1.1 v7 {other}");
+            "1 n1 127.0.1.2:80 /d1 3 2 127.0.1.1 v7 {other}");
+  EXPECT_EQ(filled("{first:{dir}}/key {peers:{dir}/{name}.pem}", with), "/d0/key /d1/n0.pem,/d1/n2.pem");
   EXPECT_EQ(filled("{peers} {nodes:{name}=http://{address}}", with),
             "127.0.1.1,127.0.1.3 n0=http://127.0.1.1,n1=http://127.0.1.2,n2=http://127.0.1.3");
   EXPECT_EQ(filled(R"([{peers:{"id":{id}}}])", with), R"([{"id":0},{"id":2}])");
