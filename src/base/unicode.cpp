@@ -14,9 +14,6 @@ std::string escape_of(std::uint32_t code) {
   return fmt::format("\\u{:04x}", code);
 }
 
-}  // namespace
-namespace {
-
 struct Lead {
   unsigned mask;
   unsigned bits;

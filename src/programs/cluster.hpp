@@ -22,6 +22,7 @@
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
 #include "programs/assertion_file.hpp"
+#include "programs/colours.hpp"
 #include "programs/log.hpp"
 #include "run/nodes.hpp"
 #include "scenario/placeholders.hpp"
@@ -225,6 +226,7 @@ class Cluster {
   void tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 
   scenario::Programs programs_;
+  ColourNeeds colours_{programs_};
   NodeId nodes_;
   Options options_;
   Tick virtual_now_ = 0;

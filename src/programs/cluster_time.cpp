@@ -95,6 +95,11 @@ std::string Cluster::let_work(NodeId node) try {
 
 void Cluster::tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const {
   if (line.ends_with('\r')) line.remove_suffix(1);
+  std::string plain;
+  if (line.find('\x1b') != std::string_view::npos) {
+    plain = without_colours(line);
+    if (!colours_.needs(line, plain)) line = plain;
+  }
   log(node).add(now(), line);
   listener.logged(node, line, is_about_reads);
 }

@@ -129,6 +129,15 @@ TEST_F(AsItIs, TheFolderOfANodeIsTheSameInARepeat) {
   EXPECT_EQ(log(), first);
 }
 
+TEST_F(AsItIs, PatternsAndKeptLogsHaveNoColoursUnlessAPatternAsksForThem) {
+  const std::string scenario = "run.length = '2s'\n" + server("colours", "logs = 'logs'\n");
+  EXPECT_EQ(command("run", scenario + kMembers, {"--repeat", "1"}).exit_code, 0);
+  EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr("  127.0.1.2 is alive\n"));
+  const Ended ended = command(
+      "run", scenario + R"(members = { log = '32m([\d.]+)\x1b.*alive', gone = 'dead' })", {"--repeat", "1"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+}
+
 TEST_F(AsItIs, ARepeatSaysIfTheEnvironmentDiffers) {
   const std::string scenario = course("", view());
   hearsay({"run", folder_.write("it.toml", scenario), "--repeat", "1", "--keep", folder_.path("kept")},

@@ -16,6 +16,8 @@ versions, heard, alive, subscribers, buffer = set(), {}, set(), [], []
 
 
 def log(line):
+    if "colours" in quirks:
+        line = " ".join(f"\x1b[1;32m{word}\x1b[0m" for word in line.split())
     if "buffers" in quirks:
         buffer.append(line)
     else:
