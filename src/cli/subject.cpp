@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -12,6 +14,7 @@
 #include "programs/maelstrom/probe.hpp"
 #include "questions/try/profile.hpp"
 #include "runner/interrupt.hpp"
+#include "scenario/placeholders.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::cli {
@@ -48,8 +51,13 @@ UnknownServer::UnknownServer(const std::string& command, programs::Listening its
 void refuse_server(const std::string& command) {
   host::be_guarded();
   runner::catch_interrupts();
-  if (programs::Listening ports = programs::first_look(command, runner::interrupted); ports.any())
-    throw UnknownServer(command, std::move(ports));
+  programs::Listening ports = programs::first_look(command, runner::interrupted);
+  if (ports.any()) throw UnknownServer(command, std::move(ports));
+  const auto is_of_server = [](std::string_view word) {
+    return word == "address" || word == "port" || word == "peer" || word == "peers" || word == "first";
+  };
+  if (!ports.end.empty() && std::ranges::any_of(scenario::words_in_braces(command, true), is_of_server))
+    throw CannotRun("the server listened on no port: " + ports.end + why_it_may_not_start(command));
 }
 
 namespace {

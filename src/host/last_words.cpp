@@ -27,9 +27,13 @@ bool tells_of_error(std::string_view line) {
                              [&](const char* word) { return lower.find(word) != std::string::npos; });
 }
 
-/// Runtimes indent most lines of a stack trace. Node.js ends it with its version.
+/// Runtimes indent most lines of a stack trace. Node.js adds who required a module or emitted an error, and
+/// its version.
 bool is_of_stack_trace(std::string_view line) {
-  return continues_log_line(line) || line.starts_with("Node.js v") || line.starts_with("Stack backtrace:");
+  return continues_log_line(line) ||
+         std::ranges::any_of(
+             std::array{"Stack backtrace:", "Node.js v", "Require stack:", "- /", "Emitted 'error' event"},
+             [line](const char* begin) { return line.starts_with(begin); });
 }
 
 }  // namespace

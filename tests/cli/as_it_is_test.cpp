@@ -160,7 +160,15 @@ TEST_F(AsItIs, InitWritesWhatItSees) {
   EXPECT_THAT(hearsay({"init", "--node",
                        "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/server.py {address} {peers}", "-"})
                   .out,
-              AllOf(HasSubstr("\nwrite = { http = "), Not(HasSubstr("one_host"))));
+              AllOf(HasSubstr("\nwrite = { http = "), Not(HasSubstr("one_host")), HasSubstr("is alive"),
+                    Not(HasSubstr("wrong path"))));
+}
+
+TEST_F(AsItIs, InitSaysWhyAServerDoesNotStart) {
+  const Ended ended = hearsay({"init", "--node", "echo Error: no module at {address} >&2; exit 3", "-"});
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, AllOf(HasSubstr("listened on no port"), HasSubstr("status 3"),
+                               HasSubstr("no module at 127.0.1.1")));
 }
 
 }  // namespace

@@ -121,6 +121,13 @@ TEST(LastWords, AreThePanicAndNotItsStackTrace) {
             "thread 'main' panicked at src/main.rs:4:5: unknown variant");
   EXPECT_EQ(words("Error: cannot read\n\nCaused by:\n    missing field\n"), "Caused by: missing field");
   EXPECT_EQ(words("Traceback (most recent call last):\n  File \"a\"\n    b\nKeyError: 1\n"), "KeyError: 1");
+  EXPECT_EQ(
+      words("Error: Cannot find module 'a'\nRequire stack:\n- /b.js\n- /c.js\n- /d.js\n- /e.js\n- /f.js\n"
+            "    at load (loader:1:2)\n}\n\nNode.js v20.1.0\n"),
+      "Error: Cannot find module 'a'");
+  EXPECT_EQ(words("JoinFailedError\n    at join (a.js:1:2)\nEmitted 'error' event on Swim instance at:\n    "
+                  "at b.js:3\n"),
+            "JoinFailedError");
   EXPECT_THAT(words("==> Running:\n    2026/01/01 starts\n    2026-01-01T00:00:09Z cannot bind\n"),
               ::testing::EndsWith("09Z cannot bind"));
 }

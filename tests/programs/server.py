@@ -96,6 +96,7 @@ def answer(client, text):
             chunks = b"".join(b"1\r\n%c\r\n" % byte for byte in whole)
             client.send(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks + b"0\r\n\r\n")
         else:
+            log("a client asked for a wrong path")
             client.send(b"HTTP/1.1 404 Not Found\r\nContent-Length: 12\r\n\r\nno such path")
     elif words[0] == "SET":
         write(int(words[1]))

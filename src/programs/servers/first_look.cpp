@@ -50,6 +50,7 @@ class Look final : Cluster::Listener {
     std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
                          [this](std::uint16_t port) { return answers_in_http(port); });
     if (!cluster_.runs(0)) return seen;
+    seen_.log = seen.log;  // without its complaints about those requests
     cluster_.send(0, "help");
     pass(kSecond);
     seen.reads_input = !cluster_.runs(0) || cluster_.program(0).standard().has_read_all();
