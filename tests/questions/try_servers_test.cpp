@@ -91,6 +91,19 @@ TEST_F(TryServers, AServerMaySendOnlyBetweenTheFlaps) {
   EXPECT_THAT(lines_, Contains("- flapping: no node noticed the fault: it hit no message"));
 }
 
+TEST_F(TryServers, AFaultThatNoMemberNoticesLastsLonger) {
+  plan_ = {.subject = server_with(kMembersByLog), .time = kHour, .rounds = 0};
+  tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    outcome.programs.value()
+        .measure("declared_deaths")
+        .add(longest_of(scenario, "partition") > 80 * kSecond ? 4 : 0);
+    return outcome;
+  });
+  EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^\\+ partition: .*The fault lasted 3m")));
+  EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^- frozen node: .*no node noticed the fault")));
+}
+
 TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
   for (Subject subject :
        {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
@@ -181,7 +194,9 @@ TEST_F(TryServers, ARowThatTakesTooLongGetsSmallerOrIsLeftOut) {
   });
   EXPECT_THAT(lines_,
               Contains(::testing::ContainsRegex("^. backlog: all 250 versions.*a quarter of the row")));
-  EXPECT_THAT(lines_, Contains(StartsWith("- flapping: left out: it took more than")));
+  EXPECT_THAT(
+      lines_,
+      Contains(::testing::ContainsRegex("^- flapping: left out: it took more than.* sent 100 messages")));
   EXPECT_THAT(trial.untested, IsEmpty());
   std::vector<std::string> gaps;
   for (const Gap& gap : gaps_of(trial, plan_.subject)) gaps.push_back(gap.what + ": " + gap.remedy);

@@ -57,6 +57,7 @@ class FixedRows {
     if (!calm) return false;
     const Duration calm_time = stopwatch_.passed();
     const std::uint64_t calm_size = size_of(tests.front());
+    calm_messages_ = calm->messages.sent;
     tests.erase(tests.begin());
     if (trial_.has_virtual_time && tester_.warned.contains(checks::kSlow.kind))
       tester_.quiet = 2 * kUsualDeadline;
@@ -171,7 +172,7 @@ class FixedRows {
         refused = &tests[i];
         return false;
       } else if (run.outcome.value().interrupted) {
-        judge_too_long(tests[i], most);
+        judge_too_long(tests[i], most, *run.outcome);
       } else {
         judge(tests[i], TestResult(tests[i], subject_, *std::move(run.outcome)));
       }
@@ -185,7 +186,7 @@ class FixedRows {
   }
 
   /// No row may take the time of all others. It gets a second run of a quarter of its size.
-  void judge_too_long(const TestCase& test, Duration most) {
+  void judge_too_long(const TestCase& test, Duration most, const measure::Outcome& so_far) {
     const std::string took = "it took more than " + runner::in_words(static_cast<double>(most) / kSecond);
     if (test.may_shrink && !trial_.failure) {
       line_.say_now("trying a smaller " + test.name);
@@ -196,7 +197,11 @@ class FixedRows {
       if (const measure::Outcome* outcome = runner::outcome_unless_refused(run))
         return judge(smaller, TestResult(smaller, subject_, *outcome));
     }
-    tester_.tell(Kind::untested, test.name, "left out: " + took);
+    tester_.tell(
+        Kind::untested, test.name,
+        fmt::format("left out: {}. Nodes had sent {} by {} of the run; without faults, they send {} in all",
+                    took, shown_count(so_far.messages.sent, "message"), shown_time(so_far.duration),
+                    calm_messages_));
     if (test.is_extra)
       trial_.left_out.push_back(test.name);
     else
@@ -237,11 +242,23 @@ class FixedRows {
            std::ranges::none_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
   }
 
-  /// A program that rarely talks needs faults that last until it does. Returns nothing if the run has no
-  /// result.
+  /// Whether the row shows nothing, only because the server takes longer to miss a node than the fault lasts.
+  static bool is_too_short(const TestCase& test, const TestResult& result) {
+    return !test.is_extra && test.faults.size() == 1 && test.faults[0].length && result.is_judged() &&
+           result.outcome.versions.empty() && goes_unnoticed(test, result);
+  }
+
+  /// A program that rarely talks needs faults that last until it does, and one with long timeouts until they
+  /// expire. Returns nothing if the run has no result.
   std::optional<TestResult> run_aimed(TestCase& test, const TestResult& missed) {
     line_.say(test.name + ": aiming at the traffic");
-    const Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
+    Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
+    if (is_too_short(test, missed)) {
+      constexpr Duration kLongTimeout = 3 * kMinute;
+      length = std::max(length, kLongTimeout);
+      test.remark += fmt::format(". The fault lasted {}, since no node noticed one of {}",
+                                 format_duration(length), format_duration(test.faults[0].length.value_or(0)));
+    }
     test.clients.budget = 4 * std::max(test.clients.budget.value_or(0), missed.found().work);
     test.clients.quiet = std::max(test.clients.quiet.value_or(0), tester_.quiet);
     for (PlannedFault& fault : test.faults) fault.length = std::max(fault.length.value_or(0), length);
@@ -261,9 +278,8 @@ class FixedRows {
       const bool has_other_traffic =
           !test.if_idle.empty() &&
           result.outcome.messages.sent >= static_cast<std::uint64_t>(result.outcome.duration / kSecond);
-      if (!may_aim || !trial_.has_virtual_time || result.fails() || !misses(test, result) ||
-          has_other_traffic)
-        break;
+      const bool needs_more = (misses(test, result) && !has_other_traffic) || is_too_short(test, result);
+      if (!may_aim || !trial_.has_virtual_time || result.fails() || !needs_more) break;
       std::optional<TestResult> aimed = run_aimed(test, result);
       if (!aimed) break;
       result = *std::move(aimed);
@@ -334,6 +350,7 @@ class FixedRows {
   const Subject& subject_;
   runner::ProgressLine line_;
   runner::Stopwatch stopwatch_;
+  std::uint64_t calm_messages_ = 0;
 };
 
 }  // namespace
