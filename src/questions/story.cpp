@@ -63,6 +63,7 @@ struct Passage {
   Tick last = 0;
   std::size_t times = 0;
   std::set<NodeId> senders = {};
+  std::set<NodeId> receivers = {};
   bool has_one_type = true;
   bool has_same_versions = true;
 };
@@ -166,14 +167,20 @@ class Narration {
     return tells(event) || is_near ? Weight::context : Weight::none;
   }
 
-  /// Events of different periods never share a passage. Many writes share one. If `is_coarse`, so do all
-  /// essential messages of one fate, and the restarts of a node.
+  /// Events of different periods never share a passage. Many writes share one, and so does what a node comes
+  /// to believe in one instant. If `is_coarse`, so do all essential messages of one fate, and the restarts of
+  /// a node.
   Likeness likeness_of(const Event& event, std::size_t period, bool is_coarse) const {
     constexpr std::size_t kMostWrites = 5;
     const std::string fate = is_send(event) ? mishap_of(event) : "";
     Likeness like = {event.kind, weight_of(event, !fate.empty()), fate};
     if (is_window(event)) like.fault = event.fate;
     if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMostWrites)) return like;
+    if (is_belief(event)) {
+      like.from = event.from;
+      like.period = static_cast<std::size_t>(std::max<Tick>(event.at, 0) / kMillisecond);
+      return like;
+    }
     like.tells = tells(event);
     like.to = event.to;
     if (is_coarse && like.weight == Weight::essential) return like;
@@ -199,6 +206,7 @@ class Narration {
       passage.last = event->at;
       ++passage.times;
       passage.senders.insert(event->from);
+      passage.receivers.insert(event->to);
       passage.has_one_type &= event->type == passage.first->type;
       passage.has_same_versions &=
           event->version == passage.first->version && event->more == passage.first->more;
@@ -207,7 +215,7 @@ class Narration {
   }
 
   /// The events that a story may tell. A write causes what is sent in its instant. If a node acts and goes
-  /// down in one instant, it acted first.
+  /// down in one instant, it acted first. That a new node knows nobody yet is no news.
   std::vector<const Event*> in_order() const {
     std::vector<const Event*> order;
     std::set<Fate> closes;
@@ -216,7 +224,13 @@ class Narration {
       if (event.kind == Event::Kind::close) closes.insert(event.fate);
       if (event.kind == Event::Kind::down) downs.emplace(event.to, event.at);
     }
+    std::map<NodeId, std::set<NodeId>> met;  // by each node since it came up
     for (const Event& event : events_) {
+      if (event.kind == Event::Kind::up) met[event.to].clear();
+      if (const auto known = met.find(event.from); is_belief(event) && known != met.end()) {
+        if (event.kind == Event::Kind::believes_alive) known->second.insert(event.to);
+        if (!known->second.contains(event.to)) continue;
+      }
       const bool is_always = event.kind == Event::Kind::open && event.at <= 0 && !closes.contains(event.fate);
       if (event.at <= end_ && !is_always && (event.kind != Event::Kind::learn || is_write(event)))
         order.push_back(&event);
@@ -258,7 +272,7 @@ class Narration {
   std::vector<std::string> lines_of(const Passage& passage) const {
     constexpr std::size_t kIndent = 9;
     std::string text = sentence(passage);
-    if (passage.times > 1) text += fmt::format(", {} times", passage.times);
+    if (passage.times > 1 && !is_belief(*passage.first)) text += fmt::format(", {} times", passage.times);
     if (time_of(passage.last) != time_of(passage.first->at)) text += " until " + time_of(passage.last);
     std::istringstream wrapped(
         fmt::format("{:>7}  {}", time_of(passage.first->at), report::wrapped(text, kIndent, Story::kWidth)));
@@ -273,7 +287,7 @@ class Narration {
     if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
     if (event.kind == Event::Kind::up) return fmt::format("node {} is up again", event.to);
     if (is_belief(event))
-      return fmt::format("node {} believes node {} {}", event.from, event.to,
+      return fmt::format("node {} believes {} {}", event.from, named(passage.receivers),
                          event.kind == Event::Kind::believes_alive ? "alive" : "dead");
     if (is_window(event))
       return fmt::format("{} {}", quote(scenario_.faults.at(event.fate - 1U).name),
@@ -298,11 +312,14 @@ class Narration {
     return fmt::format("node {} gets version {} from a client", event.to, event.version);
   }
 
-  static std::string who_sends(const std::set<NodeId>& senders) {
+  static std::string named(const std::set<NodeId>& nodes) {
     constexpr std::size_t kMostNamed = 5;
-    if (senders.size() == 1) return fmt::format("node {} sends", *senders.begin());
-    if (senders.size() > kMostNamed) return fmt::format("{} nodes send", senders.size());
-    return fmt::format("nodes {} send", fmt::join(senders, ", "));
+    if (nodes.size() > kMostNamed) return fmt::format("{} nodes", nodes.size());
+    return fmt::format("node{} {}", nodes.size() == 1 ? "" : "s", fmt::join(nodes, ", "));
+  }
+
+  static std::string who_sends(const std::set<NodeId>& senders) {
+    return named(senders) + (senders.size() == 1 ? " sends" : " send");
   }
 
   /// "gossip" with versions 1, 2

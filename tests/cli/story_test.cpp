@@ -63,6 +63,19 @@ TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) 
                                  "times until 55s"));
 }
 
+TEST_F(StoryOfAFailure, TellsWhatANewNodeLearnsAtOnceAndNotThatItKnowsNobody) {
+  using Kind = measure::Event::Kind;
+  const auto believe = [this](Tick at, Kind kind, const std::vector<NodeId>& others) {
+    for (const NodeId about : others) story_.happened({.at = at, .kind = kind, .from = 9, .to = about});
+  };
+  story_.happened({.at = kSecond, .kind = Kind::up, .to = 9});
+  believe(kSecond, Kind::believes_dead, {1, 2, 3});
+  believe(2 * kSecond, Kind::believes_alive, {1, 2, 3});
+  believe(3 * kSecond, Kind::believes_dead, {2});
+  EXPECT_THAT(story(), HasSubstr("1s  node 9 is up again 2s  node 9 believes nodes 1, 2, 3 alive 3s  node 9 "
+                                 "believes node 2 dead"));
+}
+
 TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
   for (NodeId from = 0; from < 25; ++from)
     if (from != 9) send(1, from, 9, 1, true);
