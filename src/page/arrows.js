@@ -2,7 +2,7 @@
 
 import { colourOf, colours, drawMark, lookOf, strokeLine, write } from './canvas.js';
 import { LEGIBLE, ROW, travels } from './rows.js';
-import { shortened } from './text.js';
+import { gist, shortened } from './text.js';
 import { briefOf, isLost } from './traffic.js';
 
 const CLOSEST = 1.3; // where entries stand closer, only some are drawn
@@ -106,7 +106,7 @@ function drawLogText(sheet, { from, body }, y) {
   /** @type {Wording} */
   const parts = [
     [`${journal.names[from]}  `, colours.soft, 600],
-    [body, colours.soft, 400],
+    [gist(body), colours.soft, 400],
   ];
   writeParts({ ...sheet, left: logs + 10, logs: width }, parts, logs + 10, y, 1);
 }

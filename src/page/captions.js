@@ -3,7 +3,7 @@
 import { lookOf, markElement } from './canvas.js';
 import { chooseEntry, desk } from './desk.js';
 import { byId, make, refill } from './dom.js';
-import { digits, instant, shortened } from './text.js';
+import { digits, gist, instant, shortened } from './text.js';
 import { bodyOf, isLost } from './traffic.js';
 import { faultName } from './words.js';
 
@@ -29,7 +29,7 @@ function nameOf({ kind, number, type, from, to, body, copy }) {
   const { names } = desk.journal;
   if (kind === 'message')
     return `#${number} ${copy ? 'copy of ' : ''}${shortened(type, 40)}, ${names[from]} → ${names[to]}`;
-  return kind === 'line' ? `${names[from]} logs ${shortened(body, 60)}` : body;
+  return kind === 'line' ? `${names[from]} logs ${shortened(gist(body), 60)}` : body;
 }
 
 /** @param {Entry} entry @param {number} place */

@@ -58,14 +58,21 @@ const stateOfBelief = (believedAlive, isUp) =>
 
 /** What is wrong at a time, in sentences. @param {Spell[][][]} spells @param {number} time */
 export function wrongAt(spells, time) {
-  return spells.flatMap((row, about) =>
-    /** @type {const} */ (['buried', 'missed']).flatMap((wrong) => {
+  /** @type {Map<string, { who: string, what: string, about: number[] }>} */
+  const cases = new Map();
+  for (const [about, row] of spells.entries())
+    for (const wrong of /** @type {const} */ (['buried', 'missed'])) {
       const nodes = [...row.keys()].filter(
         (node) => node !== about && row[node].findLast(({ from }) => from <= time)?.state === wrong,
       );
-      const believe = nodes.length === 1 ? 'believes' : 'believe';
-      return nodes.length ? [`${someNodes(nodes)} ${believe} n${about} ${BELIEFS[wrong][1]}.`] : [];
-    }),
+      if (!nodes.length) continue;
+      const who = `${someNodes(nodes)} ${nodes.length === 1 ? 'believes' : 'believe'}`;
+      const key = `${nodes} ${wrong}`;
+      cases.set(key, { who, what: BELIEFS[wrong][1], about: [...(cases.get(key)?.about ?? []), about] });
+    }
+  return [...cases.values()].map(
+    ({ who, what, about }) =>
+      `${who} ${someNodes(about)} ${about.length === 1 ? what : what.replace('it is', 'they are')}.`,
   );
 }
 

@@ -74,6 +74,13 @@ export function shortened(text, most) {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
+/** A line of a log from where it says something: after its time, or from the message of JSON. @param {string} line */
+export function gist(line) {
+  const toMessage = /^\{.*?"@?(?:msg|message)": ?"/.exec(line);
+  if (toMessage) return line.slice(toMessage[0].length).replace(/(?<!\\)"[,}] ?/, ' ');
+  return line.replace(/^(?:(?![a-z]{5}).){0,40}?\d\d:\d\d:\d\d[\d.,Z+:"\]-]*\s+(?=\S)/, '');
+}
+
 /** A time of the run, exact enough to tell messages apart: "116.3 ms", "10.121 s". @param {number} us */
 export function instant(us) {
   const text =

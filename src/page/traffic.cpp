@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
 #include "faults/fault.hpp"
 #include "faults/kinds.hpp"
@@ -97,6 +98,7 @@ Json line_rows(const std::vector<Journal::Line>& lines) {
 
 std::string title_of(const measure::Finding& finding, const checks::Figure* figure) {
   if (figure == nullptr) return "A warning: " + finding.flaw.kind;
+  if (finding.flaw.kind == checks::kNeverJoins.kind) return fmt::format("Node {} never joins", finding.node);
   const bool lacks_version = figure->story == checks::Figure::Story::version && finding.version == 0;
   const std::string title =
       fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : figure->title),

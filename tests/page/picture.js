@@ -7,7 +7,7 @@ import { recording } from './harness.js';
 
 test('a picture', async () => {
   const page = await openReport(recording('lossy'), 'v=16&at=end', {
-    viewport: { width: 1280, height: 850 },
+    viewport: { width: 1280, height: 900 },
   });
   await page.screenshot({ path: fileURLToPath(new URL('../../docs/page.png', import.meta.url)) });
 });

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { spellsOf, wrongAt } from '../../src/page/spells.js';
 import { plotOf } from '../../src/page/plot.js';
 import { runOf } from '../../src/page/recording.js';
+import { gist } from '../../src/page/text.js';
 import { journalOf } from '../../src/page/traffic.js';
 import { finding, run, talk } from './made.js';
 
@@ -78,6 +79,25 @@ test('beliefs are held against the truth, and those of a node that comes up are 
   assert.deepEqual(wrongAt(spells, 1000), ['n0 n1 believe n2 alive, though it is down.']);
   assert.deepEqual(wrongAt(spells, 2000), ['n1 believes n2 alive, though it is down.']);
   assert.deepEqual(wrongAt(spells, 6000), ['n0 believes n2 dead, though it is up.']);
+});
+
+test('one sentence has all whom the same nodes are wrong about', () => {
+  const spells = spellsOf(run({ nodes: 3 }), [
+    [1000, 0, 1, 0],
+    [1000, 0, 2, 0],
+  ]);
+  assert.deepEqual(wrongAt(spells, 1000), ['n0 believes n1 n2 dead, though they are up.']);
+});
+
+test('a short line of a log begins with what it says', () => {
+  for (const [line, short] of [
+    ['2361:M 01 Jan 2026 00:00:08.568 * Ready', '* Ready'],
+    ['    2026/01/01 00:00:08 [INFO] serf: up', '[INFO] serf: up'],
+    ['time="2026-01-01T00:00:08Z" level=info', 'level=info'],
+    ['{"pid":4,"msg":"peer \\"a\\", down","host":"b"}', 'peer \\"a\\", down "host":"b"}'],
+    ['the lease expired at 00:00:08 again', 'the lease expired at 00:00:08 again'],
+  ])
+    assert.equal(gist(line), short);
 });
 
 test('the message that a crash quotes comes first, also if others followed it', () => {
