@@ -104,6 +104,17 @@ TEST_F(TryServers, AFaultThatNoMemberNoticesLastsLonger) {
   EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^- frozen node: .*no node noticed the fault")));
 }
 
+TEST_F(TryServers, ARowDoesNotClaimALongerFaultThatHadNoResult) {
+  plan_ = {.subject = server_with(kMembersByLog), .time = kHour, .rounds = 0};
+  tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    outcome.programs.value().measure("declared_deaths").add(0);
+    outcome.interrupted = longest_of(scenario, "partition") == 3 * kMinute;
+    return outcome;
+  });
+  EXPECT_THAT(lines_, Contains(::testing::AllOf(StartsWith("- partition: "), Not(HasSubstr("lasted")))));
+}
+
 TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
   for (Subject subject :
        {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})

@@ -249,8 +249,9 @@ class FixedRows {
   }
 
   /// A program that rarely talks needs faults that last until it does, and one with long timeouts until they
-  /// expire. Returns nothing if the run has no result.
-  std::optional<TestResult> run_aimed(TestCase& test, const TestResult& missed) {
+  /// expire. If the run has no result, it returns nothing and leaves the row as it was.
+  std::optional<TestResult> run_aimed(TestCase& row, const TestResult& missed) {
+    TestCase test = row;
     line_.say(test.name + ": aiming at the traffic");
     Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
     if (is_too_short(test, missed)) {
@@ -265,7 +266,9 @@ class FixedRows {
     runner::Watch watch;
     const runner::Runs run = tester_.runner.run({scenario_of(test, subject_)}, watch);
     const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
-    return outcome == nullptr ? std::nullopt : std::optional(TestResult(test, subject_, *outcome));
+    if (outcome == nullptr) return {};
+    row = std::move(test);
+    return TestResult(row, subject_, *outcome);
   }
 
   void judge(TestCase test, TestResult result) {
