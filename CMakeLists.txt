@@ -12,6 +12,7 @@ room(protocol  IN engine FOLDER src/protocol  USES base scenario)
 room(wire      IN worlds FOLDER src/wire      USES base protocol OWNS ${json})
 room(measure   IN engine FOLDER src/measure   USES base)
 room(faults    IN engine FOLDER faults        USES base scenario measure)
+room(search    IN front  FOLDER src/search    USES base scenario faults)
 room(run       IN engine FOLDER src/run       USES base scenario measure faults protocol wire)
 room(control   IN front  FOLDER src/control   USES base scenario measure faults OWNS ${json})
 room(columns   IN engine FOLDER src/columns   USES base scenario measure faults run)
@@ -29,7 +30,7 @@ room(live      IN worlds FOLDER src/live      USES run control page OWNS PkgConf
 room(host      IN worlds FOLDER src/host      USES base)
 room(programs  IN worlds FOLDER src/programs  USES host checks faults run OWNS Threads::Threads ${HTTP_PARSER})
 room(runner    IN front  FOLDER src/runner    USES sim live programs verdict report OWNS Threads::Threads)
-room(questions IN front  FOLDER src/questions USES runner baseline page)
+room(questions IN front  FOLDER src/questions USES runner baseline page search)
 room(cli       IN front  FOLDER src/cli       USES questions theory store CLI11::CLI11)
 
 # The page consists of plain JavaScript modules, which are compiled into the program.

@@ -34,6 +34,36 @@ class Action final : public Momentary {
   std::optional<Selection> targets_;
 };
 
+std::vector<std::string_view> plain_actions(const Stage& stage) {
+  std::vector<std::string_view> names;
+  if (stage.program.server)
+    for (const auto& [name, ask] : stage.program.server->actions)
+      if (name != scenario::kRemove) names.emplace_back(name);
+  return names;
+}
+
+std::vector<Drawing> drawings_of_action() {
+  return {
+      {.name = "action",
+       .noun = "an action",
+       .keys =
+           [](const Draw& draw, const Stage& stage) {
+             const std::vector<std::string_view> names = plain_actions(stage);
+             return fmt::format("do = \"{}\"\n{}", names[draw.number("do", 0, names.size() - 1)],
+                                stage.one());
+           },
+       .fits = [](const Stage& stage) { return !plain_actions(stage).empty(); },
+       .weight = 4,
+       .least_nodes = 1,
+       .has_length = false},
+      {.name = "remove",
+       .noun = "a removal",
+       .keys = [](const Draw&,
+                  const Stage& stage) { return fmt::format("do = \"remove\"\ntarget = {}", stage.focus); },
+       .place = Drawing::Place::aftermath,
+       .has_length = false}};
+}
+
 std::vector<scenario::Misfit> misfits_of_action(const scenario::Fault& rule,
                                                 const scenario::Scenario& scenario) {
   const auto& actions = scenario.programs.server.value().actions;
@@ -70,6 +100,7 @@ Kind action() {
                     .lasting = false,
                     .effect = Effect::asks,
                     .changes_cluster = [](const scenario::Fault&) { return true; }},
+          .drawings = drawings_of_action(),
           .length_key = "",
           .misfits = misfits_of_action,
           .why_not_elsewhere = "other nodes take no commands of an operator",

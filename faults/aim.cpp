@@ -48,7 +48,8 @@ void check_one_process(const Refusals& refuse) {
       "does not work with one_process, where the sender of a packet is unknown";
   if (fault.effect == Effect::separates)
     refuse.whole(fmt::format("{}; to cut off a receiver, use kind = \"drop\" with \"to\"", kUnknown));
-  else if (kind_of(fault).on_nodes != nullptr && fault.effect != Effect::slows)
+  else if (kind_of(fault).on_nodes != nullptr && fault.effect != Effect::slows &&
+           fault.effect != Effect::settles)
     refuse.whole(fmt::format("does not work with one_process: {} would hit all nodes at once", fault.kind));
   else if (fault.from.kind != scenario::Selector::Kind::all)
     refuse.key("from", kUnknown);

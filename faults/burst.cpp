@@ -148,7 +148,7 @@ Misfits check_burst(const scenario::Fault& rule) {
 }
 
 std::vector<Drawing> drawings_of_burst() {
-  return {{"bursts", "bursts of loss", [](const Draw& draw, NodeId, Duration) {
+  return {{"bursts", "bursts of loss", [](const Draw& draw, const Stage&) {
              return fmt::format("{}\nburst_length = {}", draw.probability(15, 50),
                                 draw.number("length", 2, 10));
            }}};

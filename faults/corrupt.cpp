@@ -29,8 +29,10 @@ Kind corrupt() {
                     .lasting = true,
                     .ramps = {"probability"},
                     .effect = Effect::damages},
-          .drawings = {{"damage", "damaged datagrams",
-                        [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 30); }}},
+          .drawings = {{.name = "damage",
+                        .noun = "damaged datagrams",
+                        .keys = [](const Draw& draw, const Stage&) { return draw.probability(5, 30); },
+                        .place = Drawing::Place::last_round}},
           .target = Target::datagrams,
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Corrupt>(context);

@@ -19,7 +19,13 @@ class Cuts {
  public:
   /// `faults` must outlive this object.
   Cuts(const scenario::Scenario& scenario, Layer& faults) : faults_(faults) {
-    for (const scenario::Fault& fault : scenario.faults) {
+    replace(scenario.faults, scenario);
+  }
+
+  /// The layer now has these faults of the scenario.
+  void replace(const std::vector<scenario::Fault>& rules, const scenario::Scenario& scenario) {
+    drops_.clear();
+    for (const scenario::Fault& fault : rules) {
       const bool drops_all =
           fault.drops_uniformly() && fault.has("probability") && fault.get<double>("probability") == 1;
       if (!drops_all || fault.limit || Aim(fault).is_narrow()) continue;
@@ -27,9 +33,6 @@ class Cuts {
       drops_.push_back({Window(fault.window), {fault.from, context, "from"}, {fault.to, context, "to"}});
     }
   }
-
-  /// All faults have ended.
-  void end() { drops_.clear(); }
 
   /// Whether a partition, or a drop of all messages, cuts one direction between two nodes.
   bool separate(NodeId one, NodeId other, Tick now) { return cut(one, other, now) || cut(other, one, now); }

@@ -98,7 +98,7 @@ std::unique_ptr<MessageFault> make(const Context& context) {
 }
 
 std::vector<Drawing> drawings_of_delay() {
-  return {{"delays", "delays", [](const Draw& draw, NodeId, Duration) {
+  return {{"delays", "delays", [](const Draw& draw, const Stage&) {
              const std::uint64_t least = 50 * draw.number("least", 0, 10);
              return fmt::format("delay = \"{}ms..{}ms\"", least, least + 50 * draw.number("more", 1, 20));
            }}};

@@ -16,6 +16,7 @@
 #include "base/ids.hpp"
 #include "base/random.hpp"
 #include "base/time.hpp"
+#include "scenario/scenario.hpp"
 
 namespace hearsay::faults {
 
@@ -64,25 +65,65 @@ class Draw {
     return all;
   }
 
-  /// One node, or two, but never all of several.
-  std::string few_nodes(NodeId nodes) const {
-    return fmt::format("nodes = {{ count = {} }}", nodes > 2 && one_in(3, "two") ? 2 : 1);
-  }
-
  private:
   Key key_;
 };
 
+/// What a search has decided before it asks a kind for the keys of a step.
+struct Stage {
+  const scenario::Programs& program;
+  NodeId nodes;
+  NodeId focus;  ///< the step is about this node
+  Duration length;
+  bool is_durable = false;  ///< the user says that versions survive a kill
+
+  /// All nodes in a random order, but the focus first.
+  std::vector<NodeId> order(const Draw& draw) const {
+    std::vector<NodeId> all = draw.shuffled(nodes);
+    std::iter_swap(all.begin(), std::ranges::find(all, focus));
+    return all;
+  }
+
+  /// The key "nodes": the focus alone; or mostly that, but also two nodes, or all.
+  std::string one() const { return fmt::format("nodes = {}", focus); }
+  std::string some(const Draw& draw) const {
+    const std::uint64_t which = draw.number("some", 1, 8);
+    if (which > 2 || nodes < 3) return one();
+    return which == 1 ? "nodes = \"*\"" : fmt::format("nodes = [{}, {}]", focus, order(draw)[1]);
+  }
+
+  /// Whether a node that is new or empty has a way into the cluster.
+  bool can_join() const {
+    return program.server &&
+           (program.server->join || !program.server->setup || !program.server->setup->on_first);
+  }
+};
+
 /// A way in which a search draws a fault of some kind.
 struct Drawing {
+  /// Where in a run it may stand.
+  enum class Place : std::uint8_t {
+    anywhere,
+    last_round,   ///< it gives an excuse, which would also cover later rounds
+    destruction,  ///< the same, and its node dies for good or is emptied
+    aftermath,    ///< only after a destruction, on the same node
+  };
+
   std::string_view name;  ///< that the fault gets; no two drawings of any kinds share one
   std::string_view noun;  ///< for sentences: "a one-way partition"
 
   /// Its keys as lines of TOML, without its name, its kind and its times.
-  std::string (*keys)(const Draw& draw, NodeId nodes, Duration length);
-  NodeId least_nodes = 2;  ///< smaller clusters go without it
-  bool maelstrom_has_it = false;
+  std::string (*keys)(const Draw& draw, const Stage& stage);
+
+  /// Whether it makes sense for the program. The search also leaves out what the reader of scenarios refuses.
+  bool (*fits)(const Stage& stage) = [](const Stage&) { return true; };
+
+  Place place = Place::anywhere;
+  std::uint32_t weight = 1;  ///< how often it is drawn, against others
+  NodeId least_nodes = 2;
   bool has_length = true;
+  bool may_last = false;  ///< some runs have only this fault, for far longer than anybody has planned
+  bool maelstrom_has_it = false;
 };
 
 }  // namespace hearsay::faults

@@ -58,10 +58,17 @@ class Drop final : public MessageFault {
 };
 
 std::vector<Drawing> drawings_of_drop() {
-  return {{"loss", "loss", [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 70); }},
-          {"deaf", "a cut-off", [](const Draw&, NodeId, Duration) {
-             return std::string("probability = \"100%\"\nto = { count = 1 }");
-           }}};
+  return {
+      {.name = "loss",
+       .noun = "loss",
+       .keys = [](const Draw& draw, const Stage&) { return draw.probability(5, 70); },
+       .weight = 2},
+      {.name = "deaf",
+       .noun = "a cut-off",
+       .keys = [](const Draw&,
+                  const Stage& stage) { return fmt::format("probability = \"100%\"\nto = {}", stage.focus); },
+       .fits = [](const Stage& stage) { return stage.program.server && stage.program.server->one_process; },
+       .may_last = true}};
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ class Duplicate final : public ChanceFault {
 };
 
 std::vector<Drawing> drawings_of_duplicate() {
-  return {{"copies", "copies", [](const Draw& draw, NodeId, Duration) {
+  return {{"copies", "copies", [](const Draw& draw, const Stage&) {
              return fmt::format("{}\ncopies = {}", draw.probability(30, 100), draw.number("copies", 1, 2));
            }}};
 }

@@ -141,6 +141,8 @@ struct Kind {
   std::vector<Drawing> drawings = {};
   /// The key of a time that makes the fault milder if it is shorter; empty: there is none.
   std::string_view length_key = "for";
+  /// Lines of TOML, each of which makes the fault milder or simpler. A minimizer tries them.
+  std::vector<std::string_view> milder = {};
   /// How long a rule of this kind delays messages at most; null: it does not.
   Longest (*longest_delay)(const scenario::Fault& rule) = nullptr;
   /// The keys that set this delay. Errors are placed at the first of them that is written.

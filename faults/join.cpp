@@ -100,6 +100,16 @@ Kind join() {
                 .lasting = false,
                 .effect = Effect::joins,
                 .changes_cluster = [](const scenario::Fault&) { return true; }},
+      .drawings = {{.name = "join",
+                    .noun = "a late join",
+                    .keys =
+                        [](const Draw&, const Stage& stage) {
+                          return stage.one() + (scenario::knows_only_listed_peers(stage.program)
+                                                    ? "\npeers = \"all\""
+                                                    : "");
+                        },
+                    .fits = [](const Stage& stage) { return stage.can_join(); },
+                    .has_length = false}},
       .length_key = "",
       .misfits = misfits_of_join,
       .why_not_elsewhere = "other nodes are told of all their peers at the start",

@@ -9,16 +9,34 @@ namespace hearsay::faults {
 namespace {
 
 std::vector<Drawing> drawings_of_kill() {
-  return {{"crash", "a downtime",
-           [](const Draw& draw, NodeId nodes, Duration) {
-             return fmt::format("state = \"keep\"\nmoment = \"{}\"\nnodes = {{ count = {} }}",
-                                draw.one_in(4, "exact") ? "exact" : "busy",
-                                draw.one_in(2, "one") ? 1 : draw.number("nodes", 1, nodes));
+  using Place = Drawing::Place;
+  return {
+      {.name = "crash",
+       .noun = "a downtime",
+       .keys =
+           [](const Draw& draw, const Stage& stage) {
+             return fmt::format("state = \"keep\"\nmoment = \"{}\"\n{}",
+                                draw.one_in(4, "exact") ? "exact" : "busy", stage.some(draw));
            },
-           1},
-          {"outage", "a downtime", [](const Draw& draw, NodeId nodes, Duration) {
-             return "state = \"keep\"\n" + draw.few_nodes(nodes);
-           }}};
+       .fits = [](const Stage& stage) { return stage.is_durable; },
+       .weight = 5,
+       .least_nodes = 1},
+      {.name = "outage",
+       .noun = "a downtime",
+       .keys = [](const Draw& draw, const Stage& stage) { return "state = \"keep\"\n" + stage.some(draw); },
+       .fits = may_restart,
+       .weight = 2},
+      {.name = "death",
+       .noun = "a dead node",
+       .keys = [](const Draw&, const Stage& stage) { return stage.one(); },
+       .fits = [](const Stage& stage) { return !stage.is_durable; },  // a plain kill excuses no lost version
+       .place = Place::destruction,
+       .has_length = false},
+      {.name = "move",
+       .noun = "a new address",
+       .keys = [](const Draw&,
+                  const Stage& stage) { return "state = \"keep\"\naddress = \"new\"\n" + stage.one(); },
+       .place = Place::last_round}};
 }
 
 }  // namespace
@@ -34,6 +52,7 @@ Kind kill() {
                     .changes_cluster = [](const scenario::Fault& rule) { return rule.is("address", "new"); }},
           .drawings = drawings_of_kill(),
           .length_key = kRestart,
+          .milder = {"state = \"keep\"", "address = \"same\"", "moment = \"exact\""},
           .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::kill); }};

@@ -31,6 +31,7 @@ struct Takedown {
   bool is_busy = false;  ///< the program may first go on until one of its next writes
   bool moves = false;    ///< the node comes back at another address
   Duration grace = 0;
+  bool comes_back = true;
 };
 
 /// What a fault may do to nodes. The code that runs the nodes carries it out. A pause, a slowness or a skew
@@ -81,6 +82,9 @@ class NodeControl {
 
   /// Moves the wall clock of a node for good. Nodes of a model have none.
   virtual void step_clock(NodeId, Duration /*step*/) {}
+
+  /// Ends a round. Only programs have rounds.
+  virtual void settle() {}
 };
 
 }  // namespace hearsay::faults

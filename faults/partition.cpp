@@ -103,35 +103,63 @@ class Partition final : public MessageFault {
   std::vector<std::uint8_t> crossing_;
 };
 
-/// The key "between": the first `first` nodes against the others, except the last `neither`.
-std::string drawn_sides(const Draw& draw, NodeId nodes, std::uint64_t first, std::ptrdiff_t neither = 0) {
-  std::vector<NodeId> all = draw.shuffled(nodes);
-  const auto middle = all.begin() + static_cast<std::ptrdiff_t>(first);
-  const auto end = all.end() - neither;
-  std::sort(all.begin(), middle);
-  std::sort(middle, end);
-  return fmt::format("between = [[[{}], [{}]]]", fmt::join(all.begin(), middle, ", "),
-                     fmt::join(middle, end, ", "));
+/// The key "between": the focus and `first` - 1 other nodes against `second` nodes; 0: against all others.
+std::string drawn_sides(const Draw& draw, const Stage& stage, std::uint64_t first, std::uint64_t second = 0) {
+  std::vector<NodeId> all = stage.order(draw);
+  const auto side = [&](std::uint64_t from, std::uint64_t count) {
+    const std::span nodes = std::span(all).subspan(from, count);
+    std::ranges::sort(nodes);
+    return count == 1 ? fmt::to_string(nodes[0]) : fmt::format("[{}]", fmt::join(nodes, ", "));
+  };
+  const std::string a = side(0, first);
+  const std::string b = second == 0 ? "\"*\"" : side(first, second);
+  return first > 1 && second > 1 ? fmt::format("between = [[{}, {}]]", a, b)
+                                 : fmt::format("between = [{}, {}]", a, b);
 }
 
 std::vector<Drawing> drawings_of_partition() {
   return {
-      {"split", "a partition",
-       [](const Draw& draw, NodeId nodes, Duration) { return drawn_sides(draw, nodes, nodes / 2); }, 2, true},
-      {"alone", "a partition",
-       [](const Draw& draw, NodeId nodes, Duration) { return drawn_sides(draw, nodes, 1); }, 2, true},
-      {"bridge", "a partition with a bridge",
-       [](const Draw& draw, NodeId nodes, Duration) {
-         return drawn_sides(draw, nodes, draw.number("first", 1, nodes - 2), 1);
-       },
-       3, true},
-      {"no route", "a missing route",
-       [](const Draw& draw, NodeId nodes, Duration) {
-         return drawn_sides(draw, nodes, draw.one_in(2, "alone") ? 1 : nodes / 2) + "\nhow = \"unreachable\"";
-       }},
-      {"one way", "a one-way partition", [](const Draw& draw, NodeId nodes, Duration) {
-         return drawn_sides(draw, nodes, draw.number("first", 1, nodes - 1)) + "\ndirection = \"one-way\"";
-       }}};
+      {.name = "split",
+       .noun = "a partition",
+       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, stage.nodes / 2); },
+       .weight = 2,
+       .maelstrom_has_it = true},
+      {.name = "alone",
+       .noun = "a partition",
+       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, 1); },
+       .weight = 4,
+       .may_last = true,
+       .maelstrom_has_it = true},
+      {.name = "link",
+       .noun = "a cut link",
+       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, 1, 1); },
+       .may_last = true,
+       .maelstrom_has_it = true},
+      {.name = "bridge",
+       .noun = "a partition with a bridge",
+       .keys =
+           [](const Draw& draw, const Stage& stage) {
+             const std::uint64_t first = draw.number("first", 1, stage.nodes - 2);
+             return drawn_sides(draw, stage, first, stage.nodes - 1 - first);
+           },
+       .least_nodes = 3,
+       .maelstrom_has_it = true},
+      {.name = "no route",
+       .noun = "a missing route",
+       .keys =
+           [](const Draw& draw, const Stage& stage) {
+             return drawn_sides(draw, stage, draw.one_in(2, "alone") ? 1 : stage.nodes / 2) +
+                    "\nhow = \"unreachable\"";
+           }},
+      {.name = "one way",
+       .noun = "a one-way partition",
+       .keys =
+           [](const Draw& draw, const Stage& stage) {
+             const std::uint64_t first = draw.number("first", 1, stage.nodes - 1);
+             const std::uint64_t second = draw.one_in(3, "one") ? 1 : 0;
+             return drawn_sides(draw, stage, first, second) + "\ndirection = \"one-way\"";
+           },
+       .weight = 2}};
 }
 
 }  // namespace
@@ -169,6 +197,7 @@ Kind partition() {
                 .check = check_partition,
                 .effect = Effect::separates},
       .drawings = drawings_of_partition(),
+      .milder = {"how = \"silent\""},
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Partition>(context);
       },

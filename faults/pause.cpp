@@ -14,8 +14,11 @@ class Pause final : public Lasting {
 };
 
 std::vector<Drawing> drawings_of_pause() {
-  return {{"freeze", "a pause",
-           [](const Draw& draw, NodeId nodes, Duration) { return draw.few_nodes(nodes); }, 1}};
+  return {{.name = "freeze",
+           .noun = "a pause",
+           .keys = [](const Draw& draw, const Stage& stage) { return stage.some(draw); },
+           .weight = 2,
+           .least_nodes = 1}};
 }
 
 }  // namespace

@@ -3,6 +3,34 @@
 
 namespace hearsay::faults {
 
+namespace {
+
+std::vector<Drawing> drawings_of_power_off() {
+  using Place = Drawing::Place;
+  return {{.name = "blackout",
+           .noun = "a loss of power",
+           .keys =
+               [](const Draw& draw, const Stage& stage) {
+                 return (stage.is_durable && draw.one_in(2, "all") ? "nodes = \"*\"" : stage.some(draw)) +
+                        (draw.one_in(2, "busy") ? "\nmoment = \"busy\"" : "");
+               },
+           .fits = may_restart,
+           .weight = 2},
+          {.name = "dead machine",
+           .noun = "a dead machine",
+           .keys = [](const Draw&, const Stage& stage) { return stage.one(); },
+           .place = Place::destruction,
+           .weight = 2,
+           .has_length = false},
+          {.name = "replace",
+           .noun = "an empty folder",
+           .keys = [](const Draw&, const Stage& stage) { return "state = \"wipe\"\n" + stage.one(); },
+           .fits = [](const Stage& stage) { return stage.can_join(); },
+           .place = Place::destruction}};
+}
+
+}  // namespace
+
 Kind power_off() {
   return {.known = {.declaration = {.name = "power-off",
                                     .summary = "cuts the power of machines: they fall silent, and their "
@@ -13,7 +41,9 @@ Kind power_off() {
                     .lasting = false,
                     .effect = Effect::stops,
                     .changes_cluster = [](const scenario::Fault&) { return true; }},
+          .drawings = drawings_of_power_off(),
           .length_key = kRestart,
+          .milder = {"state = \"keep\"", "address = \"same\"", "moment = \"exact\""},
           .takes_down = [](const scenario::Fault&) { return Takedown::How::power_off; },
           .why_not_elsewhere = "the nodes of a model have no machine; use kind = \"kill\"",
           .on_messages = nullptr,

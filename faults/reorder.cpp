@@ -114,10 +114,11 @@ std::vector<scenario::Misfit> check_reorder(const scenario::Fault& rule) {
 
 std::vector<Drawing> drawings_of_reorder() {
   return {{"late", "late messages",
-           [](const Draw& draw, NodeId, Duration length) {
-             return fmt::format("{}\ndelay = \"0s..{}\"", draw.probability(20, 50), format_duration(length));
+           [](const Draw& draw, const Stage& stage) {
+             return fmt::format("{}\ndelay = \"0s..{}\"", draw.probability(20, 50),
+                                format_duration(stage.length));
            }},
-          {"disorder", "reordering", [](const Draw& draw, NodeId, Duration) {
+          {"disorder", "reordering", [](const Draw& draw, const Stage&) {
              return fmt::format("{}\nbehind = {}", draw.probability(10, 50), draw.number("behind", 1, 10));
            }}};
 }

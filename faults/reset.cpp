@@ -17,7 +17,8 @@ class Reset final : public ChanceFault {
 };
 
 std::vector<Drawing> drawings_of_reset() {
-  return {{"resets", "resets", [](const Draw& draw, NodeId, Duration) { return draw.probability(5, 50); }}};
+  return {{"resets", "resets", [](const Draw& draw, const Stage&) { return draw.probability(5, 50); },
+           [](const Stage& stage) { return stage.program.server.has_value(); }}};
 }
 
 }  // namespace

@@ -34,19 +34,24 @@ class Step final : public Momentary {
 };
 
 std::vector<Drawing> drawings_of_skew() {
-  return {{"clock", "a wrong clock",
-           [](const Draw& draw, NodeId nodes, Duration) {
-             return fmt::format("{}\nfactor = {}", draw.few_nodes(nodes),
-                                draw.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
-           },
-           1},
-          {"step", "a step of a clock",
-           [](const Draw& draw, NodeId nodes, Duration) {
-             return fmt::format("{}\nstep = \"{}{}\"", draw.few_nodes(nodes),
-                                draw.one_in(2, "back") ? "-" : "",
-                                draw.one_of("step", {"2s", "20s", "90s", "90s", "10m", "1h"}));
-           },
-           1, false, false}};
+  return {{.name = "clock",
+           .noun = "a wrong clock",
+           .keys =
+               [](const Draw& draw, const Stage& stage) {
+                 return fmt::format("{}\nfactor = {}", stage.some(draw),
+                                    draw.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
+               },
+           .least_nodes = 1},
+          {.name = "step",
+           .noun = "a step of a clock",
+           .keys =
+               [](const Draw& draw, const Stage& stage) {
+                 return fmt::format("{}\nstep = \"{}{}\"", stage.some(draw),
+                                    draw.one_in(2, "back") ? "-" : "",
+                                    draw.one_of("step", {"2s", "20s", "90s", "90s", "10m", "1h"}));
+               },
+           .least_nodes = 1,
+           .has_length = false}};
 }
 
 }  // namespace

@@ -34,22 +34,30 @@ class Slow final : public Lasting, private Slowness {
 }  // namespace
 
 Kind slow() {
-  return {.known = {.declaration =
-                        {.name = "slow",
-                         .summary = "makes nodes handle one message at a time, and slowly",
-                         .parameters = {{"nodes", ParameterType::nodes, "",
-                                         "which nodes; a random choice is drawn at each opening"},
-                                        {"delay", ParameterType::duration_range, "",
-                                         "time for each message; a range or a distribution is drawn anew"}},
-                         .worlds = "sim, live, programs"},
-                    .on_messages = false,
-                    .lasting = true,
-                    .ramps = {"delay"},
-                    .effect = Effect::slows},
-          .on_messages = nullptr,
-          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Slow>(context);
-          }};
+  return {
+      .known =
+          {.declaration = {.name = "slow",
+                           .summary = "makes nodes handle one message at a time, and slowly",
+                           .parameters = {{"nodes", ParameterType::nodes, "",
+                                           "which nodes; a random choice is drawn at each opening"},
+                                          {"delay", ParameterType::duration_range, "",
+                                           "time for each message; a range or a distribution is drawn anew"}},
+                           .worlds = "sim, live, programs"},
+           .on_messages = false,
+           .lasting = true,
+           .ramps = {"delay"},
+           .effect = Effect::slows},
+      .drawings =
+          {{.name = "slow node",
+            .noun = "a slow node",
+            .keys =
+                [](const Draw& draw, const Stage& stage) {
+                  return fmt::format("{}\ndelay = \"{}ms\"", stage.one(), draw.one_of("delay", {5, 20, 100}));
+                }}},
+      .on_messages = nullptr,
+      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+        return std::make_unique<Slow>(context);
+      }};
 }
 
 }  // namespace hearsay::faults

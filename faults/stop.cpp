@@ -3,6 +3,27 @@
 
 namespace hearsay::faults {
 
+namespace {
+
+std::vector<Drawing> drawings_of_stop() {
+  using Place = Drawing::Place;
+  return {{.name = "restart",
+           .noun = "a stop",
+           .keys = [](const Draw& draw, const Stage& stage) { return stage.some(draw); },
+           .fits = may_restart},
+          {.name = "leave",
+           .noun = "a leave",
+           .keys = [](const Draw&, const Stage& stage) { return stage.one(); },
+           .place = Place::destruction,
+           .has_length = false},
+          {.name = "all move",
+           .noun = "a move of all nodes",
+           .keys = [](const Draw&, const Stage&) { return std::string("nodes = \"*\"\naddress = \"new\""); },
+           .place = Place::last_round}};
+}
+
+}  // namespace
+
 Kind stop() {
   return {
       .known = {.declaration =
@@ -15,7 +36,9 @@ Kind stop() {
                 .lasting = false,
                 .effect = Effect::stops,
                 .changes_cluster = [](const scenario::Fault&) { return true; }},
+      .drawings = drawings_of_stop(),
       .length_key = kRestart,
+      .milder = {"state = \"keep\"", "address = \"same\""},
       .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
       .why_not_elsewhere = "the nodes of a model say no goodbye; use kind = \"kill\"",
       .on_messages = nullptr,

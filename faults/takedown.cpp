@@ -19,13 +19,15 @@ class TakingDown final : public Momentary {
  public:
   TakingDown(const Context& context, Takedown::How how)
       : Momentary(context), way_(takedown_of(context.rule, how)) {
-    if (context.rule.has(kRestart)) restart_after_ = context.rule.get<Duration>(kRestart);
+    if (context.rule.has(kRestart)) downtimes_.emplace(context);
   }
 
   Tick next() const override { return std::min(next_opening(), restarts_.next()); }
   void heal(Tick now, NodeControl& control) override { restarts_.heal(now, control); }
   std::uint64_t holding() const override { return restarts_.count() + leaving_.size(); }
   bool kills() const override { return next_opening() != kNever; }
+
+  bool shared() const override { return downtimes_ && downtimes_->vary(); }
 
   void look(Tick now, const NodeControl& control) override {
     std::erase_if(leaving_, [&](NodeId node) { return plan_restart(node, now, control); });
@@ -41,12 +43,12 @@ class TakingDown final : public Momentary {
   /// Returns false if the node has not left yet.
   bool plan_restart(NodeId node, Tick now, const NodeControl& control) {
     if (control.is_leaving(node)) return false;
-    restarts_.add(restart_after_ ? now + *restart_after_ : kNever, node, control);
+    restarts_.add(downtimes_ ? now + downtimes_->next() : kNever, node, control);
     return true;
   }
 
   Takedown way_;
-  std::optional<Duration> restart_after_;
+  std::optional<Downtimes> downtimes_;
   std::vector<NodeId> leaving_;
   Restarts restarts_;
 };
@@ -58,7 +60,8 @@ Takedown takedown_of(const scenario::Fault& rule, Takedown::How how) {
           .wipe = says(rule, "state", "wipe"),
           .is_busy = says(rule, "moment", "busy"),
           .moves = says(rule, "address", "new"),
-          .grace = rule.has("grace") ? rule.get<Duration>("grace") : 0};
+          .grace = rule.has("grace") ? rule.get<Duration>("grace") : 0,
+          .comes_back = rule.has(kRestart)};
 }
 
 std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how) {
@@ -67,7 +70,7 @@ std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how
 
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own) {
   return {{"nodes", ParameterType::nodes, "", "which nodes; a random choice is drawn at each opening"},
-          {kRestart, ParameterType::duration, "never", "how long the nodes stay down"},
+          {kRestart, ParameterType::duration_range, "never", "how long the nodes stay down"},
           Parameter::choice("state", std::move(states),
                             "what a restarted node still holds. wipe: nothing; keep: all it held"),
           own,

@@ -6,18 +6,47 @@
 #include <string_view>
 #include <vector>
 
+#include "base/random_duration.hpp"
 #include "faults/fault.hpp"
+#include "faults/restarts.hpp"
 
 namespace hearsay::faults {
 
 /// What the parameters of a rule say. Those that its kind lacks keep their defaults.
 Takedown takedown_of(const scenario::Fault& rule, Takedown::How how);
 
+/// Draws how long each node stays down, as `restart_after` says.
+class Downtimes {
+ public:
+  explicit Downtimes(const Context& context)
+      : model_(context.rule.get<DurationModel>(kRestart)),
+        random_(model_),
+        key_(context.key.with("downtimes")) {}
+
+  bool vary() const { return model_.low != model_.high; }
+
+  Duration next() {
+    const std::uint32_t word = key_.block(drawn_++, 0, 0, 0)[0];
+    if (model_.shape != DurationModel::Shape::uniform) return random_.of(word);
+    return model_.low +
+           static_cast<Duration>(scaled(static_cast<std::uint64_t>(model_.high - model_.low) + 1, word));
+  }
+
+ private:
+  DurationModel model_;
+  RandomDuration random_;
+  Key key_;
+  std::uint32_t drawn_ = 0;
+};
+
 /// At each opening it takes its nodes down, and starts each again `restart_after` its end.
 std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how);
 
 /// The parameters that these kinds share. The first of `states` is the default.
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own);
+
+/// For Drawing::fits. A Maelstrom program need not survive a restart, unless the user says so.
+inline bool may_restart(const Stage& stage) { return stage.program.server || stage.is_durable; }
 
 inline const Parameter kMoment = Parameter::choice(
     "moment", {"exact", "busy"},

@@ -140,6 +140,13 @@ Kind throttle() {
                     .lasting = true,
                     .check = check_throttle,
                     .effect = Effect::drops},
+          .drawings =
+              {{.name = "throttle",
+                .noun = "a throttle",
+                .keys =
+                    [](const Draw& draw, const Stage&) {
+                      return fmt::format("rate = \"{}/s\"\nqueue = 20", draw.one_of("rate", {5, 20, 100}));
+                    }}},
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {

@@ -24,7 +24,7 @@ class Upgrade final : public NodeFault {
         nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
         command_(context.rule.has("command") ? context.rule.get<std::string>("command") : ""),
         way_(takedown_of(context.rule, how_of_upgrade(context.rule))),
-        down_for_(context.rule.get<Duration>(kRestart)),
+        downtimes_(context),
         gap_(context.rule.get<Duration>("gap")),
         waits_for_ready_(context.rule.has("wait") && context.rule.is("wait", "ready")),
         limit_(context.rule.limit),
@@ -43,6 +43,7 @@ class Upgrade final : public NodeFault {
     control.set_command(node_, command_);
     if (control.take_down(node_, way_)) awaited_ = Awaited::exit;
     limit_.count();
+    down_for_ = downtimes_.next();
     turn_ = now + down_for_ + gap_;
     if (++done_ == pass_.size()) {
       done_ = 0;
@@ -75,7 +76,8 @@ class Upgrade final : public NodeFault {
   Selection nodes_;
   std::string command_;
   Takedown way_;
-  Duration down_for_;
+  Downtimes downtimes_;
+  Duration down_for_ = 0;  // of the node whose turn it was last
   Duration gap_;
   bool waits_for_ready_;
   Limit limit_;
@@ -92,27 +94,35 @@ class Upgrade final : public NodeFault {
 
 Kind upgrade() {
   return {
-      .known =
-          {.declaration =
-               {.name = "upgrade",
-                .summary = "takes nodes down one after the other, and starts each with another command; "
-                           "they keep their folders",
-                .parameters = {{"command", ParameterType::command, "none",
-                                "what the nodes run from then on; none: what each began the run with"},
-                               {"nodes", ParameterType::nodes, "*", "which nodes, in the order of their ids"},
-                               {kRestart, ParameterType::duration, "1s", "how long each node stays down"},
-                               Parameter::duration("gap", "5s", {kMicrosecond},
-                                                   "from the start of one node to the end of the next"),
-                               Parameter::choice("by", {"kill", "stop"},
-                                                 "stop: each node is asked to leave, as by the fault stop"),
-                               kGrace,
-                               Parameter::choice("wait", {"start", "ready"},
-                                                 "ready: the gap begins only when the node is ready")},
-                .worlds = "programs"},
-           .on_messages = false,
-           .lasting = false,
-           .effect = Effect::stops,
-           .changes_cluster = [](const scenario::Fault& rule) { return rule.is("by", "stop"); }},
+      .known = {.declaration =
+                    {.name = "upgrade",
+                     .summary = "takes nodes down one after the other, and starts each with another command; "
+                                "they keep their folders",
+                     .parameters =
+                         {{"command", ParameterType::command, "none",
+                           "what the nodes run from then on; none: what each began the run with"},
+                          {"nodes", ParameterType::nodes, "*", "which nodes, in the order of their ids"},
+                          {kRestart, ParameterType::duration_range, "1s", "how long each node stays down"},
+                          Parameter::duration("gap", "5s", {kMicrosecond},
+                                              "from the start of one node to the end of the next"),
+                          Parameter::choice("by", {"kill", "stop"},
+                                            "stop: each node is asked to leave, as by the fault stop"),
+                          kGrace,
+                          Parameter::choice("wait", {"start", "ready"},
+                                            "ready: the gap begins only when the node is ready")},
+                     .worlds = "programs"},
+                .on_messages = false,
+                .lasting = false,
+                .effect = Effect::stops,
+                .changes_cluster = [](const scenario::Fault& rule) { return rule.is("by", "stop"); }},
+      .drawings = {{.name = "rolling restart",
+                    .noun = "a rolling restart",
+                    .keys =
+                        [](const Draw&, const Stage&) {
+                          return std::string("by = \"stop\"\nwait = \"ready\"\ngap = \"4s\"");
+                        },
+                    .fits = [](const Stage& stage) { return stage.program.server.has_value(); },
+                    .has_length = false}},
       .length_key = "",
       .takes_down = how_of_upgrade,
       .why_not_elsewhere = "to restart the nodes of a model, use kind = \"kill\"",

@@ -13,41 +13,46 @@
 
 #include "base/shown.hpp"
 #include "base/text.hpp"
-#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "checks/key_story.hpp"
+#include "checks/signature.hpp"
 
 namespace hearsay::checks {
 namespace {
 
 class Agreement final : public Check {
  public:
-  explicit Agreement(const Context& context) : context_(context), history_(context.history) {}
+  explicit Agreement(const Context& context) : history_(context.history) {}
 
   void observe(const history::Record& record) override {
+    const auto* phase = std::get_if<history::PhaseChange>(&record);
+    const auto* round = std::get_if<history::Round>(&record);
     if (const auto* said = std::get_if<history::Statement>(&record))
       matches_[said->node] = said->matches;
     else if (const auto* change = std::get_if<history::NodeChange>(&record);
              change != nullptr && change->goes_down())
       matches_.erase(change->node);
+    else if ((phase != nullptr && phase->phase == history::Phase::wait) ||
+             (round != nullptr && !round->is_settling))
+      matches_.clear();
     else
       return;
     are_alike_ = std::ranges::all_of(
         matches_, [this](const auto& each) { return each.second == matches_.begin()->second; });
   }
 
-  /// Nodes are asked only after the faults.
+  /// Nodes are asked only after the faults, or to end an excuse.
   Tick settles() const override {
-    if (history_.phase().phase < history::Phase::wait) return 0;
+    if (!history_.is_waiting() && !history_.excuses().may_end()) return 0;
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !matches_.contains(node)) return kNever;
-    return are_alike_ ? 0 : kNever;
+    return are_alike_ && !are_all_empty() ? 0 : kNever;
   }
 
   void conclude(measure::Programs& found) const override {
-    if (!history_.phase().is_whole || matches_.empty()) return;
-    found.measure(kDisagreements);
+    if (matches_.empty()) return found.cannot_judge(kDisagreements, "no node that is up answered \"agree\"");
+    if (are_all_empty()) return found.cannot_judge(kDisagreements, "all answers to \"agree\" are empty");
     if (are_alike_) return;
     std::map<std::string, std::vector<NodeId>> givers;
     for (const auto& [node, matches] : matches_)
@@ -58,14 +63,25 @@ class Agreement final : public Check {
       finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
                                  history_.lives().of(*node).novelty, finding.text);
       finding.flaw = kNoCatchUp;
-      warn(context_, kBehind, finding, found);
-    } else if (!warn_if_excused(context_, finding, found)) {
+      found.add(kBehind, std::move(finding));
+    } else {
       found.add(kDisagreements, std::move(finding));
     }
   }
 
  private:
   using Givers = std::map<std::string, std::vector<NodeId>>;  // of each match that some node lacks
+
+  bool are_all_empty() const { return !matches_.empty() && are_alike_ && matches_.begin()->second.empty(); }
+
+  std::vector<std::vector<NodeId>> sides() const {
+    std::map<std::set<std::string>, std::vector<NodeId>> by_answer;
+    for (const auto& [node, matches] : matches_) by_answer[matches].push_back(node);
+    std::vector<std::vector<NodeId>> all;
+    all.reserve(by_answer.size());
+    for (const auto& [answer, nodes] : by_answer) all.push_back(nodes);
+    return all;
+  }
 
   std::vector<NodeId> all_but(const std::vector<NodeId>& nodes) const {
     std::vector<NodeId> others;
@@ -78,6 +94,8 @@ class Agreement final : public Check {
     constexpr std::size_t kMostShown = 4;
     std::vector<std::string> parts;
     NodeId odd = kInitiator;
+    std::set<std::string> marks;
+    for (const auto& [match, nodes] : givers) marks.insert(masked(match));
     for (const auto& [match, nodes] : givers) {
       if (parts.size() == kMostShown) break;
       const std::vector<NodeId> others = all_but(nodes);
@@ -92,7 +110,9 @@ class Agreement final : public Check {
     return {.text = fmt::format("nodes do not agree in the end: {}", fmt::join(parts, "; ")),
             .flaw = {"disagrees", "all nodes should give the same answer to \"agree\" in the end"},
             .node = odd,
-            .at = history_.phase().at};
+            .at = history_.phase().at,
+            .scope = {{measure::Symptom::lack}, sides()},
+            .mark = *marks.begin()};
   }
 
   /// If only nodes lack anything that need not have what was before them.
@@ -103,7 +123,6 @@ class Agreement final : public Check {
     return all_but(givers.begin()->second).front();
   }
 
-  Context context_;
   const history::History& history_;
   std::map<NodeId, std::set<std::string>> matches_;  // of the last answer in each node's present life
   bool are_alike_ = true;

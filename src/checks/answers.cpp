@@ -38,7 +38,6 @@ class Answers final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
-    if (!history_.phase().is_whole) return;
     const auto is_first = [&] { return found.count_of(kCrashes) == 0; };
     const bool has_none = history_.holdings().acknowledged() == 0;
     const std::string_view of_writes =
@@ -54,7 +53,8 @@ class Answers final : public Check {
                                                  node, error),
                              .flaw = kUnreadable,
                              .node = node,
-                             .at = history_.phase().at});
+                             .at = history_.phase().at,
+                             .scope = {{measure::Symptom::silence}}});
   }
 
  private:

@@ -16,15 +16,14 @@
 #include "base/text.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
+#include "checks/signature.hpp"
 
 namespace hearsay::checks {
 namespace {
 
-constexpr std::string_view kViolations = "violations";
-
 class Assertions final : public Check {
  public:
-  explicit Assertions(const Context& context) : history_(context.history) {}
+  explicit Assertions(const Context& context) : history_(context.history), found_(context.found) {}
 
   void observe(const history::Record& record) override {
     const auto* line = std::get_if<history::Assertion>(&record);
@@ -41,10 +40,8 @@ class Assertions final : public Check {
     }
   }
 
-  void conclude(measure::Programs& found) const override {
-    found.measure(kViolations);
-    for (const measure::Finding& finding : broken_) found.add(kViolations, finding);
-    if (doubt_) found.add(kWarning, *doubt_);
+  void finish(measure::Programs& found) const override {
+    if (!has_any_) found.cannot_judge(kViolations, "no node wrote an assertion");
     found.sometimes = sometimes_;
   }
 
@@ -59,6 +56,7 @@ class Assertions final : public Check {
     const std::string type = assertion.value("assert_type", "always");
     const bool is_hit = assertion.value("hit", true);
     const bool is_place = type == "reachability";
+    has_any_ = true;
     if (!is_place && type != "always" && type != "sometimes")
       return doubt(line, "of the unknown type " + shown(type));
     const bool holds = is_hit && (is_place || assertion.at("condition").get<bool>());
@@ -66,8 +64,8 @@ class Assertions final : public Check {
       if (sometimes_.size() == kMost && !sometimes_.contains(message))
         return doubt(line, "beyond the limit of 10,000 different ones");
       sometimes_[message] |= holds;
-    } else if (is_hit && holds == is_place && broken_.size() < kMost && messages_.insert(message).second) {
-      broken_.push_back(finding_of(assertion, message, is_place, line));
+    } else if (is_hit && holds == is_place && messages_.size() < kMost && messages_.insert(message).second) {
+      found_.add(kViolations, finding_of(assertion, message, is_place, line));
     }
   }
 
@@ -94,21 +92,23 @@ class Assertions final : public Check {
     return {.text = text,
             .flaw = {"assertion", "a program should keep its own assertions"},
             .node = line.node,
-            .at = history_.has_begun() ? line.at : 0};
+            .at = history_.has_begun() ? line.at : 0,
+            .mark = masked(message)};
   }
 
   void doubt(const history::Assertion& line, const std::string& why) {
-    if (!doubt_)
-      doubt_ = {.text = fmt::format("not judged: node {} wrote an assertion {}", line.node, why),
-                .flaw = kUnreadAssertion,
-                .node = line.node};
+    if (std::exchange(has_doubt_, true)) return;
+    const std::string text = fmt::format("node {} wrote an assertion {}", line.node, why);
+    found_.cannot_judge(kViolations, text);
+    found_.add(kWarning, {.text = "not judged: " + text, .flaw = kUnreadAssertion, .node = line.node});
   }
 
   const history::History& history_;
-  std::vector<measure::Finding> broken_;
-  std::set<std::string> messages_;  // of those
+  measure::Programs& found_;
+  std::set<std::string> messages_;  // of those that are broken
   std::map<std::string, bool> sometimes_;
-  std::optional<measure::Finding> doubt_;
+  bool has_any_ = false;
+  bool has_doubt_ = false;
 };
 
 }  // namespace
@@ -118,7 +118,8 @@ Kind assertions() {
           .figures = {{.name = kViolations,
                        .meaning = "assertions of the program that were false, or unreachable and reached",
                        .gravity = 10,
-                       .title = "Node {node} breaks an assertion"}},
+                       .title = "Node {node} breaks an assertion",
+                       .is_optional = true}},
           .applies = [](const scenario::Scenario&) { return true; },
           .make = make<Assertions>};
 }

@@ -73,11 +73,8 @@ class Beliefs {
 
   /// Adds the figures, and what is still wrong at `end`. The beliefs of nodes that are `mute` are not known.
   /// No fault has acted since `calm_since`.
-  /// Returns the mistakes by or about `outsiders`, each with that node; they are not among the findings.
-  std::vector<std::pair<NodeId, measure::Finding>> conclude(const history::Outages& outages,
-                                                            const std::vector<NodeId>& mute, Tick end,
-                                                            measure::Programs& found, Tick calm_since = 0,
-                                                            const std::set<NodeId>& outsiders = {}) const;
+  void conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
+                measure::Programs& found, Tick calm_since = 0) const;
 
  private:
   static constexpr Tick kLongAgo = -kGrace;
@@ -141,6 +138,7 @@ class Beliefs {
   static void add(Case wait, bool is_broken_off, measure::Tally& times, std::optional<Case>& longest);
   measure::Finding mistake_about(NodeId about, const std::vector<NodeId>& nodes,
                                  const history::Outages& outages, Tick end, Tick calm_since) const;
+  std::string how_it_went(NodeId about, NodeId node, const history::Outages& outages) const;
   std::optional<measure::Finding> stranger(NodeId about, NodeId node, const history::Outages& outages,
                                            Tick end) const;
   void add_deaths(const history::Outages& outages, measure::Programs& found) const;

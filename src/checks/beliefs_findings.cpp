@@ -24,6 +24,19 @@ std::string kill_of(NodeId node, const history::Outages& outages) {
 
 }  // namespace
 
+/// How a node went before another one got it wrong. A restart counts only if the mistake began with it.
+std::string Beliefs::how_it_went(NodeId about, NodeId node, const history::Outages& outages) const {
+  const Tick declared = pair(node, about).declared;
+  if (nodes_[about].runs && declared == kNever) return "";
+  const history::Outages::Absence* const down =
+      outages.absence(about, nodes_[about].runs ? declared - 1 : kNever - 1);
+  if (down == nullptr || (nodes_[about].runs && down->from > declared + kSecond)) return "while it ran";
+  constexpr std::array kWays = {"after a kill", "after a stop", "after a loss of power"};
+  const bool has_crashed =
+      down->why == history::NodeChange::What::crashed || down->why == history::NodeChange::What::hung;
+  return has_crashed ? "after a crash" : kWays.at(static_cast<std::size_t>(down->way));
+}
+
 /// For a live node that another one has never known, since one of them came late.
 std::optional<measure::Finding> Beliefs::stranger(NodeId about, NodeId node, const history::Outages& outages,
                                                   Tick end) const {
@@ -194,11 +207,8 @@ void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& fou
 
 /// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
 /// warns.
-std::vector<std::pair<NodeId, measure::Finding>> Beliefs::conclude(const history::Outages& outages,
-                                                                   const std::vector<NodeId>& mute, Tick end,
-                                                                   measure::Programs& found, Tick calm_since,
-                                                                   const std::set<NodeId>& outsiders) const {
-  std::vector<std::pair<NodeId, measure::Finding>> excused;
+void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
+                       measure::Programs& found, Tick calm_since) const {
   Waits waits = waits_;
   std::optional<measure::Finding> warning;
   for (NodeId about = 0; about < count(); ++about) {
@@ -209,18 +219,19 @@ std::vector<std::pair<NodeId, measure::Finding>> Beliefs::conclude(const history
       add({nodes.front(), about, nodes_[about].joined, kNever}, false, waits.joins, waits.join);
     std::erase_if(nodes, [&](NodeId node) { return std::ranges::count(mute, node) > 0; });
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
-    const auto is_inside = [&](NodeId node) { return !outsiders.contains(node); };
-    if (std::ranges::any_of(nodes, is_inside)) std::erase_if(nodes, std::not_fn(is_inside));
+
     std::optional<measure::Finding> mistake = returns_of(about, calm_since + kGrace, 2, outages);
-    const NodeId wrong = mistake ? mistake->node : nodes.empty() ? about : nodes.front();
-    if (!mistake && !nodes.empty() && !is_starting)
+    if (mistake)
+      nodes.push_back(mistake->node);
+    else if (!nodes.empty() && !is_starting)
       mistake = mistake_about(about, nodes, outages, end, calm_since);
-    if (mistake && is_inside(about) && is_inside(wrong))
+    if (mistake) {
+      mistake->scope = {{measure::Symptom::belief}, {{about}, nodes}};
+      mistake->mark = how_it_went(about, nodes.front(), outages);
       found.add(kMistaken, *mistake);
-    else if (mistake)
-      excused.emplace_back(is_inside(about) ? wrong : about, *mistake);
-    else if (!warning)
+    } else if (!warning) {
       warning = returns_of(about, 0, 1, outages);
+    }
   }
   if (warning) found.add(kWarning, *warning);
   if (merge_) add(*merge_, false, waits.merges, waits.merge);
@@ -229,11 +240,10 @@ std::vector<std::pair<NodeId, measure::Finding>> Beliefs::conclude(const history
   found.measure(kFalseDeaths).add(false_deaths_);
   found.measure(kDeaths).add(deaths_);
   found.measure(kReturns).add(returns_);
-  found.measure(kMistaken);
+
   if (waits.join) found.measure(kJoining) = waits.joins;
   add_cases(waits, outages, found);
   add_deaths(outages, found);
-  return excused;
 }
 
 }  // namespace hearsay::checks

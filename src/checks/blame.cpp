@@ -19,7 +19,8 @@ Blame::Blame(const Context& context)
       holdings_(history_.holdings()),
       outages_(history_.outages()),
       hints_fit_(holdings_.hints_fit()),
-      forgets_all_(forgets_all()) {}
+      forgets_all_(forgets_all()),
+      expires_(context.scenario.programs.expires.has_value()) {}
 
 /// Clients of some workloads write another number than that of the version.
 std::string Blame::name_of(Slot slot) const {
@@ -29,7 +30,9 @@ std::string Blame::name_of(Slot slot) const {
 
 measure::Finding Blame::why_gone(Slot slot) const {
   const Holdings::Write& write = holdings_.write(slot);
-  const Seen seen = what_was_seen(slot, write.node);
+  Seen seen = what_was_seen(slot, write.node);
+  if (holdings_.trail(slot, write.node).lacked != kNever && has_spread(slot) && !expires_)
+    seen.text += ". If versions expire by design, \"expires\" in [nodes] can say when";
   return finding(fmt::format("node {} acknowledged {} at {}, and in the end no node has it: {}", write.node,
                              name_of(slot), shown_time(write.acknowledged), seen.text),
                  seen, slot, write.node);
@@ -45,11 +48,15 @@ measure::Finding Blame::why_missing(Slot slot, const std::vector<NodeId>& lackin
 }
 
 measure::Finding Blame::finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const {
+  const Holdings::Trail& own = holdings_.trail(slot, node);
   return {.text = text + history_.logged(seen.witness, seen.from, seen.to),
           .flaw = seen.flaw,
           .version = Version{slot} + 1,
           .node = node,
-          .at = seen.to};
+          .at = seen.to,
+          .mark = own.lacked != kNever   ? "a node that stays up forgets it"
+                  : own.killed != kNever ? "a restart takes it"
+                                         : "it never arrives"};
 }
 
 /// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
@@ -130,7 +137,7 @@ Blame::Seen Blame::told_in_vain(Slot slot, NodeId node) const {
   Seen seen = {fmt::format("a message with that value reached it at {}", shown_time(own.told)), kNotReached,
                node, own.told, own.told};
   if (life.killed != kNever && life.killed >= own.told) {
-    seen.text += fmt::format(", and it was killed at {}", shown_time(life.killed));
+    seen.text += ", and " + outages_.text_of(*outages_.absence(node, life.killed - 1));
     seen.flaw = kNotRecovered;
     return seen;
   }

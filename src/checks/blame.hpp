@@ -49,6 +49,7 @@ class Blame {
   const history::Outages& outages_;
   bool hints_fit_;
   bool forgets_all_;
+  bool expires_;
 };
 
 }  // namespace hearsay::checks

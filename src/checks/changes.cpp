@@ -1,4 +1,3 @@
-#include "checks/changes.hpp"
 
 #include <fmt/format.h>
 
@@ -27,7 +26,8 @@ class Changes final : public Check {
       asked_[change->node] = change->at;
     if (change == nullptr || !change->is_overdue) return;
     const Tick asked = asked_.at(change->node);
-    overdue_.push_back(
+    context_.found.add(
+        kOverdue,
         {.text = fmt::format("node {} was asked to leave at {}, and still ran {} later, so it was killed{}",
                              change->node, shown_time(asked), shown_time(change->at - asked),
                              context_.history.logged(change->node, asked, change->at)),
@@ -36,57 +36,19 @@ class Changes final : public Check {
          .at = asked});
   }
 
-  void conclude(measure::Programs& found) const override {
-    for (const measure::Finding& finding : overdue_) warn(context_, kOverdue, finding, found);
-    for (const std::string_view figure : {kOverdue, kBehind, kOutsiders, kUnsynced})
-      found.measure(figure).add(0);
-  }
-
  private:
   Context context_;
   std::map<NodeId, Tick> asked_;
-  std::vector<measure::Finding> overdue_;
 };
 
 /// A plain kill changes nothing that this check knows.
 bool changes_cluster(const scenario::Scenario& scenario) {
-  return !scenario.programs.durable ||
-         std::ranges::any_of(scenario.faults, &scenario::Fault::changes_cluster);
+  return !scenario.programs.durable || std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
+    return fault.changes_cluster || fault.effect == scenario::Effect::damages;
+  });
 }
 
 }  // namespace
-
-void warn_of_outsider(const Context& context, NodeId node, measure::Finding finding,
-                      measure::Programs& found) {
-  finding.text = fmt::format("node {} {}, and stays outside: {}", node,
-                             context.history.lives().of(node).novelty, finding.text);
-  finding.flaw = kStaysOutside;
-  warn(context, kOutsiders, finding, found);
-}
-
-void warn_of_power(const Context& context, NodeId node, measure::Finding finding, measure::Programs& found) {
-  const auto& losses = context.history.lives().of(node).losses;
-  // A version is taken by the first loss after its write, and a start by the last one before it.
-  auto loss = finding.version == 0
-                  ? losses.end()
-                  : losses.lower_bound(
-                        context.history.holdings().write(static_cast<Slot>(finding.version - 1)).asked);
-  if (loss == losses.end()) loss = std::prev(losses.upper_bound(std::max(finding.at, losses.begin()->first)));
-  finding.text = fmt::format("node {} lost power at {}, and with it {}. {}", node, shown_time(loss->first),
-                             loss->second, capitalized(finding.text));
-  finding.flaw = kNotSynced;
-  warn(context, kUnsynced, finding, found);
-}
-
-bool warn_if_excused(const Context& context, const measure::Finding& finding, measure::Programs& found) {
-  for (NodeId node = 0; node < context.history.nodes(); ++node) {
-    const history::Lives::Life& life = context.history.lives().of(node);
-    if (life.losses.empty() && !life.may_stay_outside) continue;
-    (!life.losses.empty() ? warn_of_power : warn_of_outsider)(context, node, finding, found);
-    return true;
-  }
-  return false;
-}
 
 Kind changes() {
   static constexpr std::string_view kNoChange = "no fault changes the cluster";
@@ -107,7 +69,9 @@ Kind changes() {
                         "what goes wrong since a node stays outside after a new address or an empty folder",
                         "A node stays outside")),
            mends(wished(kUnsynced, "versions and starts that only a loss of power takes",
-                        "A loss of power takes too much"))},
+                        "A loss of power takes too much")),
+           mends(wished(kDamaged, "what goes wrong after a damaged datagram has arrived",
+                        "A damaged datagram does harm"))},
       .applies = changes_cluster,
       .make = make<Changes>};
 }

@@ -1,6 +1,7 @@
 #pragma once
 
-// A check observes the history of a run, and says what the program did wrong. It knows no process.
+// A check observes the history of a run, and says what the program did wrong. It knows no process, and
+// excuses nothing.
 
 #include <memory>
 #include <string_view>
@@ -14,32 +15,31 @@ namespace hearsay::checks {
 
 class Check : public history::Observer {
  public:
-  /// From when on the run may end, unless something changes. kNever: something is not right yet.
+  /// From when on the run may end, unless something changes. kNever: something is not right now. The run
+  /// goes on until the check has been content for a stretch of time.
   virtual Tick settles() const { return 0; }
 
-  /// Adds findings and figures after the last record. `found` has those of the checks before it in the table.
-  /// For a figure that is always 0, call `found.measure(name)` if the run could show it; its findings are
-  /// then counted.
-  virtual void conclude(measure::Programs& found) const = 0;
+  /// Adds what is wrong in the end, and the figures that only measure. A run that was broken off does not
+  /// call it. `found` has the findings of the checks before it in the table.
+  virtual void conclude(measure::Programs& /*found*/) const {}
 
-  /// After the end: whether it needs to know what the cluster does without faults, or to watch it longer.
+  /// After the end: whether it needs to know what the cluster does without faults, or to watch it longer. If
+  /// it is still in doubt when the run is over, it has judged nothing.
   virtual bool is_in_doubt() const { return false; }
 
-  /// The same as `conclude`, after that and the last writes, if the run had them. It counts its findings
-  /// itself.
-  virtual void conclude_after(measure::Programs& /*found*/) const {}
+  /// Adds what it has learned after the end. Every run calls it last.
+  virtual void finish(measure::Programs& /*found*/) const {}
 };
 
-/// What a check is made from. Both outlive it. The history has taken a record in before the check hears it.
+/// What a check is made from. All outlive it. The history has taken a record in before the check hears it.
 struct Context {
   const scenario::Scenario& scenario;
   const history::History& history;
-};
 
-/// Adds a finding to a figure that is only wished to be 0, and counts it. Unless the scenario expects
-/// something of the figure, the first finding of its kind is also a warning.
-void warn(const Context& context, std::string_view figure, const measure::Finding& finding,
-          measure::Programs& found);
+  /// Takes at once what is wrong whenever it happens. A figure without findings has held, unless the check
+  /// calls `cannot_judge`.
+  measure::Programs& found;
+};
 
 struct Kind {
   std::string_view name;

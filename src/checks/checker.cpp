@@ -8,16 +8,9 @@ namespace {
 
 class Checker final : public Check {
  public:
-  explicit Checker(const Context& context) : history_(context.history) {}
+  explicit Checker(const Context&) {}
 
   void observe(const history::Record&) override {}
-
-  void conclude(measure::Programs& found) const override {
-    if (history_.phase().is_whole) found.measure(kObjections);
-  }
-
- private:
-  const history::History& history_;
 };
 
 }  // namespace

@@ -10,9 +10,10 @@
 #include <vector>
 
 #include "base/shown.hpp"
-#include "checks/changes.hpp"
 #include "checks/check.hpp"
+#include "checks/crashes.hpp"
 #include "checks/flaws.hpp"
+#include "checks/signature.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -27,27 +28,14 @@ class Crashes final : public Check {
   void observe(const history::Record& record) override {
     if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
     if (const auto* finding = std::get_if<measure::Finding>(&record)) add(*finding);
+    if (const auto* line = std::get_if<history::LogLine>(&record)) note(*line);
     if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && !change->how.empty())
+        change != nullptr && !change->how.empty() && !is_of_description(*change))
       add(finding_of(*change));
     const auto* operation = std::get_if<history::Operation>(&record);
     if (operation != nullptr && operation->result == history::Operation::Result::open &&
         history_.is_virtual())
       last_.erase(operation->node);  // the request is a likelier reason now
-  }
-
-  void conclude(measure::Programs& found) const override {
-    found.measure(kCrashes);
-    found.findings.insert(found.findings.end(), findings_.begin(), findings_.end());
-    for (const measure::Finding& finding : of_power_) warn_of_power(context_, finding.node, finding, found);
-    for (const measure::Finding& finding : of_outsiders_)
-      warn_of_outsider(context_, finding.node, finding, found);
-    for (measure::Finding finding : of_joins_) {
-      finding.text +=
-          ". It was joining while faults took its packets, so Hearsay started it again after them";
-      finding.flaw = {"gives-up-joining", "a node should try again to join"};
-      warn(context_, kOutsiders, finding, found);
-    }
   }
 
  private:
@@ -59,19 +47,32 @@ class Crashes final : public Check {
     bool is_again = false;
   };
 
-  /// Some servers exit on purpose if their name is taken, their files are damaged, or nobody answers their
-  /// join.
-  void add(const measure::Finding& finding) {
-    const std::string& kind = finding.flaw.kind;
-    if (finding.node == kInitiator ||
-        (kind != kCrash.kind && kind != kNoRestart.kind && kind != kReadUnanswered.kind))
-      return findings_.push_back(finding);
-    const history::Lives::Life& life = history_.lives().of(finding.node);
-    (!life.losses.empty()    ? of_power_
-     : life.has_given_in     ? of_joins_
-     : life.may_stay_outside ? of_outsiders_
-                             : findings_)
-        .push_back(finding);
+  /// What a node has logged in the last instant in which it logged anything.
+  struct LastLines {
+    Tick at = 0;
+    std::vector<std::string> lines = {};
+  };
+
+  void note(const history::LogLine& line) {
+    constexpr std::size_t kMostLines = 500;
+    constexpr std::size_t kMostBytes = 300;
+    LastLines& last = logged_[line.node];
+    if (line.at - std::exchange(last.at, line.at) >= crash_within_ || last.lines.size() == kMostLines)
+      last.lines.clear();
+    last.lines.emplace_back(line.text.substr(0, kMostBytes));
+  }
+
+  /// The mark of a crash is the assertion or exception of its last second, or else how the node ended.
+  void add(measure::Finding finding) {
+    if (const LastLines& last = logged_[finding.node];
+        finding.flaw.kind == kCrash.kind && finding.at - last.at < kSecond)
+      if (std::string reason = reason_of_crash(last.lines); !reason.empty()) finding.mark = std::move(reason);
+    context_.found.findings.push_back(std::move(finding));
+  }
+
+  /// A command that exits before its node was ever ready is wrong. The client tells that.
+  bool is_of_description(const history::NodeChange& end) const {
+    return !history_.has_formed() && !end.was_up && !end.is_fatal;
   }
 
   /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
@@ -93,7 +94,9 @@ class Crashes final : public Check {
         .node = crash.node,
         .at = history_.has_begun() ? crash.at : 0,
         .log = crash.log,
-        .figure = std::string(kCrashes)};
+        .figure = std::string(kCrashes),
+        .scope = scope_of_end(history_, crash.node, crash.at, crash.is_fatal, crash.was_up),
+        .mark = crash.how};
     if (const auto found = last_.find(crash.node);
         found != last_.end() && crash.at - found->second.at < crash_within_) {
       const Last& last = found->second;
@@ -111,13 +114,20 @@ class Crashes final : public Check {
   const history::History& history_;
   Duration crash_within_;  // how long a node may take to crash after a message
   std::map<NodeId, Last> last_;
-  std::vector<measure::Finding> findings_;
-  std::vector<measure::Finding> of_power_;
-  std::vector<measure::Finding> of_outsiders_;
-  std::vector<measure::Finding> of_joins_;
+  std::map<NodeId, LastLines> logged_;
 };
 
 }  // namespace
+
+/// A server may listen first, and then read its files.
+measure::Scope scope_of_end(const history::History& history, NodeId node, Tick at, bool is_fatal,
+                            bool was_up) {
+  constexpr Duration kToRead = 10 * kSecond;
+  measure::Scope scope = {{is_fatal ? measure::Symptom::crash : measure::Symptom::exit}};
+  if (!was_up || at < history.lives().of(node).started + kToRead)
+    scope.symptoms.push_back(measure::Symptom::failed_start);
+  return scope;
+}
 
 Kind crashes() {
   return {

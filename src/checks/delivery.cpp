@@ -8,7 +8,6 @@
 
 #include "base/shown.hpp"
 #include "checks/blame.hpp"
-#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "workload/kinds.hpp"
@@ -28,7 +27,7 @@ class Delivery final : public Check {
     if (holdings_.acknowledged() == 0) return kNever;
     for (NodeId node = 0; node < history.nodes(); ++node) {
       const Tick blind_until = holdings_.holder(node).blind_until;
-      const Tick since = history.phase().phase < history::Phase::wait ? 0 : blind_until;
+      const Tick since = history.is_waiting() ? blind_until : 0;
       if (history.is_up(node) && (blind_until == kNever || history.debts().lacks_any(node, since)))
         return kNever;
     }
@@ -36,62 +35,50 @@ class Delivery final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
-    if (!context_.history.phase().is_whole) return;
     const bool is_sum = workload::kind_of(context_.scenario).is_sum();  // the check "sum" tells what is wrong
     const Blame blame(context_);
+    const history::Debts debts = context_.history.debts();
     const std::vector<NodeId> witnesses = context_.history.witnesses();
-    std::vector<NodeId> blind;  // one for each version that is not judged
-    std::map<std::pair<Excuse, NodeId>, std::vector<Slot>> excused;  // by the node whose life is why
-    Slot unjudged = 0;
+    std::vector<NodeId> blind;                  // one for each version that is not judged
+    std::map<NodeId, std::vector<Slot>> older;  // by the newcomer
+    Slot judged = 0;
     for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
       if (!holdings_.is_acknowledged(slot)) continue;
-      const history::Debt lack = context_.history.debts().of(slot, witnesses);
+      const history::Debt lack = debts.of(slot, witnesses);
       if (lack.sure.empty() && lack.unsure) blind.push_back(*lack.unsure);
-      unjudged += lack.sure.empty() && (lack.unsure || lack.excuse == Excuse::not_owed) ? 1U : 0U;
-      if (lack.excuse > Excuse::not_owed && !is_sum) excused[{lack.excuse, lack.cause}].push_back(slot);
+      const bool has_expired = context_.scenario.programs.expires && debts.has_reached(slot, witnesses);
+      judged += !lack.sure.empty() || (!lack.unsure && (lack.is_owed || has_expired)) ? 1U : 0U;
+      if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(slot);
       if (lack.sure.empty() || is_sum) continue;
-      found.lacking += lack.sure.size();
-      if (lack.is_held || lack.unsure)
-        found.add(kMissing, blame.why_missing(slot, lack.sure));
-      else
-        found.add(kGone, blame.why_gone(slot));
+      const bool is_held = lack.is_held || lack.unsure;
+      measure::Finding finding = is_held ? blame.why_missing(slot, lack.sure) : blame.why_gone(slot);
+      finding.scope = debts.scope_of(slot, lack.sure);
+      finding.lacking = lack.sure.size();
+      found.add(is_held ? kMissing : kGone, std::move(finding));
     }
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
-    for (const auto& [why, slots] : excused) warn_of(why.first, why.second, slots, blame, found);
-    if (holdings_.acknowledged() == unjudged) return;
-    found.measure(kGone);
-    found.measure(kMissing);
+    for (const auto& [node, slots] : older) add_behind(node, slots, found);
+    if (judged > 0) return;
+    const char* const why = holdings_.acknowledged() == 0 ? "no node acknowledged a version"
+                            : !blind.empty() ? "the read cannot show the versions of a node that restarted"
+                                             : "no node must still have any version";
+    for (const std::string_view figure : {kGone, kMissing}) found.cannot_judge(figure, why);
   }
 
  private:
-  using Excuse = history::Debt::Excuse;
-
-  void warn_of(Excuse excuse, NodeId node, const std::vector<Slot>& slots, const Blame& blame,
-               measure::Programs& found) const {
+  void add_behind(NodeId node, const std::vector<Slot>& slots, measure::Programs& found) const {
+    const history::Lives::Life& life = context_.history.lives().of(node);
+    if (!context_.scenario.programs.durable && !life.needs_join) return;
     const history::Debt first = context_.history.debts().of(slots.front(), context_.history.witnesses());
-    if (excuse == Excuse::older) {
-      const history::Lives::Life& life = context_.history.lives().of(node);
-      if (!context_.scenario.programs.durable && !life.needs_join) return;
-      const std::string_view who = first.excused.back() == node ? "it does" : "others do";
-      return warn(context_, kBehind,
-                  {.text = fmt::format("node {} {}, and at {} {} not show {} from before it was a member",
-                                       node, life.novelty, shown_time(context_.history.phase().at), who,
-                                       shown_count(slots.size(), "older version")),
-                   .flaw = kNoCatchUp,
-                   .version = Version{slots.front()} + 1,
-                   .node = node,
-                   .at = life.started},
-                  found);
-    }
-    measure::Finding finding =
-        first.is_held ? blame.why_missing(slots.front(), first.excused) : blame.why_gone(slots.front());
-    if (excuse == Excuse::outside)
-      finding.text =
-          fmt::format("node {} lacks version {} in the end, which node {} acknowledged at {}",
-                      first.excused.front(), slots.front() + 1, holdings_.write(slots.front()).node,
-                      shown_time(holdings_.write(slots.front()).acknowledged));
-    if (slots.size() > 1) finding.text += fmt::format(". In all, that goes for {} versions", slots.size());
-    (excuse == Excuse::power ? warn_of_power : warn_of_outsider)(context_, node, std::move(finding), found);
+    const std::string_view who = first.behind.back() == node ? "it does" : "others do";
+    found.add(kBehind,
+              {.text = fmt::format("node {} {}, and at {} {} not show {} from before it was a member", node,
+                                   life.novelty, shown_time(context_.history.phase().at), who,
+                                   shown_count(slots.size(), "older version")),
+               .flaw = kNoCatchUp,
+               .version = Version{slots.front()} + 1,
+               .node = node,
+               .at = life.started});
   }
 
   measure::Finding unseen(NodeId node, std::size_t versions) const {

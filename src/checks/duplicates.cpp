@@ -52,13 +52,13 @@ class Duplicates final : public Check {
   void conclude(measure::Programs& found) const override {
     std::array<Range, 2> ranges = ranges_;
     for (const auto& of_node : shown_) add(of_node, ranges);
-    if (takes_any_number_ && has_strays_) return;
-    found.measure(kDuplicates).add(0);
+    if (takes_any_number_ && has_strays_)
+      return found.cannot_judge(kDuplicates, "\"read\" also finds numbers that are no versions");
     for (const auto& [least, most] : ranges) {
       if (most.times <= least || (takes_any_number_ && !has_several())) continue;
       const std::string often = most.times / least == 2 ? "twice" : "more than once";
-      return warn(
-          context_, kDuplicates,
+      return found.add(
+          kDuplicates,
           {.text = fmt::format(
                "node {} delivers version {} {}: \"read\" shows it {} times {}, and others only {}", most.node,
                most.slot + 1, often, most.times,
@@ -69,8 +69,8 @@ class Duplicates final : public Check {
            .flaw = {"delivers-twice", "a node should know a copy of a version, however late it comes"},
            .version = Version{most.slot} + 1,
            .node = most.node,
-           .at = most.last},
-          found);
+           .at = most.last,
+           .scope = {.until = most.last}});
     }
   }
 

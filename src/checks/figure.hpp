@@ -26,7 +26,7 @@ struct Figure {
     never,           ///< it only measures
     without_faults,  ///< only `try` demands that
     always,          ///< it counts its findings, and each of them is a failure
-    wished,          ///< it counts its findings, and they only warn. See `warn`
+    wished,          ///< it counts its findings, and they only warn
   };
 
   /// What the story of a finding follows.
@@ -58,6 +58,9 @@ struct Figure {
 
   std::string_view word = {};  ///< an expectation that says alone that it is 0: "converged"
   bool may_pay = false;        ///< more of it is not worse if versions spread better
+
+  /// No key of a description asks for it. So its default expectation counts only if the run can judge it.
+  bool is_optional = false;
 
   /// The expectation that it is 0.
   std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }

@@ -16,6 +16,9 @@ inline constexpr std::string_view kRefused = "refused";
 inline constexpr std::string_view kBehind = "behind";
 inline constexpr std::string_view kOutsiders = "outside";
 inline constexpr std::string_view kUnsynced = "unsynced";
+inline constexpr std::string_view kDamaged = "damaged";
+inline constexpr std::string_view kFewerWriters = "fewer_writers";
+inline constexpr std::string_view kViolations = "violations";
 inline constexpr std::string_view kDiverged = "diverged";
 inline constexpr std::string_view kUndone = "undone";
 inline constexpr std::string_view kMisordered = "misordered";
@@ -94,6 +97,12 @@ inline const measure::Flaw kComesBack = {"comes-back",
                                          "a node should not take old news of a dead peer for a sign of life"};
 
 // These only warn.
+inline const measure::Flaw kGivesUpJoining = {"gives-up-joining", "a node should try again to join"};
+inline const measure::Flaw kTrustsBytes = {"trusts-bytes", "a node should reject a datagram that is damaged"};
+inline const measure::Flaw kTrustsClock = {
+    "trusts-clock", "a write should win over each value that its node has served, whatever the clocks show"};
+inline const measure::Flaw kNeedsTheDead = {"needs-the-dead",
+                                            "the nodes that are up should take writes without a dead one"};
 inline const measure::Flaw kNoCatchUp = {"no-catch-up", "a new node should ask others for older versions"};
 inline const measure::Flaw kStaysOutside = {"stays-outside",
                                             "a cluster should take a node back that has changed"};

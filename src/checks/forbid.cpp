@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -10,6 +11,7 @@
 
 #include "base/shown.hpp"
 #include "checks/check.hpp"
+#include "checks/signature.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
@@ -20,32 +22,30 @@ constexpr std::string_view kForbidden = "forbidden";
 class Forbid final : public Check {
  public:
   explicit Forbid(const Context& context)
-      : history_(context.history), pattern_(context.scenario.programs.checks.get<std::string>("forbid")) {}
+      : history_(context.history),
+        found_(context.found),
+        pattern_(context.scenario.programs.checks.get<std::string>("forbid")) {}
 
   void observe(const history::Record& record) override {
     const auto* line = std::get_if<history::LogLine>(&record);
-    if (line == nullptr || first_.contains(line->node) ||
-        !pattern_.is_in(windows_[line->node].add(pattern_, line->text)))
-      return;
+    if (std::holds_alternative<history::FoundRight>(record) && !history_.excuses().may_end())
+      have_logged_.clear();  // the earlier lines may be excused
+    if (line == nullptr || !pattern_.is_in(windows_[line->node].add(pattern_, line->text))) return;
+    if (!have_logged_.insert(line->node).second) return;
     const std::string when = history_.has_begun() ? "at " + shown_time(line->at) : "while it started";
-    first_[line->node] = {
-        .text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when, shown(line->text)),
-        .flaw = {"forbidden-line", "no line of a log should fit \"forbid\""},
-        .node = line->node,
-        .at = history_.has_begun() ? line->at : 0};
-    order_.push_back(line->node);
-  }
-
-  void conclude(measure::Programs& found) const override {
-    found.measure(kForbidden);
-    for (const NodeId node : order_) found.add(kForbidden, first_.at(node));
+    found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when,
+                                                shown(line->text)),
+                            .flaw = {"forbidden-line", "no line of a log should fit \"forbid\""},
+                            .node = line->node,
+                            .at = history_.has_begun() ? line->at : 0,
+                            .mark = masked(line->text)});
   }
 
  private:
   const history::History& history_;
+  measure::Programs& found_;
   scenario::Pattern pattern_;
-  std::map<NodeId, measure::Finding> first_;  // of each node
-  std::vector<NodeId> order_;
+  std::set<NodeId> have_logged_;
   std::map<NodeId, scenario::LineWindow> windows_;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/text.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::checks {
@@ -79,35 +80,12 @@ std::uint64_t losses_in(const measure::Programs& found) {
   return count;
 }
 
-Checks::Checks(const scenario::Scenario& scenario, history::History& history) {
-  for (const Kind& kind : kinds())
-    if (applies(kind, scenario)) history.tell(*all_.emplace_back(kind.make({scenario, history})));
-}
-
-Tick Checks::settles() const {
-  Tick latest = 0;
-  for (auto check = all_.begin(); check != all_.end() && latest != kNever; ++check)
-    latest = std::max(latest, (*check)->settles());
-  return latest;
-}
-
-void Checks::conclude(measure::Programs& found) const {
-  found.figures.resize(1);
-  for (const auto& check : all_) check->conclude(found);
-  for (const Figure* figure : figures()) {
-    if (figure->zero != Figure::Zero::always) continue;
-    const std::uint64_t count = found.count_of(figure->name);
-    if (count > 0 || found.figures.front().contains(figure->name))
-      found.measure(figure->name).add(static_cast<std::int64_t>(count));
-  }
-}
-
-bool Checks::are_in_doubt() const {
-  return std::ranges::any_of(all_, [](const auto& check) { return check->is_in_doubt(); });
-}
-
-void Checks::conclude_after(measure::Programs& found) const {
-  for (const auto& check : all_) check->conclude_after(found);
+const scenario::Expectation* expectation_on(std::string_view figure, const scenario::Scenario& scenario) {
+  const Figure* const known = figure_named(figure);
+  const auto found = std::ranges::find_if(scenario.expectations, [&](const scenario::Expectation& each) {
+    return known != nullptr && (trimmed(each.that).starts_with(figure) || trimmed(each.that) == known->word);
+  });
+  return found == scenario.expectations.end() ? nullptr : &*found;
 }
 
 }  // namespace hearsay::checks

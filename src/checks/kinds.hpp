@@ -32,21 +32,7 @@ std::vector<measure::Finding> failures_in(const measure::Programs& found);
 /// How many findings tell of a version that did not arrive.
 std::uint64_t losses_in(const measure::Programs& found);
 
-/// The checks of one run.
-class Checks {
- public:
-  /// Makes the checks that apply, and lets them observe the history. Both arguments must outlive this object.
-  Checks(const scenario::Scenario& scenario, history::History& history);
-
-  /// From when on all checks let the run end; kNever: some check does not yet.
-  Tick settles() const;
-
-  void conclude(measure::Programs& found) const;
-  bool are_in_doubt() const;
-  void conclude_after(measure::Programs& found) const;
-
- private:
-  std::vector<std::unique_ptr<Check>> all_;
-};
+/// The expectation of a scenario on a figure; null: it has none.
+const scenario::Expectation* expectation_on(std::string_view figure, const scenario::Scenario& scenario);
 
 }  // namespace hearsay::checks

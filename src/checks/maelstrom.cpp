@@ -18,6 +18,9 @@ class MaelstromFigures final : public Check {
       : context_(context), history_(context.history), is_final_(history_.nodes()) {}
 
   void observe(const history::Record& record) override {
+    if (const auto* change = std::get_if<history::PhaseChange>(&record);
+        change != nullptr && change->phase == history::Phase::end)
+      conclude_figures();
     if (const auto* message = std::get_if<history::Message>(&record);
         message != nullptr && message->what == history::Message::What::sent && message->at <= counts_until_ &&
         history_.phase().phase != history::Phase::idle)
@@ -32,9 +35,10 @@ class MaelstromFigures final : public Check {
       note(*sample);
   }
 
+ private:
   /// In Maelstrom each client has a last read. Here one read of each node stands for those of its clients.
-  void conclude(measure::Programs& found) const override {
-    measure::MaelstromFigures& figures = found.maelstrom = figures_;
+  void conclude_figures() const {
+    measure::MaelstromFigures& figures = context_.found.maelstrom = figures_;
     for (std::uint32_t client = 0; has_last_read_ && client < workload::clients_of(context_.scenario);
          ++client) {
       ++figures.operations;
@@ -43,7 +47,6 @@ class MaelstromFigures final : public Check {
     if (!workload::kind_of(context_.scenario).is_sum()) add_latencies(figures);
   }
 
- private:
   struct Value {
     Tick shown = kNever;  // when a read first showed it
     Tick missed = 0;      // when the last read that missed it was sent

@@ -11,7 +11,6 @@
 
 #include "base/shown.hpp"
 #include "base/text.hpp"
-#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "checks/key_story.hpp"
@@ -41,20 +40,25 @@ class Maps final : public Check {
 
   void conclude(measure::Programs& found) const override {
     const std::vector<NodeId> nodes = history_.witnesses();
-    if (!history_.phase().is_whole || nodes.empty()) return;
+    bool has_judged = false;
     for (const auto& [name, key] : entries_.keys()) {
-      const std::optional<Slot> last = last_write(key, nodes);
+      const std::optional<Slot> last = nodes.empty() ? std::nullopt : last_write(key, nodes);
+      has_judged |= last || (context_.scenario.programs.expires &&
+                             history_.debts().has_reached(key.writes.back(), nodes));
       if (!last) continue;
-      for (const std::string_view figure : {kDiverged, kUndone}) found.measure(figure);
-      found.measure(kMisordered).add(0);
       const KeyStory story(history_, name);
       const ByValues served = by_values(key, nodes);
       if (served.size() > 1)
         add_diverged(story.diverged(served), *last, served, found);
       else if (const std::vector<Slot>& values = served.begin()->first;
                const std::optional<Slot> write = undone(key, values))
-        add_undone(values.empty() ? story.lost(*write) : story.came_back(values.front(), *write), found);
+        found.add(kUndone, with_scope_of(*write, values.empty() ? story.lost(*write)
+                                                                : story.came_back(values.front(), *write)));
     }
+    if (has_judged) return;
+    for (const std::string_view figure : {kDiverged, kUndone, kMisordered})
+      found.cannot_judge(figure, holdings_.acknowledged() == 0 ? "no node acknowledged a version"
+                                                               : "no node must still have any key");
   }
 
  private:
@@ -127,42 +131,34 @@ class Maps final : public Check {
 
   void add_diverged(measure::Finding finding, Slot last, const ByValues& served,
                     measure::Programs& found) const {
-    std::optional<NodeId> newcomer;
-    std::size_t of_members = 0;  // how many different values the others serve
+    NodeId newcomer = kInitiator;  // none
+    std::size_t of_members = 0;    // how many different values the others serve
     for (const auto& [values, nodes] : served) {
       if (std::ranges::all_of(nodes, [&](NodeId node) { return is_new_at(node, last); }))
         newcomer = nodes.front();
       else
         ++of_members;
     }
-    if (of_members > 1) newcomer.reset();
-    if (is_new_at(holdings_.write(last).node, last)) newcomer = holdings_.write(last).node;
-    if (newcomer) {
+    if (of_members > 1) newcomer = kInitiator;
+    if (const history::Holdings::Write& write = holdings_.write(last);
+        is_new_at(write.node, last) && write.asked >= history_.lives().of(write.node).started)
+      newcomer = write.node;
+    finding.scope.symptoms = {measure::Symptom::lack};
+    for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
+    if (newcomer != kInitiator) {
       finding.text = fmt::format("node {} {}, and a key from before it was a member never spreads: {}",
-                                 *newcomer, history_.lives().of(*newcomer).novelty, finding.text);
+                                 newcomer, history_.lives().of(newcomer).novelty, finding.text);
       finding.flaw = kNoCatchUp;
-      warn(context_, kBehind, finding, found);
-    } else if (!warn_if_excused(context_, finding, found)) {
+      found.add(kBehind, std::move(finding));
+    } else {
       found.add(kDiverged, std::move(finding));
     }
   }
 
-  /// Many correct maps let the wall clock choose.
-  void add_undone(measure::Finding finding, measure::Programs& found) const {
-    const auto& faults = context_.scenario.faults;
-    const auto clock = std::ranges::find_if(faults, [&](const scenario::Fault& fault) {
-      return (fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps) &&
-             fault.window.at <= finding.at;
-    });
-    if (clock != faults.end()) {
-      finding.text = fmt::format("after {} made a clock wrong, {}", quote(clock->name), finding.text);
-      finding.flaw = {
-          "trusts-clock",
-          "a write should win over each value that its node has served, whatever the clocks show"};
-      warn(context_, kMisordered, finding, found);
-    } else if (!warn_if_excused(context_, finding, found)) {
-      found.add(kUndone, std::move(finding));
-    }
+  measure::Finding with_scope_of(Slot write, measure::Finding finding) const {
+    finding.scope = history_.debts().scope_of(write, history_.witnesses());
+    finding.scope.symptoms = {measure::Symptom::order};
+    return finding;
   }
 
   Context context_;

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "checks/beliefs.hpp"
-#include "checks/changes.hpp"
 #include "checks/check.hpp"
 
 namespace hearsay::checks {
@@ -43,13 +42,7 @@ class Membership final : public Check {
 
   void conclude(measure::Programs& found) const override {
     const history::PhaseChange& end = context_.history.phase();
-    if (!end.is_whole) return;
-    std::set<NodeId> outsiders;
-    for (NodeId node = 0; node < context_.history.nodes(); ++node)
-      if (context_.history.lives().of(node).may_stay_outside) outsiders.insert(node);
-    for (const auto& [node, mistake] :
-         beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since, outsiders))
-      warn_of_outsider(context_, node, mistake, found);
+    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
     found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 

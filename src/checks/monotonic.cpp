@@ -32,7 +32,7 @@ class Monotonic final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
-    if (first_ && history_.phase().is_whole) found.add(kWarning, *first_);
+    if (first_) found.add(kWarning, *first_);
   }
 
  private:

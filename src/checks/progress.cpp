@@ -20,8 +20,7 @@ constexpr std::string_view kStalled = "stalled";
 
 class Progress final : public Check {
  public:
-  explicit Progress(const Context& context)
-      : context_(context), history_(context.history), holdings_(history_.holdings()) {}
+  explicit Progress(const Context& context) : history_(context.history), holdings_(history_.holdings()) {}
 
   void observe(const history::Record& record) override {
     if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
@@ -40,24 +39,24 @@ class Progress final : public Check {
       for (const Pause& pause : pauses_) look_at(pause);
   }
 
-  void conclude(measure::Programs& found) const override { found.measure(kStalled).add(0); }
-
   bool is_in_doubt() const override { return longest_.length >= kLong && !spread_; }
 
   /// Slow is not wrong.
-  void conclude_after(measure::Programs& found) const override {
+  void finish(measure::Programs& found) const override {
+    if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
+      return found.cannot_judge(kStalled, "no pause lasted 15s");
     if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
-    warn(context_, kStalled,
-         {.text = fmt::format("while node {} is frozen, healthy node {} gets no news for {}: version {} was "
-                              "written at healthy node {} at {}. Without faults, news takes at most {}",
-                              longest_.frozen, longest_.node, shown_time(longest_.length), longest_.slot + 1,
-                              holdings_.write(longest_.slot).node,
-                              shown_time(holdings_.write(longest_.slot).asked), shown_time(*spread_)),
-          .flaw = {"waits-for-frozen", "a node should not wait for one peer before it talks to the others"},
-          .version = Version{longest_.slot} + 1,
-          .node = longest_.node,
-          .at = holdings_.write(longest_.slot).asked},
-         found);
+    found.add(
+        kStalled,
+        {.text = fmt::format("while node {} is frozen, healthy node {} gets no news for {}: version {} was "
+                             "written at healthy node {} at {}. Without faults, news takes at most {}",
+                             longest_.frozen, longest_.node, shown_time(longest_.length), longest_.slot + 1,
+                             holdings_.write(longest_.slot).node,
+                             shown_time(holdings_.write(longest_.slot).asked), shown_time(*spread_)),
+         .flaw = {"waits-for-frozen", "a node should not wait for one peer before it talks to the others"},
+         .version = Version{longest_.slot} + 1,
+         .node = longest_.node,
+         .at = holdings_.write(longest_.slot).asked});
   }
 
  private:
@@ -100,7 +99,6 @@ class Progress final : public Check {
     }
   }
 
-  Context context_;
   const history::History& history_;
   const history::Holdings& holdings_;
   std::map<NodeId, Pause> paused_;

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "base/shown.hpp"
-#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "workload/kinds.hpp"
@@ -24,8 +23,7 @@ namespace {
 class Sums final : public Check {
  public:
   explicit Sums(const Context& context)
-      : context_(context),
-        history_(context.history),
+      : history_(context.history),
         holdings_(history_.holdings()),
         only_grows_(workload::kind_of(context.scenario).only_grows()),
         is_distinct_(workload::has_distinct_deltas(workload::kind_of(context.scenario), context.scenario)) {}
@@ -40,20 +38,20 @@ class Sums final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
-    if (!history_.phase().is_whole) return;
     for (const auto& [kind, warning] : warnings_) found.add(kWarning, warning);
     std::vector<NodeId> nodes = history_.witnesses();
     std::erase_if(nodes, [this](NodeId node) { return !sums_.contains(node); });
     const Totals all = workload::totals_of(holdings_);
     std::map<NodeId, measure::Finding> wrong;
     for (const NodeId node : nodes) {
-      if (!history_.debts().lacks_any(node, 0) || warn_if_excused(context_, wrong_sum(node, all), found))
-        continue;
+      if (!history_.debts().lacks_any(node, 0)) continue;
       if (!is_distinct_ && !is_all_owed()) continue;  // nobody knows which adds it lacks
       constexpr double kMostCounted = 0x1p40;
       const double distance = std::abs(sums_.at(node).value - static_cast<double>(all.acknowledged));
-      found.lacking += static_cast<std::uint64_t>(std::min(distance, kMostCounted));
       wrong[node] = wrong_sum(node, all);
+      wrong[node].mark = "a wrong sum";
+      wrong[node].lacking = static_cast<std::uint64_t>(std::min(distance, kMostCounted));
+      wrong[node].scope = {{measure::Symptom::lack}, {{kInitiator}}};  // the adds of any node may be lacking
     }
     if (!is_distinct_) {
       for (const auto& [node, finding] : wrong)
@@ -66,6 +64,8 @@ class Sums final : public Check {
         continue;
       measure::Finding finding = wrong.at(lack.sure.front());
       finding.version = Version{slot} + 1;
+      finding.scope = history_.debts().scope_of(slot, lack.sure);
+      finding.lacking = lack.sure.size();
       found.add(lack.is_held ? kMissing : kGone, std::move(finding));
     }
   }
@@ -136,8 +136,7 @@ class Sums final : public Check {
       finding.flaw = kSumFalls;
       finding.at = sum.fell;
     } else if (life.killed != kNever) {
-      finding.text += fmt::format(". It was killed at {}{}", shown_time(life.killed),
-                                  life.wiped ? ", and its folder was wiped" : "");
+      finding.text += ". " + history_.outages().text_of(*history_.outages().absence(node, life.killed - 1));
       finding.at = life.killed;
     } else if (life.missed >= 0) {
       finding.text += fmt::format(". Messages to it were lost until {}", shown_time(life.missed));
@@ -165,7 +164,6 @@ class Sums final : public Check {
                        more == 0 ? "" : fmt::format(" and {} more", more));
   }
 
-  Context context_;
   const history::History& history_;
   const history::Holdings& holdings_;
   bool only_grows_;

@@ -12,7 +12,6 @@
 #include <variant>
 
 #include "base/shown.hpp"
-#include "checks/changes.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 
@@ -35,6 +34,7 @@ class Writes final : public Check {
       last_ = write->invoked;
       return;
     }
+    if (write->result == Result::ok) taken_[write->node] = write->invoked;
     sent_ += write->result == Result::open ? 1 : 0;
     if (write->deletes && write->result == Result::ok) has_deleted_ = true;
     if (write->result == Result::failed && write->deletes)
@@ -44,8 +44,6 @@ class Writes final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
-    if (!history_.phase().is_whole) return;
-    found.measure(kStaysReadOnly);
     const std::uint64_t taken = history_.holdings().acknowledged();
     found.unanswered = context_.scenario.publish.versions - taken;
     const std::uint64_t all =
@@ -74,27 +72,36 @@ class Writes final : public Check {
   }
 
   /// Another node may have become the one that takes writes, so only their number counts.
-  void conclude_after(measure::Programs& found) const override {
+  void finish(measure::Programs& found) const override {
+    if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short) {
+      for (const std::string_view figure : {kStaysReadOnly, kFewerWriters})
+        found.cannot_judge(figure, found.cut_short ? "\"budget\" in [clients] cut a run short"
+                                   : context_.scenario.faults.empty() ? "the run has no faults"
+                                                                      : "clients did not write again");
+      return;
+    }
     const NodeId before = history_.phase().writers;
     if (before == 0 && takers_.empty() && !errors_.empty())
       found.add(kWarning,
                 {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
                                      why(errors_.begin()->second)),
                  .flaw = kWritesRefused});
-    std::size_t lacking = before - std::min<std::size_t>(before, takers_.size());
+    const std::size_t expected = std::min<std::size_t>(before, errors_.size());
+    std::size_t lacking = expected - std::min(expected, takers_.size());
     for (const auto& [node, error] : errors_) {
       if (lacking == 0 || takers_.contains(node)) continue;
       --lacking;
-      const measure::Finding finding = {
-          .text =
-              fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
-                          "faults {} take writes, and now {}",
-                          node, shown_time(last_), why(error), shown_count(before, "node"), takers_.size()),
-          .flaw = kReadOnly,
-          .node = node};
-      if (warn_if_excused(context_, finding, found)) continue;
-      found.measure(kStaysReadOnly).add(1);
-      found.add(kStaysReadOnly, finding);
+      found.add(kStaysReadOnly,
+                {.text = fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
+                                     "faults {} take writes, and now {}",
+                                     node, shown_time(last_), why(error), shown_count(before, "node"),
+                                     takers_.size()),
+                 .flaw = kReadOnly,
+                 .node = node,
+                 .scope = {{measure::Symptom::refusal},
+                           {{kInitiator}},
+                           taken_.contains(node) ? taken_.at(node) : 0,
+                           last_}});
     }
   }
 
@@ -107,6 +114,7 @@ class Writes final : public Check {
   std::optional<history::Operation> first_refusal_;
   std::vector<history::Operation> failed_deletes_;
   bool has_deleted_ = false;
+  std::map<NodeId, Tick> taken_;  // when each node last took a write
 
   // Of the last writes.
   std::set<NodeId> takers_;
@@ -127,7 +135,10 @@ Kind writes() {
                   {.name = kStaysReadOnly,
                    .meaning = "how many fewer nodes take writes long after the faults than without faults",
                    .may_mend = true,
-                   .title = "Node {node} takes no writes"}},
+                   .title = "Node {node} takes no writes",
+                   .is_optional = true},
+                  wished(kFewerWriters, "the same, if that is only so while a node is down for good",
+                         "Node {node} takes no writes beside a dead node")},
       .applies = [](const scenario::Scenario& scenario) { return scenario.publish.versions > 0; },
       .make = make<Writes>};
 }

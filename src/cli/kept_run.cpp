@@ -84,13 +84,15 @@ void TrialOutputs::add_to(CLI::App& command) {
           folder_);
 }
 
-void TrialOutputs::keep_failure(const std::string& toml, report::Tried& tried) const {
+void TrialOutputs::keep_failure(report::Tried::Failure& failure, std::size_t number) const {
+  const std::string path = number == 1 ? folder_ : fmt::format("{}/{}", folder_, number);
   std::optional<KeptRun> kept;
   try {
-    OwnFolder folder(folder_);
+    OwnFolder folder(path);
     std::string story;
-    for (const std::string& line : tried.story) story += "# " + printable(line) + '\n';
-    const std::string file = folder.write("scenario.toml", story + (story.empty() ? "" : "\n") + toml);
+    for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
+    const std::string file =
+        folder.write("scenario.toml", story + (story.empty() ? "" : "\n") + failure.scenario);
     kept = run_and_keep(folder, file);
   } catch (const CannotRun& error) {
     complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
@@ -98,12 +100,12 @@ void TrialOutputs::keep_failure(const std::string& toml, report::Tried& tried) c
   if (!kept) return;
   if (!kept->failures.empty()) {
     const measure::Finding& finding = kept->failures.front().finding;
-    if (tried.kind.empty()) tried.kind = finding.flaw.kind;
-    tried.log = finding.log;
+    if (failure.kind.empty()) failure.kind = finding.flaw.kind;
+    failure.log = finding.log;
     say(report::end_of_log(finding));
   }
-  tried.folder = folder_;
-  say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", folder_));
+  failure.folder = path;
+  say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", path));
   if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");
 }
 

@@ -32,8 +32,9 @@ class TrialOutputs {
   void say(const std::string& text) const { outputs_.say(text); }
 
   /// Runs the scenario of a failure again, and keeps that run. Says where, and shows the log of a crash. Adds
-  /// both to `tried`. If the folder cannot be written, only says so.
-  void keep_failure(const std::string& toml, report::Tried& tried) const;
+  /// both to `failure`. If the folder cannot be written, only says so. Each failure but the first, with
+  /// `number` 1, gets a subfolder.
+  void keep_failure(report::Tried::Failure& failure, std::size_t number = 1) const;
 
   /// Writes the formats that were asked for, and returns the exit code.
   int conclude(const report::Tried& tried) const;

@@ -129,6 +129,9 @@ std::vector<Explained> explained_keys() {
        "a table of texts, such as { \"node.conf\" = \"port {port}\" }"},
       {"nodes", "start_within", "how long a node may take to answer \"init\", or servers to form a cluster",
        format_duration(programs.start_within) + "; 1m for servers"},
+      {"nodes", "hangs_after", "the processor time after which a node that does not rest hangs",
+       format_duration(programs.hangs_after)},
+      {"nodes", "expires", "no node needs a version that is older than this", "never"},
       {"nodes", "stop_within",
        "how long a node may run on after its input has ended or SIGTERM, before it is killed",
        format_duration(programs.stop_within)},
@@ -174,6 +177,7 @@ std::vector<Explained> explained_keys() {
       {"fault", "until", "when the fault closes; in place of \"for\"", "when the run settles"},
       {"fault", "every", "the fault opens again and again, with this period", "only once"},
       {"fault", "limit", "the fault hits at most this many messages or nodes", "no limit"},
+      {"fault", "optional", "true: the run may pass although the fault hits nothing", "false"},
       {"fault", "ramp",
        "a share or a duration of the fault changes steadily; \"of\" names it, if several can", "none"},
 
@@ -183,6 +187,13 @@ std::vector<Explained> explained_keys() {
        "the cluster must recover within this time after the faults heal; in place of \"that\"", "none",
        "a duration, such as \"10s\""},
       {"expect", "severity", "fail: a miss fails the run; warn: a miss is only shown", "fail"},
+
+      {"search", "without", "kinds of fault that try leaves out", "none"},
+      {"search", "destroys", "the most nodes that die for good, or are emptied, in one run of try",
+       "fewer than half"},
+
+      {"known", "signature", "the failure that try accepts, as it prints it", ""},
+      {"known", "why", "the reason, such as the address of a report", ""},
   };
 }
 

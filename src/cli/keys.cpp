@@ -86,6 +86,8 @@ std::vector<Place> places() {
   for (const scenario::FaultKind& kind : runner::known().faults)
     all.push_back({"fault", true, {"name = \"it\"", fmt::format("kind = \"{}\"", kind.declaration.name)}});
   all.push_back({"expect", true, {"that = \"lost == 0\""}});
+  all.push_back({"search"});
+  all.push_back({"known", true, {"signature = \"crash\"", "why = \"it is reported\""}});
   return all;
 }
 

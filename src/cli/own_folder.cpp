@@ -38,6 +38,14 @@ bool is_there(const std::string& path) {
   return std::filesystem::exists(std::filesystem::symlink_status(path, error));
 }
 
+void remove_own_files(const std::filesystem::path& folder) {
+  std::error_code error;
+  std::ifstream list(folder / kListOfFiles);
+  for (std::string hash, name; list >> hash >> name;)
+    if (name.find('/') == std::string::npos && has_hash(folder / name, hash))
+      std::filesystem::remove(folder / name, error);
+}
+
 }  // namespace
 
 std::string OwnFolder::why_not(const std::string& path) {
@@ -61,11 +69,13 @@ OwnFolder::OwnFolder(std::string path) : path_(std::move(path)) {
   flock(lock_.number(), LOCK_EX);
   if (const std::string why = why_not(path_); !why.empty())
     throw CannotRun(fmt::format("{}: {}", path_, why));
-  std::ifstream list(path_ + "/" + kListOfFiles);
-  for (std::string hash, name; list >> hash >> name;)
-    if (const std::string file = path_ + "/" + name;
-        name.find('/') == std::string::npos && has_hash(file, hash))
-      std::filesystem::remove(file, error);
+  remove_own_files(path_);
+  for (const auto& entry : std::filesystem::directory_iterator(path_, error))
+    if (!entry.is_symlink(error) && is_there(entry.path() / kListOfFiles)) {  // of a further failure
+      remove_own_files(entry.path());
+      std::filesystem::remove(entry.path() / kListOfFiles, error);
+      std::filesystem::remove(entry.path(), error);
+    }
   replace(kListOfFiles, list_);
   if (!is_there(path_ + "/.gitignore")) write(".gitignore", "*\n");
 }

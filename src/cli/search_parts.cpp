@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <filesystem>
@@ -90,25 +91,22 @@ std::string text_of_row(const report::Tried::Row& row) {
 std::string text_of_search(const report::Search& search) {
   const report::Tried all = search.merged();
   std::string text;
-  for (report::Tried::Row row : all.rows) {
-    row.text = row.text.substr(0, row.text.find(report::kBeforeRepeat));  // it follows below, in one line
-    text += text_of_row(row);
-  }
-  const std::vector<const report::SearchPart*> failures = search.failures();
-  if (failures.empty())
+  for (const report::Tried::Row& row : all.rows) text += text_of_row(row);
+  if (all.first_new() == nullptr)
     return text + fmt::format("\nNo failure was found in {} runs{}.\n", all.runs,
                               all.verdict == verdict::Verdict::pass ? "" : ", but not all was tested");
-  for (const report::SearchPart* first : failures) {
-    const report::Tried& tried = first->tried;
-    std::size_t shards = 0;
-    for (const auto& [shard, part] : search.parts)
-      if (part.tried.verdict == verdict::Verdict::fail && part.tried.kind == tried.kind) ++shards;
-    text += fmt::format("\n{} of {} shards found a failure{}:\n", shards, search.shards,
-                        tried.kind.empty() ? "" : " of the kind " + quote(tried.kind));
-    for (const std::string& line : tried.thresholds)
+  for (const report::Tried::Failure& failure : all.failures) {
+    if (!failure.is_new()) continue;
+    const auto shards = std::ranges::count_if(search.parts, [&](const auto& part) {
+      return std::ranges::count(part.second.tried.failures, failure.signature,
+                                &report::Tried::Failure::signature) > 0;
+    });
+    text += fmt::format("\n{} of {} shards found a failure with the signature {}:\n", shards, search.shards,
+                        quote(failure.signature));
+    for (const std::string& line : failure.thresholds)
       text += "  " + report::wrapped(line, 4, columns_of(1)) + '\n';
-    for (const std::string& line : tried.story) text += "  " + line + '\n';
-    text += "to repeat: " + tried.repeat + '\n';
+    for (const std::string& line : failure.story) text += "  " + line + '\n';
+    if (!failure.repeat.empty()) text += "to repeat: " + failure.repeat + '\n';
   }
   return text;
 }

@@ -78,11 +78,11 @@ std::optional<Probed> probe_unknown(const std::string& command, const SubjectOpt
 bool add_old_release(questions::Subject& subject, bool is_described, const SubjectOptions& options) {
   if (subject.keys.find("group") != nullptr)
     throw InputError("--from cannot be combined with [[nodes.group]]: it chooses the old nodes itself");
-  if (subject.one_process)
+  if (subject.has_one_process())
     throw InputError("--from cannot be combined with one_process: all nodes share one command");
   const std::string command = checked_command(options.from);
   const std::optional<questions::Subject> old = described_subject(command);
-  if (old && old->profile != subject.profile)
+  if (old && &old->profile() != &subject.profile())
     throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
   if (old) {
     subject.from = old->command;
@@ -106,9 +106,9 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
   std::optional<Probed> probed = described ? Probed{*described, {}} : probe_unknown(command, options);
   if (!probed) return {};
   questions::Subject& subject = probed->subject;
-  if (subject.profile->speaks.empty() && !options.workload.empty())
+  if (subject.server() && !options.workload.empty())
     throw InputError("--workload is for programs that speak Maelstrom's protocol, not for a server");
-  if (subject.one_process && options.crash)
+  if (subject.has_one_process() && options.crash)
     throw InputError("--crash cannot be combined with one_process: no node can fail alone");
   if (!options.workload.empty()) subject.workload = options.workload;
   if (options.nodes) subject.nodes = options.nodes;

@@ -37,7 +37,7 @@ void warn_of_late_options(const TryOptions& options, const CLI::App& command) {
     const CLI::Option* const option = name.starts_with("--") ? command.get_option_no_throw(name) : nullptr;
     const bool is_late = option != nullptr && option->count() == 0 && name != "--help";
     (is_late ? late : program) += " " + shell_word(words[i]);
-    if (is_late && name == words[i] && name != "--crash" && i + 1 < words.size())
+    if (is_late && name == words[i] && option->get_expected_min() > 0 && i + 1 < words.size())
       late += " " + shell_word(words[++i]);
   }
   if (late.empty()) return;
@@ -61,7 +61,9 @@ std::string tried_command(const std::vector<std::string>& words) {
 std::string options_of(const TryOptions& options) {
   return options.subject.options() + (options.subject.crash ? " --crash" : "") +
          (options.seed == 1 ? "" : fmt::format(" --seed {}", options.seed)) +
-         (options.time ? " --for " + format_duration(*options.time) : "");
+         (options.time ? " --for " + format_duration(*options.time) : "") +
+         (options.runs ? fmt::format(" --runs {}", *options.runs) : "") +
+         (options.keeps_going ? " --keep-going" : "");
 }
 
 void complete_options(TryOptions& options, const CLI::App& command) {

@@ -19,7 +19,9 @@ namespace hearsay::cli {
 struct TryOptions {
   SubjectOptions subject;
   std::uint64_t seed = 1;
-  std::optional<Duration> time;  // to look for failures
+  std::optional<Duration> time;       // to look for failures
+  std::optional<std::uint64_t> runs;  // of the search
+  bool keeps_going = false;
   std::vector<std::string> command;
   TrialOutputs outputs;
   std::uint32_t jobs = runner::processors();

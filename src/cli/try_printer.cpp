@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <vector>
 
@@ -16,61 +17,22 @@
 #include "questions/try/profile.hpp"
 #include "questions/try/suite.hpp"
 #include "report/table.hpp"
+#include "scenario/written.hpp"
+#include "search/generate.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-std::string command_to_repeat(const questions::TestCase& failed, const questions::Subject& subject,
-                              const TryOptions& options) {
-  const questions::TestCase written = questions::test_named(failed.name, subject, failed.seed);
-  std::string with = shell_word(failed.name) + options.subject.options();
-  if (subject.crash && failed.name != "crash") with += " --crash";
-  if (failed.seed != 1) with += fmt::format(" --seed {}", failed.seed);
-  std::string settings;
-  if (failed.deadline != written.deadline)
-    settings += " --set publish.deadline=" + format_duration(failed.deadline);
-  const Duration quiet = failed.clients.quiet.value_or(questions::kUsualQuiet);
-  if (quiet != written.clients.quiet.value_or(questions::kUsualQuiet))
-    settings += " --set clients.quiet=" + format_duration(quiet);
-  if (failed.versions != written.versions)
-    settings += fmt::format(" --set publish.versions={}", failed.versions);
-  if (failed.length > 0 && questions::length_of_run(failed) != questions::length_of_run(written))
-    settings += " --set run.length=" + format_duration(questions::length_of_run(failed));
-  for (std::size_t i = 0; i < std::min(failed.faults.size(), written.faults.size()); ++i) {
-    const questions::PlannedFault& fault = failed.faults[i];
-    const auto set = [&](std::string_view key, std::optional<Duration> time, std::optional<Duration> usual) {
-      if (time && time != usual && !key.empty())
-        settings +=
-            " --set " + shell_word(fmt::format("fault.{}.{}={}", fault.name, key, format_duration(*time)));
-    };
-    set("at", fault.at, written.faults[i].at);
-    set(faults::kind_named(fault.kind).length_key, fault.length, written.faults[i].length);
-  }
-  const std::string command = tried_command(options.command);
-  std::string file = "hearsay-repeat.toml";  // the shell empties it, so it must not be an input
-  while ((command + with).find(file) != std::string::npos) file.insert(file.rfind('.'), "-again");
-  return fmt::format("{0} init --node {1} --with {2} - > {4} && {0} run {4}{3}", program_name(),
-                     shell_word(command), with, settings, file);
-}
-
-void print_failure(const questions::Counterexample& failure, const TrialOutputs& outputs,
-                   report::Tried& tried) {
-  std::vector<std::string>& lines = tried.thresholds = failure.thresholds;
-  if (failure.waited)
-    lines.push_back(fmt::format("waiting does not help: it still fails after {} without faults",
-                                format_duration(*failure.waited)));
-  if (failure.beyond)
-    lines.push_back(failure.beyond->empty() ? "that is no more than Maelstrom can do"
-                                            : "that is more than Maelstrom would do: " + *failure.beyond);
-  if (!failure.also.empty() && failure.beyond && !failure.beyond->empty())
-    lines.back() += fmt::format("; but Maelstrom can do \"{}\"", failure.also);
-  if (!lines.empty())
-    outputs.say(fmt::format("\nhow much it takes to fail like \"{}\":\n", failure.test.name));
-  for (const std::string& line : lines) outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
-  if (!failure.smallest) return;
-  tried.story = failure.smallest->story;
-  outputs.say(fmt::format("\nthe smallest run that fails like \"{}\":\n", failure.test.name));
-  for (const std::string& line : failure.smallest->story) outputs.say("  " + line + '\n');
+std::string text_of_failure(const report::Tried::Failure& failure) {
+  std::string text = failure.thresholds.empty()
+                         ? ""
+                         : fmt::format("\nhow much it takes to fail like \"{}\":\n", failure.row);
+  for (const std::string& line : failure.thresholds)
+    text += "  " + report::wrapped(line, 4, columns_of(1)) + '\n';
+  if (!failure.story.empty())
+    text += fmt::format("\nthe smallest run that fails like \"{}\":\n", failure.row);
+  for (const std::string& line : failure.story) text += "  " + line + '\n';
+  return text;
 }
 
 void print_loss(const questions::Counterexample& loss, const std::string& to_repeat,
@@ -79,7 +41,7 @@ void print_loss(const questions::Counterexample& loss, const std::string& to_rep
       "\n" +
       report::wrapped(fmt::format("The program does not promise that versions arrive, so a loss is no "
                                   "failure. How much it takes to lose some, as in \"{}\":",
-                                  loss.test.name),
+                                  loss.row.name),
                       0, columns_of(1)) +
       '\n');
   for (const std::string& line : loss.thresholds)
@@ -99,7 +61,8 @@ std::string without_failure(const questions::Trial& trial, const questions::Subj
   const std::string untested =
       trial.untested.empty() ? ""
                              : fmt::format(", but not all was tested: {}", fmt::join(trial.untested, ", "));
-  return text + fmt::format("\nNo failure was found{}{}.\n", runs, untested);
+  return text +
+         fmt::format("\nNo {}failure was found{}{}.\n", trial.failures.empty() ? "" : "new ", runs, untested);
 }
 
 }  // namespace
@@ -117,13 +80,14 @@ void TryPrinter::takes_long(const std::string& sentence) {
 void TryPrinter::found(const questions::TryLine& line) {
   using End = report::Tried::Row::End;
   constexpr std::array kEnds = {End::passed, End::failed, End::untested, End::warning};
-  tried_.rows.push_back({kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text});
+  tried_.rows.push_back(
+      {kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text, line.signature});
   heartbeat_.between([this] { outputs_.say(text_of_row(tried_.rows.back())); });
 }
 
 void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options) {
   const questions::Subject& subject = probed.subject;
-  std::string heading = fmt::format("{}: {}", command, subject.profile->title(subject));
+  std::string heading = fmt::format("{}: {}", command, subject.profile().title(subject));
   for (const std::string& other : probed.other_workloads)
     heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
   if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
@@ -137,25 +101,99 @@ void tell_heading(const std::string& command, const Probed& probed, const TryOpt
   options.outputs.say("\n");
 }
 
-std::string tell_trial(const questions::Trial& trial, const questions::Subject& subject,
-                       const TryOptions& options, report::Tried& tried) {
-  const TrialOutputs& outputs = options.outputs;
-  if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->test, subject, options), outputs);
-  tried.runs = trial.runs;
-  if (!trial.failure) {
-    outputs.say(without_failure(trial, subject));
-    if (!trial.untested.empty()) tried.verdict = verdict::Verdict::inconclusive;
-    return "";
+/// A command that writes the scenario of a fixed row, and runs it. The search draws from what it has seen of
+/// the program, so only `try` itself repeats one of its runs.
+std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
+  if (row.name == questions::kSearch) {
+    const std::uint64_t shards = options_.shards.shard.value_or(Shard{}).count;
+    return command_of_search(search::number_of_run(row.test.seed) / shards + 1);
   }
-  const questions::Counterexample& failure = *trial.failure;
-  tried.verdict = verdict::Verdict::fail;
-  print_failure(failure, outputs, tried);
-  std::string toml = failure.smallest ? failure.smallest->toml : questions::toml_of(failure.test, subject);
-  if (options.keeps_failure && failure.has_run) outputs.keep_failure(toml, tried);
-  if (options.shards.shard) tried.kind = failure.kind;
-  tried.repeat = command_to_repeat(failure.test, subject, options);
-  outputs.say("\nto repeat: " + tried.repeat + "\n");
-  return toml;
+  const questions::Row written = questions::row_named(row.name, subject_, row.test.seed);
+  std::string with = shell_word(row.name) + options_.subject.options();
+  if (subject_.crash && row.name != "crash") with += " --crash";
+  if (row.test.seed != 1) with += fmt::format(" --seed {}", row.test.seed);
+  std::string settings;
+  const auto set = [&](const std::string& key, std::optional<Duration> time, std::optional<Duration> usual) {
+    if (time && time != usual) settings += " --set " + shell_word(key + '=' + format_duration(*time));
+  };
+  set("publish.deadline", row.test.time("publish", "deadline"), written.test.time("publish", "deadline"));
+  set("clients.quiet", row.quiet(), written.quiet());
+  for (std::size_t i = 0; i < row.test.steps.size(); ++i) {
+    const search::Step& step = row.test.steps[i];
+    set(fmt::format("fault.{}.{}", step.name, faults::kind_named(step.kind).length_key), step.length(),
+        written.test.steps.at(i).length());
+  }
+  const std::string command = tried_command(options_.command);
+  std::string file = "hearsay-repeat.toml";  // the shell empties it, so it must not be an input
+  while ((command + with).find(file) != std::string::npos) file.insert(file.rfind('.'), "-again");
+  return fmt::format("{0} init --node {1} --with {2} - > {4} && {0} run {4}{3}", program_name(),
+                     shell_word(command), with, settings, file);
+}
+
+/// The command that makes the same runs on any machine.
+std::string TryPrinter::command_of_search(std::uint64_t rounds) const {
+  TryOptions options = options_;
+  options.time.reset();
+  options.runs = rounds;
+  std::string text = fmt::format("{} try{}", program_name(), options_of(options));
+  if (const std::optional<Shard>& shard = options.shards.shard)
+    text += fmt::format(" --shard {}/{}", shard->number, shard->count);
+  for (const std::string& word : options.command) text += ' ' + shell_word(word);
+  return text;
+}
+
+report::Tried::Failure TryPrinter::report_of(const questions::Counterexample& failure) const {
+  report::Tried::Failure told = {failure.signature, failure.kind,      failure.row.name,  failure.text,
+                                 failure.count,     failure.why_known, failure.thresholds};
+  std::vector<std::string>& lines = told.thresholds;
+  if (failure.waited)
+    lines.push_back(fmt::format("waiting does not help: it still fails after {} without faults",
+                                format_duration(*failure.waited)));
+  if (failure.beyond)
+    lines.push_back(failure.beyond->empty() ? "that is no more than Maelstrom can do"
+                                            : "that is more than Maelstrom would do: " + *failure.beyond);
+  if (!failure.also.empty() && failure.beyond && !failure.beyond->empty())
+    lines.back() += fmt::format("; but Maelstrom can do \"{}\"", failure.also);
+  questions::Row row = failure.row;
+  if (failure.waited) row.set_quiet(*failure.waited);
+  if (failure.smallest) told.story = failure.smallest->story;
+  told.scenario = failure.smallest ? failure.smallest->toml : questions::toml_of(row, subject_);
+  told.repeat = command_to_repeat(row);
+  return told;
+}
+
+void TryPrinter::examined(const questions::Counterexample& failure) {
+  progress("");
+  report::Tried::Failure& told = tried_.failures.emplace_back(report_of(failure));
+  outputs_.say(text_of_failure(told));
+  if (options_.keeps_failure && failure.has_run) outputs_.keep_failure(told, tried_.failures.size());
+  if (!told.folder.empty() && !options_.shards.shard)
+    told.repeat = fmt::format("{} run {}", program_name(), shell_file(told.folder + "/scenario.toml"));
+  outputs_.say(
+      fmt::format("\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
+                  "\"…\"\n\nto repeat: {}\n{}",
+                  scenario::toml_string(told.signature), told.repeat, options_.keeps_going ? "\n" : ""));
+}
+
+void TryPrinter::conclude(const questions::Trial& trial) {
+  const std::vector<report::Tried::Failure> examined = std::exchange(tried_.failures, {});
+  for (const questions::Counterexample& failure : trial.failures) {
+    const auto found = std::ranges::find(examined, failure.signature, &report::Tried::Failure::signature);
+    tried_.failures.emplace_back(found == examined.end() ? report_of(failure) : *found).count = failure.count;
+  }
+  tried_.runs = trial.runs;
+  tried_.warnings = trial.warnings;
+  const bool fails = tried_.first_new() != nullptr;
+  tried_.verdict = fails                    ? verdict::Verdict::fail
+                   : trial.untested.empty() ? verdict::Verdict::pass
+                                            : verdict::Verdict::inconclusive;
+  if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
+  if ((options_.keeps_going || !fails) &&
+      trial.failures.size() + (options_.keeps_going ? trial.warnings.size() : 0) > 0)
+    outputs_.say('\n' + report::table_of_signatures(tried_, columns_of(1)));
+  if (!fails) outputs_.say(without_failure(trial, subject_));
+  if (options_.time && trial.has_virtual_time && (!fails || options_.keeps_going))
+    outputs_.say("to repeat this search: " + command_of_search(trial.rounds) + '\n');
 }
 
 }  // namespace hearsay::cli

@@ -5,10 +5,8 @@
 
 namespace hearsay::history {
 
-using Excuse = Debt::Excuse;
-
 bool Debts::is_owed(Slot slot) const {
-  if (!lives_.has_excuses()) return true;
+  if (!lives_.has_changes()) return true;
   const Holdings::Write& write = holdings_.write(slot);
   if (write.asked < lives_.owed_from()) return false;
   for (NodeId node = 0; node < holdings_.nodes(); ++node) {
@@ -23,24 +21,23 @@ bool Debts::is_owed(Slot slot) const {
 
 bool Debts::lacks_any(NodeId node, Tick since) const {
   if (!holdings_.lacks_any(node, since)) return false;
-  if (!lives_.has_excuses()) return true;
+  if (!lives_.has_changes()) return true;
   for (Slot slot = holdings_.versions(); slot > 0 && holdings_.write(slot - 1).asked >= since; --slot)
     if (holdings_.is_acknowledged(slot - 1) && !holdings_.trail(slot - 1, node).held && is_owed(slot - 1))
       return true;
   return false;
 }
 
-/// Any node may have been the one to pass it on.
-std::optional<NodeId> Debts::power_that_excuses(Slot slot, const std::vector<NodeId>& lacking) const {
-  const Holdings::Write& write = holdings_.write(slot);
-  std::optional<NodeId> found;
-  for (NodeId node = 0; node < holdings_.nodes(); ++node) {
-    const auto& losses = lives_.of(node).losses;
-    if (losses.empty()) continue;
-    if (node == write.node || std::ranges::count(lacking, node) > 0) return node;
-    if (losses.rbegin()->first >= write.asked) found = node;
-  }
-  return found;
+bool Debts::has_reached(Slot slot, const std::vector<NodeId>& nodes) const {
+  return std::ranges::all_of(nodes, [&](NodeId node) { return holdings_.trail(slot, node).seen != kNever; });
+}
+
+measure::Scope Debts::scope_of(Slot slot, std::vector<NodeId> lacking) const {
+  std::vector<NodeId> holders;
+  for (NodeId node = 0; node < holdings_.nodes(); ++node)
+    if (node == holdings_.write(slot).node || holdings_.trail(slot, node).had != kNever)
+      holders.push_back(node);
+  return {{measure::Symptom::lack}, {std::move(holders), std::move(lacking)}};
 }
 
 bool Debts::shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const {
@@ -90,15 +87,8 @@ bool Debts::is_older(Slot slot, NodeId reader, NodeId newcomer) const {
 
 Debt Debts::of(Slot slot, const std::vector<NodeId>& among) const {
   Debt debt = {holdings_.lack_of(slot, among)};
-  if (!lives_.has_excuses() || (debt.sure.empty() && !debt.unsure)) return debt;
-  const auto excuse_all = [&](Excuse excuse, NodeId cause) {
-    debt.excuse = excuse;
-    debt.cause = cause;
-    debt.excused = std::exchange(debt.sure, {});
-    debt.unsure.reset();
-    return debt;
-  };
-  if (!is_owed(slot)) return excuse_all(Excuse::not_owed, kInitiator);
+  if (!lives_.has_changes() || (debt.sure.empty() && !debt.unsure)) return debt;
+  if (!is_owed(slot)) return {{.is_held = debt.is_held}, false};
   const Holdings::Write& write = holdings_.write(slot);
   if (debt.unsure && !holdings_.holder(*debt.unsure).shows_all && lives_.of(*debt.unsure).needs_join &&
       is_older(slot, *debt.unsure, *debt.unsure))
@@ -106,19 +96,13 @@ Debt Debts::of(Slot slot, const std::vector<NodeId>& among) const {
   std::erase_if(debt.sure, [&](NodeId node) {
     for (const NodeId newcomer : {node, write.node})
       if (is_older(slot, node, newcomer)) {
-        debt.excuse = Excuse::older;
-        debt.cause = newcomer;
-        debt.excused.push_back(node);
+        debt.newcomer = newcomer;
+        debt.behind.push_back(node);
         return true;
       }
     return false;
   });
-  if (debt.sure.empty()) return debt;
-  if (const std::optional<NodeId> node = power_that_excuses(slot, debt.sure))
-    return excuse_all(Excuse::power, *node);
-  if (lives_.of(write.node).may_stay_outside) return excuse_all(Excuse::outside, write.node);
-  for (const NodeId node : debt.sure)
-    if (lives_.of(node).may_stay_outside) return excuse_all(Excuse::outside, node);
+
   return debt;
 }
 

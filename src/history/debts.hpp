@@ -12,21 +12,13 @@
 
 namespace hearsay::history {
 
-/// Which of some nodes lack a version, and why that may be no failure.
+/// Which of some nodes lack a version. `sure` has only those that must have it.
 struct Debt : Holdings::Lack {
-  enum class Excuse : std::uint8_t {
-    none,
-    not_owed,  ///< all that had it are gone, or the program is not durable
-    older,     ///< it was written before the two nodes knew each other
-    outside,   ///< a node stays outside, which it may
-    power,     ///< a loss of power took data
-  };
+  bool is_owed = true;  ///< false: all that had it are gone, it has expired, or the program is not durable
 
-  Excuse excuse = Excuse::none;  ///< of `excused`, who are not among `sure`
-  std::vector<NodeId> excused = {};
-  NodeId cause = kInitiator;  ///< the node whose life is the excuse
-
-  bool is_judged() const { return !sure.empty() || (!unsure && excuse == Excuse::none); }
+  /// These lack it because it was written before they and its writer knew each other.
+  std::vector<NodeId> behind = {};
+  NodeId newcomer = kInitiator;  ///< the one of them, or the writer, that came later
 };
 
 class Debts {
@@ -42,8 +34,13 @@ class Debts {
 
   Debt of(Slot slot, const std::vector<NodeId>& among) const;
 
+  /// Whether each of these nodes has shown the version at some time.
+  bool has_reached(Slot slot, const std::vector<NodeId>& nodes) const;
+
+  /// The scope of the finding that some nodes lack a version. The other side are those that have had it.
+  measure::Scope scope_of(Slot slot, std::vector<NodeId> lacking) const;
+
  private:
-  std::optional<NodeId> power_that_excuses(Slot slot, const std::vector<NodeId>& lacking) const;
   bool is_older(Slot slot, NodeId reader, NodeId newcomer) const;
   bool is_shut_out(NodeId newcomer, bool as_reader) const;
   bool shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const;

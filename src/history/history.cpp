@@ -15,12 +15,18 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       holdings_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
       lives_(scenario, holdings_, outages_),
+      excuses_(scenario, lives_, outages_),
       quotes_(nodes()) {}
 
 void History::add(const Record& record) {
   if (const auto* line = std::get_if<LogLine>(&record); line != nullptr && has_begun()) quotes_.add(*line);
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) phase_ = *change;
+  if (const auto* round = std::get_if<Round>(&record)) {
+    is_settling_ = round->is_settling;
+    phase_.at = round->at;
+    phase_.calm_since = round->calm_since;
+  }
   if (const auto* belief = std::get_if<Belief>(&record))
     believe(belief->node, belief->about, belief->is_alive);
   if (const auto* hint = std::get_if<Hint>(&record)) hints_.push_back(*hint);
@@ -30,6 +36,7 @@ void History::add(const Record& record) {
   entries_.observe(record);
   outages_.observe(record);
   lives_.observe(record);
+  excuses_.observe(record);
   for (Observer* observer : observers_) observer->observe(record);
 }
 

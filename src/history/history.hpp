@@ -10,6 +10,7 @@
 
 #include "history/debts.hpp"
 #include "history/entries.hpp"
+#include "history/excuses.hpp"
 #include "history/holdings.hpp"
 #include "history/lives.hpp"
 #include "history/outages.hpp"
@@ -32,10 +33,13 @@ class History {
 
   bool is_virtual() const { return is_virtual_; }
 
-  /// The latest change of the phase.
+  /// The latest change of the phase. While a round settles, its times are those of the latest look.
   const PhaseChange& phase() const { return phase_; }
   bool has_begun() const { return phase_.phase >= Phase::load; }
   bool has_formed() const { return phase_.phase != Phase::start; }
+
+  /// Whether the faults have ended, for this round or for good.
+  bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
 
   /// How many operations have been invoked.
   std::uint64_t operations() const { return operations_; }
@@ -66,6 +70,7 @@ class History {
   const Entries& entries() const { return entries_; }
   const Outages& outages() const { return outages_; }
   const Lives& lives() const { return lives_; }
+  const Excuses& excuses() const { return excuses_; }
   Debts debts() const { return {holdings_, lives_}; }
 
   // ---- For the sentences of findings.
@@ -86,6 +91,7 @@ class History {
   bool is_virtual_;
   std::vector<Observer*> observers_;
   PhaseChange phase_ = {0, Phase::start};
+  bool is_settling_ = false;
   std::uint64_t operations_ = 0;
   std::vector<State> states_;
   std::vector<bool> beliefs_;
@@ -95,6 +101,7 @@ class History {
   Entries entries_{holdings_};
   Outages outages_;
   Lives lives_;
+  Excuses excuses_;
   Quotes quotes_;
   std::vector<Hint> hints_;
 };

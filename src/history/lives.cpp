@@ -14,6 +14,7 @@ Lives::Lives(const scenario::Scenario& scenario, const Holdings& holdings, const
     : holdings_(holdings),
       outages_(outages),
       is_durable_(scenario.programs.durable),
+      expires_(scenario.programs.expires),
       lives_(scenario.cluster.nodes),
       ends_(lives_.size(), NodeChange{0, 0, NodeChange::What::starts}),
       is_removed_(lives_.size()),
@@ -21,9 +22,10 @@ Lives::Lives(const scenario::Scenario& scenario, const Holdings& holdings, const
       knows_(lives_.size() * lives_.size(), kNever) {}
 
 void Lives::observe(const Record& record) {
+  if (const auto* step = std::get_if<Step>(&record); step != nullptr && has_begun_) now_ = step->at;
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) has_begun_ = change->phase >= Phase::load;
-  if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && has_excuses_) take(*sample);
+  if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && has_changes_) take(*sample);
   if (const auto* belief = std::get_if<Belief>(&record);
       belief != nullptr && belief->is_alive && has_begun_ && runs_[belief->about]) {
     Tick& since = knows_[std::size_t{belief->node} * lives_.size() + belief->about];
@@ -53,18 +55,18 @@ void Lives::take(const NodeChange& change) {
     Life& removed = lives_[*change.removes];
     removed.entered = change.at;
     removed.novelty = fmt::format("was removed at {} while it ran", shown_time(change.at));
-    removed.may_stay_outside = has_excuses_ = true;
+    removed.may_stay_outside = has_changes_ = true;
   }
   const bool is_back = change.what == NodeChange::What::ready && ends_[change.node].is_killed();
   if (!is_durable_ && (is_back || change.is_killed())) {
     owed_from_ = change.at;
-    has_excuses_ = true;
+    has_changes_ = true;
   }
   if (!change.goes_down()) return;
   ends_[change.node] = change;
   runs_[change.node] = life.is_leaving = life.is_joining = false;
   life.is_given_up = change.is_killed() && change.way != NodeChange::Way::kill;
-  has_excuses_ |= life.is_given_up;
+  has_changes_ |= life.is_given_up;
   life.has_given_in = life.needs_join && life.entered != kNever && !life.has_trace &&
                       change.how.starts_with("exited") &&
                       !(outages_.losses(change.node, Outages::Way::from, life.started).empty() &&
@@ -87,10 +89,7 @@ void Lives::start(NodeId node, Tick now) {
   for (std::size_t other = 0; other < lives_.size(); ++other)
     knows_[node * lives_.size() + other] = knows_[other * lives_.size() + node] = kNever;
   if (is_emptied) life.emptied = end.at;
-  if (!end.lost.empty()) {
-    life.losses[end.at] = end.lost;
-    has_excuses_ = true;
-  }
+
   const std::string novelty =
       is_late       ? "joined"
       : end.moves   ? std::string("came back at a new address") + (is_emptied ? " with an empty folder" : "")
@@ -104,7 +103,7 @@ void Lives::start(NodeId node, Tick now) {
   life.entered = now;
   life.lacks_past |= is_late || is_emptied || was_removed || !is_durable_;
   life.may_stay_outside |= end.moves || is_emptied;
-  has_excuses_ = true;
+  has_changes_ = true;
 }
 
 }  // namespace hearsay::history

@@ -1,8 +1,7 @@
 #pragma once
 
-// How each node came to be where it is: late, emptied, moved, removed, or without some of its data. That
-// decides what it owes the others, and what they owe it. A plain `kill` excuses nothing, even if it wipes the
-// folder.
+// How each node came to be where it is: late, emptied, moved or removed. That decides which versions it must
+// have. A plain `kill` changes nothing of that, even if it wipes the folder.
 
 #include <map>
 #include <string>
@@ -27,15 +26,12 @@ class Lives {
     Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
 
     // Of a newcomer: a node that the others must take in anew.
-    Tick entered = kNever;     ///< when it was ready, and its join was done; kNever: it is no newcomer
-    std::string novelty = {};  ///< "joined at 5s"
-    bool lacks_past = false;   ///< it need not have what was written before
-    bool may_stay_outside = false;
-    bool has_trace = false;     ///< a belief or a version has passed between it and another node
-    bool has_given_in = false;  ///< it exited without a trace, while faults took its packets
-
-    /// What each loss of power took, if it took something and the node came back.
-    std::map<Tick, std::string> losses = {};
+    Tick entered = kNever;          ///< when it was ready, and its join was done; kNever: it is no newcomer
+    std::string novelty = {};       ///< "joined at 5s"
+    bool lacks_past = false;        ///< it need not have what was written before
+    bool may_stay_outside = false;  ///< it has been moved, emptied, or removed while it ran
+    bool has_trace = false;         ///< a belief or a version has passed between it and another node
+    bool has_given_in = false;      ///< it exited without a trace, while faults took its packets
   };
 
   /// `holdings` and `outages` must outlive this object, and hear each record before it.
@@ -45,11 +41,15 @@ class Lives {
 
   const Life& of(NodeId node) const { return lives_[node]; }
 
-  /// Whether any life gives an excuse. If not, all nodes owe all versions.
-  bool has_excuses() const { return has_excuses_; }
+  /// How the node last went down.
+  const NodeChange& last_end(NodeId node) const { return ends_[node]; }
 
-  /// Nobody owes a version that was written before this. That is 0, unless the program is not durable.
-  Tick owed_from() const { return owed_from_; }
+  /// False as long as all nodes must have all versions.
+  bool has_changes() const { return has_changes_; }
+
+  /// No node needs a version that was written before this. That is 0, unless the program is not durable, or
+  /// its data expires.
+  Tick owed_from() const { return expires_ ? std::max(owed_from_, now_ - *expires_) : owed_from_; }
 
   /// Since when a node has believed another one alive, in the present lives of both; kNever: it has not.
   Tick knows_since(NodeId node, NodeId about) const {
@@ -66,7 +66,9 @@ class Lives {
   const Outages& outages_;
   bool is_durable_;
   bool has_begun_ = false;
-  bool has_excuses_ = false;
+  std::optional<Duration> expires_;
+  bool has_changes_ = expires_.has_value();
+  Tick now_ = 0;
   Tick owed_from_ = 0;
   std::vector<Life> lives_;
   std::vector<NodeChange> ends_;  // by node: how it last went down

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <span>
 #include <variant>
 
@@ -38,6 +39,14 @@ const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause)
   for (const Absence& absence : absences_[node])
     if (absence.until > since && (or_pause || absence.why != NodeChange::What::paused)) return &absence;
   return nullptr;
+}
+
+std::vector<Fate> Outages::faults_that_took(NodeId node, Tick since) const {
+  std::set<Fate> faults;
+  for (const auto& [key, times] : losses_)
+    if (std::get<0>(key) == node && times.back() >= since)
+      faults.insert(static_cast<Fate>(std::get<2>(key) + 1));
+  return {faults.begin(), faults.end()};
 }
 
 std::string Outages::name_of(Fate fault) const {

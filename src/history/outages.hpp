@@ -42,6 +42,9 @@ class Outages {
   enum class Way { to, from };
   std::string losses(NodeId node, Way way, Tick since, Tick until = kNever) const;
 
+  /// The faults that have taken messages to or from a node since some time.
+  std::vector<Fate> faults_that_took(NodeId node, Tick since) const;
+
   /// The name of a fault, in quotes.
   std::string name_of(Fate fault) const;
 

@@ -114,6 +114,7 @@ struct Calm {
   bool has_writes;            ///< the same as the run; else it has none
   std::uint64_t packets = 0;  ///< in the busiest window of a minute at rest
   Duration spread = kNever;   ///< the longest time from a write until a node showed it
+  std::vector<measure::Usage> usage = {};
 };
 
 struct NodeChange {
@@ -144,6 +145,7 @@ struct NodeChange {
   std::string how = {};         ///< "exited with status 1"
   std::string last_words = {};  ///< from its log, as the end of a sentence
   std::vector<std::string> log = {};
+  bool is_fatal = false;  ///< it hung, or got a signal that only a bug raises
 
   // Of a node that a fault took down.
   Way way = Way::kill;
@@ -187,6 +189,8 @@ struct Message {
   std::string_view line = {};            ///< if it is delivered: the whole message as JSON
   const nlohmann::json* body = nullptr;  ///< if it is sent, and the transport can read it
   std::size_t bytes = 0;                 ///< of a packet that is sent
+
+  Fate damaged_by = kGoesOn;  ///< if it is delivered: the fault that changed its bytes
 };
 
 /// Its text is valid only while the record is told.
@@ -228,15 +232,29 @@ struct PhaseChange {
   NodeId writers = 0;    ///< after it: how many nodes take writes in a run without faults
 };
 
+/// A round has ended, and the cluster settles; or the next round begins. The run repeats the former before
+/// each look at the cluster.
+struct Round {
+  Tick at;
+  bool is_settling;
+  Tick calm_since = 0;  ///< when the faults healed
+};
+
+/// No check has had a complaint from `since` until `at`.
+struct FoundRight {
+  Tick at;
+  Tick since;
+};
+
 /// All records of one step of the run have been told.
 struct Step {
   Tick at;
 };
 
 /// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
-using Record =
-    std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message, LogLine,
-                 Hint, PhaseChange, Step, measure::Finding, Statement, Assertion, measure::Usage, Calm>;
+using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
+                            LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
+                            measure::Usage, Calm, FoundRight, Round>;
 
 class Observer {
  public:

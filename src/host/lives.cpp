@@ -65,11 +65,17 @@ void Supervisor::forget(const Thread& thread) {
   std::erase_if(machine_.threads, [&](const auto& each) { return each.get() == &thread; });
 }
 
+void Supervisor::note_crash(const Process& process) {
+  if (machine_.fatal_signal == 0 && !machine_.is_client)
+    machine_.fatal_signal = fatal_signal_of(process.id());
+}
+
 void Supervisor::forget_ended() {
   auto& processes = machine_.processes;
   for (std::size_t i = processes.size(); i-- > 0;) {
     const Process* process = processes[i].get();
     if (!process->has_ended()) continue;
+    note_crash(*process);
     machine_.ended.push_back(process->id());
     wake_vforked(*process);
     for (std::size_t each = machine_.threads.size(); each-- > 0;)

@@ -55,6 +55,7 @@ struct Machine {
   Disk* disk = nullptr;
   Nanos date_of_boot = kDateOfBoot;                           ///< a step of the wall clock moves it
   std::string folder = {};                                    ///< of the node
+  Nanos hangs_after = 20 * kNanosInSecond;                    ///< see Setup
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
   std::vector<std::unique_ptr<Process>> processes = {};
@@ -75,6 +76,8 @@ struct Machine {
   /// The same before a call that sends on a socket or changes a file.
   std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
+
+  int fatal_signal = 0;  ///< that has ended one of its processes since the node was last asked; 0: none
 
   bool creates_files = false;  ///< since the node was last asked
 

@@ -63,6 +63,10 @@ std::array<Descriptor, 2> open_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
+std::string ended_by(int signal) {
+  return fmt::format("was ended by signal {} ({})", signal, strsignal(signal));
+}
+
 }  // namespace
 
 Node::Node(Setup setup) : setup_(std::move(setup)) {}
@@ -128,7 +132,7 @@ void Node::launch(Tick now) {
   supervisor_ = std::make_unique<Supervisor>(
       Machine{standard_, filter->listener(), setup_.randomness->with(setup_.life++), filter->holds_signals(),
               setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
-              kDateOfBoot + setup_.clock_step * 1000, setup_.folder},
+              kDateOfBoot + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->run(now);
 }
@@ -201,6 +205,15 @@ std::string Node::ending() {
   return reap() + half;
 }
 
+std::string Node::take_crash() {
+  const int signal = supervisor_ ? std::exchange(supervisor_->machine().fatal_signal, 0) : 0;
+  return signal == 0 ? "" : ended_by(signal);
+}
+
+bool Node::is_crash(std::string_view ending) {
+  return std::ranges::any_of(kFatalSignals, [&](int signal) { return ending.starts_with(ended_by(signal)); });
+}
+
 /// A server may close its output, or leave its work to a child.
 bool Node::server_has_ended() const {
   if (!supervisor_) return false;
@@ -226,8 +239,7 @@ std::string Node::reap() {
   signal(SIGKILL);  // kills the processes that it started
   process_ = 0;
   kill();
-  if (WIFSIGNALED(status))
-    return fmt::format("was ended by signal {} ({})", WTERMSIG(status), strsignal(WTERMSIG(status)));
+  if (WIFSIGNALED(status)) return ended_by(WTERMSIG(status));
   return fmt::format("exited with status {}", WEXITSTATUS(status));
 }
 

@@ -58,6 +58,9 @@ struct Setup {
   Disk* disk = nullptr;
 
   Duration clock_step = 0;  ///< by how much its wall clock is ahead
+
+  /// In virtual time: the processor time after which a program that does not rest hangs.
+  Duration hangs_after = 20 * kSecond;
 };
 
 class Node {
@@ -89,6 +92,13 @@ class Node {
   std::string ending();
   static constexpr std::string_view kSucceeded = "exited with status 0";
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;
+
+  /// In virtual time: how one of its processes has crashed since the last call, such as "was ended by signal
+  /// 11 (Segmentation fault)". Empty: none has. A wrapper may have started the program again.
+  std::string take_crash();
+
+  /// Whether an ending is by a signal that only a bug raises.
+  static bool is_crash(std::string_view ending);
 
   /// Kills the program at once, with all processes in its process group. Drops what waits in `standard()`.
   void kill();

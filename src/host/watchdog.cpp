@@ -26,13 +26,11 @@ constexpr int kForUnknown = 200;
 constexpr int kForNobody = 100;
 constexpr int kForNothing = 6000;
 
-/// After this much computing we assume: the thread waits for another one in a loop; the program never rests.
+/// After this much computing we assume that the thread waits for another one in a loop.
 constexpr Nanos kSpins = kNanosInSecond / 2;
-constexpr Nanos kNeverRests = 5 * kNanosInSecond;
 
-/// A program that reads a file until it changes, and does nothing else, makes calls without end. After this
-/// much computing in one instant, or so many calls, we assume that. Some programs need seconds to start.
-constexpr Nanos kNeverEnds = 20 * kNanosInSecond;
+/// A program that reads a file until it changes, and does nothing else, makes calls without end. We assume
+/// that after so many calls in one instant, or after the computing that means a hang.
 constexpr std::uint64_t kMostCalls = 1'000'000;
 
 constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
@@ -83,7 +81,7 @@ void Supervisor::mind_loops() {
   if (calls % kMany != 0) return;
   if (calls >= kMostCalls) throw NeverPauses();
   if (calls == kMany) computed_in_calls_ = computed();
-  if (computed() - computed_in_calls_ > kNeverEnds) throw NeverPauses();
+  if (computed() - computed_in_calls_ > machine_.hangs_after) throw NeverPauses();
 }
 
 /// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall
@@ -120,6 +118,7 @@ void Supervisor::bear_silence() {
   for (const auto& thread : machine_.threads) {
     if (thread->state != Thread::State::running) continue;
     const Status status = status_of(thread->id);
+    if (status.has_ended()) note_crash(*thread->process);
     if (status.has_ended()) return forget(*thread);
     (status.state == 'S' ? asleep : awake) = thread.get();
   }
@@ -136,8 +135,8 @@ void Supervisor::bear_silence() {
     }
   }
   if (asleep == nullptr && awake == nullptr && silence_.in_a_row > kForNobody) birth_.reset();
-  if (computing > kNeverRests) throw NeverPauses();
-  if (silence_.in_a_row > kForNothing) throw NotVirtual("it neither waits nor computes");
+  if (computing > machine_.hangs_after) throw NeverPauses();
+  if (awake == nullptr && silence_.in_a_row > kForNothing) throw NotVirtual("it neither waits nor computes");
 }
 
 }  // namespace hearsay::host

@@ -96,6 +96,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->precision = std::max(into->precision, next->precision);
   merge(into->maelstrom, next->maelstrom);
   for (const auto& [message, has_held] : next->sometimes) into->sometimes[message] |= has_held;
+  into->unjudged.merge(next->unjudged);
   into->figures.resize(run);
   into->figures.push_back(next->figures.empty() ? Tallies() : std::move(next->figures.front()));
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);

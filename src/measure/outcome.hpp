@@ -177,6 +177,31 @@ struct Flaw {
   std::string should = {};  ///< what a program without this flaw does
 };
 
+/// What kind of trouble a finding shows. An excuse explains only some kinds.
+enum class Symptom : std::uint8_t {
+  other,
+  lack,          ///< nodes lack data of each other
+  order,         ///< a write lost against an older one
+  belief,        ///< nodes are wrong about who is alive
+  refusal,       ///< nodes take no writes
+  silence,       ///< a node runs, but does not answer
+  exit,          ///< a node exited with a status
+  failed_start,  ///< a node did not come up again
+  crash,         ///< a fatal signal, a hang or a flood
+};
+
+/// Where and when a finding lies. That decides which excuses may explain it.
+struct Scope {
+  std::vector<Symptom> symptoms = {Symptom::other};
+
+  /// The groups of nodes that differ from each other. kInitiator stands for a node that is not known. Empty:
+  /// the finding is about its own node alone.
+  std::vector<std::vector<NodeId>> sides = {};
+
+  Tick since = kNever;  ///< it may have begun this early; kNever: it began at `until`
+  Tick until = kNever;  ///< when it was seen; kNever: at the moment of the finding
+};
+
 /// Something that a program of the user did wrong.
 struct Finding {
   std::uint32_t run = 0;  ///< the index of the run in a merged result
@@ -197,6 +222,19 @@ struct Finding {
     Tick arrived;
   };
   std::optional<Quoted> quoted = {};
+
+  // Stores do not keep the following.
+  Scope scope = {};
+  std::uint64_t lacking = 0;  ///< its part of Programs::lacking
+  std::string mark = {};      ///< what tells it from other bugs of its kind: see checks/signature.hpp
+
+  /// What the finding was before an excuse turned it into a warning.
+  struct Excused {
+    std::string figure;
+    std::string kind;
+    std::vector<std::string> faults;
+  };
+  std::optional<Excused> excused = {};
 };
 
 /// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
@@ -229,6 +267,13 @@ struct Programs {
   Duration precision = 0;              ///< the most by which a latency may be too long
   MaelstromFigures maelstrom = {};
 
+  /// Why some run did not judge a figure, by its name. Stores do not keep the reasons.
+  std::map<std::string, std::string, std::less<>> unjudged = {};
+
+  /// The ports on which the first server listens in the end. Stores do not keep them.
+  std::vector<std::uint16_t> udp_ports = {};
+  std::vector<std::uint16_t> tcp_ports = {};
+
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
   std::map<std::string, bool> sometimes = {};
   std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
@@ -243,6 +288,9 @@ struct Programs {
   /// For a single run: adds a finding to a figure, or gives the tally of a figure to fill.
   void add(std::string_view figure, Finding finding);
   Tally& measure(std::string_view figure);
+
+  /// Says why the run cannot judge a figure. The first reason stays.
+  void cannot_judge(std::string_view figure, std::string why) { unjudged.emplace(figure, std::move(why)); }
 };
 
 /// The figure of an expectation in one run. Its least and its greatest possible value differ if a late

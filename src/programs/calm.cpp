@@ -26,10 +26,10 @@ namespace {
 
 /// All that a calm run depends on.
 std::string identity_of(scenario::Scenario calm) {
-  std::string text = fmt::format("{} {} {} {}\n", calm.cluster.nodes, calm.publish.versions,
-                                 calm.publish.interval, calm.publish.keys);
+  std::string text = fmt::format("{} {} {} {} {}\n", calm.run.length, calm.cluster.nodes,
+                                 calm.publish.versions, calm.publish.interval, calm.publish.keys);
   for (const std::string* command : scenario::commands_in(calm)) text += *command + '\n';
-  for (const std::string_view name : {"nodes", "cluster"}) {
+  for (const std::string_view name : {"nodes", "cluster", "network"}) {
     const scenario::Member* member = calm.written ? calm.written->find(name) : nullptr;
     if (member == nullptr || member->node.as<scenario::Table>() == nullptr) continue;
     scenario::Table keys = *member->node.as<scenario::Table>();
@@ -42,14 +42,14 @@ std::string identity_of(scenario::Scenario calm) {
 }  // namespace
 
 std::optional<history::Calm> calm_of(
-    const scenario::Scenario& scenario, bool has_writes,
+    const scenario::Scenario& scenario, bool has_writes, Duration age,
     const std::function<std::optional<history::Calm>(const scenario::Scenario&)>& measure) {
   static std::mutex mutex;
   static std::map<std::string, history::Calm> known;
   scenario::Scenario calm = without_faults(scenario);
   calm.seed = 1;
-  calm.network = {
-      .groups = {}, .latency = DurationModel{.low = kMillisecond, .high = 5 * kMillisecond}, .where = {}};
+  if (has_writes) calm.run.length = (age / kMinute + 1) * kMinute;
+  calm.programs.meters_usage = has_writes;
   calm.clients = {.count = scenario.clients.count, .reads = 0};
   calm.programs.durable = true;
   calm.publish.deadline = kMinute;

@@ -18,6 +18,7 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "checks/flaws.hpp"
+#include "checks/signature.hpp"
 #include "host/command.hpp"
 #include "host/descriptor.hpp"
 #include "host/errors.hpp"
@@ -121,7 +122,8 @@ std::optional<measure::Finding> ask_checker(const scenario::Programs& programs,
       .text = "\"check\" rejects the history" +
               (reason.empty() ? ", and gives no reason" : ": " + shown(reason, kMostOfReason)),
       .flaw = checks::kObjected,
-      .figure = std::string(checks::kObjections)};
+      .figure = std::string(checks::kObjections),
+      .mark = checks::masked(reason)};
 }
 
 }  // namespace hearsay::programs

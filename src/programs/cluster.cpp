@@ -127,7 +127,8 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .has_debugger = !is_client && programs_.stop.has_value(),
       .traps_files = options_.traps_files || options_.may_lose_power,
       .disk = machine.disk.get(),
-      .clock_step = machine.clock_step};
+      .clock_step = machine.clock_step,
+      .hangs_after = programs_.hangs_after};
   for (const std::string& variable : programs_.environment)
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;

@@ -77,6 +77,9 @@ class Cluster {
 
     /// Its program has ended by itself, or was killed since it `hangs`: it never paused.
     virtual void ended(NodeId /*node*/, const std::string& /*how*/, bool /*hangs*/) {}
+
+    /// One of its processes has crashed, but its program goes on.
+    virtual void crashed_inside(NodeId /*node*/, const std::string& /*how*/) {}
   };
 
   Cluster(scenario::Programs programs, NodeId nodes, Options options);

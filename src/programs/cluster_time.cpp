@@ -133,8 +133,11 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   if (!machine.runs) return steps;  // the listener has killed it
   const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()
                                                                                 : "");
-  const std::string how = hang.empty() ? program.ending() : hang;
+  const std::string crash = program.take_crash();
+  std::string how = hang.empty() ? program.ending() : hang;
+  if (how.empty() && !crash.empty()) listener.crashed_inside(node, crash);
   if (how.empty()) return steps;
+  if (!crash.empty() && !host::Node::is_crash(how)) how = crash;  // a script only passes on a status
   if (!rest.empty()) tell(rest);
   kill(node, false);
   machine.log->follow(true, tell);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <csignal>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -47,7 +46,7 @@ void Control::tell(NodeId node, NodeChange::What what, std::string words, std::o
 /// Whoever tells all nodes to join the first one starts that one first.
 void Control::start_all(Duration within) {
   const Key offsets(scenario_.seed, "starts");
-  const Duration head_start = scenario::starts_with_placeholder(scenario_, "first") ? within / 2 : 0;
+  const Duration head_start = scenario::starts_with_placeholder(scenario_.programs, "first") ? within / 2 : 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
     set_command(node, "");
     const auto drawn = static_cast<Duration>(
@@ -78,6 +77,7 @@ void Control::start(NodeId node, Duration after, std::string words) {
 bool Control::restart(NodeId node) {
   if (departures_.contains(node) && !is_leaving(node)) go_down(node, departures_.extract(node).mapped());
   if (cluster_.runs(node) || !cluster_.has_joined(node) || has_ended_) return false;
+  if (const auto down = down_.find(node); down != down_.end() && !down->second.comes_back) return false;
   start(node, 0);
   return true;
 }
@@ -85,8 +85,8 @@ bool Control::restart(NodeId node) {
 /// A node that is told only of the first one cannot join while that is down.
 bool Control::join(NodeId node) {
   bool has_contact = is_up(cluster_.first());
-  for (NodeId other = 0; other < cluster_.nodes() && !scenario::starts_with_placeholder(scenario_, "first");
-       ++other)
+  for (NodeId other = 0;
+       other < cluster_.nodes() && !scenario::starts_with_placeholder(scenario_.programs, "first"); ++other)
     has_contact |= is_up(other);
   if (has_contact && !cluster_.has_joined(node)) start(node, 0, "starts for the first time");
   return has_contact;
@@ -112,6 +112,7 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
     if (const auto earlier = departures_.extract(node)) {
       departure.way.wipe |= earlier.mapped().way.wipe;
       departure.way.moves |= earlier.mapped().way.moves;
+      departure.way.comes_back &= earlier.mapped().way.comes_back;
       if (departure.by == kGoesOn) departure.by = earlier.mapped().by;
     }
     const bool runs = cluster_.runs(node);
@@ -152,14 +153,15 @@ void Control::take_down_due() {
     const auto taken = departures_.extract(due);
     go_down(taken.key(), taken.mapped());
   }
+  for (NodeId node = 0; is_settling_ && node < cluster_.nodes(); ++node)
+    if (down_.contains(node) || history_.lives().of(node).has_given_in) restart(node);
 }
 
 /// A node may leave with any status, but not by a fault of its own code.
 bool Control::has_left(NodeId node, const std::string& how, bool hangs) {
   if (!is_leaving(node)) return false;
   const Departure departure = departures_.extract(node).mapped();
-  for (const int signal : {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT})
-    if (hangs || how.starts_with(fmt::format("was ended by signal {} ", signal))) return false;
+  if (hangs || host::Node::is_crash(how)) return false;
   go_down(node, departure, how);
   return true;
 }

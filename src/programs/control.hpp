@@ -38,6 +38,11 @@ class Control final : public faults::NodeControl {
   /// The faults are over. Nodes that are down stay down, except those that gave up a join under faults.
   void end();
 
+  /// Whether a step has ended the round. Until `begin_round`, each node that is to come back does so at once.
+  bool is_settling() const { return is_settling_; }
+  void begin_round() { is_settling_ = false; }
+
+  void settle() override { is_settling_ = true; }
   bool is_up(NodeId node) const override { return history_.is_up(node); }
   bool kill(NodeId node, bool wipe) override { return take_down(node, {.wipe = wipe}); }
   bool take_down(NodeId node, const faults::Takedown& way) override;
@@ -82,6 +87,7 @@ class Control final : public faults::NodeControl {
   std::map<NodeId, faults::Takedown> down_;  // how faults took them down
   bool has_doubted_ = false;
   bool has_ended_ = false;
+  bool is_settling_ = false;
 };
 
 }  // namespace hearsay::programs

@@ -32,10 +32,10 @@ class EventLog {
     add(std::move(event));
   }
 
-  /// Adds an event for each fault that opens or closes until `end`.
-  void add_windows(const faults::Layer& faults, Tick end) {
-    constexpr std::size_t kMost = 10'000;
-    for (Tick at = faults.next_window(-1); at <= end && events_.size() < kMost && sink_ != nullptr;
+  /// Adds an event for each fault that opens or closes from `begin` until `end`.
+  void add_windows(const faults::Layer& faults, Tick begin, Tick end) {
+    const std::size_t most = events_.size() + 10'000;
+    for (Tick at = faults.next_window(begin - 1); at <= end && events_.size() < most && sink_ != nullptr;
          at = faults.next_window(at))
       faults.for_each_window_change(at, [&](const measure::Event& event) { add(event); });
   }

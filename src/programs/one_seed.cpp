@@ -19,6 +19,7 @@
 #include "checks/kinds.hpp"
 #include "programs/calm.hpp"
 #include "programs/phases.hpp"
+#include "programs/second_runs.hpp"
 #include "programs/time_modes.hpp"
 #include "programs/transport.hpp"
 #include "workload/kinds.hpp"
@@ -67,6 +68,10 @@ class BufferedRun final : private run::Observer, private measure::EventSink {
     second.scenario_.programs.logs.clear();
     second.scenario_.programs.stop = stop;
     second.start(true);
+  }
+
+  void verify_causes(run::Observer& observer) {
+    checks::verify_causes(scenario_, runs_without(scenario_, observer, true, open_until_), found());
   }
 
   /// Tells the observer what happened.
@@ -151,6 +156,7 @@ class OneSeed {
     const std::string logs = reported.has_logs() ? "" : scenario_.programs.logs;
     if (is_first || !logs.empty()) reported.repeat(observer_, logs, is_first);
     if (stop_) reported.repeat_with_stop(observer_, *stop_);
+    if (scenario_.programs.verifies_causes) reported.verify_causes(observer_);
     return reported.report(observer_);
   }
 

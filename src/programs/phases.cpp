@@ -14,6 +14,7 @@
 #include "faults/heal.hpp"
 #include "host/errors.hpp"
 #include "programs/calm.hpp"
+#include "programs/second_runs.hpp"
 #include "programs/timeout.hpp"
 #include "programs/world.hpp"
 #include "run/finish.hpp"
@@ -27,6 +28,7 @@ class Phases {
       : scenario_(scenario),
         observer_(observer),
         pace_(transport_of(scenario).pace(scenario)),
+        open_until_(open_until),
         last_(scenario::last_deadline(scenario)),
         world_(scenario, observer, transcript) {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario))
@@ -64,8 +66,10 @@ class Phases {
   /// In place of `run`, for a scenario without faults.
   std::optional<history::Calm> measure_calm() {
     idle_ = history::Calm::kWindow;  // a write among the first greetings is a fault of its own
+    world_.history().tell(usages_);
     for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait})
       if (goes_on()) (this->*phase)();
+
     history::Calm calm = {.has_writes = false, .spread = world_.settles() == kNever ? kNever : 0};
     const history::Holdings& holdings = world_.history().holdings();
     for (Slot slot = 0; slot < holdings.versions(); ++slot)
@@ -77,43 +81,50 @@ class Phases {
       step_until(now() + history::Calm::kWindow);
       calm.packets = std::max(calm.packets, world_.ledger().messages().sent - before);
     }
+    calm.usage = std::move(usages_.all);
     return goes_on() ? std::optional(calm) : std::nullopt;
   }
 
  private:
-  /// Observes a second run, of which the user sees nothing.
-  struct Quiet final : run::Observer {
-    explicit Quiet(run::Observer& of_run) : outer(of_run) {}
-    bool interrupted() override { return outer.interrupted(); }
-    run::Observer& outer;
+  struct Usages final : history::Observer {
+    void observe(const history::Record& record) override {
+      if (const auto* usage = std::get_if<measure::Usage>(&record)) all.push_back(*usage);
+    }
+    std::vector<measure::Usage> all;
   };
 
   OneRun run_all() {
-    try {
-      for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read})
-        if (goes_on()) (this->*phase)();
-    } catch (const host::Abandoned&) {
-      interrupted_ = true;
-    }
+    run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read,
+                &Phases::complete_stretch});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
     measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
-    measure::Programs& found = outcome.programs.value();
+    const measure::Programs& found = world_.found();
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
-    try {
-      const bool is_sound =
-          is_whole && !has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty();
-      if (is_sound && checks::failures_in(found).empty()) rest();
-      if (is_sound && goes_on()) write_again();
-    } catch (const host::Abandoned&) {
-      interrupted_ = true;
-    }
-    world_.finish(goes_on(), found);
+    if (!has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty())
+      run_phases({&Phases::rest, &Phases::write_again});
+    world_.finish(why_broken_off(),
+                  runs_without(scenario_, observer_, world_.cluster().is_virtual(), open_until_));
+    outcome.interrupted |= interrupted_ || observer_.interrupted();
+    outcome.programs = found;
     return {std::move(outcome), has_crashed ? "" : std::move(why_blind)};
   }
 
+  void run_phases(std::initializer_list<void (Phases::*)()> phases) try {
+    for (const auto phase : phases)
+      if (goes_on()) (this->*phase)();
+  } catch (const host::Abandoned&) {
+    interrupted_ = true;
+  }
+
+  std::string why_broken_off() {
+    return goes_on()                  ? ""
+           : world_.found().cut_short ? "\"budget\" in [clients] cut a run short"
+                                      : "the run did not come to its end";
+  }
+
   Tick now() const { return world_.now(); }
-  bool goes_on() { return !interrupted_ && !floods_ && !world_.found().cut_short; }
+  bool goes_on() { return !interrupted_ && !has_failed_ && !world_.found().cut_short; }
 
   /// Goes on until `end`, or until the time that `may_end` returns.
   void step_until(Tick end, auto may_end) {
@@ -139,8 +150,8 @@ class Phases {
     if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
       world_.found().cut_short = world_.found().work > *budget;
     if (std::optional<measure::Finding> flood = world_.transport().flood()) {
-      note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node);
-      floods_ = true;
+      note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {measure::Symptom::crash});
+      has_failed_ = true;
     }
     interrupted_ = observer_.interrupted();
     const auto real = std::chrono::steady_clock::now();
@@ -149,12 +160,18 @@ class Phases {
     observer_.progress(run::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
   }
 
-  void note(const std::string& text, const measure::Flaw& flaw, NodeId node) {
-    world_.history().add(measure::Finding{
-        .text = text, .flaw = flaw, .node = node, .at = now(), .figure = std::string(checks::kCrashes)});
+  void note(const std::string& text, const measure::Flaw& flaw, NodeId node,
+            std::vector<measure::Symptom> symptoms) {
+    world_.history().add(measure::Finding{.text = text,
+                                          .flaw = flaw,
+                                          .node = node,
+                                          .at = now(),
+                                          .figure = std::string(checks::kCrashes),
+                                          .scope = {std::move(symptoms)}});
   }
 
-  void start() {
+  /// A cluster that does not form has a wrong description, unless a node has done something wrong.
+  void start() try {
     workload::Client& client = world_.client();
     world_.start_all();
     await(scenario_.programs.start_within + (world_.cluster().is_virtual() ? World::kStartsWithin : 0),
@@ -164,15 +181,46 @@ class Phases {
     world_.history().add(history::PhaseChange{now(), history::Phase::idle});
     if (world_.cluster().is_virtual()) step_until(now() + idle_);
     if (goes_on()) world_.begin();
+  } catch (const CannotRun&) {
+    has_failed_ = !checks::failures_in(world_.found()).empty();
+    if (!has_failed_) throw;
   }
 
   void load() {
     const auto may_end = [this] {
+      if (world_.is_settling()) return Tick{0};
       if (!world_.is_calm_until(last_)) return kNever;
-      if (pace_.is_watched) return std::max(lasts_until_, world_.settles());
+      if (pace_.is_watched) return world_.settles() == kNever ? kNever : lasts_until_;
       return world_.generator().is_done() && !world_.history().is_any_starting() ? lasts_until_ : kNever;
     };
-    step_until(last_, may_end);
+    for (step_until(last_, may_end); goes_on() && world_.is_settling(); step_until(last_, may_end)) {
+      const Tick ended = now();
+      world_.end_round();
+      if (!settle()) {
+        calm_since_ = std::min(calm_since_, ended);
+        pace_.quiet = 0;  // it is over
+        return;
+      }
+      const Duration pause = world_.begin_round();
+      for (Tick* time : {&last_, &lasts_until_, &calm_since_})
+        if (*time > ended && *time != kNever) *time += pause;
+    }
+  }
+
+  /// Waits between two rounds, at most for the quiet time. Returns false if the run would fail now.
+  bool settle() {
+    constexpr Duration kStretch = 3 * kSecond;
+    const Tick end = now() + pace_.quiet;
+    if (!pace_.is_watched) step_until(end);
+    world_.client().ask_all();
+    Tick since = kNever;
+    do {
+      step_until(now() + kSecond);
+      since = world_.has_settled() ? std::min(since, now()) : kNever;
+      if (checks::would_fail(scenario_, world_.history().excuses().all(), world_.found().findings))
+        return false;
+    } while (goes_on() && now() < end && (since == kNever || now() < since + kStretch));
+    return since != kNever || !world_.would_fail();
   }
 
   void heal() { world_.heal(); }
@@ -183,12 +231,11 @@ class Phases {
     history::History& history = world_.history();
     if (pace_.is_watched) {
       history.add(history::PhaseChange{now(), history::Phase::wait});
-      Tick right_since = kNever;
+      world_.begin_stretch();
       step_until(now() + pace_.quiet, [&] {
         if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
         const Tick settles = world_.settles();
-        right_since = settles == kNever ? kNever : std::min(right_since, now());
-        return settles == kNever ? kNever : std::max(settles, right_since + pace_.stays_right);
+        return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
       });
     } else {
       while (goes_on() && world_.transport().last_arrival() == kNever) step_until(now() + kSecond);
@@ -199,7 +246,9 @@ class Phases {
     step_until(kNever, [this] { return world_.has_departures() ? kNever : 0; });
     await(scenario_.programs.start_within, [&] { return history.is_any_starting() ? kNever : 0; });
     for (NodeId node = 0; goes_on() && node < history.nodes(); ++node)
-      if (history.is_starting(node)) note(world_.client().why_not_back(node), checks::kNoRestart, node);
+      if (history.is_starting(node))
+        note(world_.client().why_not_back(node), checks::kNoRestart, node,
+             {measure::Symptom::silence, measure::Symptom::failed_start});
   }
 
   /// A node that gives no answer, or an error, is asked again.
@@ -218,28 +267,39 @@ class Phases {
     if (goes_on()) client.end_last_read();
   }
 
+  /// A check may have become content only just before the quiet time was over. The run goes on until it has
+  /// stayed so for the whole stretch. If it complains again, the run ends at that moment.
+  void complete_stretch() {
+    if (pace_.stays_right == 0) return;
+    const checks::Checks& checks = world_.checks();
+    step_until(now() + pace_.stays_right, [&, relapses = checks.relapses()] {
+      return checks.relapses() > relapses ? 0 : checks.content_since() + pace_.stays_right;
+    });
+  }
+
   /// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
-  /// worth a run with the same writes. Another release may rightly send more.
+  /// worth a run with the same writes, and of the same age.
   void rest() {
     constexpr Duration kMost = 5 * kMinute;
-    if (std::ranges::any_of(scenario_.faults,
-                            [](const scenario::Fault& fault) { return fault.has("command"); }))
-      return;
+    if (!checks::failures_in(world_.found()).empty()) return;
     for (const bool has_writes : {false, true}) {
       const std::optional<history::Calm> calm =
-          goes_on() && world_.is_in_doubt() ? ask_calm(has_writes) : std::nullopt;
+          goes_on() && world_.checks().are_in_doubt() ? ask_calm(has_writes) : std::nullopt;
       if (!calm) return;
       world_.history().add(*calm);
       world_.history().add(history::PhaseChange{now(), history::Phase::rest});
       step_until(now() + (has_writes ? kMost : 2 * history::Calm::kWindow),
-                 [this] { return world_.is_in_doubt() ? now() + kSecond : 0; });
+                 [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
     }
   }
 
-  /// Nothing if the cluster does not run without the faults.
+  /// Of a cluster with as many nodes as are up now. Nothing if that does not run without the faults.
   std::optional<history::Calm> ask_calm(bool has_writes) try {
-    return calm_of(scenario_, has_writes, [this](const scenario::Scenario& calm) {
-      Quiet quiet(observer_);
+    scenario::Scenario sized = scenario_;
+    if (sized.programs.groups.empty() && sized.network.groups.empty())
+      sized.cluster.nodes = std::max<NodeId>(static_cast<NodeId>(world_.history().witnesses().size()), 1);
+    return calm_of(sized, has_writes, now(), [this](const scenario::Scenario& calm) {
+      Unseen quiet(observer_);
       Transcript unused;
       return Phases(calm, quiet, &unused, kNever).measure_calm();
     });
@@ -252,20 +312,20 @@ class Phases {
   void write_again() {
     history::History& history = world_.history();
     if (scenario_.publish.versions == 0) return;
-    for (NodeId node = 0; node < history.nodes(); ++node)
-      if (!history.is_up(node)) return;
+
     const workload::LastWrites& writes = world_.last_writes();
     history.add(history::PhaseChange{now(), history::Phase::after});
     step_until(kNever, [&] { return writes.tries() > 0 ? 0 : kNever; });
     if (!goes_on() || writes.takers() == writes.nodes()) return;
     const NodeId writers = writers_without_faults();
     history.add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
-    step_until(now() + std::max(pace_.quiet, 2 * scenario_.publish.deadline),
-               [&] { return writes.takers() >= writers ? 0 : kNever; });
+    step_until(
+        now() + std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline),
+        [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
   }
 
   NodeId writers_without_faults() {
-    Quiet quiet(observer_);
+    Unseen quiet(observer_);
     const scenario::Scenario calm = without_faults(scenario_);
     Transcript unused;
     return Phases(calm, quiet, world_.cluster().is_virtual() ? &unused : nullptr, kNever).count_writers();
@@ -274,6 +334,7 @@ class Phases {
   const scenario::Scenario& scenario_;
   run::Observer& observer_;
   Pace pace_;
+  Tick open_until_;
   Tick last_;  // the load ends then at the latest
   World world_;
   Tick lasts_until_ = 0;  // and not before this
@@ -281,7 +342,8 @@ class Phases {
   Duration idle_ = workload::idle_time(scenario_);
   std::chrono::steady_clock::time_point next_progress_;
   bool interrupted_ = false;
-  bool floods_ = false;
+  bool has_failed_ = false;  // so that the run cannot go on
+  Usages usages_;
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "checks/excusing.hpp"
 #include "programs/map_timeline.hpp"
 #include "workload/kinds.hpp"
 
@@ -83,6 +84,15 @@ void Timeline::take(const history::NodeChange& change) {
   for (Slot slot = 0; slot < own.holds.size(); ++slot) forget(change.node, slot, change.at);
 }
 
+/// The commit rate leaves out a version that no node lacks without a reason.
+bool Timeline::is_judged(Slot slot, const std::vector<NodeId>& witnesses) const {
+  const history::Debt debt = history_.debts().of(slot, witnesses);
+  if (debt.sure.empty()) return !debt.unsure && debt.is_owed && debt.behind.empty();
+  const measure::Finding lack = {.at = history_.phase().at,
+                                 .scope = history_.debts().scope_of(slot, debt.sure)};
+  return checks::excuses_for(lack, history_.excuses().all()).empty();
+}
+
 Spread Timeline::spread() const {
   const history::Holdings& holdings = history_.holdings();
   const workload::Kind& kind = workload::kind_of(scenario_);
@@ -92,9 +102,8 @@ Spread Timeline::spread() const {
   const std::vector<NodeId> witnesses = history_.witnesses();
   for (Slot slot = 0; slot < holdings.versions(); ++slot) {
     spread.acknowledged.push_back(holdings.is_acknowledged(slot));
-    spread.is_unseen.push_back(scenario::is_map(scenario_)
-                                   ? !history_.debts().is_owed(slot)
-                                   : !history_.debts().of(slot, witnesses).is_judged());
+    spread.is_unseen.push_back(scenario::is_map(scenario_) ? !history_.debts().is_owed(slot)
+                                                           : !is_judged(slot, witnesses));
     spread.entries.push_back(holdings.write(slot).node);
   }
   if (scenario::is_map(scenario_)) add_map(history_, spread);

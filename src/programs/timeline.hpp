@@ -60,6 +60,7 @@ class Timeline final : public history::Observer {
   void take(const history::NodeChange& change);
   void learn(NodeId node, Slot slot, Tick at, Tick earliest);
   void forget(NodeId node, Slot slot, Tick at);
+  bool is_judged(Slot slot, const std::vector<NodeId>& witnesses) const;
 
   const scenario::Scenario& scenario_;
   const history::History& history_;

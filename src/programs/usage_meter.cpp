@@ -11,7 +11,7 @@ UsageMeter::UsageMeter(const scenario::Scenario& scenario, const Cluster& cluste
     : cluster_(cluster),
       history_(history),
       period_(std::max(kSecond, scenario::last_deadline(scenario) / 1'000)),
-      due_(scenario::repeats_faults_on_servers(scenario) ||
+      due_(scenario::repeats_faults_on_servers(scenario) || scenario.programs.meters_usage ||
                    (scenario.programs.server && scenario.programs.keeps_journal)
                ? 0
                : kNever),

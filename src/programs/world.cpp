@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "checks/crashes.hpp"
 #include "checks/flaws.hpp"
 #include "faults/kinds.hpp"
 #include "faults/restarts.hpp"
@@ -48,7 +49,7 @@ World::World(const scenario::Scenario& scenario, run::Observer& observer, Transc
                options_of(scenario, observer, transcript != nullptr)),
       inspector_(scenario.programs, [this] { return cluster_.programs(); }),
       history_(scenario, cluster_.is_virtual()),
-      checks_(scenario, history_),
+      checks_(scenario, history_, found_),
       generator_(scenario, history_),
       last_writes_(scenario, history_),
       timeline_(scenario, history_),
@@ -76,7 +77,7 @@ void World::begin() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (!cluster_.has_joined(node))
       events_.add({.at = 0, .kind = measure::Event::Kind::down, .to = node, .type = "has not joined yet"});
-  events_.add_windows(network_.faults(), scenario::last_deadline(scenario_));
+  add_windows();
   if (scenario::has_members(scenario_)) next_cuts_ = 0;
 }
 
@@ -107,6 +108,24 @@ void World::step(Tick until) {
   if (has_begun) faults.look(now(), control_);
   history_.add(history::Step{now()});
   if (generator_.is_done()) note_done();
+  look();
+}
+
+void World::begin_stretch() {
+  is_in_stretch_ = true;
+  checks_.forget_stretches();
+  look();
+}
+
+/// Looking costs time, so it happens only while a stretch can end the run or an excuse.
+void World::look() {
+  const bool may_end_excuse = history_.excuses().may_end();
+  if (history_.phase().phase >= Phase::end || (!is_in_stretch_ && !may_end_excuse)) return;
+  checks_.look(now());
+  const bool are_all_there = !history_.is_any_starting() && !has_departures() && !client().misses_a_node();
+  if (!are_all_there) last_absence_ = now();
+  if (const Tick since = checks_.right_since(); may_end_excuse && since != kNever)
+    history_.add(history::FoundRight{now(), std::max(since, last_absence_)});
 }
 
 void World::note_done() {
@@ -127,16 +146,52 @@ void World::heal() {
   generator_.stop();
   note_done();
   control_.end();
-  cuts_.end();
-  network_.faults().replace({}, now(), control_);
+  replace_faults({});
+}
+
+void World::replace_faults(const std::vector<scenario::Fault>& faults) {
+  cuts_.replace(faults, scenario_);
+  network_.faults().replace(faults, now(), control_);
   if (scenario::has_members(scenario_)) note_cuts();
   history_.add(history::Step{now()});
 }
 
-Tick World::settles() const {
-  const bool is_busy = !generator_.is_done() || history_.is_any_starting() || has_departures() ||
-                       transport_->client().misses_a_node();
-  return is_busy ? kNever : checks_.settles();
+/// Until the end of the round.
+void World::add_windows() {
+  Tick end = deadline_;
+  for (const scenario::Fault& fault : ahead_)
+    if (fault.effect == scenario::Effect::settles) end = std::min(end, fault.window.at);
+  events_.add_windows(network_.faults(), now(), end);
+}
+
+void World::end_round() {
+  round_ended_ = now();
+  std::erase_if(ahead_, [this](const scenario::Fault& fault) { return fault.window.at <= now(); });
+  generator_.pause();
+  history_.add(history::Round{now(), true, round_ended_});
+  replace_faults({});
+}
+
+bool World::would_fail() {
+  history_.add(history::Round{now(), true, round_ended_});
+  return checks::would_fail(scenario_, history_.excuses().all(), checks_.findings_now());
+}
+
+Duration World::begin_round() {
+  const Duration pause = now() - round_ended_;
+  for (scenario::Fault& fault : ahead_) fault.window.at += pause;
+  deadline_ += pause;
+  generator_.resume(pause);
+  control_.begin_round();
+  history_.add(history::Round{now(), false});
+  replace_faults(ahead_);
+  add_windows();
+  return pause;
+}
+
+bool World::is_busy() const {
+  return !generator_.is_idle() || history_.is_any_starting() || has_departures() ||
+         transport_->client().misses_a_node();
 }
 
 // ---- What programs do.
@@ -147,6 +202,8 @@ void World::logged(NodeId node, std::string_view line, bool is_about_reads) {
 
 void World::asserted_too_much(NodeId node, const std::string& limit) {
   if (std::exchange(has_unread_assertions_, true)) return;
+  found_.cannot_judge(checks::kViolations,
+                      fmt::format("some assertions of node {} were not read, since {}", node, limit));
   history_.add(
       measure::Finding{.text = fmt::format("not judged: some assertions of node {}, since {}", node, limit),
                        .flaw = checks::kUnreadAssertion,
@@ -158,10 +215,28 @@ void World::ended(NodeId node, const std::string& how, bool hangs) {
   cluster_.check_room();
   const auto what = hangs ? NodeChange::What::hung : NodeChange::What::crashed;
   const Log& log = cluster_.log(node);
-  history_.add(
-      NodeChange{now(), node, what, kGoesOn, history_.is_up(node), how, log.last_words(), log.end()});
+  history_.add(NodeChange{now(), node, what, kGoesOn, history_.is_up(node), how, log.last_words(), log.end(),
+                          hangs || host::Node::is_crash(how)});
   for (NodeId other = node + 1; other < cluster_.end_of_machine(node); ++other)
     history_.add(NodeChange{now(), other, what, kGoesOn, history_.is_up(other)});
+}
+
+/// A wrapper may start the program again and again, so only the first crash of a node counts.
+void World::crashed_inside(NodeId node, const std::string& how) {
+  Log& log = cluster_.log(node);
+  if (crashed_inside_.insert(node).second)
+    history_.add(measure::Finding{
+        .text = fmt::format("a process of node {} {} {}{}", node, how,
+                            history_.has_begun() ? "at " + shown_time(now()) : "before clients began",
+                            log.last_words()),
+        .flaw = checks::kCrash,
+        .node = node,
+        .at = history_.has_begun() ? now() : 0,
+        .log = log.end(),
+        .figure = std::string(checks::kCrashes),
+        .scope = checks::scope_of_end(history_, node, now(), true, history_.is_up(node)),
+        .mark = how});
+  log.remark(cluster_.now(), fmt::format("(a process of the server {})", how));
 }
 
 void World::note(const NodeChange& change) {
@@ -218,21 +293,25 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
   history_.add(PhaseChange{
       .at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_), .is_whole = is_whole});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
-  checks_.conclude(found_);
-  transport_->conclude(found_);
+  if (is_whole) checks_.conclude();
   measure::Outcome outcome = outcome_of(scenario_, timeline_.spread(),
                                         {network_, ledger_, observer_, events_}, end, interrupted, found_);
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
+  found_.precision = outcome.programs.value().precision;
   transport_->complete(outcome);
   return outcome;
 }
 
-void World::finish(bool is_whole, measure::Programs& found) {
-  if (is_whole && history_.phase().phase > Phase::end) checks_.conclude_after(found);
-  found.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
-  if (!checks::failures_in(found).empty()) cluster_.check_room();
-  if (is_whole) transport_->stop_programs(found);
+void World::finish(const std::string& why_broken_off, const checks::RunWithout& run_without) {
+  cluster_.flush_logs(*this);
+  checks_.finish(why_broken_off);
+  checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
+  checks_.count();
+  transport_->conclude(found_);
+  found_.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
+  if (!checks::failures_in(found_).empty()) cluster_.check_room();
+  if (why_broken_off.empty()) transport_->stop_programs(found_);
   cluster_.check_logs();
 }
 

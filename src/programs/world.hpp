@@ -9,7 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "checks/kinds.hpp"
+#include "checks/checks.hpp"
+#include "checks/excusing.hpp"
 #include "faults/cuts.hpp"
 #include "history/json_lines.hpp"
 #include "programs/control.hpp"
@@ -41,6 +42,19 @@ class World final : private Cluster::Listener, private history::Observer {
   /// Clients send nothing more, and all faults end. Nodes that are down stay down.
   void heal();
 
+  // ---- Rounds.
+
+  /// Whether a step has ended the round. Then call `end_round`, which heals the faults and holds the clients.
+  bool is_settling() const { return control_.is_settling(); }
+  void end_round();
+
+  /// Whether the run would fail if it ended now.
+  bool would_fail();
+  bool has_settled() { return !is_busy() && !would_fail(); }
+
+  /// Lets the later faults and the clients go on. Returns by how much they are later than before.
+  Duration begin_round();
+
   /// Whether no fault will act on a node any more, until `end`.
   bool is_calm_until(Tick end) const { return network_.faults().next_action() > end && !has_departures(); }
 
@@ -48,7 +62,13 @@ class World final : private Cluster::Listener, private history::Observer {
   bool has_departures() const { return control_.next() != kNever; }
 
   /// From when on all is well, unless something changes; kNever: it is not.
-  Tick settles() const;
+  Tick settles() const { return is_busy() ? kNever : checks_.settles(); }
+
+  /// From now on, each step notes which checks are content.
+  void begin_stretch();
+  /// Since when all has been well; kNever: it is not.
+  Tick right_since() const { return std::max(checks_.right_since(), last_absence_); }
+  const checks::Checks& checks() const { return checks_; }
 
   history::History& history() { return history_; }
   Transport& transport() { return *transport_; }
@@ -62,20 +82,21 @@ class World final : private Cluster::Listener, private history::Observer {
   /// windows of faults have been closed since `calm_since`.
   measure::Outcome conclude(bool interrupted, bool is_whole, Tick calm_since);
 
-  /// After that: whether some check needs a run without faults, or wants to watch on.
-  bool is_in_doubt() const { return checks_.are_in_doubt(); }
-
   /// Steps after `conclude` make the last writes, once the phase says so.
   const workload::LastWrites& last_writes() const { return last_writes_; }
 
-  /// Ends the run, and completes what it found.
-  void finish(bool is_whole, measure::Programs& found);
+  /// Ends the run, and completes what it found. `why_broken_off` is empty if it has done all that it should.
+  void finish(const std::string& why_broken_off, const checks::RunWithout& run_without);
 
  private:
   void note(const history::NodeChange& change);
   void ask_checker(bool& interrupted);
   void note_cuts();
   void note_done();
+  void replace_faults(const std::vector<scenario::Fault>& faults);
+  void add_windows();
+  bool is_busy() const;
+  void look();
 
   // Keeps the ledger, the events and the journal.
   void observe(const history::Record& record) override;
@@ -89,6 +110,7 @@ class World final : private Cluster::Listener, private history::Observer {
   void asserted_too_much(NodeId node, const std::string& limit) override;
   void woke(NodeId node) override { transport_->woke(node); }
   void ended(NodeId node, const std::string& how, bool hangs) override;
+  void crashed_inside(NodeId node, const std::string& how) override;
 
   const scenario::Scenario& scenario_;
   run::Observer& observer_;
@@ -98,6 +120,7 @@ class World final : private Cluster::Listener, private history::Observer {
   Cluster cluster_;
   Inspector inspector_;
   history::History history_;
+  measure::Programs found_;
   checks::Checks checks_;
   workload::Generator generator_;
   workload::LastWrites last_writes_;
@@ -110,8 +133,14 @@ class World final : private Cluster::Listener, private history::Observer {
   std::set<std::pair<NodeId, NodeId>> cut_;
   Tick next_cuts_ = kNever;  // when partitions may next change
   Tick last_acted_ = 0;      // a fault on nodes
+  std::vector<scenario::Fault> ahead_ =
+      scenario_.faults;  // of this round and of later ones, with their times in the run
+  Tick round_ended_ = 0;
+  Tick deadline_ = scenario::last_deadline(scenario_);
+  Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
+  bool is_in_stretch_ = false;
   bool has_unread_assertions_ = false;
-  measure::Programs found_;
+  std::set<NodeId> crashed_inside_;
 };
 
 }  // namespace hearsay::programs

@@ -32,6 +32,19 @@ bool says_the_same(const std::string& a, const std::string& b) {
   return a == b || (share && share == parse_share(b));
 }
 
+/// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
+bool asks_the_same(Keys before, Keys now) {
+  const auto is_other = [](const auto& key) {
+    constexpr std::array kParts = {"fault.",       "publish.versions", "nodes.write",  "nodes.read",
+                                   "nodes.delete", "nodes.members",    "nodes.agree",  "nodes.forbid",
+                                   "nodes.check",  "nodes.durable",    "nodes.expires"};
+    return std::ranges::none_of(kParts, [&](const char* part) { return key.first.starts_with(part); });
+  };
+  std::erase_if(before, is_other);
+  std::erase_if(now, is_other);
+  return before == now;
+}
+
 void tell_changes(const Block& before, const std::string& program, Comparison& work) {
   if (before.program != program)
     work.told.push_back(fmt::format("{} {}, this is {}",
@@ -236,6 +249,8 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     return check;
   }
   check.changes = changes_since(before, work.before->keys, check.result, error);
+  if (asks_the_same(work.before->keys, work.keys))
+    std::ranges::move(verdict::no_longer_judged(before, now), std::back_inserter(check.changes));
   if (std::ranges::any_of(check.changes, &verdict::Change::worse)) {
     check.verdict = Verdict::fail;
     return check;

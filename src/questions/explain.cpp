@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "checks/kinds.hpp"
-#include "questions/draft.hpp"
 #include "questions/remedies.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "questions/story.hpp"
 
 namespace hearsay::questions {
@@ -114,15 +114,18 @@ std::vector<verdict::Failure> failures_to_tell(const Scenario& scenario, const m
 }
 
 Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::Failure& failure) {
-  const Draft draft = Draft(scenario).expect({failure.expectation});
+  const search::TestCase test = search::TestCase::of(scenario).expect({failure.expectation});
   Cause cause;
   std::vector<Scenario> fewer;
   std::vector<std::string> left_out;
-  for (std::size_t i = 0; i < draft.faults(); ++i)
-    if (std::optional<Scenario> without = Draft(draft).erase_fault(i).scenario()) {
+  for (std::size_t i = 0; i < test.steps.size(); ++i) {
+    search::TestCase other = test;
+    other.steps.erase(other.steps.begin() + static_cast<std::ptrdiff_t>(i));
+    if (std::optional<Scenario> without = variant_of(scenario, other)) {
       fewer.push_back(*std::move(without));
-      left_out.push_back(scenario.faults.at(i).name);
+      left_out.push_back(test.steps[i].name);
     }
+  }
   const auto take = [&](std::size_t i, const runner::Runs& run) {
     const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
     if (outcome == nullptr) return true;
@@ -135,7 +138,7 @@ Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::
   runner.run_each(fewer, take, watch);
   if (scenario.programs.command.empty() || failure.finding.node == kInitiator) return cause;
   Story story;
-  runner::run_once(runner, draft.scenario().value(), &story);
+  runner::run_once(runner, variant_of(scenario, test).value(), &story);
   cause.story = story.lines(scenario, failure.finding);
   return cause;
 }

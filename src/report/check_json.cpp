@@ -12,7 +12,7 @@ using verdict::Change;
 
 /// Latencies are in milliseconds. Null if the latency falls on a lost version, and for an expectation.
 Json value(const Change& change, double value) {
-  if (change.of == Change::Of::expectation) return nullptr;
+  if (change.of == Change::Of::expectation || change.of == Change::Of::unjudged) return nullptr;
   if (change.of != Change::Of::latency && change.of != Change::Of::wait) return value;
   return value >= static_cast<double>(kNever) ? Json() : Json(value / kMillisecond);
 }

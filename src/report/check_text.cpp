@@ -26,6 +26,7 @@ std::string shown_value(const Change& change, double value) {
     case Change::Of::wait:
       return value >= static_cast<double>(kNever) ? "never" : rounded_duration(static_cast<Duration>(value));
     case Change::Of::expectation:
+    case Change::Of::unjudged:
       return "-";
     case Change::Of::count:
     case Change::Of::messages:
@@ -46,7 +47,9 @@ Table table_of(const std::vector<Check>& checks, const TextStyle& style) {
     std::string scenario = printable(check.result.scenario.name);
     if (check.changes.empty()) table.add({verdict, scenario, "", "", "", ""});
     for (const Change& change : check.changes) {
-      const std::string worse = change.of == Change::Of::expectation ? "new, and fails" : "worse";
+      const std::string worse = change.of == Change::Of::expectation ? "new, and fails"
+                                : change.of == Change::Of::unjudged  ? "no longer judged"
+                                                                     : "worse";
       table.add({std::exchange(verdict, ""), std::exchange(scenario, ""), printable(name(change)),
                  shown_value(change, change.before), shown_value(change, change.now),
                  change.worse ? coloured(verdict::Verdict::fail, worse, style) : ""});
@@ -105,7 +108,8 @@ std::string name(const Change& change) {
   if (change.subject == "commit_rate") return "commit rate";
   if (change.subject == "coverage") return "nodes reached";
   if (change.of == Change::Of::messages) return "messages a run";
-  if (const checks::Figure* figure = checks::figure_named(change.subject))
+  if (const checks::Figure* figure = checks::figure_named(change.subject);
+      figure != nullptr && figure->is_compared())
     return std::string(figure->label) + (change.of == Change::Of::count ? " a run" : "");
   if (change.of == Change::Of::latency)
     return change.subject.substr(change.subject.find('.') + 1) + " latency";
@@ -114,6 +118,7 @@ std::string name(const Change& change) {
 
 std::string change_text(const Change& change) {
   if (change.of == Change::Of::expectation) return change.subject + " is new and does not hold";
+  if (change.of == Change::Of::unjudged) return change.subject + " is no longer judged";
   return fmt::format("{}: {} before, {} now", name(change), shown_value(change, change.before),
                      shown_value(change, change.now));
 }

@@ -7,6 +7,7 @@
 
 #include "base/units.hpp"
 #include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 #include "report/result_object.hpp"
 
 namespace hearsay::report {
@@ -23,6 +24,11 @@ Json all_findings(const measure::Programs& programs) {
   for (const measure::Finding& finding : programs.findings) {
     all.push_back(finding_object(finding));
     all.back()["figure"] = finding.figure.empty() ? Json() : Json(finding.figure);
+    all.back()["signature"] = checks::signature_of(finding);
+    all.back()["excused"] = finding.excused ? Json{{"figure", finding.excused->figure},
+                                                   {"kind", finding.excused->kind},
+                                                   {"by", finding.excused->faults}}
+                                            : Json();
   }
   return all;
 }
@@ -41,8 +47,12 @@ Json times_object(const measure::Tally& times) {
       {"longest_broken_off_ms", times.censored == 0 ? Json() : Json(milliseconds(times.greatest_censored))}};
 }
 
-Json all_figures(const measure::Programs& programs) {
+/// A figure of a check that applies is null if some run did not judge it.
+Json all_figures(const measure::Programs& programs, const scenario::Scenario& scenario) {
   Json all = Json::object();
+  for (const checks::Kind& kind : checks::kinds())
+    for (const checks::Figure& figure : kind.figures)
+      if (!figure.meaning.empty() && checks::applies(kind, scenario)) all[std::string(figure.name)] = nullptr;
   for (const checks::Figure* figure : checks::figures())
     if (const std::optional<measure::Tally> tally = programs.tally_of(figure->name))
       all[std::string(figure->name)] = figure->unit == checks::Figure::Unit::time ? times_object(*tally)
@@ -90,8 +100,9 @@ Json maelstrom_object(const measure::MaelstromFigures& figures) {
 
 Json programs_object(const measure::Programs& programs, const scenario::Scenario& scenario) {
   const std::string_view read = scenario::form_of_read(scenario);
-  const Json figures = all_figures(programs);
+  const Json figures = all_figures(programs, scenario);
   return {{"figures", figures},
+          {"not_judged", programs.unjudged},
           {"findings", all_findings(programs)},
           {"gone", released_list(programs, {"gone"})},
           {"missing", released_list(programs, {"missing"})},

@@ -61,6 +61,7 @@ std::string_view mark(verdict::Verdict verdict) {
 
 /// A warning does not fail, whatever it finds.
 std::string mark_of(const verdict::Judged& judged, const TextStyle& style) {
+  if (judged.is_waived) return "–";
   const bool warns = judged.severity == scenario::Severity::warn && judged.verdict == verdict::Verdict::fail;
   return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
                : coloured(judged.verdict, mark(judged.verdict), style);

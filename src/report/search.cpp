@@ -49,21 +49,9 @@ bool Search::take(const Search& other) {
   return has_news;
 }
 
-std::vector<const SearchPart*> Search::failures() const {
-  std::vector<const SearchPart*> first;
-  std::set<std::string> kinds;
-  for (const auto& [shard, part] : parts)
-    if (part.tried.verdict == verdict::Verdict::fail && kinds.insert(part.tried.kind).second)
-      first.push_back(&part);
-  return first;
-}
-
 // Each shard runs the same fixed scenarios. So their rows count once.
 Tried Search::merged() const {
-  const std::vector<const SearchPart*> failed = failures();
-  Tried all = failed.empty() ? Tried{"try", program, seed} : failed.front()->tried;
-  all.rows.clear();
-  all.runs = 0;
+  Tried all = {"try", program, seed};
   std::set<std::pair<std::string, SearchRow::End>> seen;
   std::uint64_t survived = 0;
   bool has_passed = false;
@@ -72,10 +60,18 @@ Tried Search::merged() const {
     if (!part.is_finished) continue;
     all.runs += part.tried.runs;
     has_passed = has_passed || part.tried.verdict == verdict::Verdict::pass;
+    for (const Tried::Failure& failure : part.tried.failures)
+      if (const auto same = std::ranges::find(all.failures, failure.signature, &Tried::Failure::signature);
+          same != all.failures.end())
+        same->count += failure.count;
+      else
+        all.failures.push_back(failure);
+    for (const auto& [signature, count] : part.tried.warnings) all.warnings[signature] += count;
     const auto seen_before = seen;
     for (const SearchRow& row : part.tried.rows) {
-      if (row.end == SearchRow::End::failed || seen_before.contains({row.name, row.end})) continue;
-      seen.emplace(row.name, row.end);
+      if (row.end == SearchRow::End::failed || seen_before.contains({row.name + row.signature, row.end}))
+        continue;
+      seen.emplace(row.name + row.signature, row.end);
       if (row.name != kRowOfSearch || row.end == SearchRow::End::warning) all.rows.push_back(row);
     }
   }
@@ -87,13 +83,11 @@ Tried Search::merged() const {
     all.rows.push_back({SearchRow::End::untested, std::string(kRowOfSearch),
                         fmt::format("missing or unfinished: part{} {} of {}", lacking.size() > 1 ? "s" : "",
                                     as_ranges(lacking), shards)});
-  for (const SearchPart* part : failed) {
-    const auto row = std::ranges::find(part->tried.rows, SearchRow::End::failed, &SearchRow::end);
-    if (row == part->tried.rows.end()) continue;
-    all.rows.push_back(*row);
-    if (part != failed.front()) all.rows.back().text += kBeforeRepeat + part->tried.repeat;
-  }
-  if (failed.empty() && (!has_passed || !lacking.empty())) all.verdict = verdict::Verdict::inconclusive;
+  for (const Tried::Failure& failure : all.failures)
+    if (failure.is_new())
+      all.rows.push_back({SearchRow::End::failed, failure.row, failure.text, failure.signature});
+  if (!has_passed || !lacking.empty()) all.verdict = verdict::Verdict::inconclusive;
+  if (all.first_new() != nullptr) all.verdict = verdict::Verdict::fail;
   return all;
 }
 

@@ -12,17 +12,13 @@
 
 namespace hearsay::report {
 
-/// In a merged result, the row of each further failure ends with this and its command.
-inline constexpr const char* kBeforeRepeat = "; to repeat: ";
-
 /// What one shard has found.
 struct SearchPart {
   bool is_finished = false;
   std::uint64_t rounds = 0;    ///< how many runs it has drawn; the next start goes on after them
   std::uint64_t survived = 0;  ///< how many of them passed
   Duration spent = 0;
-  Tried tried = {};           ///< only if it is finished
-  std::string scenario = {};  ///< of its failure, as TOML
+  Tried tried = {};  ///< only if it is finished
 };
 
 struct Search {
@@ -44,10 +40,7 @@ struct Search {
   /// Takes the parts of the same search that have come further than ours. Returns whether there were any.
   bool take(const Search& other);
 
-  /// For each kind of failure, the first part that found it.
-  std::vector<const SearchPart*> failures() const;
-
-  /// All finished parts as one result. Each kind of failure has one row; the details are those of the first.
+  /// All finished parts as one result. Each signature has one row; the details are those of its first part.
   Tried merged() const;
 };
 

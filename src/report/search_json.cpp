@@ -20,7 +20,8 @@ namespace {
 
 using SearchJson = nlohmann::ordered_json;
 
-constexpr std::string_view kSchemaOfSearch = "hearsay/search/1";
+constexpr std::string_view kSchemaOfSearch = "hearsay/search/2";
+constexpr std::string_view kFirstSchemaOfSearch = "hearsay/search/1";
 
 /// The place of a word in a list of words. Throws InputError.
 template <typename Words>
@@ -30,7 +31,22 @@ std::size_t place_in(const Words& words, const SearchJson& word) {
   return static_cast<std::size_t>(found - words.begin());
 }
 
-/// Reads what `to_json` writes for a Tried.
+std::string text_or_empty(const SearchJson& object, const char* key) {
+  return object.contains(key) && !object.at(key).is_null() ? object.at(key).get<std::string>() : "";
+}
+
+Tried::Failure failure_in(const SearchJson& json) {
+  Tried::Failure failure = {
+      text_or_empty(json, "signature"), json.at("kind").get<std::string>(),    text_or_empty(json, "row"),
+      text_or_empty(json, "text"),      json.value("count", std::uint64_t{1}), text_or_empty(json, "known")};
+  json.at("thresholds").get_to(failure.thresholds);
+  json.at("story").get_to(failure.story);
+  json.at("log").get_to(failure.log);
+  json.at("repeat").get_to(failure.repeat);
+  return failure;
+}
+
+/// Reads what `to_json` writes for a Tried. The first schema has one failure, whose kind is its signature.
 Tried tried_in(const SearchJson& json) {
   using verdict::Verdict;
   constexpr std::array<std::string_view, 3> kVerdictWords = {"pass", "fail", "inconclusive"};
@@ -42,19 +58,27 @@ Tried tried_in(const SearchJson& json) {
   tried.verdict = kVerdicts.at(place_in(kVerdictWords, json.at("verdict")));
   for (const SearchJson& row : json.at("rows"))
     tried.rows.push_back({static_cast<Tried::Row::End>(place_in(kEnds, row.at("result"))),
-                          row.at("name").get<std::string>(), row.at("text").get<std::string>()});
-  if (tried.verdict != Verdict::fail) return tried;
-  const SearchJson& failure = json.at("failure");
-  failure.at("kind").get_to(tried.kind);
-  failure.at("thresholds").get_to(tried.thresholds);
-  failure.at("story").get_to(tried.story);
-  failure.at("log").get_to(tried.log);
-  failure.at("repeat").get_to(tried.repeat);
+                          row.at("name").get<std::string>(), row.at("text").get<std::string>(),
+                          text_or_empty(row, "signature")});
+  if (json.contains("failures")) {
+    for (const SearchJson& failure : json.at("failures")) tried.failures.push_back(failure_in(failure));
+    json.at("warnings").get_to(tried.warnings);
+  } else if (tried.verdict == Verdict::fail) {
+    Tried::Failure& failure = tried.failures.emplace_back(failure_in(json.at("failure")));
+    failure.signature = failure.kind;
+    if (const auto row = std::ranges::find(tried.rows, Tried::Row::End::failed, &Tried::Row::end);
+        row != tried.rows.end()) {
+      row->signature = failure.signature;
+      failure.row = row->name;
+      failure.text = row->text;
+    }
+  }
   return tried;
 }
 
 Search search_in(const SearchJson& json) {
-  if (json.at("schema").get<std::string>() != kSchemaOfSearch)
+  const auto schema = json.at("schema").get<std::string>();
+  if (schema != kSchemaOfSearch && schema != kFirstSchemaOfSearch)
     throw InputError(fmt::format("its schema is not {}", kSchemaOfSearch));
   const auto shard_of = [&](const SearchJson& number) {
     const auto shard =
@@ -70,9 +94,12 @@ Search search_in(const SearchJson& json) {
     each.at("rounds").get_to(part.rounds);
     each.at("survived").get_to(part.survived);
     part.spent = std::max<Duration>(0, each.at("spent_us").get<Duration>());
-    each.at("scenario").get_to(part.scenario);
+
     part.is_finished = !each.at("result").is_null();
     if (part.is_finished) part.tried = tried_in(each.at("result"));
+    for (std::size_t i = 0; i < part.tried.failures.size(); ++i)
+      (schema == kSchemaOfSearch ? each.at("scenarios").at(i) : each.at("scenario"))
+          .get_to(part.tried.failures[i].scenario);
   }
   return search;
 }
@@ -81,13 +108,19 @@ Search search_in(const SearchJson& json) {
 
 std::string to_json(const Search& search) {
   SearchJson parts = SearchJson::array();
-  for (const auto& [shard, part] : search.parts)
+  for (const auto& [shard, part] : search.parts) {
+    std::vector<std::string> scenarios;
+    scenarios.reserve(part.tried.failures.size());
+    for (const Tried::Failure& failure : part.tried.failures) scenarios.push_back(failure.scenario);
+    const Tried::Failure* const first = part.tried.first_new();
     parts.push_back({{"shard", shard},
                      {"rounds", part.rounds},
                      {"survived", part.survived},
                      {"spent_us", part.spent},
                      {"result", part.is_finished ? SearchJson::parse(to_json(part.tried)) : SearchJson()},
-                     {"scenario", part.scenario}});
+                     {"scenario", first == nullptr ? "" : first->scenario},
+                     {"scenarios", scenarios}});
+  }
   return json_text({{"schema", kSchemaOfSearch},
                     {"program", search.program},
                     {"options", search.options},

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <nlohmann/json.hpp>
@@ -10,6 +11,7 @@
 #include "base/unicode.hpp"
 #include "report/markdown.hpp"
 #include "report/result_object.hpp"
+#include "report/table.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -21,25 +23,61 @@ const char* word_of(RowEnd end) {
   return kWords.at(static_cast<std::size_t>(end));
 }
 
-std::string about_failure(const Tried& tried) {
+std::string about_failure(const Tried::Failure& failure) {
   std::string text;
-  for (const auto* lines : {&tried.thresholds, &tried.story, &tried.log})
+  for (const auto* lines : {&failure.thresholds, &failure.story, &failure.log})
     if (!lines->empty()) text += fmt::format("{}\n\n", fmt::join(*lines, "\n"));
-  if (!tried.folder.empty()) text += fmt::format("logs, messages and the page: {}\n", tried.folder);
-  if (!tried.repeat.empty()) text += fmt::format("to repeat: {}\n", tried.repeat);
+  if (!failure.signature.empty()) text += fmt::format("signature: {}\n", failure.signature);
+  if (!failure.folder.empty()) text += fmt::format("logs, messages and the page: {}\n", failure.folder);
+  if (!failure.repeat.empty()) text += fmt::format("to repeat: {}\n", failure.repeat);
   return printable(text, "\n\t");
+}
+
+nlohmann::ordered_json text_or_null(const std::string& text) {
+  return text.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(text);
+}
+
+nlohmann::ordered_json failure_object(const Tried::Failure& failure) {
+  return {{"kind", failure.kind},
+          {"thresholds", failure.thresholds},
+          {"story", failure.story},
+          {"log", failure.log},
+          {"folder", failure.folder},
+          {"repeat", failure.repeat},
+          {"signature", failure.signature},
+          {"row", failure.row},
+          {"text", failure.text},
+          {"count", failure.count},
+          {"known", text_or_null(failure.why_known)}};
 }
 
 }  // namespace
 
+const Tried::Failure* Tried::first_new() const {
+  const auto found = std::ranges::find_if(failures, &Failure::is_new);
+  return found == failures.end() ? nullptr : &*found;
+}
+
+std::string table_of_signatures(const Tried& tried, std::size_t width) {
+  Table table({{"", Align::left}, {"runs", Align::right}, {"signature", Align::left}});
+  for (const Tried::Failure& each : tried.failures)
+    table.add({each.is_new() ? "fails" : "known", std::to_string(each.count),
+               printable(each.signature) + (each.folder.empty() ? "" : fmt::format("  ({})", each.folder))});
+  for (const auto& [signature, count] : tried.warnings)
+    table.add({"warns", std::to_string(count), printable(signature)});
+  return table.text("  ", width);
+}
+
 std::string to_json(const Tried& tried) {
   nlohmann::ordered_json rows = nlohmann::ordered_json::array();
   for (const Tried::Row& row : tried.rows)
-    rows.push_back({{"name", row.name}, {"result", word_of(row.end)}, {"text", row.text}});
-  nlohmann::ordered_json failure;
-  if (tried.verdict == verdict::Verdict::fail)
-    failure = {{"kind", tried.kind}, {"thresholds", tried.thresholds}, {"story", tried.story},
-               {"log", tried.log},   {"folder", tried.folder},         {"repeat", tried.repeat}};
+    rows.push_back({{"name", row.name},
+                    {"result", word_of(row.end)},
+                    {"text", row.text},
+                    {"signature", text_or_null(row.signature)}});
+  nlohmann::ordered_json failures = nlohmann::ordered_json::array();
+  for (const Tried::Failure& each : tried.failures) failures.push_back(failure_object(each));
+  const Tried::Failure* const first = tried.first_new();
   return json_text(
       {{"schema", "hearsay/try/1"},
        {"command", tried.command},
@@ -49,7 +87,9 @@ std::string to_json(const Tried& tried) {
        {"runs", tried.runs},
        {"rows", rows},
        {"maelstrom", tried.figures ? maelstrom_object(*tried.figures) : nlohmann::ordered_json()},
-       {"failure", failure}});
+       {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
+       {"failures", failures},
+       {"warnings", tried.warnings}});
 }
 
 std::string to_markdown(const Tried& tried) {
@@ -59,15 +99,18 @@ std::string to_markdown(const Tried& tried) {
           markdown_rule({Align::left, Align::left, Align::left});
   for (const Tried::Row& row : tried.rows)
     text += markdown_line({printable(row.name), word_of(row.end), printable(row.text)});
-  const std::string failure = about_failure(tried);
-  return failure.empty() ? text : text + markdown_block(failure);
+  for (const Tried::Failure& failure : tried.failures)
+    if (failure.is_new()) text += markdown_block(about_failure(failure));
+  return text;
 }
 
 TestSuite test_suite(const Tried& tried) {
   TestSuite suite = {.name = tried.command + " " + tried.program,
                      .file = "",
                      .properties = {{"seed", std::to_string(tried.seed)}}};
-  std::string details = about_failure(tried);  // of the first row that failed
+  std::map<std::string, std::string> details;  // for the first row with each signature
+  for (const Tried::Failure& failure : tried.failures) details[failure.signature] = about_failure(failure);
+  std::map<std::string, int> names;
   for (const Tried::Row& row : tried.rows) {
     TestCase each = {
         .name = row.name.empty() ? "warning" : row.name, .message = row.text, .details = row.text + '\n'};
@@ -80,7 +123,8 @@ TestSuite test_suite(const Tried& tried) {
     if (row.end == RowEnd::failed) {
       each.end = TestCase::End::fail;
       each.type = "fail";
-      each.details += std::exchange(details, "");
+      each.details += std::exchange(details[row.signature], "");
+      if (++names[row.name] > 1) each.name += ": " + row.signature;
     }
     suite.cases.push_back(std::move(each));
   }

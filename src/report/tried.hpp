@@ -3,6 +3,7 @@
 // The result of `hearsay try` or `hearsay test`, for CI systems and scripts.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +19,25 @@ struct Tried {
     enum class End { passed, failed, untested, warning } end;
     std::string name;
     std::string text;
+    std::string signature = {};  ///< of a failure or a warning
+  };
+
+  /// The first run with a signature.
+  struct Failure {
+    std::string signature = {};
+    std::string kind = {};  ///< of its flaw; empty: it has none
+    std::string row = {};   ///< the name of the row that showed it
+    std::string text = {};
+    std::uint64_t count = 1;     ///< of the runs that showed it
+    std::string why_known = {};  ///< empty: it is new
+    std::vector<std::string> thresholds = {};
+    std::vector<std::string> story = {};
+    std::vector<std::string> log = {};  ///< of a node that crashed
+    std::string folder = {};            ///< empty: it was not written
+    std::string repeat = {};            ///< a command
+    std::string scenario = {};          ///< as TOML. Only the part of a shard keeps it
+
+    bool is_new() const { return why_known.empty(); }
   };
 
   std::string command;  ///< "try" or "test"
@@ -28,14 +48,15 @@ struct Tried {
   std::vector<Row> rows = {};
   std::optional<measure::MaelstromFigures> figures = {};  ///< of the last seed of `test`
 
-  // ---- Of a failure.
-  std::string kind = {};  ///< of its flaw; empty: it has none
-  std::vector<std::string> thresholds = {};
-  std::vector<std::string> story = {};
-  std::vector<std::string> log = {};  ///< of a node that crashed
-  std::string folder = {};            ///< empty: it could not be written
-  std::string repeat = {};            ///< a command
+  std::vector<Failure> failures = {};                  ///< in the order in which they came
+  std::map<std::string, std::uint64_t> warnings = {};  ///< how many runs showed each, by signature
+
+  /// Null if all are known.
+  const Failure* first_new() const;
 };
+
+/// A table of all signatures, and how often each came.
+std::string table_of_signatures(const Tried& tried, std::size_t width);
 
 std::string to_json(const Tried& tried);
 std::string to_markdown(const Tried& tried);

@@ -15,6 +15,7 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "measure/event_digest.hpp"
+#include "measure/journal.hpp"
 #include "report/trace.hpp"
 #include "runner/listening.hpp"
 

@@ -29,7 +29,8 @@ scenario::Known make_known() {
   known.zero_figures = [](const scenario::Scenario& scenario) {
     std::vector<scenario::ZeroFigure> all;
     for (const std::string_view name : checks::figures_that_are(checks::Figure::Zero::always, scenario))
-      all.push_back({name, checks::figure_named(name)->expectation()});
+      all.push_back(
+          {name, checks::figure_named(name)->expectation(), checks::figure_named(name)->is_optional});
     return all;
   };
   for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);

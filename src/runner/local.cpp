@@ -27,7 +27,7 @@ class SignalWatch final : public Watch {
   void progress(const run::Progress& progress) override { watch_.progress(progress); }
   measure::EventSink* events() override { return watch_.events(); }
   void done(std::uint32_t runs) override { watch_.done(runs); }
-  std::optional<Duration> limit_of_each() const override { return watch_.limit_of_each(); }
+
   bool interrupted() override { return runner::interrupted() || watch_.interrupted(); }
 
  private:
@@ -88,8 +88,8 @@ class Batch {
 
   Runs attempt(std::uint32_t index) {
     if (refused_[index]) return {std::nullopt, refused_[index]};
-    TimeLimit limit(watch_.limit_of_each());
-    Share share([&] { return is_over() || limit.interrupted(); });
+
+    Share share([&] { return is_over(); });
     try {
       return {run_in_its_world(scenarios_[index], share), nullptr};
     } catch (...) {

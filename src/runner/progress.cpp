@@ -1,7 +1,6 @@
 #include "runner/progress.hpp"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include <cmath>
 
@@ -22,13 +21,6 @@ std::string in_words(double seconds) {
 Listener& nobody() {
   static Listener listener;
   return listener;
-}
-
-Duration processor_time_of_programs() {
-  rusage used = {};
-  getrusage(RUSAGE_CHILDREN, &used);
-  return (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * kSecond + used.ru_utime.tv_usec +
-         used.ru_stime.tv_usec;
 }
 
 ProgressLine::~ProgressLine() {

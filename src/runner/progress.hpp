@@ -30,9 +30,6 @@ class Stopwatch {
   std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
 };
 
-/// The processor time of all programs that have ended. Unlike the clock, it does not grow on a busy machine.
-Duration processor_time_of_programs();
-
 /// Hears how far the work has come. Calls never overlap.
 class Listener {
  public:

@@ -22,9 +22,6 @@ class Watch : public run::Observer {
  public:
   /// Reports how many runs are done. Calls never overlap.
   virtual void done(std::uint32_t /*runs*/) {}
-
-  /// For Runner::run_each: a run that takes longer is interrupted, and the others go on.
-  virtual std::optional<Duration> limit_of_each() const { return {}; }
 };
 
 /// What came of all runs of a scenario.

@@ -69,6 +69,7 @@ class FaultReader {
           refuse_key(end, (is_momentary ? quote(kind->momentary_with) : fault_.kind) + " acts at one moment",
                      "\"at\" and \"every\"");
       read_limit();
+      fields_.read("optional", yes_or_no(), fault_.is_optional);
       if (!kind->ramps.empty()) fields_.find("ramp");
     }
     fields_.finish();

@@ -8,9 +8,7 @@ namespace {
 /// A fault that acts at instants has a window without end, and undoes what it did after a time.
 Window window_of(const Fault& fault) {
   Window window = fault.window;
-  if (window.length != kNever || !fault.has("restart_after")) return window;
-  const auto* after = std::get_if<Duration>(&fault.parameters.find("restart_after")->second);
-  if (after != nullptr) window.length = *after;
+  if (window.length == kNever && !fault.has("rate")) window.length = longest_downtime(fault).value_or(kNever);
   return window;
 }
 

@@ -124,6 +124,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
   read_command_groups(fields, members, programs, problems);
   check_placeholders(programs, fields, top, problems);
   fields.read("start_within", duration(1, "10s"), programs.start_within);
+  fields.read("hangs_after", duration(1, "1m"), programs.hangs_after);
+  fields.read("expires", duration(1, "20s"), programs.expires);
   fields.read("stop_within", duration(0, "1s"), programs.stop_within);
   fields.finish();
   refuse_what_is_simulated(top);
@@ -201,7 +203,10 @@ void expect_of_programs(Scenario& scenario, const Known& known, const Location& 
       return trimmed(each.that).starts_with(figure.name) || trimmed(each.that) == figure.expectation;
     };
     if (std::ranges::none_of(scenario.expectations, is_of_it))
-      scenario.expectations.push_back({.that = figure.expectation, .where = where});
+      scenario.expectations.push_back(
+          {.that = figure.expectation,
+           .where = where,
+           .source = figure.is_optional ? Expectation::Source::optional : Expectation::Source::by_default});
   }
 }
 

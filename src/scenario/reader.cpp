@@ -16,6 +16,7 @@
 #include "scenario/network_reader.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/programs_reader.hpp"
+#include "scenario/search_reader.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
 #include "scenario/toml.hpp"
@@ -64,6 +65,7 @@ class ScenarioReader {
     for (Node& node : top_.tables("expect", "expect"))
       scenario_.expectations.push_back(read_expectation(node, names_of_phases(), problems_));
     if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
+    scenario_.search = read_search(section("search"), top_, known_, problems_);
     top_.finish();
     set_seed(scenario_, scenario_.seed);
     return std::move(scenario_);

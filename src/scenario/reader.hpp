@@ -24,6 +24,7 @@ struct KnownWorkload {
 struct ZeroFigure {
   std::string_view name;
   std::string expectation;
+  bool is_optional = false;
 };
 
 /// What a scenario may name.

@@ -25,20 +25,26 @@ Tick first_end_of(const Fault& fault, NodeId nodes, Duration start_within) {
   const Window& window = spread.earliest;
   Tick end = window.at + (spread.keeps_end ? 0 : spread.at) +
              (window.length == kNever ? 0 : window.length + spread.length);
-  if (const auto restart = fault.parameters.find("restart_after"); restart != fault.parameters.end()) {
-    if (const auto* after = std::get_if<Duration>(&restart->second)) end += *after;
-    if (const auto* drawn = std::get_if<DurationModel>(&restart->second)) end += std::min(drawn->high, kHour);
-  }
+  const Duration down = longest_downtime(fault).value_or(0);
+  end += down;
   const bool stops = fault.has("grace") && (!fault.has("by") || fault.is("by", "stop"));
   const Duration waits = (stops ? fault.get<Duration>("grace") : 0) +
                          (fault.has("wait") && fault.is("wait", "ready") ? start_within : 0);
-  if (fault.has("gap") && fault.has("restart_after"))  // one node after the other
-    end += (nodes - Tick{1}) * (fault.get<Duration>("restart_after") + fault.get<Duration>("gap") + waits);
+  if (fault.has("gap"))  // one node after the other
+    end += (nodes - Tick{1}) * (down + fault.get<Duration>("gap") + waits);
   if (fault.effect == Effect::joins) end += std::max<Tick>(nodes - Tick{2}, 0) * window.every;
   return end + waits;
 }
 
 }  // namespace
+
+std::optional<Duration> longest_downtime(const Fault& fault) {
+  if (!fault.has("restart_after")) return {};
+  if (const auto* fixed = std::get_if<Duration>(&fault.parameters.find("restart_after")->second))
+    return *fixed;
+  const auto& model = fault.get<DurationModel>("restart_after");
+  return model.high == kNever ? kHour : model.high;
+}
 
 bool asks_recovery(const Scenario& scenario) { return asks(scenario, "recovery"); }
 bool asks_convergence(const Scenario& scenario) {
@@ -104,8 +110,17 @@ bool has_partial_views(const Scenario& scenario) {
 
 bool never_rests(const Scenario& scenario) { return scenario.programs.server.has_value(); }
 
-bool starts_with_placeholder(const Scenario& scenario, std::string_view word) {
-  const Programs& programs = scenario.programs;
+bool knows_only_listed_peers(const Programs& programs) {
+  return programs.server && !programs.server->join &&
+         (starts_with_placeholder(programs, "peer") || starts_with_placeholder(programs, "count"));
+}
+
+bool has_one_contact(const Programs& programs) {
+  return starts_with_placeholder(programs, "first") ||
+         (programs.server && programs.server->write && programs.server->write->on_first);
+}
+
+bool starts_with_placeholder(const Programs& programs, std::string_view word) {
   if (!programs.server) return false;
   std::vector<std::string_view> texts = {programs.command};
   texts.insert(texts.end(), programs.environment.begin(), programs.environment.end());

@@ -128,9 +128,14 @@ struct Programs {
   Transport transport = Transport::lines;
   std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
 
-  // Commands set these two for one run. No file does, and they change no result.
+  Duration hangs_after = 20 * kSecond;   ///< of processor time in one instant
+  std::optional<Duration> expires = {};  ///< no node needs a version that is older
+
+  // Commands set these for one run. No file does, and they change no verdict.
   bool keeps_journal = false;
   std::optional<Stop> stop = {};
+  bool verifies_causes = true;  ///< a finding names a fault only if a run without that fault lacks it
+  bool meters_usage = false;
 };
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].
@@ -220,7 +225,8 @@ enum class Effect : std::uint8_t {
   skews,  ///< clocks
   steps,  ///< wall clocks
   joins,
-  asks,  ///< as an operator
+  asks,     ///< as an operator
+  settles,  ///< it ends a round
 };
 
 /// One [[fault]], with the parameters that its kind declares. A parameter that is ramped is absent.
@@ -246,12 +252,17 @@ struct Fault : Parameters {
 
   bool changes_cluster = false;  ///< it does more to nodes than a plain kill, a pause or a wrong clock does
 
+  bool is_optional = false;  ///< it may hit nothing
+
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 
   /// Whether it drops each message with its "probability", or delays each by its "delay", and does no more.
   bool drops_uniformly() const { return effect == Effect::drops && is_uniform; }
   bool delays_uniformly() const { return effect == Effect::delays && is_uniform; }
 };
+
+/// How long a fault keeps a node down at most. Nothing: it restarts no node.
+std::optional<Duration> longest_downtime(const Fault& fault);
 
 /// The most faults of a scenario.
 inline constexpr std::size_t kMostFaults = 250;
@@ -271,6 +282,16 @@ struct Expectation {
   std::string during = {};                 ///< the name of one of the phases; empty: all of the run
   std::optional<Location> during_at = {};  ///< where `during` is written, if it is
   Severity severity = Severity::fail;
+
+  /// Programs get some expectations by default. An optional one counts only in runs that can judge it.
+  enum class Source : std::uint8_t { written, by_default, optional } source = Source::written;
+};
+
+/// [search] and [[known]]. Only `try` reads them.
+struct Search {
+  std::vector<std::string> without = {};  ///< kinds of fault that the program need not survive
+  std::optional<NodeId> destroys = {};    ///< the most nodes of a run that die for good, or are emptied
+  std::map<std::string, std::string> known = {};  ///< accepted failures: why, by signature
 };
 
 struct Scenario {
@@ -289,6 +310,7 @@ struct Scenario {
   std::vector<Fault> faults;
   std::vector<Expectation> expectations;
   std::shared_ptr<const Table> written = {};  ///< all files and settings, merged into one tree
+  Search search = {};
 };
 
 /// Sets the seed, and draws the times of faults that vary with it.
@@ -322,7 +344,13 @@ bool has_partial_views(const Scenario& scenario);
 bool never_rests(const Scenario& scenario);
 
 /// Whether a text of [nodes] that starts a node or sets it up has this placeholder.
-bool starts_with_placeholder(const Scenario& scenario, std::string_view word);
+bool starts_with_placeholder(const Programs& programs, std::string_view word);
+
+/// Whether a server has no `join`, and may know only those peers that it was started with.
+bool knows_only_listed_peers(const Programs& programs);
+
+/// Whether nodes join the first one, or only that takes writes.
+bool has_one_contact(const Programs& programs);
 
 /// The key of `read` in [nodes] that says how it asks, such as "log". Empty if there is none.
 std::string_view form_of_read(const Scenario& scenario);

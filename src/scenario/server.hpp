@@ -41,6 +41,7 @@ struct Ask {
   std::string names = {};   ///< of `members`: what the program calls each node, with placeholders
   bool shows_own = true;    ///< of `read`: a node also shows the versions that clients wrote at it
   bool is_partial = false;  ///< of `members`: a node knows only some others
+  std::string until = {};   ///< a pattern for the last line of an answer that has no other end
 };
 
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].

@@ -102,6 +102,7 @@ class AskReader {
       ask_.list = of_form;
     read_headers();
     if (std::string pointer; fields_.read("json", json_pointer(), pointer)) ask_.json = pointer;
+    fields_.read("until", regular_expression(), ask_.until);
     fields_.read("body", any_text("\"{version}\""), ask_.body);
     fields_.read("port", whole_number(1, kHighestPort, 8080), ask_.port);
     if (key_ == "members") {
@@ -139,6 +140,9 @@ class AskReader {
     refuse_unless("headers", ask_.form == Ask::Form::http, "is only for \"http\"");
     refuse_unless("json", is_asked() && ask_.form != Ask::Form::input,
                   R"(is only for "http", "run" and "send")");
+    refuse_unless("until", is_asked(), "is not for \"log\" and \"wire\": they have no end");
+    refuse_unless("until", !watches() || ask_.every != 0,
+                  "needs \"every\": without it, Hearsay follows one endless answer");
     refuse_unless("gone", ask_.list.empty(),
                   "cannot be combined with \"log\" and \"match\": a node that a list lacks is gone");
     refuse_unless("names", !words_in_braces(ask_.names, false).empty(),

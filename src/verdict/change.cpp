@@ -79,10 +79,13 @@ Row sent_by_run(const measure::Outcome& outcome) {
   return row;
 }
 
-/// A time that no run has is left out.
-void add_named(const measure::Programs& programs, Figures& figures) {
+/// A time that no run has is left out. A figure that an expectation is about shows here that all runs judged
+/// it.
+void add_named(const scenario::Scenario& scenario, const measure::Programs& programs, Figures& figures) {
   for (const checks::Figure* figure : checks::figures()) {
-    if (!figure->is_compared() || !programs.tally_of(figure->name)) continue;
+    const bool is_expected =
+        figure->counts_findings() && checks::expectation_on(figure->name, scenario) != nullptr;
+    if ((!figure->is_compared() && !is_expected) || !programs.tally_of(figure->name)) continue;
     Row row;
     for (const measure::Tallies& run : programs.figures)
       row.push_back(static_cast<std::uint64_t>(figure->value_of(run.find(figure->name)->second)));
@@ -103,7 +106,7 @@ Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
   figures.learned = count_by_run(outcome, [](const auto& version) { return version.learnings; });
   figures.sent = sent_by_run(outcome);
   if (outcome.programs) figures.acknowledged = count_by_run(outcome, [](const auto&) { return 1; });
-  if (outcome.programs) add_named(*outcome.programs, figures);
+  if (outcome.programs) add_named(scenario, *outcome.programs, figures);
   for (const Duration bound : judged_bounds(scenario))
     figures.within[bound] = committed_by(scenario, outcome, bound);
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
@@ -129,6 +132,19 @@ Figures figures_after(const Figures& before, const scenario::Scenario& scenario,
                           })};
   }
   return figures;
+}
+
+bool is_compared(const std::string& figure) {
+  return checks::figure_named(figure) != nullptr && checks::figure_named(figure)->is_compared();
+}
+
+/// Whether no run has judged a figure.
+bool is_never_judged(const checks::Figure& figure, const measure::Outcome& outcome) {
+  return outcome.programs &&
+         std::ranges::none_of(outcome.programs->figures, [&](const measure::Tallies& run) {
+           const auto tally = run.find(figure.name);
+           return tally != run.end() && tally->second.count > 0;
+         });
 }
 
 double sum(const Row& row) {
@@ -311,7 +327,8 @@ bool same_expectation(const std::string& one, const std::string& other) {
 std::uint64_t least_runs(double error) { return Differences::least_count(error); }
 
 std::size_t count_changes(const Figures& before) {
-  std::size_t count = before.pace.size() + before.within.size() + before.facts.size() + before.named.size();
+  std::size_t count = before.pace.size() + before.within.size() + before.facts.size();
+  for (const auto& [name, row] : before.named) count += is_compared(name) ? 1 : 0;
   for (const Row* row : {&before.committed, &before.reached, &before.acknowledged, &before.sent})
     if (!row->empty()) ++count;
   return count;
@@ -334,7 +351,7 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
   for (const auto& [name, pace] : before.pace)
     if (has_versions) comparing.latency(name, pace, now.pace.at(name));
   for (const auto& [name, row] : before.named)
-    if (const auto found = now.named.find(name); found != now.named.end())
+    if (const auto found = now.named.find(name); found != now.named.end() && is_compared(name))
       comparing.of_check(name, row, found->second);
   for (const auto& [time, row] : before.within)
     if (const auto found = now.within.find(time); has_versions && found != now.within.end())
@@ -352,9 +369,14 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
 
 std::vector<Change> changes(const Figures& before, const scenario::Scenario& scenario,
                             const measure::Outcome& now, double error, bool judge_messages) {
+  const std::vector<Condition> expected = conditions(scenario);
   const auto compare = [&](const measure::Outcome& outcome, Verdict held) {
-    return changes(before, figures_after(before, scenario, outcome, held), error,
-                   judge_messages && !scenario::never_rests(scenario));
+    Figures after = figures_after(before, scenario, outcome, held);
+    for (std::size_t i = 0; i < expected.size(); ++i)  // `no_longer_judged` tells of these
+      if (expected[i].figure != nullptr && expected[i].figure->counts_findings() &&
+          is_never_judged(*expected[i].figure, now))
+        after.facts.erase(text_of(scenario.expectations[i].that, scenario.expectations[i].during));
+    return changes(before, after, error, judge_messages && !scenario::never_rests(scenario));
   };
   std::vector<Change> all = compare(now, Verdict::pass);
   if (!in_doubt(now)) return all;
@@ -365,6 +387,15 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
     all[i].worse = best[i].worse;
     all[i].unsure = !best[i].worse && (worst[i].worse || worst[i].unsure);
   }
+  return all;
+}
+
+std::vector<Change> no_longer_judged(const Figures& before, const measure::Outcome& now) {
+  std::vector<Change> all;
+  for (const auto& [name, row] : before.named)
+    if (const checks::Figure* figure = checks::figure_named(name);
+        figure != nullptr && is_never_judged(*figure, now))
+      all.push_back({.subject = name, .of = Change::Of::unjudged, .worse = true, .seed = now.seed});
   return all;
 }
 

@@ -71,6 +71,7 @@ struct Change {
     wait,         ///< a time of a check: the median over the runs, in microseconds
     count,        ///< a count of a check: the mean over the runs
     expectation,  ///< a new expectation that does not hold; `before` and `now` are unused
+    unjudged,     ///< a figure that was judged, and no longer is; the same
   };
 
   std::string subject;  ///< as expectations call it: "commit_rate", "commit_latency.p99", "messages.sent",
@@ -108,5 +109,8 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
 
 /// Whether an expectation held before. False if the figures do not tell.
 bool held(const Figures& before, const scenario::Scenario& scenario, std::size_t expectation);
+
+/// The figures that all runs of `before` judged, and that no run of `now` does.
+std::vector<Change> no_longer_judged(const Figures& before, const measure::Outcome& now);
 
 }  // namespace hearsay::verdict

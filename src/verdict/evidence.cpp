@@ -41,7 +41,7 @@ std::vector<std::string> faults_without_hit(const scenario::Scenario& scenario,
   std::vector<std::string> reasons;
   for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
     const Evidence& fault = outcome.faults[i];
-    if (fault.off || fault.hit > fault.added) continue;
+    if (fault.off || scenario.faults[i].is_optional || fault.hit > fault.added) continue;
     reasons.push_back(fmt::format(
         "fault {} never hit{}", quote(fault.name),
         fault.added > 0 ? fmt::format(" in seed {}; runs that were added count only for rates", outcome.seed)

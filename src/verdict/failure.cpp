@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -51,6 +52,10 @@ bool Failure::is_mistake() const {
   return !finding.text.empty() && (figure == nullptr || figure->counts_findings());
 }
 
+std::string Failure::signature() const {
+  return figure != nullptr && is_mistake() ? checks::signature_of(finding) : expectation.that;
+}
+
 std::string Failure::text() const {
   return is_mistake() ? finding.text : fmt::format("{} fails: {}", expectation.that, why);
 }
@@ -67,6 +72,23 @@ std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Sce
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
     return std::tuple(each.warns(), each.figure == nullptr ? 0 : -each.figure->gravity, !each.is_loss);
   });
+  return all;
+}
+
+std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const measure::Outcome& outcome) {
+  if (failures.empty() || failures.front().warns()) return {};
+  const Failure& gravest = failures.front();
+  std::vector<Failure> all = {gravest};
+  if (gravest.figure == nullptr || !gravest.is_mistake()) return all;
+  for (Failure each : failures) {
+    if (each.warns() || each.figure == nullptr ||
+        (each.figure != gravest.figure && !(each.is_loss && gravest.is_loss)))
+      continue;
+    for (measure::Finding& finding : outcome.programs.value().findings_of(each.figure->name)) {
+      each.finding = std::move(finding);
+      if (std::ranges::count(all, each.signature(), &Failure::signature) == 0) all.push_back(each);
+    }
+  }
   return all;
 }
 

@@ -27,6 +27,9 @@ struct Failure {
   /// Whether the finding is a mistake by itself, and not only a figure beyond a bound.
   bool is_mistake() const;
 
+  /// Names the bug: see checks/signature.hpp. A figure beyond its bound has the expectation as its name.
+  std::string signature() const;
+
   /// One sentence, without a full stop.
   std::string text() const;
 };
@@ -34,6 +37,10 @@ struct Failure {
 /// The failures in a judgement, the gravest first. Those that only warn come last.
 std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Scenario& scenario,
                                  const measure::Outcome& outcome);
+
+/// The gravest of these failures, once for each signature among its findings. Lesser ones may only follow
+/// from it. Empty if all only warn.
+std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const measure::Outcome& outcome);
 
 /// Judges the outcome, and returns its failures.
 std::vector<Failure> failures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome);

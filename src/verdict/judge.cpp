@@ -115,6 +115,8 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
   else if (outcome.versions.empty() &&
            (scenario.publish.versions > 0 || !outcome.programs || outcome.programs->cut_short))
     judgement.reasons.push_back("nothing was judged: " + why_no_version(outcome));
+  else if (outcome.programs && outcome.programs->cut_short)
+    judgement.reasons.push_back("not all was judged: " + why_no_version(outcome));
   for (std::string& reason : faults_without_hit(scenario, outcome))
     judgement.reasons.push_back(std::move(reason));
   judgement.bugs = faults_off_their_chance(outcome);

@@ -79,6 +79,8 @@ bool may_turn(const Condition& condition, double observed) {
 std::string why_no_figure(const checks::Figure& figure, const Outcome& outcome) {
   if (!outcome.programs) return "only programs in [nodes] have this metric";
   const std::optional<measure::Tally> tally = outcome.programs->tally_of(figure.name);
+  if (const auto why = outcome.programs->unjudged.find(figure.name); why != outcome.programs->unjudged.end())
+    return why->second;
   if (tally)
     return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
                        tally->censored > 0 ? figure.censored : figure.none);
@@ -88,7 +90,7 @@ std::string why_no_figure(const checks::Figure& figure, const Outcome& outcome) 
   const bool has_none = figure.story == checks::Figure::Story::version && !outcome.interrupted &&
                         (outcome.versions.empty() || outcome.runs > 1);
   return outcome.programs->cut_short || has_none ? why_no_version(outcome)
-                                                 : "the run did not come to its end";
+                                                 : "the run does not show this figure";
 }
 
 std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
@@ -144,6 +146,10 @@ Worst worst_of(const Condition& condition, std::span<const Fact> runs) {
     if (run == 0 || (verdict <= worst.verdict && !is_less)) worst = {verdict, run, runs[run]};
   }
   return worst;
+}
+
+bool is_optional(const Scenario& scenario, std::size_t expectation) {
+  return scenario.expectations[expectation].source == Expectation::Source::optional;
 }
 
 /// False for rows of the first stores, which have only the figures of the merged runs.
@@ -251,7 +257,9 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
   if (condition.is_rate() || !knows_each_run(outcome)) return {};
   std::vector<std::uint64_t> held;
   for (const Fact& fact : by_run(scenario, expectation, outcome))
-    held.push_back(judge(condition, fact) >= least ? 1 : 0);
+    held.push_back(
+        judge(condition, fact) >= least || (is_optional(scenario, expectation) && std::isnan(fact.seen)) ? 1
+                                                                                                         : 0);
   return held;
 }
 
@@ -278,6 +286,9 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Conditi
   const double value = worst.fact.seen;
   if (std::isnan(value)) {
     judged.why = judged.during.empty() ? why_unobserved(condition, outcome) : nothing_during(judged.during);
+    if (condition.figure != nullptr && outcome.programs) judged.why.insert(0, "not judged: ");
+    if (is_optional(scenario, expectation)) judged.verdict = Verdict::pass;
+    judged.is_waived = judged.verdict == Verdict::pass;
     return;
   }
   judged.verdict = worst.verdict;

@@ -82,6 +82,7 @@ struct Judged {
   std::string why;          ///< one sentence for people; if inconclusive, it says what would decide it
   std::string during = {};  ///< the phase it is about; empty: all of the run
   scenario::Severity severity = scenario::Severity::fail;  ///< a warning does not affect the verdict
+  bool is_waived = false;  ///< it was not judged, but nobody asked for it, so it lets the run pass
 };
 
 /// The verdict on one result.

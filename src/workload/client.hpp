@@ -40,6 +40,9 @@ class Client : public history::Observer {
   /// Whether some node that is up cannot be asked now, so that the run must not end.
   virtual bool misses_a_node() const { return false; }
 
+  /// A round has ended. Asks each node for its present state.
+  virtual void ask_all() = 0;
+
   /// Asks each node for its final state, unless it has given that. The run may ask a few times, until
   /// `has_last_answers`. Then `end_last_read` adds which nodes stayed silent.
   virtual void ask_last() = 0;

@@ -64,12 +64,13 @@ double Generator::place_of_write() const {
 bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < place_of_write(); }
 
 Tick Generator::due() const {
-  if (!history_.has_begun() || is_stopped_ || written_ == scenario_.publish.versions) return kNever;
+  if (!history_.has_begun() || is_stopped_ || is_paused_ || written_ == scenario_.publish.versions)
+    return kNever;
   constexpr std::uint32_t kMostLag = 10 * kMillisecond;
   const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMostLag : 0;
   return static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
                            static_cast<double>(scenario_.publish.interval)) +
-         std::min(lag, scenario_.publish.interval);
+         std::min(lag, scenario_.publish.interval) + delay_;
 }
 
 /// The first node from `first` on that is up and has a free client.

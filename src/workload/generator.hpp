@@ -40,6 +40,14 @@ class Generator final : public history::Observer {
   /// Whether clients have sent all their requests, and wait for no answer.
   bool is_done() const { return due() == kNever && waiting_.empty(); }
 
+  /// Between two rounds, clients begin nothing. Afterwards all their times are later by that pause.
+  void pause() { is_paused_ = true; }
+  void resume(Duration pause) {
+    is_paused_ = false;
+    delay_ += pause;
+  }
+  bool is_idle() const { return is_paused_ ? waiting_.empty() : is_done(); }
+
  private:
   bool races_next() const;
   double place_of_write() const;
@@ -59,6 +67,8 @@ class Generator final : public history::Observer {
   Slot written_ = 0;
   NodeId last_node_ = 0;  // that got a write
   bool is_stopped_ = false;
+  bool is_paused_ = false;
+  Duration delay_ = 0;
 };
 
 /// How long clients wait after the cluster has formed. Else their writes would fall in step with the timers

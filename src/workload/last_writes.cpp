@@ -19,9 +19,15 @@ LastWrites::LastWrites(const scenario::Scenario& scenario, const history::Histor
       nodes_(std::min(clients_of(scenario), scenario.cluster.nodes)),
       version_(static_cast<Version>(scenario.publish.versions)) {}
 
+NodeId LastWrites::nodes() const {
+  NodeId count = 0;
+  for (NodeId node = 0; node < nodes_.size(); ++node) count += history_.is_up(node) ? 1 : 0;
+  return count;
+}
+
 Tick LastWrites::next() const {
   Tick next = kNever;
-  for (NodeId node = 0; history_.phase().phase == history::Phase::after && node < nodes(); ++node)
+  for (NodeId node = 0; history_.phase().phase == history::Phase::after && node < nodes_.size(); ++node)
     if (history_.is_up(node)) next = std::min(next, nodes_[node].due);
   return next;
 }
@@ -60,7 +66,7 @@ void LastWrites::observe(const history::Record& record) {
 
 std::uint32_t LastWrites::tries() const {
   std::uint32_t least = std::numeric_limits<std::uint32_t>::max();
-  for (NodeId node = 0; node < nodes(); ++node)
+  for (NodeId node = 0; node < nodes_.size(); ++node)
     if (nodes_[node].due != kNever && history_.is_up(node)) least = std::min(least, nodes_[node].tries);
   return least;
 }

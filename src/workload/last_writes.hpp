@@ -23,7 +23,8 @@ class LastWrites final : public history::Observer {
   Tick next() const;
   std::optional<history::Operation> take(Tick now);
 
-  NodeId nodes() const { return static_cast<NodeId>(nodes_.size()); }
+  /// How many nodes have a client, and are up.
+  NodeId nodes() const;
   NodeId takers() const { return takers_; }
 
   /// How many writes have ended at each node that has taken none, at least.

@@ -16,22 +16,27 @@ namespace {
 using ::testing::HasSubstr;
 
 /// The warnings of a run without writes in which a fault hits 24 times, and node 0 uses `amount` in each
-/// repeat.
+/// repeat. Without faults it uses that much, too, or else nothing.
 std::vector<measure::Finding> after_repeats(std::uint64_t measure::Usage::*what,
-                                            const std::function<std::uint64_t(std::uint64_t)>& amount) {
+                                            const std::function<std::uint64_t(std::uint64_t)>& amount,
+                                            bool is_so_without_faults = false) {
   scenario::Scenario scenario = written_server();
   scenario.publish.versions = 0;
   scenario::Fault& flap = scenario.faults.emplace_back();
   flap.name = "flap";
   flap.window.every = 10 * kSecond;
   Written run(scenario);
+  history::Calm calm = {true};
   for (std::uint64_t repeat = 0; repeat < 24; ++repeat) {
     measure::Usage usage = {static_cast<Tick>(10 * repeat + 1) * kSecond, 0};
     usage.*what = amount(repeat);
     run.add(history::Message{usage.at, 0, 1, history::Message::What::dropped, 1});
     run.add(usage);
+    calm.usage.push_back(is_so_without_faults ? usage : measure::Usage{usage.at, 0});
   }
-  return run.end(240 * kSecond).findings_of(kWarning);
+  run.conclude(240 * kSecond);
+  run.add(calm);
+  return run.finish().findings_of(kWarning);
 }
 
 TEST(Growth, WhatGrowsWithEachRepeatIsTold) {
@@ -41,6 +46,14 @@ TEST(Growth, WhatGrowsWithEachRepeatIsTold) {
             "leaks-memory");
   EXPECT_EQ(after_repeats(&measure::Usage::largest, [](auto i) { return 200 + 20 * i; }).at(0).flaw.kind,
             "packets-grow");
+}
+
+TEST(Growth, WhatAlsoGrowsWithoutFaultsIsNotBlamedOnOne) {
+  EXPECT_EQ(after_repeats(
+                &measure::Usage::files, [](auto i) { return 5 + i; }, true)
+                .at(0)
+                .text,
+            "the open files of node 0 grow from 5 to 27, and about as much without faults");
 }
 
 TEST(Growth, APoolOrALateCollectorIsNoLeak) {
@@ -54,19 +67,20 @@ TEST(Growth, APoolOrALateCollectorIsNoLeak) {
 
 /// Node 0 sends a packet each second until `busy_until`, and a calm run sends so many in ten.
 std::vector<measure::Finding> after_traffic(Tick busy_until, std::uint64_t calm) {
-  Written run(written_server());
-  measure::Programs found;
+  scenario::Scenario scenario = written_server();
+  scenario.faults.emplace_back();
+  Written run(scenario);
   for (Tick at = kSecond; at < 5 * kMinute; at += kSecond) {
     if (at < busy_until) run.add(history::Message{at, 0, 1, history::Message::What::sent});
     run.add(history::Step{at});
     if (at != kMinute) continue;
-    found = run.end(at);
-    EXPECT_EQ(found.tally_of("traffic").value().sum, 10);
+    run.conclude(at);
     run.add(history::Calm{true, calm});
     run.add(history::PhaseChange{at, history::Phase::rest});
   }
   EXPECT_FALSE(run.checks().are_in_doubt());
-  run.checks().conclude_after(found);
+  const measure::Programs found = run.finish();
+  EXPECT_EQ(found.tally_of("traffic").value().sum, 10);
   return found.findings_of("restless");
 }
 
@@ -75,6 +89,21 @@ TEST(Rest, OnlyTrafficThatStaysFarAboveThatOfACalmRunIsAStorm) {
               HasSubstr("still send 10 packets in 10s, 10 of them from node 0 to node 1"));
   EXPECT_TRUE(after_traffic(3 * kMinute, 0).empty());
   EXPECT_TRUE(after_traffic(kNever, 7).empty());
+}
+
+TEST(Rest, TrafficAsBeforeTheFaultsNeedsNoSecondRun) {
+  for (const int packets : {1, 2}) {
+    scenario::Scenario scenario = written_server();
+    scenario.faults.emplace_back().window.at = 10 * kSecond;
+    Written run(scenario);
+    for (Tick at = 0; at < kMinute; at += kSecond) {
+      for (int i = 0; i < (at < 10 * kSecond ? 1 : packets); ++i)
+        run.add(history::Message{at, 0, 1, history::Message::What::sent});
+      run.add(history::Step{at});
+    }
+    run.conclude();
+    EXPECT_EQ(run.checks().are_in_doubt(), packets == 2);
+  }
 }
 
 std::uint64_t duplicates_in(const std::vector<std::vector<Slot>>& news, bool restarts) {
@@ -101,10 +130,9 @@ std::uint64_t stalls_if(Tick seen, Duration usual) {
   run.add(history::NodeChange{kSecond, 2, history::NodeChange::What::paused});
   run.add(history::Sample{seen, 1, {run.write(2 * kSecond, 0)}, false});
   run.add(history::NodeChange{31 * kSecond, 2, history::NodeChange::What::resumed});
-  measure::Programs found = run.end();
+  run.conclude();
   run.add(history::Calm{true, 0, usual});
-  run.checks().conclude_after(found);
-  return found.count_of("stalled");
+  return run.finish().count_of("stalled");
 }
 
 TEST(Progress, SlowIsNotWrong) {

@@ -6,8 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "checks/checks.hpp"
+#include "checks/excusing.hpp"
 #include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
 
 namespace hearsay::checks {
 
@@ -71,19 +72,37 @@ class Written {
     for (NodeId node = 0; node < history_.nodes(); ++node) read(at, node, versions);
   }
 
-  const Checks& checks() const { return checks_; }
+  Checks& checks() { return checks_; }
+  const history::History& history() const { return history_; }
+
+  /// The end of the run. More records may follow before `finish`.
+  void conclude(Tick at = 60 * kSecond) {
+    add(history::PhaseChange{at, history::Phase::end});
+    checks_.conclude();
+  }
+
+  /// `without` are the findings of the run without the excusing faults.
+  measure::Programs finish(const std::string& why_broken_off = "",
+                           const std::vector<measure::Finding>& without = {}) {
+    checks_.finish(why_broken_off);
+    apply_excuses(
+        scenario_, history_.excuses().all(), [&](const auto&) { return ++second_runs, without; }, found_);
+    checks_.count();
+    return found_;
+  }
 
   measure::Programs end(Tick at = 60 * kSecond) {
-    add(history::PhaseChange{at, history::Phase::end});
-    measure::Programs found;
-    checks_.conclude(found);
-    return found;
+    conclude(at);
+    return finish();
   }
+
+  int second_runs = 0;
 
  private:
   scenario::Scenario scenario_;
   history::History history_{scenario_, true};
-  Checks checks_{scenario_, history_};
+  measure::Programs found_;
+  Checks checks_{scenario_, history_, found_};
 };
 
 }  // namespace hearsay::checks

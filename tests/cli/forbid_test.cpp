@@ -30,7 +30,7 @@ TEST_F(ForbiddenLines, FailARun) {
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, AllOf(HasSubstr("forbidden == 0"), HasSubstr("logged a forbidden line at")));
   EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("kept/result.json")))["programs"]["findings"]
-                .back()["figure"],
+                .front()["figure"],
             "forbidden");
 }
 
@@ -54,7 +54,7 @@ TEST_F(ForbiddenLines, AreKeptInAStoreAndABaseline) {
       result_of(calm(), {"--loss", "0,100%", "--repeat", "1", "--store", "it.db"}, "sweep");
   const Ended report = hearsay({"report", "it.db", "--json", "-"}, {.folder = folder_.path("")});
   EXPECT_EQ(nlohmann::json::parse(report.out)[1]["programs"], swept[1]["programs"]);
-  EXPECT_EQ(swept[1]["programs"]["findings"].back()["kind"], "forbidden-line");
+  EXPECT_EQ(swept[1]["programs"]["findings"].front()["kind"], "forbidden-line");
   ASSERT_EQ(command("check", calm(), {"--baseline", "it.json", "--update", "--repeat", "24"}).exit_code, 0);
   const Ended worse = command("check", calm(), {"--baseline", "it.json", "--loss", "100%"});
   EXPECT_EQ(worse.exit_code, 1);

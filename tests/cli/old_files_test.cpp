@@ -228,6 +228,19 @@ TEST_F(OldFiles, ASweepInRealTimeContinuesWithoutAWorldOnTheCommandLine) {
   EXPECT_EQ(Json::parse(ended.out)[2]["world"], "live");
 }
 
+TEST_F(OldFiles, ASearchOfShardsKeepsItsFailure) {
+  const Json old = Json::parse(text("search-1.json"))["parts"][0];
+  for (const char* from : {"search-1.json", "new.json"}) {
+    const Json merged =
+        json_of({"merge", from, "--store", std::string(from) == "new.json" ? "newer.json" : "new.json"});
+    EXPECT_EQ(merged["verdict"], "fail");
+    EXPECT_EQ(merged["runs"], 16);
+    for (const char* key : {"kind", "thresholds", "story", "repeat"})
+      EXPECT_EQ(merged["failure"][key], old["result"]["failure"][key]) << key;
+  }
+  EXPECT_THAT(text("newer.json"), HasSubstr(old["scenario"].dump()));
+}
+
 TEST_F(OldFiles, ASweepKeepsWhatAProgramDidWrong) {
   const std::string program = "nodes.command=python3 " HEARSAY_SOURCE_DIR "/examples/flawed.py selfish";
   const Json swept = json_of({"sweep", "program.toml", "--set", program, "--loss", "0,10%"});

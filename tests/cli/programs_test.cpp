@@ -278,8 +278,9 @@ sys.stdin = Lines()
 runpy.run_path(')" + kExamples + R"(broadcast.py', run_name='__main__')
 )");
   const std::string five = folder.write("five.toml", with_program("python3 " + node));
-  const std::string three =
-      folder.write("three.toml", "extends = \"five.toml\"\ncluster.nodes = 3\npublish.versions = 1\n");
+  const std::string three = folder.write(
+      "three.toml",
+      "extends = \"five.toml\"\ncluster.nodes = 3\npublish.versions = 1\nnodes.hangs_after = '2s'\n");
   const Ended ended = Process({"run", five, three}).wait();
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
   EXPECT_THAT(unwrapped(ended.out), HasSubstr("computed for seconds without a pause"));
@@ -328,7 +329,9 @@ TEST(Programs, ThatCannotBecomeNodesSayWhy) {
   EXPECT_THAT(error("./nothing"), HasSubstr("exited with status 127 before it answered \"init\""));
   EXPECT_THAT(error("./nothing"), HasSubstr("No such file"));
   EXPECT_THAT(error("false"), HasSubstr("exited with status 1"));
-  EXPECT_THAT(error("kill -SEGV $$; true"), HasSubstr("signal 11"));
+  const Ended crashed = run_program("kill -SEGV $$; true");
+  EXPECT_EQ(crashed.exit_code, 1) << "a fatal signal is a crash, also at the start";
+  EXPECT_THAT(unwrapped(crashed.out), HasSubstr("signal 11"));
 }
 
 // Both programs run under the same faults. A program that fails in each of 17 runs is surely worse.

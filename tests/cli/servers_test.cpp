@@ -157,7 +157,7 @@ TEST_F(Servers, ADescriptionThatSeesNothingIsWrongEvenUnderFaults) {
   EXPECT_THAT(refusal_of(server("", "write = { run = 'no-such-client {version}' }")),
               HasSubstr("the command of \"write\" in [nodes] cannot be started"));
   EXPECT_THAT(refusal_of(server("", "write = { send = \"SET {version}\\n\" }")),
-              HasSubstr("the server did not close the connection within 5s; its last line is \"OK\""));
+              HasSubstr("add \"until\", a pattern for the last line of the answer; its last line is \"OK\""));
 }
 
 TEST_F(Servers, ShrinkAndExplainTellWhatMatters) {

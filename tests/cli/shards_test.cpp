@@ -163,14 +163,14 @@ TEST_F(Shards, OfASearchReportEachKindOfFailureOnce) {
   const Ended all = here({"merge", part_of_search(4, "loses"), part_of_search(3, "crashes"),
                           part_of_search(2, "loses"), "2.json", "--store", "all.json", "--json", "-"});
   EXPECT_EQ(all.exit_code, 1);
-  EXPECT_THAT(all.err,
-              AllOf(HasSubstr("2 of 4 shards found a failure of the kind \"loses\":\nto repeat: repeat-2"),
-                    HasSubstr("to repeat: repeat-3"), Not(HasSubstr("repeat-4"))));
+  EXPECT_THAT(
+      all.err,
+      AllOf(HasSubstr("2 of 4 shards found a failure with the signature \"loses\":\nto repeat: repeat-2"),
+            HasSubstr("to repeat: repeat-3"), Not(HasSubstr("repeat-4"))));
   const nlohmann::json json = nlohmann::json::parse(all.out);
   std::vector<std::string> rows;
   for (const nlohmann::json& row : json["rows"]) rows.push_back(row["text"].get<std::string>());
-  EXPECT_THAT(rows, ElementsAre("all well", "40 runs passed in 4 of 4 shards", "it loses",
-                                "it crashes; to repeat: repeat-3"));
+  EXPECT_THAT(rows, ElementsAre("all well", "40 runs passed in 4 of 4 shards", "it loses", "it crashes"));
 }
 
 TEST_F(Shards, OfOtherSearchesAreRefused) {

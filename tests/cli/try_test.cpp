@@ -43,13 +43,12 @@ while True:
 TEST(TryCommand, PrintsACommandThatRepeatsAFailureOfTheSearch) {
   const Folder folder;
   const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
-  const Ended tried = hearsay({"try", "--workload", "broadcast", "--for", "2m", node});
+  const std::string kept = folder.path("kept");
+  const Ended tried = hearsay({"try", "--workload", "broadcast", "--keep", kept, node});
   EXPECT_EQ(tried.exit_code, 1) << tried.out << tried.err;
-  EXPECT_THAT(tried.out,
-              HasSubstr("--with search --workload broadcast --seed 1000000 - > hearsay-repeat.toml"));
-  const std::string file = folder.path("try.toml");
-  hearsay({"init", "--node", node, "--with", "search", "--workload", "broadcast", "--seed", "1000000", file});
-  EXPECT_EQ(hearsay({"run", file}).exit_code, 1);
+  EXPECT_THAT(tried.out, HasSubstr("✗  search"));
+  EXPECT_THAT(tried.out, HasSubstr(" run " + kept + "/scenario.toml\n"));
+  EXPECT_EQ(hearsay({"run", kept + "/scenario.toml"}).exit_code, 1);
 }
 
 TEST(TryCommand, KeepsAFailureThatItHasToldAfterAnInterruption) {

@@ -81,7 +81,7 @@ TEST_F(ApiTest, AnAddedRuleIsInForceAndOpensNow) {
 /// The answer lists every kind of fault, with its parameters.
 TEST_F(ApiTest, TellsWhichFaultsThereAre) {
   const Json kinds = Json::parse(ask("GET", "/kinds").body);
-  ASSERT_EQ(kinds.size(), faults::kinds().size() - 5) << "all but those that need programs";
+  ASSERT_EQ(kinds.size(), faults::kinds().size() - 6) << "all but those that need programs";
   const auto drop = std::ranges::find(kinds, "drop", [](const Json& kind) { return kind["name"]; });
   std::vector<std::string> names;
   for (const Json& parameter : (*drop)["parameters"]) names.push_back(parameter["name"]);
@@ -109,7 +109,7 @@ TEST_F(ApiTest, WritesWhatWasDoneAsAScenario) {
   EXPECT_EQ(again.faults[1].window, (scenario::Window{2 * kSecond, 4 * kSecond}));
   EXPECT_EQ(again.faults[1].get<double>("probability"), 0.5);
   EXPECT_EQ(again.faults[2].window.at, 3 * kSecond);
-  EXPECT_EQ(again.faults[2].get<Duration>("restart_after"), 2 * kSecond);
+  EXPECT_EQ(scenario::longest_downtime(again.faults[2]), 2 * kSecond);
   EXPECT_EQ(again.faults[2].get<std::string>("state"), "keep");
 }
 

@@ -91,7 +91,8 @@ def prepare(folder, page):
 
 def broken_links(page):
     """Links to files of the repository that are not there, or that lack the heading."""
-    for path, heading in re.findall(r"\]\(([^):#]*)(?:#([^)]*))?\)", page.read_text()):
+    prose = re.sub(r"(?ms)^```.*?^```", "", page.read_text())
+    for path, heading in re.findall(r"\]\(([^):#]*)(?:#([^)]*))?\)", prose):
         target = page.parent / path if path else page
         if not target.exists():
             yield path

@@ -88,6 +88,7 @@ const std::map<std::string, std::function<bool(const Nodes&)>, std::less<>> kNod
        return nodes.done.size() == kNodes && nodes.done[3] == "ask \"./next\" of 3";
      }},
     {"join", [](const Nodes& nodes) { return nodes.done.size() == kNodes && nodes.done[3] == "join 3"; }},
+    {"settle", [](const Nodes& nodes) { return nodes.done == std::vector<std::string>{"settle"}; }},
     {"power-off", [](const Nodes& nodes) { return nodes.down.size() == kNodes; }},
     {"stop", [](const Nodes& nodes) { return nodes.down.size() == kNodes; }},
     {"pause", [](const Nodes& nodes) { return nodes.pauses.size() == kNodes; }},
@@ -108,7 +109,9 @@ TEST(Kinds, AtFullStrengthDoWhatTheirNamesSayToEveryNode) {
     Nodes nodes;
     layer.act(layer.next_action(), nodes, true);
     EXPECT_TRUE(effect->second(nodes)) << effect->first;
-    EXPECT_EQ(layer.evidence(0)[0].hit, effect->first == "churn" || effect->first == "upgrade" ? 1 : kNodes);
+    const bool hits_once =
+        effect->first == "churn" || effect->first == "upgrade" || effect->first == "settle";
+    EXPECT_EQ(layer.evidence(0)[0].hit, hits_once ? 1 : kNodes);
   }
 }
 

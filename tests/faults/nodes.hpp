@@ -30,6 +30,7 @@ class Nodes final : public NodeControl {
     return true;
   }
 
+  void settle() override { done.emplace_back("settle"); }
   bool is_leaving(NodeId node) const override { return leaving.contains(node); }
   bool join(NodeId node) override {
     if (has_contact) did("join", node);

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "checks/checks.hpp"
 #include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
 #include "programs/maelstrom/client.hpp"
 #include "programs/maelstrom/hints.hpp"
 #include "programs/maelstrom/protocol.hpp"
@@ -100,9 +100,10 @@ class Played {
       if (const std::optional<measure::Finding> seen = services.suspicion(node))
         history.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->flaw});
     history.add(history::PhaseChange{now_, history::Phase::end});
-    measure::Programs found;
-    checks_.conclude(found);
-    return found;
+    checks_.conclude();
+    checks_.finish("");
+    checks_.count();
+    return found_;
   }
 
   void restart(NodeId node) {
@@ -172,7 +173,8 @@ class Played {
   history::History history{scenario_, true};
 
  private:
-  checks::Checks checks_{scenario_, history};
+  measure::Programs found_;
+  checks::Checks checks_{scenario_, history, found_};
   workload::Generator generator_{scenario_, history};
   Timeline timeline_{scenario_, history};
 

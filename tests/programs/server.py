@@ -26,6 +26,8 @@ def log(line):
 
 def stop(*_):
     print("\n".join(buffer + ["goodbye"]))
+    if "panics" in quirks:
+        os.abort()
     if "stubborn" not in quirks:
         sys.exit(0)
 

@@ -11,10 +11,10 @@
 
 #include "base/errors.hpp"
 #include "questions/try/coverage.hpp"
-#include "questions/try/draws.hpp"
 #include "questions/try/suite.hpp"
 #include "questions/try/try.hpp"
 #include "runner/load.hpp"
+#include "search/generate.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {
@@ -54,6 +54,7 @@ Duration longest_of(const Scenario& scenario, const std::string& kind) {
 /// All see a kill after 6.15 s, and merge 12 s after a partition.
 Outcome server_outcome(const Scenario& scenario, std::uint64_t lost = 0) {
   Outcome outcome = outcome_with(scenario, lost);
+  outcome.duration = kMinute;
   outcome.messages.sent = outcome.messages.delivered = 100;
   measure::Programs& found = outcome.programs.value();
   for (const char* count : {"false_deaths", "mistaken"}) found.measure(count).add(0);
@@ -87,7 +88,7 @@ TEST_F(TryServers, AServerMaySendOnlyBetweenTheFlaps) {
     if (scenario.name == "flapping") outcome.faults[0].hit = 0;
     return outcome;
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_, Contains("- flapping: no node noticed the fault: it hit no message"));
 }
 
@@ -119,39 +120,22 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
   for (Subject subject :
        {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
     for (const int variant : {0, 1, 2, 3}) {
-      const bool is_one = subject.one_process;
+      const bool is_one = subject.has_one_process();
       subject.crash = variant % 2 == 1 && !is_one;
       subject.from = variant > 1 && !is_one ? "old" : "";
       subject.nodes = variant == 3 ? std::optional<NodeId>(1) : std::nullopt;
-      std::vector<TestCase> all = fixed_tests(subject, 7);
-      for (std::uint64_t round = 0; round < 40; ++round)
-        all.push_back(drawn_test(subject, seed_of_round(7, round)));
-      for (const TestCase& test : all) {
-        EXPECT_NO_THROW(scenario_of(test, subject)) << toml_of(test, subject);
-        EXPECT_THAT(toml_of(test, subject), Not(HasSubstr("maelstrom")));
-        const bool kills = std::ranges::count(test.faults, "kill", &PlannedFault::kind) > 0;
-        EXPECT_FALSE(kills && test.versions > 0 && !subject.crash && test.is_durable)
+      std::vector<Row> all = fixed_rows(subject, 7);
+      const search::Menu menu = menu_of(subject, {{80}, {80, 81}});
+      for (std::uint64_t round = 0; round < 24; ++round)
+        all.push_back(drawn_row(subject, menu, search::seed_of_run(7, round)));
+      for (const Row& row : all) {
+        EXPECT_NO_THROW(scenario_of(row, subject)) << toml_of(row, subject);
+        EXPECT_THAT(toml_of(row, subject), Not(HasSubstr("maelstrom")));
+        const bool kills = std::ranges::count(row.test.steps, "kill", &search::Step::kind) > 0;
+        EXPECT_FALSE(kills && row.test.versions > 0 && !subject.crash && row.is_durable())
             << "only --crash says that versions are stored";
       }
     }
-}
-
-TEST_F(TryServers, TheSearchDrawsEachChangeAndSparesTheOnlyContact) {
-  Subject subject = server_with(std::string(kMembersByLog) +
-                                "write = { run = 'put {version}', on = 'first' }\njoin = { run = 'j' "
-                                "}\nremove = { run = 'r' }\nactions.poke = { run = 'p' }\n");
-  subject.crash = true;
-  std::string all;
-  for (std::uint64_t round = 0; round < 100; ++round) {
-    const TestCase test = drawn_test(subject, seed_of_round(1, round));
-    EXPECT_NO_THROW(scenario_of(test, subject)) << toml_of(test, subject);
-    if (test.may_not_apply) all += toml_of(test, subject);
-  }
-  for (const char* part : {"\"join\"", "\"stop\"", "\"power-off\"", "\"poke\"", "\"remove\"",
-                           "\"unreachable\"", "step = ", "\"corrupt\"", "address = \"new\"",
-                           "state = \"wipe\"", "moment = \"busy\"", "wait = \"ready\""})
-    EXPECT_THAT(all, HasSubstr(part));
-  EXPECT_THAT(all, Not(HasSubstr("nodes = 0\n")));
 }
 
 TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
@@ -162,7 +146,7 @@ TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
     if (has_late_node(scenario)) throw CannotRun("the cluster did not form");
     return server_outcome(scenario);
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: the other nodes form no cluster")));
   plan_.subject = server_with("setup = { run = 'create', on = 'first' }\n");
@@ -178,7 +162,7 @@ TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {
     });
     return server_outcome(scenario, is_stranger ? 3 : 0);
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_,
               Contains(StartsWith("! late join: the nodes take in only peers that they were started with")));
 }
@@ -192,44 +176,36 @@ TEST_F(TryServers, AFailureIsToldBeforeTheNextRowRunsAndSparesTheDearOnes) {
     names.push_back(scenario.name);
     return server_outcome(scenario, longest_of(scenario, "partition") > 0 ? 1 : 0);
   });
-  EXPECT_EQ(trial.failure.value().test.name, "partition");
+  EXPECT_EQ(trial.failures.at(0).row.name, "partition");
   EXPECT_THAT(names, ::testing::AllOf(Contains("loss"), Not(Contains("backlog"))));
 }
 
-TEST_F(TryServers, ARowThatTakesTooLongGetsSmallerOrIsLeftOut) {
+TEST_F(TryServers, ARowThatSpendsItsBudgetIsNoPassAndGapsAreNamed) {
+  plan_.rounds = 0;
   const Trial trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
-    outcome.interrupted =
-        scenario.name == "flapping" || (scenario.name == "backlog" && scenario.publish.versions > 250);
+    outcome.programs->cut_short = scenario.name == "flapping";
     return outcome;
   });
-  EXPECT_THAT(lines_,
-              Contains(::testing::ContainsRegex("^. backlog: all 250 versions.*a quarter of the row")));
-  EXPECT_THAT(
-      lines_,
-      Contains(::testing::ContainsRegex("^- flapping: left out: it took more than.* sent 100 messages")));
-  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(trial.untested, ::testing::ElementsAre("flapping"));
   std::vector<std::string> gaps;
   for (const Gap& gap : gaps_of(trial, plan_.subject)) gaps.push_back(gap.what + ": " + gap.remedy);
-  EXPECT_THAT(gaps, ::testing::AllOf(Contains("flapping: a longer --for"), Contains(HasSubstr("\"remove\"")),
-                                     Not(Contains(HasSubstr("\"members\"")))));
+  EXPECT_THAT(gaps,
+              ::testing::AllOf(Contains("a partition of 20 minutes: more --runs"),
+                               Contains(HasSubstr("\"remove\"")), Not(Contains(HasSubstr("\"members\"")))));
   EXPECT_THAT(what_was_covered(trial, plan_.subject),
               ::testing::AllOf(HasSubstr("partition"), HasSubstr("who is believed alive")));
 }
 
-TEST_F(TryServers, MostRunsAreShortSomeEndNearATimeoutAndSomeAreVeryLong) {
-  plan_.rounds = 90;
+TEST_F(TryServers, MostRunsHaveRoundsAndSomeAreVeryLong) {
+  plan_.rounds = 48;
   std::vector<Scenario> runs;
   tried([&](const Scenario& scenario) {
     if (scenario.name == kSearch) runs.push_back(scenario);
     return server_outcome(scenario);
   });
   const auto count = [&](auto is_of_kind) { return std::ranges::count_if(runs, is_of_kind); };
-  EXPECT_GT(count([](const Scenario& run) { return run.cluster.nodes <= 4 && run.publish.versions < 40; }),
-            45);
-  EXPECT_GT(
-      count([](const Scenario& run) { return run.faults.front().window.length == 5'535 * kMillisecond; }), 0)
-      << "0.9 times the detection";
+  EXPECT_GT(count([](const Scenario& run) { return longest_of(run, "settle") > 0; }), 36);
   EXPECT_GT(count([](const Scenario& run) { return longest_of(run, "partition") >= 18 * kMinute; }), 0);
   EXPECT_GT(count([](const Scenario& run) { return run.publish.versions >= 2'000; }), 0);
 }
@@ -241,7 +217,7 @@ TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
     if (scenario.name == "copies") outcome.faults[0].eligible = outcome.faults[0].hit = 0;
     return outcome;
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_, Contains("+ dead node: all see the kill after 6.2s; no false death"));
   EXPECT_THAT(lines_,
@@ -257,7 +233,7 @@ TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
                 {.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
     return outcome;
   });
-  EXPECT_TRUE(trial.failure);
+  EXPECT_FALSE(trial.failures.empty());
   EXPECT_THAT(lines_, ::testing::ElementsAre("x calm: without any fault, node 1 declared node 2 dead"));
 }
 
@@ -266,11 +242,11 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
     return server_outcome(scenario, longest_of(scenario, "partition") > 15 * kSecond ? 3 : 0);
   };
   const Trial promised = tried(loses);
-  ASSERT_TRUE(promised.failure);
-  EXPECT_FALSE(promised.failure->beyond);
+  ASSERT_FALSE(promised.failures.empty());
+  EXPECT_FALSE(promised.failures.at(0).beyond);
   plan_.subject = best_effort();
   const Trial trial = tried(loses);
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_,
               Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
   ASSERT_TRUE(trial.loss);
@@ -289,10 +265,10 @@ TEST_F(TryServers, KeepsTheExpectationsOnFindingsEachWithItsSeverity) {
       return outcome;
     };
   };
-  EXPECT_FALSE(tried(with("missing")).failure);
-  EXPECT_FALSE(tried(with("crashes")).failure);
+  EXPECT_TRUE(tried(with("missing")).failures.empty());
+  EXPECT_TRUE(tried(with("crashes")).failures.empty());
   EXPECT_THAT(lines_, Contains("! loss: it went wrong"));
-  EXPECT_TRUE(tried(with("gone")).failure);
+  EXPECT_FALSE(tried(with("gone")).failures.empty());
 }
 
 TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
@@ -303,7 +279,7 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
         add_finding(outcome, "mistaken", {.text = "they stay apart", .flaw = {"never-merges", "try again"}});
       return outcome;
     });
-    EXPECT_EQ(trial.failure.has_value(), needed == kNever);
+    EXPECT_EQ(!trial.failures.empty(), needed == kNever);
   }
   EXPECT_THAT(lines_,
               Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
@@ -354,27 +330,27 @@ TEST_F(TryServers, ReleasesThatFormNoClusterTogetherFailButOneThatCannotStartIsA
       return server_outcome(scenario);
     };
   };
-  EXPECT_TRUE(tried(refusing([](const auto& releases) { return releases.size() == 2; })).failure);
+  EXPECT_FALSE(tried(refusing([](const auto& releases) { return releases.size() == 2; })).failures.empty());
   EXPECT_EQ(lines_.back(), "x old and new: the cluster did not form; each release passes alone");
   EXPECT_THROW(tried(refusing([](const auto& releases) { return releases.contains("old"); })), CannotRun);
 }
 
 TEST_F(TryServers, EvenBestEffortMustDeliverWithoutFaults) {
   plan_.subject = best_effort();
-  EXPECT_TRUE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).failure);
+  EXPECT_FALSE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).failures.empty());
 }
 
 TEST_F(TryServers, TheSearchOfTwoReleasesMixesUpgradesAndGoesBack) {
   const Subject subject = {.command = "new", .workload = "broadcast", .from = "old"};
   std::set<std::string> seen;
   for (std::uint64_t round = 0; round < 33; ++round) {
-    const Scenario run = scenario_of(drawn_test(subject, seed_of_round(1, round)), subject);
+    const Scenario run = scenario_of(row_named(kSearch, subject, search::seed_of_run(1, round)), subject);
     EXPECT_EQ(releases_in(run).size(), 2);
     const auto roll = std::ranges::find(run.faults, "upgrade", &scenario::Fault::kind);
     seen.insert(roll == run.faults.end() ? "stays" : "to " + roll->get<std::string>("command"));
   }
   EXPECT_THAT(seen, ::testing::ElementsAre("stays", "to new", "to old"));
-  EXPECT_THROW(test_named("upgrade", {"new", "broadcast"}, 1), InputError);
+  EXPECT_THROW(row_named("upgrade", {"new", "broadcast"}, 1), InputError);
 }
 
 }  // namespace

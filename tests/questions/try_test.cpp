@@ -12,8 +12,9 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "questions/try/draws.hpp"
 #include "questions/try/suite.hpp"
+#include "runner/load.hpp"
+#include "search/generate.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {
@@ -73,7 +74,7 @@ TEST_F(Try, AShardMakesItsOwnRunsOfTheSearchAndGoesOnAfterEarlierOnes) {
   tried([](const Scenario& scenario) { return outcome_with(scenario); });
   std::vector<std::uint64_t> rounds;
   for (const Scenario& scenario : started_)
-    if (scenario.seed >= seed_of_round(1, 0)) rounds.push_back(round_of_seed(scenario.seed));
+    if (scenario.seed >= search::seed_of_run(1, 0)) rounds.push_back(search::number_of_run(scenario.seed));
   EXPECT_THAT(rounds, ElementsAre(4, 7, 10));
 }
 
@@ -89,7 +90,7 @@ TEST_F(Try, AShardNeedsVirtualTime) {
 
 TEST_F(Try, PassesAProgramThatLosesNothing) {
   const Trial trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_EQ(trial.runs, 8U + 33U);
   EXPECT_EQ(lines_.front(), "+ calm: all 50 versions on all nodes, half of them within 5ms");
@@ -101,11 +102,12 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
   for (const Duration most : {10 * kSecond, 70 * kSecond}) {
     const Trial trial = tried([most](const Scenario& scenario) {
       const bool is_two_way = std::ranges::none_of(scenario.faults, [](const auto& fault) {
-        return fault.name == "one way" || fault.name == "bridge";
+        return fault.name.starts_with("one way") || fault.name.starts_with("bridge") ||
+               fault.name.starts_with("link");
       });
       return outcome_with(scenario, is_two_way && longest(scenario, "partition") > most ? 1 : 0);
     });
-    const Counterexample& failure = trial.failure.value();
+    const Counterexample& failure = trial.failures.at(0);
     const auto [survives, fails] = bounds_in(failure, "survives a partition of ");
     EXPECT_THAT(parse_duration(survives).value(),
                 ::testing::AllOf(::testing::Le(most), ::testing::Ge(most * 8 / 10)));
@@ -113,9 +115,10 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
                 ::testing::AllOf(::testing::Gt(most), ::testing::Le(most * 5 / 4)));
     EXPECT_EQ(failure.beyond.value().empty(), most < 20 * kSecond);
     EXPECT_GE(failure.waited, 300 * kSecond);
-    const TestCase again = test_named(failure.test.name, plan_.subject, failure.test.seed);
-    EXPECT_EQ(toml_of(again, plan_.subject), toml_of(failure.test, plan_.subject))
+    const Row again = row_named(failure.row.name, plan_.subject, failure.row.test.seed);
+    EXPECT_EQ(toml_of(again, plan_.subject), toml_of(failure.row, plan_.subject))
         << "the seed repeats the run";
+    EXPECT_GE(runner::load_text(failure.smallest.value().toml, "it", {}).clients.quiet, failure.waited);
   }
 }
 
@@ -123,11 +126,11 @@ TEST_F(Try, SaysHowManyNodesItTakes) {
   const auto script = [](const Scenario& scenario) {
     return outcome_with(scenario, scenario.cluster.nodes > 5 ? 1 : 0);
   };
-  EXPECT_THAT(tried(script).failure.value().thresholds,
+  EXPECT_THAT(tried(script).failures.at(0).thresholds,
               ElementsAre("fails without any fault",
                           "survives 5 nodes, fails from 6 nodes on; if it is meant for 5, add --nodes 5"));
   plan_.subject.nodes = 3;
-  EXPECT_FALSE(tried(script).failure);
+  EXPECT_TRUE(tried(script).failures.empty());
   for (const Scenario& scenario : started_) EXPECT_EQ(scenario.cluster.nodes, 3U);
 }
 
@@ -135,7 +138,7 @@ TEST_F(Try, SaysHowManyWritesItTakes) {
   const Trial trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, scenario.publish.versions > 300 ? 1 : 0);
   });
-  const auto [survives, fails] = bounds_in(trial.failure.value(), "survives ");
+  const auto [survives, fails] = bounds_in(trial.failures.at(0), "survives ");
   EXPECT_THAT(std::stoi(survives), ::testing::AllOf(::testing::Le(300), ::testing::Ge(240)));
   EXPECT_THAT(std::stoi(fails), ::testing::AllOf(::testing::Gt(300), ::testing::Le(375)));
 }
@@ -144,20 +147,20 @@ TEST_F(Try, FindsAProgramThatForgetsWhenItIsLeftAlone) {
   const Trial trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, quiet_of(scenario) > 100 * kSecond ? 1 : 0);
   });
-  EXPECT_THAT(trial.failure.value().thresholds, Contains(HasSubstr("survives a quiet time of ")));
+  EXPECT_THAT(trial.failures.at(0).thresholds, Contains(HasSubstr("survives a quiet time of ")));
 }
 
 TEST_F(Try, SaysThatMaelstromHasNoWrongClocks) {
   const Trial trial = tried(
       [](const Scenario& scenario) { return outcome_with(scenario, longest(scenario, "skew") > 0 ? 1 : 0); });
-  EXPECT_EQ(trial.failure.value().beyond, "Maelstrom has no fault like \"clock\"");
+  EXPECT_EQ(trial.failures.at(0).beyond, "Maelstrom has no fault like \"clock\"");
 }
 
 TEST_F(Try, WaitsForASlowProgramAndSaysHowLong) {
   const Trial trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, quiet_of(scenario) < 60 * kSecond ? 5 : 0);
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_.front(),
               HasSubstr("+ calm: all versions on all nodes, but only after more than 40s and at most 80s"));
@@ -174,8 +177,8 @@ TEST_F(Try, WaitsLongerThanFiveMinutesWhileThatShowsProgress) {
       return outcome;
     };
   };
-  EXPECT_FALSE(tried(one_version_each(200 * kSecond)).failure);
-  EXPECT_TRUE(tried(one_version_each(2'000 * kSecond)).failure);
+  EXPECT_TRUE(tried(one_version_each(200 * kSecond)).failures.empty());
+  EXPECT_FALSE(tried(one_version_each(2'000 * kSecond)).failures.empty());
 }
 
 TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
@@ -184,7 +187,7 @@ TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
     if (outcome.programs->lacking > 0) add_finding(outcome, "crashes", {.text = "node 1 exited"});
     return outcome;
   });
-  EXPECT_TRUE(trial.failure);
+  EXPECT_FALSE(trial.failures.empty());
   EXPECT_THAT(lines_, ElementsAre("x calm: node 1 exited"));
 }
 
@@ -200,7 +203,7 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
     if (outcome.programs->cut_short) outcome.versions.clear();
     return outcome;
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_, Contains(HasSubstr("is left out: it needs real time")).Times(1));
   EXPECT_THAT(lines_.back(), HasSubstr("24 more ended without a verdict"));
@@ -214,7 +217,7 @@ TEST_F(Try, GivesUpOnNodesThatNeverComeToRest) {
     outcome.versions.clear();
     return outcome;
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, ElementsAre("calm"));
   EXPECT_THAT(lines_, ElementsAre(HasSubstr("the nodes do not come to rest")));
 }
@@ -240,16 +243,58 @@ TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {
     if (!scenario.faults.empty()) outcome.programs->add("", {.text = "reads go back", .flaw = {"back", ""}});
     return outcome;
   });
-  EXPECT_FALSE(trial.failure);
+  EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_, Contains(::testing::StartsWith("!")).Times(1));
   EXPECT_THAT(lines_, Contains("! loss: reads go back"));
 }
 
-TEST_F(Try, MakesItsLeastRunsEvenIfTheTimeIsOver) {
-  plan_.time = 0;
-  plan_.least_rounds = 11;
-  plan_.rounds.reset();
-  EXPECT_EQ(tried([](const Scenario& scenario) { return outcome_with(scenario); }).runs, 8U + 11U);
+TEST_F(Try, TheUsualSearchIsAnAmountOfWork) {
+  plan_ = {plan_.subject};
+  const auto rounds_at = [&](std::uint64_t work) {
+    return tried([=](const Scenario& scenario) {
+             measure::Outcome outcome = outcome_with(scenario);
+             outcome.programs->work = work;
+             return outcome;
+           })
+        .rounds;
+  };
+  EXPECT_EQ(rounds_at(5'000), 61U)
+      << "the 60 runs that the work pays for, and one very long run that is left out";
+  EXPECT_EQ(rounds_at(1'000'000), 10U);
+}
+
+/// A pause crashes a node in one way, and a wrong clock in another.
+Outcome with_two_bugs(const Scenario& scenario) {
+  Outcome outcome = outcome_with(scenario);
+  for (const char* kind : {"pause", "skew"})
+    if (std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0 &&
+        outcome.programs->findings.empty())
+      add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash", ""}, .mark = kind});
+  return outcome;
+}
+
+TEST_F(Try, KeepsGoingAndShrinksEachSignatureOnce) {
+  EXPECT_EQ(tried(with_two_bugs).failures.size(), 1U);
+  plan_.keeps_going = true;
+  const Trial trial = tried(with_two_bugs);
+  EXPECT_EQ(trial.rounds, 33U);
+  ASSERT_EQ(trial.failures.size(), 2U);
+  EXPECT_EQ(trial.failures[0].signature, "crash: pause");
+  EXPECT_GT(trial.failures[0].count, 1U);
+  for (const Counterexample& failure : trial.failures) {
+    const Scenario smallest = runner::load_text(failure.smallest.value().toml, "it", {});
+    ASSERT_EQ(smallest.faults.size(), 1U);
+    EXPECT_EQ("crash: " + smallest.faults[0].kind, failure.signature);
+  }
+}
+
+TEST_F(Try, GoesOnPastAKnownFailureAndNamesAnEntryThatNeverCame) {
+  plan_.subject.file.search.known = {{"crash: pause", "reported"}, {"crash: old", "mended"}};
+  EXPECT_EQ(tried(with_two_bugs).first_new()->signature, "crash: skew");
+  EXPECT_THAT(lines_, Contains("! frozen node: known (reported): it crashed"));
+  plan_.subject.file.search.known["crash: skew"] = "reported, too";
+  EXPECT_EQ(tried(with_two_bugs).first_new(), nullptr);
+  EXPECT_THAT(lines_.back(), HasSubstr("no run showed \"crash: old\""));
 }
 
 TEST_F(Try, DoesNotSearchInRealTime) {

@@ -167,7 +167,8 @@ TEST(BadFault, SaysWhatIsWrongWithParameters) {
            "m or h; at most 1000h), not 3; the unit is missing"},
           {with(kDrop, "banana = 1"),
            "6:1: unknown key \"banana\" in fault \"wifi\"; known names: \"name\", \"kind\", \"probability\", "
-           "\"from\", \"to\", \"protocol\", \"port\", \"at\", \"for\", \"until\", \"every\", \"limit\" and "
+           "\"from\", \"to\", \"protocol\", \"port\", \"at\", \"for\", \"until\", \"every\", \"limit\", "
+           "\"optional\" and "
            "\"ramp\""},
       }) {
     EXPECT_EQ(errors(bad.text), std::string("t.toml:") + bad.error) << bad.text;

@@ -80,9 +80,9 @@ auto parts(const measure::Apart& apart) {
 }
 
 auto parts(const measure::Finding& finding) {
-  const auto& [run, text, flaw, version, node, at, log, figure, quoted] = finding;
-  static_cast<void>(log);
-  static_cast<void>(quoted);
+  const auto& [run, text, flaw, version, node, at, log, figure, quoted, scope, lacking, mark, excused] =
+      finding;
+  static_cast<void>(std::tie(log, quoted, scope, lacking, mark, excused));
   const auto& [kind, should] = flaw;
   return std::tuple(run, text, kind, should, version, node, at, figure);
 }
@@ -102,9 +102,9 @@ auto parts(const std::optional<measure::Served>& served) {
 
 auto parts(const std::optional<measure::Programs>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
-               precision, maelstrom, sometimes, journal] = programs.value_or(measure::Programs{});
-  static_cast<void>(sometimes);
-  static_cast<void>(journal);
+               precision, maelstrom, unjudged, udp_ports, tcp_ports, sometimes, journal] =
+      programs.value_or(measure::Programs{});
+  static_cast<void>(std::tie(unjudged, udp_ports, tcp_ports, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,
                     cut_short, work, service_messages, precision,

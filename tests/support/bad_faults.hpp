@@ -34,6 +34,7 @@ inline const std::map<std::string_view, Lines>& needed_lines() {
       {"stale", {{"probability", "0.1"}}},
       {"throttle", {{"rate", "10"}}},
       {"upgrade", {}},
+      {"settle", {}},
       {"action", {{"do", "'poke'"}}},
       {"join", {{"nodes", "1"}}},
       {"power-off", {{"nodes", "1"}}},

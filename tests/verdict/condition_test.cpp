@@ -111,7 +111,8 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
        R"(x.toml:31:9: expected a metric: "commit_rate", "commit_latency", "lost", "coverage", "messages", )"
        R"("fault", "recovery", "converged", "staleness", "gone", "missing", "crashes", "detection", )"
        R"("merge", "false_deaths", "mistaken", "returns", "joining", "forbidden", "refused", "read_only", )"
-       R"("overdue", "behind", "outside", "unsynced", "diverged", "undone", "misordered", "disagreements", )"
+       R"("fewer_writers", "overdue", "behind", "outside", "unsynced", "damaged", "diverged", "undone", )"
+       R"("misordered", "disagreements", )"
        R"("violations", "objections", "traffic", "restless", "leaks", "bloat", "duplicates" or "stalled")"},
       {"recovery <= 5", "x.toml:31:21: " + durations + " after \"recovery <=\""},
       {"recovery.max <= 5s", "x.toml:31:17: " + signs + " after \"recovery\""},

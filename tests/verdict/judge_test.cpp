@@ -201,7 +201,7 @@ TEST(Judge, AProgramThatAcknowledgedNothingDoesNotPassButMayFail) {
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   EXPECT_THAT(judgement.reasons, ElementsAre("nothing was judged: no node acknowledged a version"));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::inconclusive);
-  EXPECT_EQ(judgement.expectations[1].why, "no node acknowledged a version");
+  EXPECT_EQ(judgement.expectations[1].why, "not judged: no node acknowledged a version");
   outcome.programs->add("crashes", {});
   outcome.programs->measure("crashes").add(1);
   EXPECT_EQ(judge(scenario, outcome).verdict, Verdict::fail);

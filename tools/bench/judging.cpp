@@ -8,7 +8,7 @@
 #include <map>
 #include <vector>
 
-#include "checks/kinds.hpp"
+#include "checks/checks.hpp"
 #include "programs/timeline.hpp"
 #include "runner/load.hpp"
 #include "workload/map.hpp"
@@ -29,7 +29,8 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
       "judging", {});
   const auto begin = std::chrono::steady_clock::now();
   history::History history(scenario, true);
-  const checks::Checks checks(scenario, history);
+  measure::Programs found;
+  checks::Checks checks(scenario, history, found);
   programs::Timeline timeline(scenario, history);
   history.tell(timeline);
   for (NodeId node = 0; node < kJudgedNodes; ++node)
@@ -59,8 +60,7 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
     history.add(history::Step{now + 1});
   }
   history.add(history::PhaseChange{now, history::Phase::end});
-  measure::Programs found;
-  checks.conclude(found);
+  checks.conclude();
   HEARSAY_CHECK(found.findings.empty() && timeline.spread().entries.size() == operations,
                 "the history is correct");
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();

@@ -85,7 +85,8 @@ struct SearchPlan {
 };
 
 void add_search(CLI::App& app, SearchPlan& plan) {
-  CLI::App* word = app.add_subcommand("search", "What `hearsay try` costs for a server");
+  CLI::App* word =
+      app.add_subcommand("search", "What `hearsay try` costs for a server, and how many steps hit");
   word->add_option("--server", plan.servers, "Known servers, or descriptions")->capture_default_str();
   word->add_option("--against", plan.against, "Another hearsay, to run side by side")
       ->check(CLI::ExistingFile);

@@ -3,19 +3,19 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
-#include <cstdint>
 #include <filesystem>
+#include <fstream>
 #include <functional>
+#include <nlohmann/json.hpp>
+
 #include <string_view>
-#include <utility>
 
 #include "base/text.hpp"
-#include "cli/described.hpp"
+
 #include "host/folder.hpp"
 #include "host/guard.hpp"
-#include "questions/try/draws.hpp"
-#include "questions/try/try.hpp"
-#include "runner/local.hpp"
+#include "search/generate.hpp"
+
 #include "tools/bench/process.hpp"
 
 namespace hearsay::bench {
@@ -30,42 +30,24 @@ double cost_of_command(const std::string& command) {
   return all_processor_seconds() - before;
 }
 
-/// Times the runs of the search, one after the other. They depend on what the fixed rows have shown.
-class SearchTimer final : public questions::TryListener {
- public:
-  std::vector<double> costs;
-
- private:
-  void found(const questions::TryLine&) override { last_ = all_processor_seconds(); }
-  void searched(std::uint64_t, std::uint64_t) override {
-    const double now = all_processor_seconds();
-    costs.push_back(now - std::exchange(last_, now));
-  }
-
-  double last_ = 0;
-};
-
-double own_median_run(const std::string& server, unsigned runs) {
-  runner::LocalRunner local(1);
-  SearchTimer timer;
-  questions::try_program(
-      local, {.subject = cli::described_subject(server).value(), .rounds = runs, .least_rounds = runs},
-      timer);
-  return timer.costs.empty() ? 0 : median(timer.costs);
-}
-
-/// With a budget, as in the search, a run that loses versions is not repeated.
-double median_run_of(const std::string& hearsay, const std::string& server, unsigned runs) {
+/// How many steps hit something in a processor second, in the first runs of the search among six nodes. With
+/// a budget, as in the search, a run that loses versions is not repeated.
+double hits_per_second(const std::string& hearsay, const std::string& server, unsigned runs) {
   const host::Folder folder;
   const std::string file = shell_word(folder.path() + "/run.toml");
-  std::vector<double> costs;
-  for (unsigned round = 0; round < runs; ++round) {
-    run_command(fmt::format("{} init --node {} --with search --seed {} - > {}", hearsay, shell_word(server),
-                            questions::seed_of_round(1, round), file));
-    costs.push_back(
-        cost_of_command(fmt::format("{} run {} --repeat 1 --set clients.budget=1000000000", hearsay, file)));
+  const std::string result = folder.path() + "/result.json";
+  double seconds = 0;
+  double hits = 0;
+  for (unsigned number = 0; number < runs; ++number) {
+    run_command(fmt::format("{} init --node {} --nodes 6 --with search --seed {} - > {}", hearsay,
+                            shell_word(server), search::seed_of_run(1, number), file));
+    seconds += cost_of_command(fmt::format("{} run {} --repeat 1 --set clients.budget=1000000000 --json {}",
+                                           hearsay, file, shell_word(result)));
+    const nlohmann::json all = nlohmann::json::parse(std::ifstream(result));
+    for (const nlohmann::json& fault : all.at("faults"))
+      hits += fault.at("hit") > 0 && fault.at("kind") != "settle" ? 1 : 0;
   }
-  return median(costs);
+  return hits / seconds;
 }
 
 }  // namespace
@@ -80,14 +62,16 @@ void run_search(const std::vector<std::string>& servers, const std::string& agai
       return cost_of_command(fmt::format("{} try --keep {} {}", hearsay, shell_word(folder.path() + "/kept"),
                                          shell_word(server)));
     };
-    const auto show = [&](std::string_view what, double ours, const std::function<double()>& theirs) {
-      fmt::print(
-          "{}: {} takes {:.3g} processor seconds{}\n", server, what, ours,
-          against.empty() ? "" : fmt::format(", {:.2f} times as much as with {}", ours / theirs(), against));
+    const auto show = [&](std::string_view what, const std::function<double(const std::string&)>& measure) {
+      const double ours = measure(own);
+      fmt::print("{}: {:.3g} {}{}\n", server, ours, what,
+                 against.empty() ? ""
+                                 : fmt::format(", {:.2f} times as many as with {}",
+                                               ours / measure(shell_word(against)), against));
     };
-    show("try", cost_of_try(own), [&] { return cost_of_try(shell_word(against)); });
-    show("the median run of its search", own_median_run(server, runs),
-         [&] { return median_run_of(shell_word(against), server, runs); });
+    show("processor seconds for try", cost_of_try);
+    show("steps of the search hit something in a processor second",
+         [&](const std::string& hearsay) { return hits_per_second(hearsay, server, runs); });
   }
 }
 

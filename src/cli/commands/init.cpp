@@ -129,7 +129,7 @@ std::string text_for_program(const InitOptions& options) {
     const std::optional<Probed> probed = probe_subject(command, options.subject);
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;
-    return questions::toml_of(questions::test_named(row, probed->subject, options.seed), probed->subject);
+    return questions::toml_of(questions::row_named(row, probed->subject, options.seed), probed->subject);
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
     return draft_description(command, server.ports, file);
@@ -177,7 +177,7 @@ void add_init(CLI::App& app, int&) {
       ->type_name("PRESET")
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);
-  const std::vector<std::string> rows = questions::test_names();
+  const std::vector<std::string> rows = questions::row_names();
   command
       .add_option("--with", options->row,
                   fmt::format("Which test of `try` to write: {}", fmt::join(rows, ", ")))

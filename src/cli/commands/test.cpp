@@ -18,6 +18,7 @@
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
@@ -212,7 +213,9 @@ class Tests {
             objections.empty() ? "valid" : objections.front().text + more);
     if (objections.empty()) return;
     tried_.verdict = Verdict::fail;
-    tried_.kind = objections.front().flaw.kind;
+    tried_.rows.back().signature = checks::signature_of(objections.front());
+    tried_.failures = {{tried_.rows.back().signature, objections.front().flaw.kind, tried_.rows.back().name,
+                        tried_.rows.back().text}};
     can_shrink_ = !outcome.lag;
   }
 
@@ -223,17 +226,19 @@ class Tests {
   }
 
   void examine() {
-    constexpr Duration kToShrink = 7 * kSecond;
+    constexpr std::uint64_t kToShrink = 200'000;  // steps of work
     const std::optional<questions::Smallest> smallest =
         can_shrink_ ? questions::shrink(local_, loaded(), progress_line(), {.most = kToShrink})
                     : std::nullopt;
     if (runner::interrupted()) return;
+    report::Tried::Failure& failure = tried_.failures.front();
     if (smallest) {
-      tried_.story = smallest->story;
+      failure.story = smallest->story;
       outputs_.say(
-          fmt::format("\nthe smallest run that fails like that:\n  {}\n", fmt::join(tried_.story, "\n  ")));
+          fmt::format("\nthe smallest run that fails like that:\n  {}\n", fmt::join(failure.story, "\n  ")));
     }
-    outputs_.keep_failure(smallest ? smallest->toml : questions::scenario_of(test_), tried_);
+    failure.scenario = smallest ? smallest->toml : questions::scenario_of(test_);
+    outputs_.keep_failure(failure);
   }
 
   void add_row(End end, const std::string& text) {

@@ -31,17 +31,18 @@ namespace {
 
 int try_here(const questions::TryPlan& plan, const TryOptions& options, report::Tried tried) {
   runner::LocalRunner local(options.jobs);
-  TryPrinter printer(options.outputs, tried);
+  TryPrinter printer(options, plan.subject, tried);
   questions::Trial trial = questions::try_program(local, plan, printer);
   const bool was_interrupted = local.interrupted();
   if (was_interrupted) {
-    if (!trial.failure) return kInterrupted;
+    questions::Counterexample* const failure = trial.first_new();
+    if (failure == nullptr) return kInterrupted;
     tell("\ninterrupted; the failure still gets its story and its folder, unless you interrupt again\n");
     runner::go_on_after_interrupt();
-    if (!trial.failure->smallest && trial.failure->has_run && trial.has_virtual_time)
-      questions::examine_briefly(local, plan.subject, *trial.failure, printer);
+    failure->can_shrink &= trial.has_virtual_time;
+    if (!failure->is_examined) questions::examine(local, plan.subject, *failure, printer, true);
   }
-  tell_trial(trial, plan.subject, options, tried);
+  printer.conclude(trial);
   const int exit_code = options.outputs.conclude(tried);
   return was_interrupted ? kInterrupted : exit_code;
 }
@@ -54,16 +55,17 @@ int try_shard(questions::TryPlan plan, const TryOptions& options, report::Search
   if (part.is_finished) {
     options.outputs.say(fmt::format("{} has this part already:\n", options.store));
     for (const report::Tried::Row& row : part.tried.rows) options.outputs.say(text_of_row(row));
-    if (!part.tried.repeat.empty()) options.outputs.say("\nto repeat: " + part.tried.repeat + "\n");
+    if (const auto* failure = part.tried.first_new())
+      options.outputs.say("\nto repeat: " + failure->repeat + "\n");
     return options.outputs.conclude(part.tried);
   }
   const report::SearchPart before = part;
   plan.rounds_before = before.rounds;
-  plan.time = std::max<Duration>(0, plan.time - before.spent);
+  if (plan.time) plan.time = std::max<Duration>(0, *plan.time - before.spent);
   const Clock::time_point begin = Clock::now();
   Clock::time_point next_save = begin;
   report::Tried tried = {"try", search.program, options.seed};
-  TryPrinter printer(options.outputs, tried, [&](std::uint64_t rounds, std::uint64_t survived) {
+  TryPrinter printer(options, plan.subject, tried, [&](std::uint64_t rounds, std::uint64_t survived) {
     part.rounds = rounds;
     part.survived = before.survived + survived;
     part.spent = before.spent + (Clock::now() - begin) / std::chrono::microseconds(1);
@@ -74,7 +76,7 @@ int try_shard(questions::TryPlan plan, const TryOptions& options, report::Search
   runner::LocalRunner local(options.jobs);
   const questions::Trial trial = questions::try_program(local, plan, printer);
   if (!local.interrupted()) {
-    part.scenario = tell_trial(trial, plan.subject, options, tried);
+    printer.conclude(trial);
     tried.runs += before.survived;
     part.tried = tried;
     part.is_finished = true;
@@ -95,8 +97,9 @@ int try_on_slurm(const TryOptions& options, report::Search search) {
   options.outputs.say(text_of_search(search));
   if (!options.store.empty()) save_search(search, options.store);
   report::Tried tried = search.merged();
-  if (const auto failures = search.failures(); !failures.empty() && !runner::interrupted())
-    options.outputs.keep_failure(failures.front()->scenario, tried);
+  std::size_t kept = 0;
+  for (report::Tried::Failure& failure : tried.failures)
+    if (failure.is_new() && !runner::interrupted()) options.outputs.keep_failure(failure, ++kept);
   return worse(exit_code, options.outputs.conclude(tried));
 }
 
@@ -107,9 +110,7 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   if (!probed) return kInterrupted;
   const questions::Subject& subject = probed->subject;
   tell_heading(command, *probed, options);
-  questions::TryPlan plan = {subject, options.seed};
-  plan.time = options.time.value_or(plan.time);
-  if (!options.time) plan.least_rounds = subject.profile->least_rounds;
+  const questions::TryPlan plan = {subject, options.seed, options.time, options.runs, options.keeps_going};
   if (!shards.shard && !shards.on_slurm) return try_here(plan, options, {"try", command, options.seed});
   report::Search search = {command, options_of(options), options.seed,
                            maker_of(hearsay, {command, subject.command, subject.from}),
@@ -129,14 +130,21 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
                    "Also kill nodes and start them again: for programs that write to disk");
   command.add_option("--seed", options->seed, "Another seed drops other messages, and draws other faults")
       ->capture_default_str();
-  add_duration(command, "--for", options->time,
-               "Search for this long; a longer search also draws longer faults and more writes; default: "
-               "10s, and at least 11 runs, or 2 of a server");
+  add_duration(
+      command, "--for", options->time,
+      "Search for this long, by the wall clock; a longer search also draws longer faults and more writes");
+  command
+      .add_option("--runs", options->runs,
+                  "Make this many runs of the search; default: as many as a fixed amount of work pays for")
+      ->type_name("N")
+      ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{999'999}).description(""));
+  command.add_flag("--keep-going", options->keeps_going,
+                   "Search on after a failure, and keep a folder for each signature");
   options->subject.add_to(command);
   add_jobs(command, options->jobs);
   options->outputs.add_to(command);
-  options->shards.add_to(command,
-                         std::to_string(kUsualTasksOfSearch) + "; each searches as long as --for says");
+  options->shards.add_to(
+      command, std::to_string(kUsualTasksOfSearch) + "; each searches as long as --for or --runs says");
   command
       .add_option("--store", options->store,
                   "The file for the part of a shard; default: try.K-of-N.json. With --on: for all parts")

@@ -120,6 +120,11 @@ void MaelstromClient::invoke(const Operation& operation) {
   rpc_.ask(operation);
 }
 
+void MaelstromClient::ask_all() {
+  for (NodeId node = 0; node < history_.nodes(); ++node)
+    if (history_.is_up(node)) read(node, Purpose::probe);
+}
+
 void MaelstromClient::ask_last() {
   for (NodeId node = 0; node < history_.nodes(); ++node) {
     if (!owes_state(node)) continue;
@@ -146,7 +151,8 @@ void MaelstromClient::end_last_read() {
         .flaw = checks::kReadUnanswered,
         .node = node,
         .at = nodes_.now(),
-        .figure = std::string(checks::kCrashes)});
+        .figure = std::string(checks::kCrashes),
+        .scope = {{measure::Symptom::silence}}});
   }
 }
 

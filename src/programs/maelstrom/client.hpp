@@ -48,6 +48,7 @@ class MaelstromClient final : public workload::Client {
   Tick next() const override;
   void prepare() override;
   void invoke(const history::Operation& operation) override;
+  void ask_all() override;
   void ask_last() override;
   bool has_last_answers() const override;
   void end_last_read() override;

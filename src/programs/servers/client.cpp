@@ -37,7 +37,10 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 void ServerClient::observe(const history::Record& record) {
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
+    if (change->phase == history::Phase::idle)
+      for (Watcher* watcher : watchers_) watcher->slow_down();
     if (change->phase == history::Phase::wait) operator_.join_again();
+    if (change->phase == history::Phase::wait && statements_) statements_->watcher().ask_again();
     if (change->phase == history::Phase::end) add_hints();
   }
   const auto* line = std::get_if<history::LogLine>(&record);
@@ -94,8 +97,6 @@ std::string ServerClient::outside() const {
 }
 
 void ServerClient::refuse_start(const history::NodeChange& crash) const {
-  if (crash.what == history::NodeChange::What::hung)
-    throw host::NotVirtual(fmt::format("node {} {}", crash.node, crash.how));
   const bool is_missing = crash.how == "exited with status 127" || crash.how == "exited with status 126";
   throw CannotRun(fmt::format("{}node {} {} before {}{}{}",
                               is_missing ? "\"command\" in [nodes] cannot be started: " : "", crash.node,
@@ -152,7 +153,7 @@ Slot ServerClient::lost_at_first() const {
   Slot lost = 0;
   Slot arrived = 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (holdings.holder(node).missed >= 0 || history_.lives().has_excuses() ||
+    if (holdings.holder(node).missed >= 0 || history_.lives().has_changes() ||
         history_.outages().absence(node, -1, true) != nullptr)
       return 0;
   for (Slot slot = 0; slot < holdings.versions(); ++slot) {
@@ -171,8 +172,20 @@ bool ServerClient::shows_own_writes() const {
   return false;
 }
 
+void ServerClient::ask_all() {
+  operator_.join_again();
+  for (Watcher* watcher : watchers_) watcher->ask_again();
+}
+
 void ServerClient::ask_last() {
+  for (Watcher* watcher : watchers_) watcher->ask_again();
   if (versions_) versions_->ask_last();
+}
+
+bool ServerClient::has_last_answers() const {
+  return std::ranges::all_of(watchers_, &Watcher::is_current) &&
+         (!versions_ || (!versions_->has_open_writes() && versions_->mute().empty())) &&
+         (!statements_ || statements_->mute().empty());
 }
 
 void ServerClient::end_last_read() {
@@ -202,7 +215,8 @@ void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& wa
         .flaw = checks::kReadUnanswered,
         .node = node,
         .at = cluster_.run_time(),
-        .figure = std::string(checks::kCrashes)});
+        .figure = std::string(checks::kCrashes),
+        .scope = {{measure::Symptom::silence}}});
 }
 
 void ServerClient::conclude(measure::Programs& found) const {

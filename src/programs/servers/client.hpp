@@ -44,11 +44,9 @@ class ServerClient final : public workload::Client {
     operator_.act(node, action, target);
   }
   bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
+  void ask_all() override;
   void ask_last() override;
-  bool has_last_answers() const override {
-    return (!versions_ || (!versions_->has_open_writes() && versions_->mute().empty())) &&
-           (!statements_ || statements_->mute().empty());
-  }
+  bool has_last_answers() const override;
   void end_last_read() override;
   bool is_blind() const override { return versions_ && !versions_->has_read(); }
   std::string why_blind() const override;

@@ -58,6 +58,9 @@ std::uint64_t Requests::work() {
       throw host::NotVirtual(fmt::format("the command of {} cannot have virtual time, since {}",
                                          quote(request->key), why.what()));
     }
+    if (!request->is_over && request->last_line != nullptr &&
+        (request->has_last_line || request->last_line->is_in(request->partial)))
+      end(*request, "");
     if (!request->is_over && request->gives_up() <= cluster_.now()) give_up(*request);
     if (request->is_over) {
       request->command.reset();
@@ -74,6 +77,8 @@ std::uint64_t Requests::work() {
 void Requests::begin(Request& request) {
   constexpr std::uint64_t kStepsOfCommand = 100;  // it costs as much as so many wakings of a server
   request.began = cluster_.now();
+  if (const std::string& until = request.ask->until; !until.empty())
+    request.last_line = &patterns_.try_emplace(until, until).first->second;
   ++steps_;
   if (request.is_input())
     return cluster_.program(request.node)
@@ -110,8 +115,8 @@ void Requests::hear_log(NodeId node, std::string_view line) {
 
 void Requests::work_on_input(Request& request) {
   if (request.fits || request.answered <= cluster_.now()) return end(request, "");
-  if (request.must_fit != nullptr || request.follows() || request.answered != kNever ||
-      !cluster_.program(request.node).standard().has_read_all())
+  if (request.must_fit != nullptr || request.last_line != nullptr || request.follows() ||
+      request.answered != kNever || !cluster_.program(request.node).standard().has_read_all())
     return;
   if (!request.line) return end(request, "");
   request.answered = cluster_.now() + kAnswerInLog;
@@ -200,7 +205,9 @@ void Requests::take(Request& request, std::string_view bytes) {
 
 void Requests::hear(Request& request, std::string_view line) {
   constexpr std::size_t kMostSaid = 400;
+  if (request.has_last_line) return;
   if (line.ends_with('\r')) line.remove_suffix(1);
+  request.has_last_line = request.last_line != nullptr && request.last_line->is_in(line);
   if (!trimmed(line).empty()) request.said = line.substr(0, kMostSaid);
   if (!request.ask->json) return hear_text(request, line);
   if (request.follows()) return hear_json(request, line);
@@ -239,11 +246,15 @@ void Requests::give_up(Request& request) {
   if (request.command) return end(request, "it did not end within " + within);
   if (request.is_input() && !cluster_.program(request.node).standard().has_read_all())
     return end(request, "the server did not read its standard input within " + within);
+  if (request.last_line != nullptr) return end(request, "no line that fits \"until\" came within " + within);
   if (request.is_input() && request.must_fit == nullptr) return end(request, "");
   if (request.http) return end(request, "no whole answer came within " + within);
-  end(request, (request.must_fit != nullptr ? "no line that fits \"match\" came within "
-                                            : "the server did not close the connection within ") +
-                   within);
+  if (request.must_fit != nullptr) return end(request, "no line that fits \"match\" came within " + within);
+  end(request,
+      fmt::format(
+          "the answer never ends: the server did not close the connection within {}. Send a command that "
+          "closes it, or add \"until\", a pattern for the last line of the answer",
+          within));
 }
 
 }  // namespace hearsay::programs

@@ -68,6 +68,7 @@ class Requests {
     Done done;
     Line line = {};
     const scenario::Pattern* must_fit = nullptr;
+    const scenario::Pattern* last_line = nullptr;
 
     Tick began = kNever;
     std::unique_ptr<host::Node> command = {};
@@ -80,6 +81,7 @@ class Requests {
     scenario::LineWindow window = {};
     Tick answered = kNever;  // by the log
     bool fits = false;
+    bool has_last_line = false;
     bool is_over = false;
     std::string failure = {};
 

@@ -15,8 +15,8 @@ Statements::Statements(const scenario::Ask& ask, const Cluster& cluster, Request
                     },
                 .wants =
                     [this](NodeId) {
-                      const history::Phase phase = history_.phase().phase;
-                      return phase == history::Phase::wait || phase == history::Phase::read;
+                      return history_.phase().phase < history::Phase::end &&
+                             (history_.is_waiting() || history_.excuses().may_end());
                     }}) {}
 
 void Statements::went_down(NodeId node) {

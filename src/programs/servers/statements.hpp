@@ -1,6 +1,6 @@
 #pragma once
 
-// Asks servers for `agree`. Only the end counts, so it begins when the faults are over.
+// Asks servers for `agree`. Only the end counts, so it begins when the faults are over, or an excuse may end.
 
 #include <set>
 #include <string>

@@ -77,6 +77,8 @@ class Packets final : public Transport {
 
   void conclude(measure::Programs& found) const override {
     client_.conclude(found);
+    found.udp_ports = cluster_.stack(0).ports(host::net::Protocol::udp);
+    found.tcp_ports = cluster_.stack(0).ports(host::net::Protocol::tcp);
     if (checks::failures_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
@@ -117,8 +119,12 @@ class Packets final : public Transport {
                   .at = cluster_.run_time(), .from = from, .to = to, .what = What::sent, .bytes = bytes});
             },
         .arrived =
-            [this, &history](NodeId from, NodeId to) {
-              history.add(history::Message{cluster_.run_time(), from, to, What::delivered});
+            [this, &history](NodeId from, NodeId to, Fate damaged_by) {
+              history.add(history::Message{.at = cluster_.run_time(),
+                                           .from = from,
+                                           .to = to,
+                                           .what = What::delivered,
+                                           .damaged_by = damaged_by});
             },
         .lost =
             [this, &history](NodeId from, NodeId to, std::size_t fault) {
@@ -167,9 +173,8 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
 Pace pace_of_servers(const scenario::Scenario& scenario) {
-  return {.is_watched = true,
-          .quiet = scenario.clients.quiet.value_or(180 * kSecond),
-          .stays_right = 10 * kSecond};
+  const Duration quiet = scenario.clients.quiet.value_or(180 * kSecond);
+  return {.is_watched = true, .quiet = quiet, .stays_right = std::min(30 * kSecond, quiet / 2)};
 }
 
 }  // namespace

@@ -34,23 +34,22 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
       read_(given(scenario.programs.server.value().read)),
       requests_(requests),
       history_(history),
-      watcher_(
-          "read", read_, cluster, requests,
-          {.saw = [this](const Matches& matches) { see(matches); },
-           .wants =
-               [this, is_map = scenario::is_map(scenario)](NodeId node) {
-                 const history::Holdings& holdings = history_.holdings();
-                 return (is_map && holdings.versions() > 0 && history_.phase().phase < history::Phase::end) ||
-                        holdings.holder(node).held < holdings.versions() || answered_[node] < last_from_ ||
-                        needs_first_read(node);
-               },
-           .follows =
-               [this](NodeId node) {
-                 history_.add(history::Subscription{node, followed_from(node)});
-               }}),
-      answered_(cluster.nodes(), -1),
-      is_damaged_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
-                  0) {}
+      watcher_("read", read_, cluster, requests,
+               {.saw = [this](const Matches& matches) { see(matches); },
+                .wants =
+                    [this, is_map = scenario::is_map(scenario)](NodeId node) {
+                      const history::Holdings& holdings = history_.holdings();
+                      const history::Phase phase = history_.phase().phase;
+                      const bool is_watched = is_map || history_.is_waiting() || history_.excuses().may_end();
+                      return (is_watched && holdings.versions() > 0 && phase < history::Phase::end) ||
+                             holdings.holder(node).held < holdings.versions() ||
+                             answered_[node] < last_from_ || needs_first_read(node);
+                    },
+                .follows =
+                    [this](NodeId node) {
+                      history_.add(history::Subscription{node, followed_from(node)});
+                    }}),
+      answered_(cluster.nodes(), -1) {}
 
 bool Versions::needs_first_read(NodeId node) const {
   return !history_.has_formed() && !watcher_.follows() && !read_.takes_any_number && answered_[node] < 0 &&
@@ -145,21 +144,26 @@ bool Versions::was_written(Version version, std::string_view key) const {
   return !write.deletes && (key.empty() || key.find(fmt::to_string(write.key)) != std::string_view::npos);
 }
 
-/// A number that nobody wrote.
+/// A number that nobody wrote. Each counts once, wherever it spreads.
 void Versions::note_stray(NodeId node, const std::string& number) {
-  if (history_.phase().phase >= history::Phase::end || std::exchange(has_stray_, true)) return;
+  const std::size_t most = read_.takes_any_number ? 1 : 20;
+  if (history_.phase().phase >= history::Phase::end || strays_.size() == most ||
+      !strays_.insert(number).second)
+    return;
   if (!read_.takes_any_number && history_.holdings().versions() == 0)
     throw CannotRun(
         fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
                     "run: keep that in the folder {{dir}}. "
                     "Or the pattern of \"read\" in [nodes], '{}', also fits other numbers",
                     node, number, shortened(read_.match)));
-  measure::Finding finding = {.text = fmt::format("node {} shows version {} at {}, which nobody wrote", node,
-                                                  number, shown_time(cluster_.run_time())),
-                              .flaw = checks::kWrongValue,
-                              .node = node,
-                              .at = cluster_.run_time(),
-                              .figure = std::string(is_damaged_ ? checks::kWarning : checks::kCrashes)};
+  measure::Finding finding = {
+      .text = fmt::format("node {} shows version {} at {}, which nobody wrote", node, number,
+                          shown_time(cluster_.run_time())),
+      .flaw = checks::kWrongValue,
+      .node = node,
+      .at = cluster_.run_time(),
+      .figure = std::string(checks::kCrashes),
+      .scope = {.since = answered_[node] < 0 ? kNever : answered_[node] - cluster_.began()}};
   if (read_.takes_any_number)
     finding = {.text = fmt::format(
                    "\"read\" takes any number for a version, and node {} showed {}, which nobody had "

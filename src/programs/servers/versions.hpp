@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -59,8 +60,7 @@ class Versions {
   Watcher watcher_;
   std::map<std::uint64_t, history::Operation> open_;  // by number
   std::vector<Tick> answered_;                        // by node: when the last read was sent that it answered
-  bool is_damaged_;                                   // a fault may turn a version into another number
-  bool has_stray_ = false;
+  std::set<std::string> strays_;
   bool has_read_ = false;
   Tick last_from_ = -1;
   std::string refusal_;  // why the first write failed

@@ -61,7 +61,8 @@ void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text)
 
 Tick Watcher::due(NodeId node) const {
   const Tick due = nodes_[node].due;
-  return due == kNever || follows() || !hooks_.wants || hooks_.wants(node) ? due : kNever;
+  return due == kNever || follows() || nodes_[node].is_stale || !hooks_.wants || hooks_.wants(node) ? due
+                                                                                                    : kNever;
 }
 
 Tick Watcher::next() const {
@@ -69,6 +70,17 @@ Tick Watcher::next() const {
   for (NodeId node = 0; node < nodes_.size(); ++node) next = std::min(next, due(node));
   return next;
 }
+
+void Watcher::ask_again() {
+  if (follows()) return;
+  asked_again_ = cluster_.now();
+  for (Watched& watched : nodes_) {
+    watched.is_stale = watched.is_open || watched.due != kNever;
+    if (watched.due != kNever) watched.due = cluster_.now();
+  }
+}
+
+bool Watcher::is_current() const { return std::ranges::none_of(nodes_, &Watched::is_stale); }
 
 void Watcher::act() {
   for (NodeId node = 0; node < nodes_.size(); ++node)
@@ -78,6 +90,7 @@ void Watcher::act() {
 void Watcher::ask(NodeId node) {
   Watched& watched = nodes_[node];
   watched.due = kNever;
+  watched.is_open = true;
   watched.windows = {};
   watched.answer = {.node = node, .is_whole = true, .asked = cluster_.now()};
   follow(node, cluster_.now());
@@ -125,8 +138,12 @@ void Watcher::take_list(NodeId node, std::string_view list) {
 
 void Watcher::ended(NodeId node, const std::string& failure) {
   constexpr Duration kToFollowAgain = kSecond;
+  constexpr Duration kMostWhileForming = 5 * kSecond;
   Watched& watched = nodes_[node];
-  watched.due = cluster_.now() + (follows() ? kToFollowAgain : ask_.every);
+  watched.is_open = false;
+  watched.is_stale &= watched.answer.asked < asked_again_;
+  const Duration period = has_formed_ ? ask_.every : std::min(ask_.every, kMostWhileForming);
+  watched.due = cluster_.now() + (follows() ? kToFollowAgain : watched.is_stale ? 0 : period);
   follow(node, kNever);
   watched.failure = failure;
   if (!failure.empty())
@@ -147,12 +164,12 @@ std::string Watcher::doubt_of_gone() const {
 std::string Watcher::why_nothing(std::string_view wanted) const {
   const std::string pattern =
       fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(ask_.match));
+  if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }))
+    return last_failure_;
   if (!last_found_.empty())
     return fmt::format("{} finds {}, which is not {}{}", pattern, shown(last_found_), wanted,
                        match_.groups() == 0 ? "; put parentheses around the part that is" : "");
-  if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }) ||
-      (lines_.empty() && !last_failure_.empty()))
-    return last_failure_;
+  if (lines_.empty() && !last_failure_.empty()) return last_failure_;
   if (!lines_.empty() && list_)
     return fmt::format("{} finds nothing in what '{}' picks from the log{}", pattern, shortened(ask_.list),
                        lines_.closest_to(ask_.list));

@@ -52,6 +52,13 @@ class Watcher {
   Tick next() const;
   void act();
 
+  /// The cluster has formed. Until then, a long period counts as a short one.
+  void slow_down() { has_formed_ = true; }
+
+  /// Asks each node at once, whatever the period. It `is_current` when all these requests have ended.
+  void ask_again();
+  bool is_current() const;
+
   /// Since when it has followed the node without a gap; kNever: it does not now.
   Tick follows_since(NodeId node) const { return nodes_[node].since; }
 
@@ -72,6 +79,8 @@ class Watcher {
   struct Watched {
     Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
     Tick since = kNever;
+    bool is_open = false;   // a request
+    bool is_stale = false;  // no request has begun and ended since `ask_again`
     std::string failure = {};
     Matches answer = {};
     std::array<scenario::LineWindow, 2> windows = {};  // for `gone`, and for the other pattern
@@ -96,6 +105,8 @@ class Watcher {
   NearLines lines_;
   std::string last_found_;
   std::string last_failure_;
+  Tick asked_again_ = -1;
+  bool has_formed_ = false;
   bool saw_an_end_ = false;
   bool saw_gone_ = false;
 };

@@ -284,7 +284,8 @@ void Wires::take_in(const Arrival& arrival, Tick now) {
     ledger_.arrived({now - began_, link.from, link.to, fails, false}, {});
     const auto kind = fails ? measure::Event::Kind::fail : measure::Event::Kind::deliver;
     events_.add({.at = now - began_, .kind = kind, .from = link.from, .to = link.to});
-    if (!fails && hooks_.arrived) hooks_.arrived(link.from, link.to);
+    if (!fails && hooks_.arrived)
+      hooks_.arrived(link.from, link.to, packet.bytes.empty() ? kGoesOn : arrival.garbled_by);
     const bool is_datagram = packet.protocol == host::net::Protocol::udp && !packet.is_refusal;
     const bool is_for_node =
         link.from != kInitiator || packet.to.port == scenario_.programs.server->port + link.to;

@@ -39,7 +39,7 @@ class Wires {
 
     /// From time 0 on: a packet left, and a packet arrived at a node that is up.
     std::function<void(NodeId from, NodeId to, std::size_t bytes)> sent = {};
-    std::function<void(NodeId from, NodeId to)> arrived = {};
+    std::function<void(NodeId from, NodeId to, Fate damaged_by)> arrived = {};
 
     /// A fault took a packet, a request or a response. `fault` is an index into the evidence.
     std::function<void(NodeId from, NodeId to, std::size_t fault)> lost = {};

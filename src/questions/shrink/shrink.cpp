@@ -1,52 +1,149 @@
 #include "questions/shrink/shrink.hpp"
 
-#include <algorithm>
-#include <chrono>
+#include <fmt/format.h>
 
-#include "questions/shrink/shrinker.hpp"
+#include <algorithm>
+
+#include "base/errors.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/story.hpp"
+#include "runner/load.hpp"
+#include "runner/progress.hpp"
 
 namespace hearsay::questions {
 namespace {
 
-std::optional<Duration> half_of(std::optional<Duration> time) {
-  return time ? std::optional(*time / 2) : std::nullopt;
-}
+/// Runs the test cases of the minimizer, several at the same time.
+class Runs final : public search::Oracle {
+ public:
+  Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
+       verdict::Failure target, const ShrinkPlan& plan)
+      : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {
+    signature_ = plan.signature.empty() ? target_.signature() : plan.signature;
+  }
+
+  std::uint32_t count() const { return count_; }
+  bool is_over() const { return runner_.interrupted() || (plan_.most && work_ >= *plan_.most); }
+  Version version() const override { return target_.finding.version; }
+
+  /// The failure of a run, if it is the same bug.
+  std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
+                                          const measure::Outcome& outcome) const {
+    for (const verdict::Failure& each : verdict::bugs_among(verdict::failures_of(scenario, outcome), outcome))
+      if (each.signature() == signature_ ||
+          (each.is_loss && target_.is_loss && (plan_.only_thresholds || target_.figure == nullptr)))
+        return each;
+    return {};
+  }
+
+  std::vector<Result> run(const std::vector<search::TestCase>& tests) override {
+    constexpr std::uint64_t kWorkOfStart = 300;  // of a node
+    std::vector<scenario::Scenario> scenarios;
+    std::vector<std::size_t> places;
+    for (std::size_t i = 0; i < tests.size() && !is_over(); ++i)
+      if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
+        scenarios.emplace_back(*std::move(valid)).programs.verifies_causes = false;
+        places.push_back(i);
+      }
+    std::vector<Result> results(tests.size(), Result::unknown);
+    const auto take = [&](std::size_t i, const runner::Runs& run) {
+      progress_.say(fmt::format("run {}: {} nodes, {} versions and {} steps", ++count_,
+                                scenarios[i].cluster.nodes, scenarios[i].publish.versions,
+                                scenarios[i].faults.size()));
+      const measure::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
+      if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
+      work_ += kWorkOfStart * scenarios[i].cluster.nodes +
+               (outcome != nullptr && outcome->programs ? outcome->programs->work : 0);
+      return results[places[i]] != Result::fails && !is_over();
+    };
+    runner::Watch watch;
+    runner_.run_each(scenarios, take, watch);
+    return results;
+  }
+
+ private:
+  /// Whether versions are lost in another way than before. All losses share one signature, but not one
+  /// advice.
+  bool has_another_cause(const verdict::Failure& same) const {
+    return same.is_loss && target_.is_loss && !plan_.only_thresholds && target_.figure != nullptr &&
+           same.finding.flaw.kind != target_.finding.flaw.kind;
+  }
+
+  Result judge(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
+    if (const std::optional<verdict::Failure> same = same_in(scenario, outcome)) {
+      if (has_another_cause(*same)) return Result::unknown;
+      target_ = *same;
+      return Result::fails;
+    }
+    const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+    const auto own =
+        std::ranges::find(judgement.expectations, target_.expectation.that, &verdict::Judged::that);
+    const bool holds = own != judgement.expectations.end() && own->verdict == verdict::Verdict::pass;
+    return holds && judgement.verdict != verdict::Verdict::fail ? Result::passes : Result::unknown;
+  }
+
+  runner::Runner& runner_;
+  const scenario::Scenario& original_;
+  verdict::Failure target_;
+  const ShrinkPlan& plan_;
+  runner::ProgressLine progress_;
+  std::string signature_;
+  std::uint32_t count_ = 1;  // with the one that showed the failure
+  std::uint64_t work_ = 0;
+};
 
 }  // namespace
 
+std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
+                                             const search::TestCase& test) try {
+  scenario::Scenario loaded = runner::load_text(test.toml(), original.file, {});
+  loaded.programs.command = original.programs.command;
+  loaded.programs.logs.clear();  // they belong to the run that the user made
+  return loaded;
+} catch (const InputError&) {
+  return {};
+}
+
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener, const ShrinkPlan& plan) {
-  const auto begin = std::chrono::steady_clock::now();
-  Draft draft(scenario);
-  const scenario::Scenario first = draft.scenario().value();
-  const measure::Outcome outcome = plan.outcome ? *plan.outcome : runner::run_once(runner, first);
+  search::TestCase test = search::TestCase::of(scenario);
+  scenario::Scenario first = variant_of(scenario, test).value();
+  first.programs.verifies_causes = false;
+  const measure::Outcome outcome = runner::run_once(runner, first);
   const std::optional<verdict::Failure> target =
       runner.interrupted() ? std::nullopt : target_of(first, outcome);
   if (!target) return {};
-  Shrinker shrinker(runner, listener, draft.expect(expectations_for(*target, first)), *target);
-  Smallest found;
-  if (outcome.programs) {
-    shrinker.begin_stage(half_of(plan.most), plan.allows_other_losses);
-    found.thresholds = ease(shrinker, plan.keeps_nodes);
-    found.faults = scenario::names(shrinker.scenario().faults);
-  }
+  test.expect(expectations_for(*target, first));
+  Runs runs(runner, listener, scenario, *target, plan);
+  search::TestCase busy = test;  // without the steps that hit nothing, or that follow the failure
+  std::erase_if(busy.steps, [&](const search::Step& step) {
+    return std::ranges::find(outcome.faults, step.name, &measure::Evidence::name)->eligible == 0;
+  });
+  if (busy != test && runs.run({busy}).front() == search::Oracle::Result::fails) test = busy;
+  search::Minimal minimal = search::minimize(
+      test, runs,
+      {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(), plan.only_thresholds});
+  Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
   if (plan.only_thresholds) return found;
-  const Duration used = (std::chrono::steady_clock::now() - begin) / std::chrono::microseconds(1);
-  shrinker.begin_stage(plan.most ? std::optional(std::max(*plan.most - used, *plan.most / 4)) : std::nullopt,
-                       false);
-  reduce(shrinker);
 
+  if (plan.patience) minimal.test.set_time("clients", "quiet", *plan.patience).erase("clients", "budget");
+  const scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
   Story story;
-  const std::vector<verdict::Failure> failures =
-      verdict::failures_of(shrinker.scenario(), runner::run_once(runner, shrinker.scenario(), &story));
-  if (failures.empty() || runner.interrupted()) return {};
-  found.toml = shrinker.draft().toml();
-  found.story = story.of(shrinker.scenario(), failures.front());
-  if (shrinker.is_over())
-    found.story.emplace_back("The time ran out. `hearsay shrink` may find a smaller run.");
-  found.runs = shrinker.runs() + 1;
+  const std::optional<verdict::Failure> failure =
+      runs.same_in(smallest, runner::run_once(runner, smallest, &story));
+  if (runner.interrupted()) return {};
+  if (!failure && plan.patience) {  // what is left is only slow
+    ShrinkPlan patient = plan;
+    patient.patience.reset();
+    test.set_time("clients", "quiet", *plan.patience).erase("clients", "budget");
+    return shrink(runner, variant_of(scenario, test).value(), listener, patient);
+  }
+  if (!failure) return {};
+  found.toml = minimal.test.toml();
+  found.story = story.of(smallest, *failure);
+  if (runs.is_over())
+    found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
+  found.runs = runs.count() + 1;
   return found;
 }
 

@@ -66,7 +66,8 @@ std::vector<Expectation> expectations_for(const verdict::Failure& target,
   std::vector<Expectation> all;
   const auto add = [&](const Expectation& each, const checks::Figure* figure) {
     const bool is_default = figure != nullptr && figure->zero == checks::Figure::Zero::always &&
-                            each.that == figure->expectation() && each.severity == scenario::Severity::fail;
+                            each.that == figure->expectation() && each.severity == scenario::Severity::fail &&
+                            !(figure->is_optional && each.source == Expectation::Source::written);
     if (!is_default) all.push_back(each);
   };
   add(target.expectation, target.figure);

@@ -3,103 +3,103 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <optional>
-#include <utility>
+#include <span>
 
-#include "base/units.hpp"
 #include "questions/try/profile.hpp"
-#include "questions/try/suite.hpp"
 #include "questions/try/waiting.hpp"
+#include "scenario/toml.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::questions {
 namespace {
 
-constexpr const char* kRollback = "rollback";
+std::string command_key(const std::string& command) { return "command = " + scenario::toml_string(command); }
+
+bool installs(const search::Step& step) { return step.keys.find("command") != nullptr; }
+
+/// The first `count` nodes begin with the old release.
+void begin_old(search::TestCase& test, NodeId count, const Subject& subject) {
+  const scenario::Table group =
+      scenario::parse_toml(fmt::format("nodes = \"0..{}\"\n{}", count - 1, command_key(subject.from)), "");
+  if (count > 0) test.set("nodes", "group", scenario::Array{{{}, group}});
+}
 
 /// Each node has an equal share of `length`, and is down for a fifth of it.
-void roll(TestCase& test, bool back, Duration at, Duration length, bool is_graceful = false) {
-  const auto keys = [is_graceful](NodeId nodes, Duration all) {
-    const Duration fifth = std::max<Duration>(all / nodes / 5 / kMillisecond, 1) * kMillisecond;
-    return fmt::format("restart_after = \"{}\"\ngap = \"{}\"{}", format_duration(fifth),
-                       format_duration(4 * fifth), is_graceful ? "\nby = \"stop\"\nwait = \"ready\"" : "");
-  };
-  test.old = back ? TestCase::Old::none : TestCase::Old::all;
-  test.faults.push_back(
-      {back ? kRollback : "upgrade", "upgrade", back ? "a rollback" : "an upgrade", keys, at, length});
-  test.faults.back().installs =
-      back ? PlannedFault::Installs::old_release : PlannedFault::Installs::new_release;
+void roll(search::TestCase& test, const Subject& subject, bool back, Duration at, Duration length,
+          bool is_graceful) {
+  const Duration fifth = std::max<Duration>(length / test.nodes / 5 / kMillisecond, 1) * kMillisecond;
+  if (!back) begin_old(test, test.nodes, subject);
+  test.steps.push_back(search::step_of(back ? "rollback" : "upgrade", "upgrade",
+                                       command_key(back ? subject.from : subject.command), at));
+  test.steps.back()
+      .set("restart_after", fifth)
+      .set("gap", 4 * fifth)
+      .set(is_graceful ? "by = \"stop\"\nwait = \"ready\"" : "");
 }
 
 /// Clients write during the whole upgrade.
-TestCase rolling(TestCase row, const Subject& subject, bool back, bool is_graceful = false) {
-  const Duration length = subject.profile->turn * row.nodes;
-  roll(row, back, subject.profile->turn / 2, length, is_graceful);
-  if (row.versions > 0)
-    row.interval = length / static_cast<Duration>(row.versions) / kMillisecond * kMillisecond;
-  return row;
-}
-
-TestCase renamed(TestCase row, std::string name, std::string about) {
-  row.name = std::move(name);
-  row.about = std::move(about);
-  return row;
+Row rolling(const char* name, const char* about, search::TestCase test, const Subject& subject, bool back,
+            bool is_graceful) {
+  const Duration turn = subject.profile().scale.turn;
+  roll(test, subject, back, turn / 2, turn * test.nodes, is_graceful);
+  if (test.versions > 0)
+    test.interval = turn * test.nodes / static_cast<Duration>(test.versions) / kMillisecond * kMillisecond;
+  return {name, about, std::move(test)};
 }
 
 }  // namespace
 
-std::vector<TestCase> with_both_releases(std::vector<TestCase> rows, const Subject& subject) {
-  const TestCase calm = rows.front();
-  const std::array<TestCase, kRowsOfReleases> added = {
-      renamed(calm, "old and new", "Nothing is wrong."),
-      renamed(rolling(calm, subject, false), "upgrade", "One node after the other gets the new release."),
-      renamed(rolling(calm, subject, false, true), "graceful upgrade",
-              "The same, but each node is asked to leave, and the next waits until it is ready."),
-      renamed(rolling(calm, subject, true), kRollback,
-              "One node after the other gets the old release back.")};
-  rows.insert(rows.begin() + 1, added.begin(), added.end());
-  for (auto row = rows.begin() + 1; row != rows.end(); ++row) {
-    if (row->name == kMixed) {
-      roll(*row, false, subject.profile->turn / 10, busy_until(*row));
-    } else if (!row->rolls()) {
-      row->old = TestCase::Old::half;
-      row->about += " The first nodes run the old release.";
+void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
+  const search::TestCase calm = rows.front().test;
+  rows.insert(
+      rows.begin() + 1,
+      {{std::string(kOldAndNew), "Nothing is wrong.", calm},
+       rolling("upgrade", "One node after the other gets the new release.", calm, subject, false, false),
+       rolling("graceful upgrade",
+               "The same, but each node is asked to leave, and the next waits until it is ready.", calm,
+               subject, false, true),
+       rolling("rollback", "One node after the other gets the old release back.", calm, subject, true,
+               false)});
+  for (Row& row : std::span(rows).subspan(1))
+    if (row.name == kMixed) {
+      roll(row.test, subject, false, subject.profile().scale.turn / 10, row.busy_until(), false);
+    } else if (std::ranges::none_of(row.test.steps, installs)) {
+      begin_old(row.test, std::max<NodeId>(row.test.nodes / 2, 1), subject);
+      row.about += " The first nodes run the old release.";
     }
-  }
-  return rows;
 }
 
-void mix_releases(TestCase& test, const Subject& subject) {
-  using Old = TestCase::Old;
+void mix_releases(Row& row, const Subject& subject) {
+  search::TestCase& test = row.test;
   const faults::Draw draw(Key(test.seed, "releases"));
-  test.old = draw.one_of("old", {Old::one, Old::half, Old::all_but_one});
-  if (draw.one_in(2, "stays") || test.may_not_apply) return;
-  const Duration busy = std::max(busy_until(test), subject.profile->turn * test.nodes / 2);
-  roll(test, draw.one_in(3, "back"), draw.time("at", kMillisecond, busy / 4),
+  if (draw.one_in(2, "stays") || row.has_late_nodes())
+    return begin_old(
+        test, draw.one_of<NodeId>("old", {1, std::max<NodeId>(test.nodes / 2, 1), test.nodes - 1}), subject);
+  const Duration busy = std::max(row.busy_until(), subject.profile().scale.turn * test.nodes / 2);
+  roll(test, subject, draw.one_in(3, "back"), draw.time("at", kMillisecond, busy / 4),
        draw.time("length", busy / 2, busy), draw.one_in(2, "graceful"));
 }
 
-std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const TestCase& failed) {
+std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const Row& failed) {
   constexpr std::uint64_t kWorkToWaitAlone = 20'000;
   const auto does = [&](const std::string& command) -> std::string {
-    Subject alone = subject;
-    alone.command = alone.from = command;
-    runner::Watch watch;
-    const runner::Runs run = runner.run({scenario_of(failed, alone)}, watch);
-    const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
-    if (outcome == nullptr) return "has no verdict";
-    const TestResult result(failed, alone, *outcome);
-    if (!result.fails()) return result.is_judged() ? "passes" : "has no verdict";
-    const bool is_slow = !outcome->lag && wait_longer(runner, alone, failed, result, kWorkToWaitAlone).end ==
-                                              Waited::End::agrees;
+    Row alone = failed;
+    alone.test.set_text("nodes", "command", command).erase("nodes", "group");
+    for (search::Step& step : alone.test.steps)
+      if (installs(step)) step.set(command_key(command));
+    std::optional<TestResult> result = run_row(runner, subject, alone);
+    if (!result) return "has no verdict";
+    if (!result->fails()) return result->is_judged() ? "passes" : "has no verdict";
+    const bool is_slow =
+        !result->outcome.lag &&
+        wait_longer(runner, subject, alone, *result, kWorkToWaitAlone).end == Waited::End::agrees;
     return is_slow ? "passes" : "fails";
   };
   const std::string before = does(subject.from);
   const std::string after = does(subject.command);
   if (before != after) return fmt::format("alone, the old release {}, and the new one {}", before, after);
-  const std::string both =
-      before == "passes" ? std::string(kEachPasses) : fmt::format("each release {} alone", before);
-  return fmt::format("{}{}", both, failed.rolls() ? ", with the same restarts" : "");
+  return (before == "passes" ? std::string(kEachPasses) : fmt::format("each release {} alone", before)) +
+         (std::ranges::any_of(failed.test.steps, installs) ? ", with the same restarts" : "");
 }
 
 }  // namespace hearsay::questions

@@ -25,29 +25,30 @@ std::string rounded_up(Duration time) {
   return format_duration(std::max((time + unit - 1) / unit, Duration{1}) * unit);
 }
 
-std::string of_versions(const TestCase& test, const measure::Outcome& outcome) {
+std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
   const measure::Summary summary = measure::summarize(outcome);
   if (checks::losses_in(programs) > 0)
     return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
                        checks::losses_in(programs), summary.published,
-                       rounded_up(test.deadline + test.clients.quiet.value_or(kUsualQuiet)),
-                       test.faults.empty() ? "last write" : "faults");
+                       rounded_up(kUsualDeadline + row.quiet()),
+                       row.test.steps.empty() ? "last write" : "faults");
   if (programs.count_of(checks::kDiverged) + programs.count_of(checks::kUndone) +
           programs.count_of(checks::kMisordered) >
       0)
     return fmt::format("some keys are wrong after {} writes", summary.published);
   const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
-                               programs.count_of(checks::kUnsynced) >
+                               programs.count_of(checks::kUnsynced) + programs.count_of(checks::kDamaged) >
                            0;
-  if (!test.is_durable || has_excuses) return "all nodes have the later versions";
+  if (!row.is_durable() || has_excuses) return "all nodes have the later versions";
   std::string text = programs.tally_of(checks::kDiverged)
                          ? fmt::format("all nodes serve the same after {} writes", summary.published)
                          : fmt::format("all {} versions on all nodes", summary.published);
   const auto median = measure::latency(summary, 0.5);
-  if (!test.clients.timed || !median) return text;
+  if (!row.is_timed() || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
-  return text + ", half of them within " + (test.length > 0 ? rounded_up(*median) : format_duration(rounded));
+  return text + ", half of them within " +
+         (row.test.time("run", "length") ? rounded_up(*median) : format_duration(rounded));
 }
 
 /// "all see the kill after 6s", or "2 false deaths". Empty if the run does not show the figure.
@@ -63,14 +64,13 @@ std::string of_figure(const checks::Figure& figure, const measure::Programs& fou
 
 }  // namespace
 
-bool goes_unnoticed(const TestCase& test, const TestResult& result) {
-  const auto silences = [](const PlannedFault& fault) {
-    const faults::Effect effect = faults::kind_named(fault.kind).known.effect;
-    return effect == faults::Effect::stops || effect == faults::Effect::pauses ||
-           effect == faults::Effect::separates;
+bool goes_unnoticed(const Row& row, const TestResult& result) {
+  const auto silences = [](const search::Step& step) {
+    return step.effect() == faults::Effect::stops || step.effect() == faults::Effect::pauses ||
+           step.effect() == faults::Effect::separates;
   };
   const std::optional<measure::Tally> deaths = result.found().tally_of(checks::kDeaths);
-  return deaths && deaths->sum == 0 && std::ranges::any_of(test.faults, silences);
+  return deaths && deaths->sum == 0 && std::ranges::any_of(row.test.steps, silences);
 }
 
 std::string refusals_in(const TestResult& result) {
@@ -78,10 +78,10 @@ std::string refusals_in(const TestResult& result) {
   return refused.empty() ? "" : ". " + capitalized(refused.front().text);
 }
 
-std::string what_held(const TestCase& test, const TestResult& result) {
+std::string what_held(const Row& row, const TestResult& result) {
   std::vector<std::string> parts;
-  if (!result.outcome.versions.empty() && (test.is_durable || result.has_judged_versions()))
-    parts.push_back(of_versions(test, result.outcome));
+  if (!result.outcome.versions.empty() && (row.is_durable() || result.has_judged_versions()))
+    parts.push_back(of_versions(row, result.outcome));
   for (const checks::Figure* figure : checks::figures()) parts.push_back(of_figure(*figure, result.found()));
   if (const auto differences = result.found().tally_of(checks::kDisagreements);
       differences && differences->sum == 0 &&
@@ -89,11 +89,11 @@ std::string what_held(const TestCase& test, const TestResult& result) {
               result.found().count_of(checks::kUnsynced) ==
           0)
     parts.emplace_back("all agree");
-  if (goes_unnoticed(test, result))
-    parts.emplace_back(test.versions == 0 ? "no node noticed the fault"
-                                          : "no node noticed that another one was away");
+  if (goes_unnoticed(row, result))
+    parts.emplace_back(row.test.versions == 0 ? "no node noticed the fault"
+                                              : "no node noticed that another one was away");
   std::erase(parts, "");
-  if (std::ranges::count(test.faults, "kill", &PlannedFault::kind) == 0)
+  if (std::ranges::count(row.test.steps, "kill", &search::Step::kind) == 0)
     for (std::string& part : parts)
       if (constexpr std::string_view kKill = "all see the kill"; part.starts_with(kKill))
         part.replace(0, kKill.size(), "all see it gone");
@@ -105,8 +105,7 @@ std::string how_late(const Waited& waited) {
                      format_duration(waited.quiet));
 }
 
-std::string what_failed(const TestResult& result) {
-  const verdict::Failure& failure = result.failures.front();
+std::string what_failed(const verdict::Failure& failure, const TestResult& result) {
   const measure::Finding& first = failure.finding;
   if (!failure.is_mistake()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
   std::set<std::string> different;
@@ -123,46 +122,56 @@ std::string what_failed(const TestResult& result) {
 }
 
 std::string why_untested(const verdict::Judgement& judgement) {
+  constexpr std::string_view kNot = "not judged: ";
   for (const verdict::Judged& judged : judgement.expectations)
-    if (judged.verdict != verdict::Verdict::pass) return judged.why;
+    if (judged.verdict != verdict::Verdict::pass)
+      return judged.why.substr(judged.why.starts_with(kNot) ? kNot.size() : 0);
   return judgement.reasons.empty() ? "" : judgement.reasons.front();
 }
 
-std::string waste_in(const TestCase& calm, const measure::Outcome& outcome) {
+std::string waste_in(const Row& calm, const measure::Outcome& outcome) {
   const std::uint64_t many =
-      std::max<std::uint64_t>(200, 10ULL * calm.nodes * (calm.nodes - 1));  // ten on each link
+      std::max<std::uint64_t>(200, 10ULL * calm.test.nodes * (calm.test.nodes - 1));  // ten on each link
   const std::uint64_t each = outcome.messages.sent / std::max<std::size_t>(outcome.versions.size(), 1);
   if (each < many) return "";
   return fmt::format(
       "but that took {} messages for each version: do nodes send on versions that they already know?", each);
 }
 
-std::string in_short(const TestCase& test) {
-  constexpr std::array kOld = {"", " (one old)", " (half old)", " (all but one old)", ""};
-  const std::string size = report::plural(test.nodes, "node") + kOld.at(static_cast<std::size_t>(test.old)) +
-                           (test.versions == 0 ? "" : fmt::format(", {} writes", test.versions));
-  std::vector<std::string_view> parts = {size};
-  for (const PlannedFault& fault : test.faults)
-    if (test.nodes >= fault.least_nodes && std::ranges::count(parts, fault.noun) == 0)
-      parts.emplace_back(fault.noun);
+std::string in_short(const Row& row) {
+  constexpr std::size_t kMostNamed = 4;
+  std::vector<std::string> parts = {report::plural(row.test.nodes, "node") +
+                                    (row.test.find("nodes", "group") == nullptr ? "" : " of two releases")};
+  if (row.test.versions > 0) parts.push_back(report::plural(row.test.versions, "write"));
+  if (row.test.steps.size() > kMostNamed)
+    return fmt::format("{} and {} steps", fmt::join(parts, ", "), row.test.steps.size());
+  for (const search::Step& step : row.test.steps)
+    if (std::ranges::count(parts, noun_of(step)) == 0) parts.push_back(noun_of(step));
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-void Reach::add(const TestCase& test, const TestResult& result) {
+std::string lead_of(const Row& row) {
+  return row.name == kSearch ? fmt::format("with {}: ", in_short(row)) : "";
+}
+
+void Reach::add(const Row& row, const TestResult& result) {
   const measure::Outcome& outcome = result.outcome;
-  least_nodes_ = ++runs_ == 1 ? test.nodes : std::min(least_nodes_, test.nodes);
-  most_nodes_ = std::max(most_nodes_, test.nodes);
+  least_nodes_ = ++runs_ == 1 ? row.test.nodes : std::min(least_nodes_, row.test.nodes);
+  most_nodes_ = std::max(most_nodes_, row.test.nodes);
   writes_ = std::max<std::uint64_t>(writes_, outcome.versions.size());
-  if (test.only_crashes_fail) return;
+
   lossy_ += result.loses_versions() ? 1 : 0;
   for (const checks::Figure* figure : checks::figures())
     if (const auto tally = result.found().tally_of(figure->name);
         tally && !figure->in_row.empty() && figure->unit == checks::Figure::Unit::time &&
         tally->greatest != kNever)
       waits_[figure] = std::max(waits_[figure], tally->greatest);
-  for (const measure::Evidence& evidence : outcome.faults) {
-    const auto fault = std::ranges::find(test.faults, evidence.name, &PlannedFault::name);
-    if (evidence.hit > 0 && fault != test.faults.end()) fault_ = std::max(fault_, fault->length.value_or(0));
+  for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
+    const search::Step& step = row.test.steps.at(i);
+    if (step.effect() == faults::Effect::settles) continue;
+    ++steps_;
+    if (outcome.faults[i].hit == 0) ++idle_steps_;
+    if (outcome.faults[i].hit > 0) fault_ = std::max(fault_, step.length().value_or(0));
   }
 }
 
@@ -180,8 +189,10 @@ std::string Reach::text() const {
       waits += fmt::format("; {} after at most {}", figure->in_row, rounded_up(wait->second));
   const std::string lossy =
       lossy_ == 0 ? "" : fmt::format("; {} lost versions", report::plural(lossy_, "run"));
-  return fmt::format("{} run{} with {}{} node{}{}{}{}{}{}", runs_, runs_ == 1 ? "" : "s", nodes, most_nodes_,
-                     most_nodes_ == 1 ? "" : "s", writes, faults, waits, lossy, cut);
+  const std::string steps =
+      fmt::format("; {} of {} hit something", steps_ - idle_steps_, report::plural(steps_, "step"));
+  return fmt::format("{} run{} with {}{} node{}{}{}{}{}{}{}", runs_, runs_ == 1 ? "" : "s", nodes,
+                     most_nodes_, most_nodes_ == 1 ? "" : "s", writes, faults, steps, waits, lossy, cut);
 }
 
 }  // namespace hearsay::questions

@@ -4,217 +4,207 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <cstdint>
-#include <optional>
-#include <span>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
 
-#include "questions/try/changes.hpp"
 #include "questions/try/profile.hpp"
-#include "questions/try/repeats.hpp"
 
 namespace hearsay::questions {
 namespace {
 
+using search::Step;
+using search::step_of;
+
 constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
-constexpr Duration kFirstFault = kSecond;
-constexpr std::uint64_t kWritesOfRow = 20;
-constexpr std::uint64_t kWritesOfBacklog = 1'000;
+constexpr Duration kHalfMinute = 30 * kSecond;
+constexpr const char* kAnyNode = "nodes = { count = 1 }";
 
-TestCase for_servers(std::string_view name, std::string about, std::uint64_t seed, NodeId nodes) {
-  return {.name = std::string(name),
-          .about = std::move(about),
-          .seed = seed,
-          .nodes = nodes,
-          .clients = {.quiet = kQuietOfTry}};
-}
-
-/// Spreads the writes over `during`.
-void write_during(TestCase& test, const Subject& subject, std::uint64_t versions, Duration during) {
-  test.length = during;
-  test.versions = subject.has_versions ? versions : 0;
-  test.interval =
-      std::max<Duration>(during / static_cast<Duration>(versions) / kMillisecond, 1) * kMillisecond;
-}
-
-PlannedFault with_keys(PlannedFault fault, std::string keys) {
-  fault.keys = [keys = std::move(keys)](NodeId, Duration) { return keys; };
-  return fault;
-}
-
-/// The faults that one process allows: it has no sender, and no node that fails alone.
-constexpr std::array<std::string_view, 5> kForOneProcess = {"deaf", "loss", "resets", "delays", "bursts"};
-
-/// The main faults of a lap. Those that the fixed rows lack come first.
-constexpr std::array<std::string_view, 11> kForMachines = {
-    "one way", "alone", "bridge", "delays", "freeze", "bursts", "split", "clock", "loss", "late", "resets"};
-
-std::vector<std::string_view> faults_for(const Subject& subject) {
-  if (subject.one_process) return {kForOneProcess.begin(), kForOneProcess.end()};
-  return {kForMachines.begin(), kForMachines.end()};
-}
-
-class ServerTests {
+class ServerRows {
  public:
-  ServerTests(const Subject& subject, std::uint64_t seed)
-      : subject_(subject), seed_(seed), draw_(Key(seed, "ladder")) {}
+  ServerRows(const Subject& subject, std::uint64_t seed)
+      : subject_(subject), blank_(blank_test(subject, seed)), draw_(Key(seed, "ladder")) {}
 
-  std::vector<TestCase> all() {
+  std::vector<Row> all() {
+    const bool is_one = subject_.has_one_process();
     add("calm", "Nothing is wrong.", 10 * kSecond);
-    add_partition();
-    add("loss", "One in five datagrams, packets of TCP or requests of HTTP is dropped.", 30 * kSecond,
-        with_keys(fault("loss", 30 * kSecond), "probability = \"20%\""));
-    if (!subject_.one_process) add_faults_on_nodes();
+    add("partition",
+        is_one ? "Nothing reaches one node for about a minute."
+               : "The cluster is split in two for about a minute.",
+        minute_, cut("split", kSecond, minute_));
+    add("loss", "One in five datagrams, packets of TCP or requests of HTTP is dropped.", kHalfMinute,
+        {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
+    if (!is_one) add_faults_on_nodes();
     if (subject_.is_map()) add_rows_of_maps();
-    add("resets", "Connections break.", kMinute, with_keys(fault("resets", kMinute), "probability = \"20%\""))
+    add("resets", "Connections break.", kMinute,
+        {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
         .if_idle = "nothing over TCP";
-    TestCase blank = for_servers("", "", seed_, subject_.nodes.value_or(kUsualNodes));
-    write_during(blank, subject_, kWritesOfRow, 30 * kSecond);
-    add_changing_rows(subject_, seed_, blank, rows_);
+    if (!is_one && blank_.nodes > 1) add_changes();
     add("copies", "Every datagram arrives twice.", 10 * kSecond,
-        with_keys(fault("copies", 10 * kSecond), "probability = \"100%\""))
+        {step_of("copies", "duplicate", "probability = \"100%\"", kSecond, 10 * kSecond)})
         .if_idle = "no datagrams";
-    add("slow links", "Every packet takes 100 ms.", 10 * kSecond).latency = "100ms";
+    add("slow links", "Every packet takes 100 ms.", 10 * kSecond)
+        .test.set_text("network", "latency", "100ms");
     add_mixture();
-    if (subject_.has_versions) add_backlog();
-    add_repeating_rows(subject_, blank, rows_);
+    if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
+      add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
+          cut("alone", kSecond, 2 * minute_), 1'000)
+          .is_extra = true;
+    if (blank_.nodes > 1) add_repeats();
     return std::move(rows_);
   }
 
  private:
-  PlannedFault fault(std::string_view name, Duration length) const {
-    return planned(name, draw_, kFirstFault, length);
+  /// Clients spread their writes over `during`.
+  Row& add(std::string_view name, const char* about, Duration during, std::vector<Step> steps = {},
+           Duration writes = 20) {
+    search::TestCase& test = rows_.emplace_back(Row{std::string(name), about, blank_}).test;
+    test.set_time("run", "length", during).steps = std::move(steps);
+    test.versions = subject_.has_versions() ? static_cast<std::uint64_t>(writes) : 0;
+    test.interval = during / std::max<Duration>(writes, 1) / kMillisecond * kMillisecond;
+    return rows_.back();
   }
 
-  TestCase& add(std::string_view name, const char* about, Duration during,
-                std::optional<PlannedFault> fault = {}) {
-    TestCase& row = rows_.emplace_back(for_servers(name, about, seed_, subject_.nodes.value_or(kUsualNodes)));
-    write_during(row, subject_, kWritesOfRow, during);
-    if (fault) row.faults.push_back(*std::move(fault));
-    return row;
-  }
-
-  /// A round time would fall in step with the timers of a server.
-  Duration about_a_minute() const {
-    return draw_.time("minute", 50 * kSecond, 70 * kSecond) / kSecond * kSecond;
-  }
-
-  void add_partition() {
-    const Duration length = about_a_minute();
-    if (subject_.one_process)
-      add("partition", "Nothing reaches one node for about a minute.", length, fault("deaf", length));
-    else
-      add("partition", "The cluster is split in two for about a minute.", length, fault("split", length));
+  /// One process has no senders, so it cannot be split.
+  std::vector<Step> cut(std::string_view way, Duration at, Duration length) const {
+    if (blank_.nodes == 1) return {};
+    return {drawn_step(subject_.has_one_process() ? "deaf" : way, blank_, subject_, at, length)};
   }
 
   void add_faults_on_nodes() {
-    const std::string one_node = "nodes = { count = 1 }";
-    const PlannedFault outage = with_keys(fault("outage", 30 * kSecond), "state = \"keep\"\n" + one_node);
-    if (subject_.has_members) {
-      PlannedFault death = outage;
-      death.noun = "a dead node";
-      death.length.reset();
-      add("dead node", "One node is killed for good.", 2 * kFirstFault, death).versions = 0;
-      add("restart", "One node is killed, and starts again with its folder.", 30 * kSecond, outage).versions =
-          0;
+    const std::string keep = fmt::format("state = \"keep\"\n{}\n", kAnyNode);
+    if (subject_.has_members() && blank_.nodes > 1) {
+      add("dead node", "One node is killed for good.", 2 * kSecond, {step_of("death", "kill", keep, kSecond)},
+          0);
+      add("restart", "One node is killed, and starts again with its folder.", kHalfMinute,
+          {step_of("outage", "kill", keep, kSecond, kHalfMinute)}, 0);
     }
-    if (subject_.crash && subject_.has_versions) {
-      PlannedFault crashes =
-          with_keys(fault("outage", 2 * kSecond), "state = \"keep\"\nevery = \"9s\"\nlimit = 3\n" + one_node);
-      crashes.at = 3 * kSecond + kMillisecond;  // right after a write
-      add("crash", "Nodes are killed among the writes, and start again with their folders.", 30 * kSecond,
-          crashes);
-    }
-    add("frozen node", "One node is paused for half a minute.", 30 * kSecond,
-        with_keys(fault("freeze", 30 * kSecond), one_node));
+    if (subject_.crash && subject_.has_versions())  // right after a write
+      add("crash", "Nodes are killed among the writes, and start again with their folders.", kHalfMinute,
+          {step_of("outage", "kill", keep + "every = \"9s\"\nlimit = 3", 3 * kSecond + kMillisecond,
+                   2 * kSecond)});
+    add("frozen node", "One node is paused for half a minute.", kHalfMinute,
+        {step_of("freeze", "pause", kAnyNode, kSecond, kHalfMinute)});
   }
 
   /// All nodes have the first values before the fault begins, and no later write hides what it did.
   void add_rows_of_maps() {
-    constexpr std::uint64_t kWrites = 120;
-    constexpr std::uint32_t kKeys = 25;
-    PlannedFault absence = fault(subject_.one_process ? "deaf" : "alone", 2 * about_a_minute());
-    absence.at = 20 * kSecond;
-    write_during(
-        add("old values", "One node is cut off for two minutes, and keeps values that the others replace.",
-            kMinute, absence),
-        subject_, kWrites, 40 * kSecond);
-    rows_.back().keys = kKeys;
-    if (subject_.one_process) return;
-    write_during(add("wrong clock", "The wall clock of one node is set back.", kMinute,
-                     with_keys(fault("step", 0), "nodes = { count = 1 }\nstep = \"-90s\"")),
-                 subject_, kWrites, kMinute);
-    rows_.back().keys = kKeys;
+    const auto with_keys = [this](Row& row) {
+      if (blank_.find("publish", "keys") == nullptr) row.test.set("publish", "keys", std::int64_t{25});
+    };
+    with_keys(add("old values",
+                  "One node is cut off for two minutes, and keeps values that the others replace.",
+                  40 * kSecond, cut("alone", 20 * kSecond, 2 * minute_), 120));
+    if (!subject_.has_one_process())
+      with_keys(add("wrong clock", "The wall clock of one node is set back.", kMinute,
+                    {step_of("step", "skew", kAnyNode, kSecond).set("step = \"-90s\"")}, 120));
   }
 
-  /// What a server keeps for a lost peer has a limit.
-  void add_backlog() {
-    const Duration length = 2 * about_a_minute();
-    TestCase& row = add("backlog", "One node is cut off while clients write a thousand versions.", length,
-                        fault(subject_.one_process ? "deaf" : "alone", length));
-    write_during(row, subject_, kWritesOfBacklog, length);
-    row.is_extra = true;
+  /// Clients write during each. Without --crash, only the versions after a restart count.
+  void add_changes() {
+    constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // between two writes
+    const auto change = [this](std::string_view name, const char* about, Step step,
+                               Duration during = kHalfMinute) -> Row& {
+      Row& row = add(name, about, during, {std::move(step)});
+      row.may_not_apply = true;
+      if (!subject_.crash && !row.has_late_nodes()) row.test.set("nodes", "durable", false);
+      return row;
+    };
+    const std::string last = fmt::format("nodes = {}", blank_.nodes - 1);
+    const std::uint64_t victim =
+        faults::Draw(Key(blank_.seed, "changes"))
+            .number("victim", scenario::has_one_contact(subject_.file.programs) ? 1 : 0, blank_.nodes - 1);
+    change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kAt)).why_not =
+        can_join() ? ""
+                   : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
+    change("leave", "One node is asked to leave, and stays away.",
+           step_of("leave", "stop", fmt::format("nodes = {}", victim), kAt));
+    change("rolling restart", "One node after the other is stopped, and starts again.",
+           drawn_step("rolling restart", blank_, subject_, kAt, 0),
+           kAt + 7 * kSecond * blank_.nodes + 20 * kSecond);
+    change("dead machine", "The last machine loses power for good, and falls silent.",
+           step_of("dead machine", "power-off", last, kAt));
+    change("seed restart", "The first node is stopped, and starts again with its folder.",
+           step_of("restart", "stop", "nodes = 0", kAt, 10 * kSecond));
   }
+
+  bool can_join() const { return faults::Stage{subject_.file.programs, blank_.nodes, 0, 0}.can_join(); }
 
   void add_mixture() {
-    const std::vector<std::string_view> names = faults_for(subject_);
-    TestCase& row = add(kMixed, "Several random faults.", 30 * kSecond);
-    for (const NodeId index : draw_.of("mixture").shuffled(static_cast<NodeId>(names.size()))) {
-      const faults::Draw own = draw_.of(names[index]);
-      if (row.faults.size() < 3)
-        row.faults.push_back(planned(names[index], draw_, own.time("at", kSecond, 10 * kSecond),
-                                     own.time("for", 5 * kSecond, 20 * kSecond)));
-    }
+    const std::vector<std::string_view> ways =
+        subject_.has_one_process()
+            ? std::vector<std::string_view>{"deaf", "loss", "resets", "delays", "bursts"}
+            : std::vector<std::string_view>{"one way", "alone", "bridge", "delays", "freeze", "bursts",
+                                            "split",   "clock", "loss",   "late",   "resets"};
+    std::vector<Step>& steps = add(kMixed, "Several random faults.", kHalfMinute).test.steps;
+    for (const NodeId index : draw_.of("mixture").shuffled(static_cast<NodeId>(ways.size())))
+      if (const faults::Draw own = draw_.of(ways[index]);
+          steps.size() < 3 && blank_.nodes >= search::Way::named(ways[index]).drawing->least_nodes)
+        steps.push_back(drawn_step(ways[index], blank_, subject_, own.time("at", kSecond, 10 * kSecond),
+                                   own.time("for", 5 * kSecond, 20 * kSecond)));
+  }
+
+  /// The cut outlasts the usual timeouts. A server may find a dead connection only when it has news, so
+  /// clients write once in each repeat. Without writes, only the members that left can make packets grow.
+  void add_repeats() {
+    constexpr NodeId kGuests = 14;
+    constexpr NodeId kMostWithGuests = 50;
+    const Step flap = subject_.has_one_process()
+                          ? step_of("flap", "drop", "probability = \"100%\"\nto = 1", kSecond, 12 * kSecond)
+                          : step_of("flap", "partition", "between = [1, \"*\"]", kSecond, 12 * kSecond);
+    Row& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute,
+                        {Step(flap).set("every", 20 * kSecond)}, 24);
+    flapping.test.interval -= kSecond / 3;
+    flapping.is_extra = true;
+    if (!subject_.has_members() || !can_join() || blank_.nodes > kMostWithGuests) return;
+    const NodeId first = subject_.nodes.value_or(3);
+    Row& row = add(
+        "turnover", "New nodes join one after the other, and each leaves again.",
+        10 * kSecond * kGuests + kSecond,
+        {step_of("a member that joins and leaves", "join",
+                 fmt::format("nodes = \"{}..{}\"\nevery = \"10s\"", first, first + kGuests - 1), kSecond)},
+        0);
+    row.test.nodes = first + kGuests;
+    row.is_extra = row.may_not_apply = row.only_warns = true;
+    for (NodeId guest = 0; guest < kGuests; ++guest)
+      row.test.steps.push_back(step_of(fmt::format("leave {}", first + guest), "stop",
+                                       fmt::format("nodes = {}", first + guest), (10 * guest + 7) * kSecond));
   }
 
   const Subject& subject_;
-  std::uint64_t seed_;
+  search::TestCase blank_;
   faults::Draw draw_;
-  std::vector<TestCase> rows_;
+  Duration minute_ = draw_.time("minute", 50 * kSecond, 70 * kSecond) / kSecond *
+                     kSecond;  // a round one would fall in step with timers
+  std::vector<Row> rows_;
 };
 
-FaultMenu menu_of(std::span<const std::string_view> names) {
-  FaultMenu menu = {{}, {names.begin(), names.end()}};
-  for (const std::string_view name : names) menu.mains.push_back({name});
-  return menu;
-}
-
 std::string title_of_server(const Subject& subject) {
+  const bool has_deletes = subject.server().value().erase.has_value();
   std::vector<std::string_view> parts;
-  if (subject.has_versions)
-    parts.emplace_back(!subject.is_map() ? "versions" : subject.has_deletes ? "keys and deletes" : "keys");
-  if (subject.has_members) parts.emplace_back("members");
-  if (subject.has_agree) parts.emplace_back("a text to agree on");
+  if (subject.has_versions())
+    parts.emplace_back(!subject.is_map() ? "versions" : has_deletes ? "keys and deletes" : "keys");
+  if (subject.has_members()) parts.emplace_back("members");
+  if (subject.has_agree()) parts.emplace_back("a text to agree on");
   return fmt::format("a server with {}, on a virtual network",
-                     fmt::join(parts, parts.size() > 2 || subject.has_deletes ? ", and " : " and "));
+                     fmt::join(parts, parts.size() > 2 || has_deletes ? ", and " : " and "));
 }
 
 }  // namespace
 
 Profile server_profile() {
-  return {.speaks = "",
-          .title = title_of_server,
-          .fixed_tests = [](const Subject& subject,
-                            std::uint64_t seed) { return ServerTests(subject, seed).all(); },
+  return {.title = title_of_server,
+          .fixed_rows = [](const Subject& subject,
+                           std::uint64_t seed) { return ServerRows(subject, seed).all(); },
           .quiet = kQuietOfTry,
-          .turn = 10 * kSecond,
-          .never_rests = true,
-          .has_clients = false,
-          .laps = {{40 * kSecond, 10 * kSecond, kQuietOfTry, 40, 5},
-                   {120 * kSecond, 10 * kSecond, kQuietOfTry, 80, 7},
-                   {300 * kSecond, 10 * kSecond, kQuietOfTry, 120, 9}},
-          .short_runs = Lap{10 * kSecond, 3 * kSecond, kQuietOfTry, 12, 4},
-          .faults = menu_of(kForMachines),
-          .faults_of_one_process = menu_of(kForOneProcess),
-          .changes = changes_for,
-          .kill = "outage",
-          .least_nodes = 3,  // many refuse to form a smaller cluster
-          .least_rounds = 2,
-          .has_extremes = false};
+          .scale = {.laps = {{40 * kSecond, kQuietOfTry, 40, 5},
+                             {40 * kSecond, kQuietOfTry, 80, 7},
+                             {120 * kSecond, kQuietOfTry, 80, 7},
+                             {40 * kSecond, kQuietOfTry, 120, 9},
+                             {300 * kSecond, kQuietOfTry, 120, 5}},
+                    .least_nodes = 3,  // many refuse to form a smaller cluster
+                    .rounds = 3,
+                    .chains = 4,
+                    .turn = 10 * kSecond,
+                    .marathons = 12},
+          .work = 120'000};
 }
 
 }  // namespace hearsay::questions

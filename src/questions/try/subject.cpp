@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <string_view>
 
 #include "base/text.hpp"
@@ -33,27 +34,18 @@ void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
     if (figure == nullptr || !figure->counts_findings()) subject.left_out.push_back(each.that);
     if (figure == nullptr || figure->zero == Zero::never) continue;
     std::erase(of_calm, figure->name);
-    if (figure->zero != Zero::always || each.that != figure->expectation() ||
-        each.severity != scenario::Severity::fail)
-      subject.expectations.push_back(each);
+    if (each.source == scenario::Expectation::Source::written) subject.expectations.push_back(each);
   }
   for (const std::string_view name : of_calm)
     subject.expectations.push_back({.that = fmt::format("{} == 0", name), .where = {}});
 }
 
-void describe_changes(const scenario::Server& server, const scenario::Scenario& scenario, Subject& subject) {
-  const auto uses = [&](std::string_view word) { return scenario::starts_with_placeholder(scenario, word); };
-  subject.has_one_contact = uses("first") || (server.write && server.write->on_first);
-  subject.forms_once = server.setup && server.setup->on_first;
-  subject.sees_forgetting = !server.read || server.read->every != 0;
-  subject.has_join = server.join.has_value();
-  subject.lists_peers = !subject.has_join && (uses("peer") || uses("count"));
-  subject.has_remove = server.actions.contains(scenario::kRemove);
-  for (const auto& [name, action] : server.actions)
-    if (name != scenario::kRemove) subject.actions.push_back(name);
-}
-
 }  // namespace
+
+const Profile& Subject::profile() const {
+  static const std::array table = {maelstrom_profile(), server_profile()};
+  return table.at(static_cast<std::size_t>(file.programs.transport));
+}
 
 bool Subject::promises_delivery() const {
   return std::ranges::none_of(expectations, [](const scenario::Expectation& each) {
@@ -63,29 +55,15 @@ bool Subject::promises_delivery() const {
 
 Subject subject_of(const scenario::Scenario& scenario) {
   const scenario::Programs& programs = scenario.programs;
-  Subject subject = {.command = programs.command,
-                     .workload = programs.workload,
-                     .profile = &profile_of(programs.transport),
-                     .has_versions = scenario.publish.versions > 0,
-                     .has_members = scenario::has_members(scenario),
-                     .one_process = scenario::has_one_process(scenario),
-                     .one_host = scenario::has_one_host(scenario)};
+  Subject subject = {.command = programs.command, .workload = programs.workload, .file = scenario};
   if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) subject.keys = *nodes;
   subject.crash = programs.durable && subject.keys.find("durable") != nullptr;
-  subject.zero_figures = checks::figures_that_are(Zero::always, scenario);
-  subject.has_deletes = programs.server && programs.server->erase;
-  subject.has_agree = programs.server && programs.server->agree;
-  if (programs.server) describe_changes(*programs.server, scenario, subject);
   for (const std::string_view key : {"command", "speaks", "workload", "logs", "durable"})
     subject.keys.erase(key);
-  if (const scenario::Table* publish = table_in(*scenario.written, "publish");
-      publish != nullptr && publish->find("keys") != nullptr)
-    subject.keys_of_map = scenario.publish.keys;
-  if (const scenario::Table* cluster = table_in(*scenario.written, "cluster")) {
-    if (cluster->find("nodes") != nullptr) subject.nodes = scenario.cluster.nodes;
-    if (const scenario::Table* groups = table_in(*cluster, "groups")) subject.groups = *groups;
-  }
-  if (!programs.groups.empty() || !subject.groups.members.empty()) subject.nodes = scenario.cluster.nodes;
+  const scenario::Table* const cluster = table_in(*scenario.written, "cluster");
+  if ((cluster != nullptr && cluster->find("nodes") != nullptr) || !programs.groups.empty() ||
+      !scenario.cluster.groups.empty())
+    subject.nodes = scenario.cluster.nodes;
   sort_expectations(scenario, subject);
   return subject;
 }

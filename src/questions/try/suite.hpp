@@ -1,24 +1,29 @@
 #pragma once
 
-// The tests with which `hearsay try` begins. Each shows one thing that goes wrong in networks.
+// The rows of `hearsay try`: the fixed ones, each of which shows one thing that goes wrong, and drawn ones.
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "questions/try/test_case.hpp"
+#include "questions/try/row.hpp"
+#include "search/menu.hpp"
 
 namespace hearsay::questions {
 
 /// From the easiest to the hardest. The first has no fault.
-std::vector<TestCase> fixed_tests(const Subject& subject, std::uint64_t seed);
+std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed);
 
-/// The names of the fixed tests of all programs, and that of the search.
-std::vector<std::string> test_names();
+/// What the search may draw. Without `ports`, no step aims at a protocol or a port.
+search::Menu menu_of(const Subject& subject, const search::Ports& ports = {});
 
-/// The fixed test of this name, or the run of the search with this seed. Throws InputError if the subject has
-/// no such test.
-TestCase test_named(std::string_view name, Subject subject, std::uint64_t seed);
+/// The run of the search with this seed.
+Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed);
+
+/// The names of the fixed rows of all programs, and that of the search.
+std::vector<std::string> row_names();
+
+/// The fixed row of this name, or a run of the search. Throws InputError if the subject has no such row.
+Row row_named(std::string_view name, Subject subject, std::uint64_t seed);
 
 }  // namespace hearsay::questions

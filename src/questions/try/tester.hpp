@@ -2,7 +2,6 @@
 
 // What the steps of `hearsay try` share: what they know of the program, and how they tell it.
 
-#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -11,6 +10,7 @@
 
 #include "questions/try/try.hpp"
 #include "questions/try/waiting.hpp"
+#include "search/menu.hpp"
 
 namespace hearsay::questions {
 
@@ -25,49 +25,51 @@ struct Tester {
   const Subject& subject = plan.subject;
 
   Trial trial = {};
-  Duration quiet = kUsualQuiet;         ///< the longest that the program has needed
-  std::uint64_t calm_work = 0;          ///< of the run without faults
-  std::uint64_t work_of_second = 0;     ///< in that run
-  std::vector<Duration> timeouts = {};  ///< how long it took in the fixed rows until all nodes saw a death
-  std::optional<measure::Outcome> loss = {};  ///< of `trial.loss`
-  std::vector<TestCase> undecided = {};
+  Duration quiet = kUsualQuiet;      ///< the longest that the program has needed
+  std::uint64_t calm_work = 0;       ///< of the run without faults
+  std::uint64_t work_of_second = 0;  ///< in that run
+  search::Ports ports = {};          ///< in that run
+  std::vector<Row> undecided = {};
   std::set<std::string> survived = {};         ///< the kinds of faults that hit in a run that passed
   std::map<std::string, bool> sometimes = {};  ///< assertions: whether they held in some run
-  std::set<std::string> warned = {};           ///< the kinds of warnings that were told
 
-  std::vector<scenario::Scenario> scenarios_of(const std::vector<TestCase>& tests) const;
+  bool must_stop() { return !plan.keeps_going && trial.first_new() != nullptr; }
+
+  std::vector<scenario::Scenario> scenarios_of(const std::vector<Row>& rows) const;
 
   /// For programs that never rest. Only a storm takes ten times as much as calm.
-  std::uint64_t budget_by_time(const TestCase& test) const;
+  std::uint64_t budget_by_time(const Row& row) const;
 
-  void tell(TryLine::Kind kind, std::string_view name, const std::string& text) const;
+  void tell(TryLine::Kind kind, std::string_view name, const std::string& text,
+            const std::string& signature = "") const;
 
-  /// With two releases, the first failure says how each does alone.
-  void tell_failure(const TestCase& test, const std::string& text) const;
+  /// Counts the warnings of a run, and tells each signature once.
+  void warn(const Row& row, const TestResult& result);
 
-  /// Tells each kind of warning once.
-  void warn(const TestCase& test, const TestResult& result);
+  /// If the program is only slow, later runs wait as long from the start.
+  Waited wait_for(const Row& row, const TestResult& failed);
 
-  /// If the program is only slow, later runs wait as long from the start. A longer search may wait longer.
-  Waited wait_for(const TestCase& test, const TestResult& failed);
+  void note_pass(const Row& row, const TestResult& result);
 
-  /// Names the assertions that should hold some time, and never did.
-  void tell_sometimes() const;
+  /// Whether a failed run shows only signatures that came before.
+  bool is_old(const TestResult& result) const;
 
-  void note_pass(const TestCase& test, const TestResult& result);
-  void note_failure(TestCase test, const Waited& waited);
+  /// Counts the signatures of a failed run. Tells those that are new; of a fixed row, at least one.
+  void note_failure(const Row& row, const Waited& waited);
+
+  /// Examines the first new failure. If the search keeps going, all.
+  void examine_new_failures();
+
+  /// Names the assertions that should hold some time and never did, and the known failures that never came.
+  void tell_what_never_came() const;
 };
 
-/// Runs each fixed test once, but only the first one if the program fails even there. Returns whether a
-/// search is worth its time.
-bool run_fixed_tests(Tester& tester);
+/// Runs each fixed row once, but only the first one if the program fails even there. Returns whether a search
+/// is worth its time.
+bool run_fixed_rows(Tester& tester);
 
-/// Draws runs until one fails, or the time is over. If the fixed tests were slow, it still gets half the
-/// time.
-void search(Tester& tester);
-
-/// Finds how much the failure takes, and its smallest run.
-void examine_failure(const Tester& tester, Counterexample& failure);
+/// Draws runs until the budget is spent. If the fixed rows were slow, it still gets half the time.
+void run_search(Tester& tester);
 
 /// Finds how much it takes to lose versions, for a program that may.
 void examine_loss(Tester& tester, Counterexample& loss);

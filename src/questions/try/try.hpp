@@ -2,28 +2,29 @@
 
 // Which faults a user's program survives.
 
-#include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/shard.hpp"
-#include "base/time.hpp"
 #include "questions/shrink/shrink.hpp"
-#include "questions/try/test_case.hpp"
+#include "questions/try/row.hpp"
+#include "runner/progress.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
 
-inline constexpr Duration kUsualTime = 10 * kSecond;
-
 struct TryPlan {
   Subject subject;
   std::uint64_t seed = 1;
-  Duration time = kUsualTime;                ///< to look for failures
+
+  // With neither of these, the search does the usual amount of work for the kind of program.
+  std::optional<Duration> time = {};         ///< of the wall clock, to look for failures
   std::optional<std::uint64_t> rounds = {};  ///< the most runs of the search
-  std::uint64_t least_rounds = 0;            ///< so many runs of the search are made even if the time is over
+
+  bool keeps_going = false;  ///< after a failure
 
   /// The search makes only the runs of this shard. Without virtual time, it then throws CannotRun.
   std::optional<Shard> shard = {};
@@ -37,6 +38,29 @@ struct TryLine {
   Kind kind;
   std::string name;  ///< of the scenario
   std::string text;
+  std::string signature = {};  ///< of a failure or a warning
+};
+
+/// The first run with a signature, and how much it takes.
+struct Counterexample {
+  Row row;  ///< as it ran, but without a budget
+  std::string signature = {};
+  std::string kind = {};                ///< of the flaw
+  std::string text = {};                ///< of its row
+  std::string why_known = {};           ///< from [[known]]; empty: it is new
+  std::uint64_t count = 1;              ///< of the runs that showed it
+  std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
+  std::string also = {};                ///< a later row that fails, too, and that Maelstrom can do
+  std::uint64_t work = 0;               ///< of the run that failed
+  bool can_shrink = true;
+  bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
+
+  bool is_examined = false;
+  std::vector<std::string> thresholds = {};  ///< "survives a partition of 9s, fails from 11s on"
+  std::optional<std::string> beyond = {};    ///< what Maelstrom would not do; empty: it can do all of this
+  std::optional<Smallest> smallest = {};
+
+  bool is_new() const { return why_known.empty(); }
 };
 
 /// Hears each result as soon as it is known.
@@ -44,46 +68,43 @@ class TryListener : public runner::Listener {
  public:
   virtual void found(const TryLine& /*line*/) {}
 
+  /// A new failure has got its thresholds and its smallest run, as far as there are any.
+  virtual void examined(const Counterexample& /*failure*/) {}
+
   /// The program is slow. A sentence says what the other runs will cost.
   virtual void takes_long(const std::string& /*sentence*/) {}
 
-  /// The search has come so far without a failure. `rounds` includes those before; `survived` does not.
+  /// The search has come so far without a new failure. `rounds` includes those before; `survived` does not.
   virtual void searched(std::uint64_t /*rounds*/, std::uint64_t /*survived*/) {}
-};
-
-/// The first failure, and how much it takes.
-struct Counterexample {
-  TestCase test;                             ///< as it ran, but without a budget
-  std::vector<std::string> thresholds = {};  ///< "survives a partition of 9s, fails from 11s on"
-  std::optional<std::string> beyond = {};    ///< what Maelstrom would not do; empty: it can do all of this
-  std::optional<Duration> waited = {};  ///< the longest quiet time after which versions were still missing
-  std::string also = {};                ///< a later row that fails, too, and that Maelstrom can do
-  std::optional<Smallest> smallest = {};
-  std::string kind = {};   ///< of the flaw
-  std::uint64_t work = 0;  ///< of the run that failed
-  bool has_run = true;     ///< false: the cluster did not form, so the scenario throws CannotRun
 };
 
 struct Trial {
   std::uint64_t runs = 0;         ///< that were judged
   bool has_virtual_time = false;  ///< else each run takes seconds, and there is no search
   std::vector<std::string> untested =
-      {};  ///< rows without a verdict, whose faults the search did not test either
-  std::vector<std::string> left_out = {};  ///< rows that would have taken too long
-  std::set<std::string> faults = {};       ///< the kinds that hit in some run
-  std::optional<Counterexample> failure = {};
+      {};                             ///< rows without a verdict, whose faults the search did not test either
+  std::uint64_t rounds = 0;           ///< how many runs the search has made
+  bool had_marathon = false;          ///< one of them had a very long fault
+  std::set<std::string> faults = {};  ///< the kinds that hit in some run
 
-  /// Without a failure: the first run in which a program that does not promise delivery lost versions.
+  std::vector<Counterexample> failures = {};           ///< in the order in which they came
+  std::map<std::string, std::uint64_t> warnings = {};  ///< how many runs showed each, by signature
+
+  /// Without a new failure: the first run in which a program that does not promise delivery lost versions.
   std::optional<Counterexample> loss = {};
+
+  /// The first failure that [[known]] does not accept; null: there is none.
+  Counterexample* first_new();
 };
 
-/// Runs the program on each fixed test. Then searches until a run fails, or the time is over. After
-/// an interruption, the result is incomplete, but it has the failure if one was told. Throws what the run of
-/// a fixed test threw.
+/// Runs the program on each fixed row. Then searches until a new failure comes, or the budget is spent. After
+/// an interruption, the result is incomplete, but it has the failures that were told. Throws what the run of
+/// a fixed row threw.
 Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener);
 
-/// Gives a failure its story in a moment, if an interruption has kept `try_program` from that.
-void examine_briefly(runner::Runner& runner, const Subject& subject, Counterexample& failure,
-                     runner::Listener& listener);
+/// Finds how much a failure takes, and its smallest run, and tells the listener. `briefly`: it only finds the
+/// story of the run as it is.
+void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure, TryListener& listener,
+             bool briefly = false);
 
 }  // namespace hearsay::questions

@@ -16,15 +16,15 @@ constexpr std::uint64_t kCheapWork = 8'000;
 
 class Waiting {
  public:
-  Waiting(runner::Runner& runner, const Subject& subject, const TestCase& test, TestResult failed,
+  Waiting(runner::Runner& runner, const Subject& subject, const Row& row, TestResult failed,
           std::uint64_t budget)
       : runner_(runner),
         subject_(subject),
-        test_(test),
-        first_(test.clients.quiet.value_or(kUsualQuiet)),
+        row_(row),
+        first_(row.quiet()),
         waited_{Waited::End::fails, first_, first_, false, std::move(failed)} {
-    test_.clients.timed = false;
-    test_.clients.budget = budget + 2 * last().work;
+    if (!subject.server()) row_.test.set("clients", "timed", false);
+    row_.set_budget(budget + 2 * last().work);
   }
 
   Waited run() {
@@ -52,7 +52,7 @@ class Waiting {
 
   /// The quiet time that `work` steps pay for, at the pace of the last run.
   Duration paid_by(std::uint64_t work) const {
-    const auto busy = static_cast<double>(busy_until(test_));
+    const auto busy = static_cast<double>(row_.busy_until());
     const double share =
         static_cast<double>(work) / static_cast<double>(std::max<std::uint64_t>(last().work, 1));
     const double quiet = share * (busy + static_cast<double>(waited_.quiet)) - busy;
@@ -63,10 +63,10 @@ class Waiting {
   std::optional<Duration> next_quiet(bool is_progressing) const {
     const Duration now = waited_.quiet;
     // A node that backs off may wait some times as long as the faults lasted.
-    const Duration full = std::max({kFullWait, 3 * busy_until(test_), 3 * first_});
+    const Duration full = std::max({kFullWait, 3 * row_.busy_until(), 3 * first_});
     const Duration wanted =
         std::max({full, is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});
-    Duration quiet = std::min(wanted, paid_by(test_.clients.budget.value_or(0) * 9 / 10));
+    Duration quiet = std::min(wanted, paid_by(row_.budget() * 9 / 10));
     if (now == first_) quiet = std::max({quiet, kLeastWait, 2 * now});
     const bool completes = now < full && quiet >= full;
     const Duration unit = (quiet > 120 * kSecond ? 60 : 15) * kSecond;
@@ -76,13 +76,11 @@ class Waiting {
 
   /// Nothing if the run was cut short.
   std::optional<TestResult> run_with(Duration quiet) {
-    test_.clients.quiet = quiet;
-    runner::Watch watch;
-    const runner::Runs run = runner_.run({scenario_of(test_, subject_)}, watch);
-    const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
-    if (outcome == nullptr || outcome->programs.value().cut_short) return {};
+    row_.set_quiet(quiet);
+    std::optional<TestResult> result = run_row(runner_, subject_, row_);
+    if (!result || result->found().cut_short) return {};
     ++waited_.runs;
-    return TestResult(test_, subject_, *outcome);
+    return result;
   }
 
   /// Finds out how long it takes, within a factor of two.
@@ -99,16 +97,23 @@ class Waiting {
 
   runner::Runner& runner_;
   const Subject& subject_;
-  TestCase test_;
+  Row row_;
   Duration first_;  // the quiet time of the run that failed
   Waited waited_;
 };
 
 }  // namespace
 
-Waited wait_longer(runner::Runner& runner, const Subject& subject, const TestCase& test, TestResult failed,
+std::optional<TestResult> run_row(runner::Runner& runner, const Subject& subject, const Row& row) {
+  runner::Watch watch;
+  const runner::Runs run = runner.run({scenario_of(row, subject)}, watch);
+  const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
+  return outcome == nullptr ? std::nullopt : std::optional(TestResult(row, subject, *outcome));
+}
+
+Waited wait_longer(runner::Runner& runner, const Subject& subject, const Row& row, TestResult failed,
                    std::uint64_t budget) {
-  return Waiting(runner, subject, test, std::move(failed), budget).run();
+  return Waiting(runner, subject, row, std::move(failed), budget).run();
 }
 
 }  // namespace hearsay::questions

@@ -6,10 +6,13 @@
 #include <cstdint>
 
 #include "measure/outcome.hpp"
-#include "questions/try/test_case.hpp"
+#include "questions/try/row.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
+
+/// Runs a row once. Nothing if it could not run, or was interrupted.
+std::optional<TestResult> run_row(runner::Runner& runner, const Subject& subject, const Row& row);
 
 struct Waited {
   enum class End {
@@ -26,10 +29,10 @@ struct Waited {
   std::uint64_t runs = 0;
 };
 
-/// `failed` is the result of `test`, in virtual time. Waits five minutes where `budget` allows, and
+/// `failed` is the result of `row`, in virtual time. Waits five minutes where `budget` allows, and
 /// longer while that shows progress or costs little. `budget`: the steps of work that waiting may add to each
 /// run.
-Waited wait_longer(runner::Runner& runner, const Subject& subject, const TestCase& test, TestResult failed,
+Waited wait_longer(runner::Runner& runner, const Subject& subject, const Row& row, TestResult failed,
                    std::uint64_t budget);
 
 }  // namespace hearsay::questions

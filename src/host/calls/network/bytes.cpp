@@ -19,6 +19,7 @@
 #include "host/calls/files.hpp"
 #include "host/calls/network/network.hpp"
 #include "host/filter.hpp"
+#include "host/net/stack.hpp"
 
 namespace hearsay::host {
 namespace {

@@ -1,0 +1,59 @@
+#include <algorithm>
+#include <memory>
+#include <vector>
+
+#include "faults/fault.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+class Settle final : public NodeFault {
+ public:
+  explicit Settle(const Context& context) : at_(context.rule.window.at) {}
+
+  Tick next() const override { return at_; }
+  void heal(Tick, NodeControl&) override {}
+
+  std::uint64_t act(Tick now, NodeControl& control) override {
+    if (now < at_) return 0;
+    at_ = kNever;
+    control.settle();
+    return 1;
+  }
+
+ private:
+  Tick at_;
+};
+
+std::vector<scenario::Misfit> misfits_of_settle(const scenario::Fault& rule,
+                                                const scenario::Scenario& scenario) {
+  if (rule.window.every != 0)
+    return {{"every", "is not for settle: write one for each round", "no \"every\""}};
+  const auto is_of_phase = [](const scenario::Expectation& each) { return !each.during.empty(); };
+  if (scenario::asks_recovery(scenario) || std::ranges::any_of(scenario.expectations, is_of_phase))
+    return {{"", "moves the times of later faults, so no expectation can have \"during\" or \"recovery\"",
+             "other expectations"}};
+  return {};
+}
+
+}  // namespace
+
+Kind settle() {
+  return {.known = {.declaration = {.name = "settle",
+                                    .summary = "ends a round: all faults heal, and the cluster must settle. "
+                                               "Later faults and writes wait for that",
+                                    .parameters = {},
+                                    .worlds = "programs"},
+                    .on_messages = false,
+                    .lasting = false,
+                    .effect = Effect::settles},
+          .length_key = "",
+          .misfits = misfits_of_settle,
+          .why_not_elsewhere = "for a model, use \"after_heal\" in [[expect]]",
+          .on_messages = nullptr,
+          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+            return std::make_unique<Settle>(context);
+          }};
+}
+
+}  // namespace hearsay::faults

@@ -1,0 +1,93 @@
+#pragma once
+
+// One run of `hearsay try`: a test case, what its result means, and the scenario file that users can run.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "measure/outcome.hpp"
+#include "questions/try/subject.hpp"
+#include "search/test_case.hpp"
+#include "verdict/failure.hpp"
+
+namespace hearsay::questions {
+
+inline constexpr NodeId kUsualNodes = 5;
+inline constexpr Duration kUsualDeadline = 10 * kSecond;
+inline constexpr Duration kUsualQuiet = 10 * kSecond;  ///< as in Maelstrom
+inline constexpr const char* kFastLinks = "1ms..5ms";
+inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
+inline constexpr std::string_view kSearch = "search";
+
+struct Row {
+  std::string name;
+  std::string about;  ///< a comment for the scenario file
+  search::TestCase test;
+
+  std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
+  std::string remark = {};   ///< for the end of its text
+  std::string why_not = {};  ///< it does not apply to this description; empty: it may
+  bool is_extra = false;     ///< it costs as much as many others, so it comes last
+  bool only_warns = false;   ///< its cluster may be larger than the program allows
+  bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing
+
+  Duration quiet() const { return test.time("clients", "quiet").value_or(kUsualQuiet); }
+  void set_quiet(Duration quiet) { test.set_time("clients", "quiet", quiet); }
+  std::uint64_t budget() const;
+  void set_budget(std::uint64_t steps) { test.set("clients", "budget", static_cast<std::int64_t>(steps)); }
+  bool is_timed() const { return test.find("clients", "timed") == nullptr; }
+  bool is_durable() const { return test.find("nodes", "durable") == nullptr; }
+  bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
+
+  /// About when the writes are over, and all faults have healed.
+  Duration busy_until() const;
+
+  /// About how many seconds of a node it simulates.
+  std::uint64_t size() const;
+};
+
+/// The program on fast links, without steps and writes.
+search::TestCase blank_test(const Subject& subject, std::uint64_t seed);
+
+/// A step of this way for a fixed row. The seed chooses its nodes.
+search::Step drawn_step(std::string_view way, const search::TestCase& test, const Subject& subject,
+                        Duration at, Duration length);
+
+/// For sentences: "a one-way partition".
+std::string noun_of(const search::Step& step);
+
+/// The text of its scenario file, with the expectations and a deadline that its faults need.
+std::string toml_of(const Row& row, const Subject& subject);
+
+scenario::Scenario scenario_of(const Row& row, const Subject& subject);
+
+/// A run of a row, and what the judge says of it.
+struct TestResult {
+  TestResult(const Row& row, const Subject& subject, measure::Outcome of_run);
+
+  const measure::Programs& found() const { return outcome.programs.value(); }
+  bool fails() const { return judgement.verdict == verdict::Verdict::fail; }
+  std::vector<verdict::Failure> bugs() const { return verdict::bugs_among(failures, outcome); }
+
+  /// Whether it fails by what no correct program does in any cluster, such as a fatal signal.
+  bool is_grave() const;
+
+  /// Whether the run had something to judge: versions, beliefs, or answers to `agree`.
+  bool is_judged() const;
+  bool has_judged_versions() const;
+
+  /// Whether an acknowledged version did not reach all nodes. For some programs that is no failure.
+  bool loses_versions() const;
+
+  /// How many mistakes make the run fail, if more time might mend them all. Else 0.
+  std::uint64_t lacking() const;
+
+  measure::Outcome outcome;
+  bool is_durable;
+  verdict::Judgement judgement;
+  std::vector<verdict::Failure> failures;
+};
+
+}  // namespace hearsay::questions

@@ -1,0 +1,46 @@
+#include "scenario/search_reader.hpp"
+
+#include <string>
+#include <string_view>
+
+#include "scenario/types.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+ValueType<std::vector<std::string>> list_of_kinds(const Known& known) {
+  std::vector<std::string_view> names;
+  names.reserve(known.faults.size());
+  for (const FaultKind& kind : known.faults) names.push_back(kind.declaration.name);
+  const std::string allowed = R"(a list of kinds of fault, such as ["power-off"])";
+  return {allowed, [allowed, kind = choice(names)](const Node& node) -> Reading<std::vector<std::string>> {
+            const Array* const list = node.as<Array>();
+            if (list == nullptr) return {{}, mismatch(allowed, node)};
+            std::vector<std::string> all;
+            for (const Node& each : *list) {
+              Reading<std::string> one = kind.read(each);
+              if (!one.value) return {{}, "has an entry that " + one.why};
+              all.push_back(*std::move(one.value));
+            }
+            return {std::move(all)};
+          }};
+}
+
+}  // namespace
+
+Search read_search(Fields fields, Fields& top, const Known& known, std::vector<Problem>& problems) {
+  Search search;
+  fields.read("without", list_of_kinds(known), search.without);
+  fields.read("destroys", whole_number(0, kMaxNodes, 1), search.destroys);
+  fields.finish();
+  for (Node& node : top.tables("known", "known")) {
+    Fields entry(std::get<Table>(node.value), node.where, " in [[known]]", problems);
+    std::string signature;
+    entry.require("signature", plain_text("never-merges: while it ran"), signature);
+    entry.require("why", plain_text("https://example.org/issues/12"), search.known[signature]);
+    entry.finish();
+  }
+  return search;
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,308 @@
+#include "search/generate.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <span>
+#include <utility>
+
+namespace hearsay::search {
+namespace {
+
+using faults::Draw;
+using Place = faults::Drawing::Place;
+using Ways = std::vector<const Way*>;
+
+constexpr std::uint64_t kRunsOfSeed = 1'000'000;
+constexpr std::uint64_t kRunsOfLap = 12;
+
+bool joins(const Way* way) { return way->kind->known.effect == scenario::Effect::joins; }
+
+template <typename T>
+const T& any_of(const std::vector<T>& all, const Draw& draw, std::string_view name) {
+  return all[draw.number(name, 0, all.size() - 1)];
+}
+
+class Generator {
+ public:
+  Generator(const Menu& menu, std::uint64_t seed)
+      : menu_(menu),
+        number_(number_of_run(seed)),
+        lap_(lap_of(menu.scale, seed)),
+        draw_(Key(seed, "search")),
+        test_(menu.blank) {
+    test_.seed = seed;
+    writes_ = menu.writes_one_in > 0 && draw_.one_in(menu.writes_one_in, "has writes");
+  }
+
+  TestCase run() {
+    const std::uint64_t every = menu_.scale.marathons;
+    const Ways lasting = ways([](const Way* way) { return way->drawing->may_last; }, false);
+    if (!lasting.empty() &&
+        (number_ % every == every - 1 || (number_ % every == every / 2 && menu_.writes_one_in > 0)))
+      return marathon(*lasting[number_ / every % lasting.size()], number_ % every == every / 2);
+    draw_cluster();
+    const std::uint64_t rounds =
+        has_only_load() ? 0 : draw_.number("rounds", (menu_.scale.rounds + 1) / 2, menu_.scale.rounds);
+    for (std::uint64_t round = 0; round < rounds; ++round) {
+      if (round > 0) add(step_of("settle", "settle", "", end_));
+      draw_burst(draw_.of(fmt::format("round {}", round)), rounds - 1 - round);
+    }
+    is_server() ? draw_steady_load() : draw_load();
+    std::ranges::stable_sort(test_.steps, {}, &Step::at);
+    return std::move(test_);
+  }
+
+ private:
+  /// A Maelstrom program rests without work, so its runs can go far in nodes or in writes.
+  bool is_server() const { return menu_.program.programs.server.has_value(); }
+  bool has_many_writes() const { return !is_server() && number_ % 3 == 2; }
+  bool has_many_nodes() const { return !is_server() && number_ % 15 == 7; }
+  bool has_burst_of_writes() const { return !is_server() && number_ % 9 == 8; }
+  bool has_only_load() const { return !is_server() && number_ % 11 == 0; }
+
+  /// Some ways of the menu, in an order that stays for the whole search.
+  Ways ways(auto is_wanted, bool is_weighted = true) const {
+    Ways all;
+    for (const Way& way : menu_.ways)
+      if (is_wanted(&way) && way.drawing->least_nodes <= test_.nodes)
+        all.insert(all.end(), is_weighted ? way.drawing->weight : 1, &way);
+    Ways shuffled;
+    for (const NodeId place :
+         Draw(Key(test_.seed / kRunsOfSeed, "turns")).shuffled(static_cast<NodeId>(all.size())))
+      shuffled.push_back(all[place]);
+    return shuffled;
+  }
+  Ways placed(Place place) const {
+    return ways([place](const Way* way) { return way->drawing->place == place && !joins(way); });
+  }
+
+  /// One node is away for far longer, or misses far more, than anybody has planned for.
+  TestCase marathon(const Way& way, bool is_backlog) {
+    const Duration length =
+        is_backlog ? 6 * menu_.scale.turn : draw_.time("length", 18 * kMinute, 22 * kMinute);
+    test_.nodes = menu_.nodes.value_or(3);
+    test_.versions = menu_.writes_one_in == 0 ? 0 : is_backlog ? draw_.number("writes", 2'000, 4'000) : 10;
+    test_.interval = length / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1));
+    add(way.step(draw_, stage(static_cast<NodeId>(draw_.number("focus", 0, test_.nodes - 1)), length),
+                 menu_.scale.turn / 10));
+    if (!is_server()) test_.set("clients", "reads", std::int64_t{0});
+    return std::move(test_);
+  }
+
+  /// Every third cluster grows. Its late nodes are the last ones.
+  void draw_cluster() {
+    constexpr NodeId kToForm = 3;
+    constexpr NodeId kMostLate = 4;
+    const bool grows =
+        number_ % 3 == 0 && std::ranges::any_of(menu_.ways, [](const Way& way) { return joins(&way); });
+    const NodeId least = has_only_load() ? 7 : menu_.scale.least_nodes;
+    const NodeId most = has_only_load() || draw_.one_in(4, "large") ? lap_.nodes : 5;
+    const auto drawn =
+        static_cast<NodeId>(has_burst_of_writes() ? least : draw_.number("nodes", least, most));
+    test_.nodes = menu_.nodes.value_or(has_many_nodes() ? 25 : grows ? kToForm + kMostLate : drawn);
+    members_ = !grows || test_.nodes == 1 ? test_.nodes
+                                          : std::max(std::min(kToForm, test_.nodes - 1),
+                                                     test_.nodes - std::min(kMostLate, test_.nodes));
+    destroys_ = std::min<NodeId>(menu_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
+    if (const char* const topology =
+            draw_.one_of("topology", {"", "", "", "line", "tree2", "tree4", "total"});
+        *topology != 0 && !is_server() && test_.find("nodes", "topology") == nullptr)
+      test_.set_text("nodes", "topology", topology);
+    const auto [latency, slowest] = draw_.one_of<std::pair<const char*, Duration>>(
+        "latency",
+        {{"1ms..5ms", 5}, {"1ms..5ms", 5}, {"1ms", 1}, {"20ms", 20}, {"1ms..100ms", 100}, {"100ms", 100}});
+    test_.set_text("network", "latency", latency);
+    exchange_ = (150 + 7 * slowest) * kMillisecond;
+    const Ways ordinary = placed(Place::anywhere);
+    turn_ = number_ * menu_.scale.rounds * menu_.scale.chains / (is_server() ? 2 : 1);
+    std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const Way* way) {
+      return way->drawing->may_last || draw_.one_in(2, way->drawing->name);
+    });
+    if (half_.empty()) half_ = ordinary;
+  }
+
+  void draw_burst(const Draw& draw, std::uint64_t rounds_left) {
+    const Ways leads = placed(Place::anywhere);
+    if (leads.empty()) return;
+    const bool is_short = has_many_writes() || has_many_nodes() ||
+                          (is_server() && members_ == test_.nodes && !draw.one_in(2, "long"));
+    longest_ = !is_short ? lap_.fault : lap_.fault / (is_server() ? 5 : 12);
+    const Duration begin = end_ + (is_server() ? 2 * kSecond : 0);
+    const std::uint64_t chains = draw.number("chains", (menu_.scale.chains + 1) / 2, menu_.scale.chains);
+    const auto late = static_cast<NodeId>((test_.nodes - members_ + rounds_left) / (rounds_left + 1));
+    for (NodeId i = 0; i < late; ++i)
+      draw_chain(draw.of(fmt::format("join {}", i)), *ways(joins).front(), members_++, begin);
+    for (std::uint64_t i = std::min<std::uint64_t>(chains, std::uint64_t{2} * late); i < chains; ++i) {
+      const Draw own = draw.of(fmt::format("chain {}", i));
+      const Way& lead = *leads[turn_++ % leads.size()];
+      // A kill falls between an answer and a write to disk only if nodes are busy.
+      if (!is_server() && lead.kind->takes_down != nullptr && own.one_in(2, "dense"))
+        longest_ = menu_.scale.turn / 2;
+      draw_chain(own, lead, static_cast<NodeId>(own.number("focus", 0, members_ - 1)), begin);
+    }
+    if (rounds_left == 0) draw_ending(draw, begin);
+    end_ = test_.steps_end() + (is_server() ? menu_.scale.turn / 2 : 0);
+  }
+
+  /// The steps that give an excuse come last. A node that all others need to join keeps its address and its
+  /// data.
+  void draw_ending(const Draw& draw, Duration begin) {
+    const Ways all = ways([this](const Way* way) {
+      return way->drawing->place == Place::last_round ||
+             (way->drawing->place == Place::destruction && destroys_ > 0);
+    });
+    const NodeId first = scenario::has_one_contact(menu_.program.programs) ? 1 : 0;
+    for (std::uint64_t i = 0;
+         !all.empty() && first < members_ && i < (destroys_ > 1 && draw.one_in(3, "two") ? 2 : 1); ++i) {
+      const Draw own = draw.of(fmt::format("ending {}", i));
+      const Way& lead = i == 0 ? *all[number_ % all.size()] : *any_of(all, own, "way");
+      const auto focus =
+          static_cast<NodeId>(own.number("focus", first, own.one_in(3, "first") ? first : members_ - 1));
+      const Duration at = draw_chain(own, lead, focus, begin);
+      if (const Ways after = placed(Place::aftermath); lead.drawing->place == Place::destruction &&
+                                                       !lead.drawing->has_length && !after.empty() &&
+                                                       own.one_in(2, "after"))
+        add(any_of(after, own, "after")
+                ->step(own, stage(focus, longest_),
+                       at + own.time("after at", 3 * menu_.scale.turn, 4 * menu_.scale.turn)));
+    }
+  }
+
+  /// Returns when the lead begins. Nothing can happen to a node before it joins.
+  Duration draw_chain(const Draw& draw, const Way& lead, NodeId focus, Duration begin) {
+    const std::uint64_t steps = draw.number("steps", joins(&lead) ? 3 : is_server() ? 2 : 1, 3);
+    const std::uint64_t place = joins(&lead) ? 0 : draw.number("place", 0, steps - 1);
+    Duration at = begin + draw.any_time("at", is_server() ? longest_ / 4 : longest_ / 12);
+    Duration lead_at = at;
+    chains_.push_back(test_.steps.size());
+    for (std::uint64_t i = 0; i < steps; ++i) {
+      const Draw own = draw.of(fmt::format("step {}", i));
+      const Way& way = i == place ? lead : *any_of(half_, own, "way");
+      const Duration length = own.one_in(joins(&lead) ? 8 : 3, "short")
+                                  ? own.any_time("length", longest_)
+                                  : own.time("length", longest_ / 2, longest_);
+      const bool strays = i != place && !joins(&lead) && own.one_in(4, "strays");
+      const faults::Stage here =
+          stage(strays ? static_cast<NodeId>(own.number("node", 0, members_ - 1)) : focus, length);
+      add(narrowed(way.step(own, here, at), way, own, here));
+      if (i == place) lead_at = at;
+      const Duration soon = own.time("soon", kMillisecond, exchange_);
+      const std::uint64_t aim = own.number("aim", 0, 3);
+      if (joins(&lead))
+        at = lead_at + soon;
+      else
+        at += aim < 2 || !way.drawing->has_length ? soon
+              : aim == 2 && length <= menu_.scale.turn
+                  ? length + soon
+                  : own.time("during", kMillisecond, length / 2 + kMillisecond);
+    }
+    return lead_at;
+  }
+
+  /// Lets a fault on messages hit only one node, one link, one protocol or one port.
+  static Step narrowed(Step step, const Way& way, const Draw& draw, const faults::Stage& stage) {
+    const std::vector<NodeId> order = stage.order(draw.of("link"));
+    std::size_t used = 0;
+    for (const std::string& end : way.ends)
+      if (used < order.size() && draw.one_in(3, end)) step.set(fmt::format("{} = {}", end, order[used++]));
+    if (!way.traffic.empty() && draw.one_in(5, "narrow")) step.set(any_of(way.traffic, draw, "traffic"));
+    return step;
+  }
+
+  faults::Stage stage(NodeId focus, Duration length) const {
+    return {menu_.program.programs, test_.nodes, focus, length, menu_.is_durable};
+  }
+
+  /// A drawn step may find nothing to hit. The second step of a way gets a number.
+  void add(Step step) {
+    if (const int count = ++names_[step.name]; count > 1) step.name += fmt::format(" {}", count);
+    test_.steps.push_back(std::move(step.set("optional = true")));
+  }
+
+  /// Clients of a server write until well after the last step: without a disk, only those versions count.
+  void draw_steady_load() {
+    if (!writes_) return;
+    const Duration writing = end_ + menu_.scale.turn;
+    const auto wanted = static_cast<Duration>(draw_.number("writes", lap_.writes / 2, lap_.writes));
+    test_.interval =
+        std::clamp(writing / wanted / kMillisecond * kMillisecond, 100 * kMillisecond, 3 * kSecond);
+    test_.versions = static_cast<std::uint64_t>(writing / test_.interval);
+    aim_at_writes();
+  }
+
+  /// The writes end during the steps, or after them: a later write may repair a loss, or reveal it.
+  void draw_load() {
+    if (has_only_load())
+      end_ = draw_.time("length", lap_.fault / 24, lap_.fault / (has_many_writes() ? 12 : 1));
+    test_.versions = has_many_writes()
+                         ? draw_.number("writes", lap_.writes / 2, lap_.writes)
+                         : draw_.number("writes", 4 * std::min<std::uint64_t>(test_.nodes, 5), 40);
+    const Duration interval = end_ / 100 * static_cast<Duration>(draw_.number("writing", 60, 130)) /
+                              static_cast<Duration>(test_.versions);
+    test_.interval = interval < kMillisecond ? interval : interval / kMillisecond * kMillisecond;
+    std::uint64_t clients = test_.nodes * draw_.number("clients", 1, 4);
+    if (has_burst_of_writes()) {
+      clients = test_.versions =
+          draw_.number("burst", menu_.scale.laps.back().writes / 2, menu_.scale.laps.back().writes);
+      test_.interval = 0;
+    }
+    test_.set("clients", "count", static_cast<std::int64_t>(clients));
+    test_.set("clients", "reads",
+              draw_.one_in(5, "no reads")
+                  ? 0
+                  : std::min<std::int64_t>(static_cast<std::int64_t>(test_.versions), 100));
+    if (has_only_load() || (number_ > 3 * kRunsOfLap && draw_.one_in(5, "waits")))
+      test_.set_time("clients", "quiet", draw_.time("quiet", lap_.quiet / 2, lap_.quiet) / kSecond * kSecond);
+    aim_at_writes();
+  }
+
+  /// Moves every second chain, so that it begins just before a write, or while one spreads.
+  void aim_at_writes() {
+    chains_.push_back(test_.steps.size());
+    for (std::size_t i = 0; i + 1 < chains_.size(); ++i) {
+      const Draw own = draw_.of(fmt::format("aim {}", i));
+      const Duration at = test_.steps[chains_[i]].at();
+      if (test_.interval > 0 && own.one_in(2, "aims")) continue;
+      const Duration write = test_.interval == 0 ? 0 : (at / test_.interval + 1) * test_.interval;
+      const Duration aimed = std::max<Duration>(
+          write + (own.one_in(2, "before") ? -1 : own.any_time("after", 200 * kMillisecond)), 0);
+      for (Step& step : std::span(test_.steps).subspan(chains_[i], chains_[i + 1] - chains_[i]))
+        if (step.effect() != scenario::Effect::settles) step.set("at", step.at() + aimed - at);
+    }
+  }
+
+  const Menu& menu_;
+  std::uint64_t number_;
+  const Lap& lap_;
+  Draw draw_;
+  TestCase test_;
+  bool writes_;
+  NodeId members_ = 0;               // that have joined so far
+  NodeId destroys_ = 0;              // how many it may
+  Ways half_;                        // for the steps that lead no chain
+  std::uint64_t turn_ = 0;           // of the next lead
+  Duration exchange_ = 0;            // about as long as a handshake takes
+  Duration longest_ = 0;             // a step of this round
+  Duration end_ = 0;                 // of the last round so far
+  std::vector<std::size_t> chains_;  // where each begins among the steps
+  std::map<std::string, int> names_;
+};
+
+}  // namespace
+
+std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number) {
+  constexpr std::uint64_t kSeedsOfSearches = 9'000'000'000'000;  // so that the result fits a number of TOML
+  return seed % kSeedsOfSearches * kRunsOfSeed + number;
+}
+
+std::uint64_t number_of_run(std::uint64_t seed) { return seed % kRunsOfSeed; }
+
+const Lap& lap_of(const Scale& scale, std::uint64_t seed) {
+  return scale.laps.at(number_of_run(seed) / kRunsOfLap % scale.laps.size());
+}
+
+TestCase generate(const Menu& menu, std::uint64_t seed) { return Generator(menu, seed).run(); }
+
+}  // namespace hearsay::search

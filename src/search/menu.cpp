@@ -1,0 +1,78 @@
+#include "search/menu.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace hearsay::search {
+namespace {
+
+using faults::Drawing;
+
+/// A port from 32768 on was chosen by the machine, and is another one on each node.
+std::vector<std::string> kinds_of_traffic(const Ports& ports) {
+  constexpr std::uint16_t kFirstChosen = 32'768;
+  std::vector<std::string> all;
+  if (!ports.udp.empty()) all = {"protocol = \"udp\"", "protocol = \"tcp\""};
+  std::set<std::uint16_t> numbers(ports.udp.begin(), ports.udp.end());
+  numbers.insert(ports.tcp.begin(), ports.tcp.end());
+  for (const std::uint16_t port : numbers)
+    if (numbers.size() > 1 && port < kFirstChosen) all.push_back(fmt::format("port = {}", port));
+  return all;
+}
+
+bool is_allowed(const Way& way, const Menu& menu, const Ports& ports) {
+  const scenario::Search& search = menu.program.search;
+  const Drawing::Place place = way.drawing->place;
+  const bool lacks_datagrams =
+      ports.udp.empty() && !ports.tcp.empty() && way.kind->target == faults::Target::datagrams;
+  return std::ranges::count(search.without, way.kind->known.declaration.name) == 0 && !lacks_datagrams &&
+         (place == Drawing::Place::anywhere || menu.program.programs.server) &&
+         menu.nodes.value_or(kMaxNodes) >= way.drawing->least_nodes;
+}
+
+}  // namespace
+
+Way Way::named(std::string_view name) {
+  const auto [kind, drawing] = faults::drawing_named(name);
+  return {kind, drawing};
+}
+
+Step Way::step(const faults::Draw& draw, const faults::Stage& stage, Duration at) const {
+  return step_of(std::string(drawing->name), std::string(kind->known.declaration.name),
+                 drawing->keys(draw, stage), at,
+                 drawing->has_length ? std::optional(stage.length) : std::nullopt);
+}
+
+const Drawing* drawing_of(const Step& step) {
+  const std::vector<Drawing>& all = faults::kind_named(step.kind).drawings;
+  const auto found =
+      std::ranges::find_if(all, [&](const Drawing& each) { return step.name.starts_with(each.name); });
+  return found != all.end() ? &*found : all.empty() ? nullptr : &all.front();
+}
+
+void add_ways(Menu& menu, const Ports& ports, const std::function<bool(const TestCase&)>& is_valid) {
+  const faults::Stage stage = {menu.program.programs, menu.nodes.value_or(3), 0, kSecond, menu.is_durable};
+  for (const faults::Kind& kind : faults::kinds())
+    for (const Drawing& drawing : kind.drawings) {
+      Way way = {&kind, &drawing};
+      if (!is_allowed(way, menu, ports) || !drawing.fits(stage)) continue;
+      TestCase test = menu.blank;
+      test.nodes = stage.nodes;
+      const Step step = way.step(faults::Draw(Key(1, "menu")), stage, kSecond);
+      const auto takes = [&](const std::string& line) {
+        test.steps = {Step(step).set(line)};
+        return is_valid(test);
+      };
+      if (!takes("")) continue;
+      for (const char* end : {"from", "to"})
+        if (kind.known.on_messages && step.keys.find(end) == nullptr && takes(fmt::format("{} = 0", end)))
+          way.ends.emplace_back(end);
+      for (const std::string& line : kinds_of_traffic(ports))
+        if (kind.known.on_messages && takes(line)) way.traffic.push_back(line);
+      menu.ways.push_back(std::move(way));
+    }
+}
+
+}  // namespace hearsay::search

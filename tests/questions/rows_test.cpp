@@ -1,0 +1,134 @@
+// The fixed rows and the drawn ones, as scenarios.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string>
+
+#include "questions/try/suite.hpp"
+#include "runner/load.hpp"
+#include "search/generate.hpp"
+#include "tests/support/build.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+std::vector<Row> drawn_rows(const Subject& subject, std::uint64_t count, const search::Ports& ports = {}) {
+  const search::Menu menu = menu_of(subject, ports);
+  std::vector<Row> rows;
+  rows.reserve(count);
+  for (std::uint64_t number = 0; number < count; ++number)
+    rows.push_back(drawn_row(subject, menu, search::seed_of_run(1, number)));
+  return rows;
+}
+
+Subject described(const std::string& keys) {
+  return subject_of(runner::load_text(
+      "[nodes]\ncommand = 'it'\nport = 80\nmembers = { log = 'up (.+)', gone = 'down (.+)' }\n"
+      "remove = { run = 'r' }\nactions.poke = { run = 'p' }\n" +
+          keys,
+      "server", {}));
+}
+
+std::string all_steps_of(const std::vector<Row>& rows) {
+  std::string all;
+  for (const Row& row : rows) all += search::TestCase{.steps = row.test.steps}.toml();
+  return all;
+}
+
+// A fault that is open when the clients stop would make a correct program fail.
+void expect_that_it_heals(const scenario::Scenario& scenario, bool crash) {
+  for (const scenario::Fault& fault : scenario.faults) {
+    const bool kills = fault.effect == scenario::Effect::stops;
+    EXPECT_TRUE(crash || !kills);
+    const Duration open = kills               ? scenario::longest_downtime(fault).value()
+                          : fault.has("step") ? 0
+                                              : fault.window.length;
+    EXPECT_LE(fault.window.at + open + kSecond, scenario::last_deadline(scenario)) << scenario.seed;
+  }
+}
+
+TEST(DrawnRows, OfAMaelstromProgramAreValidAndHeal) {
+  for (NodeId variant = 0; variant < 6; ++variant) {
+    const Subject subject = {"./node", variant == 5 ? "g-counter" : "broadcast",
+                             variant < 3 ? std::optional(variant + 1) : std::nullopt, variant % 2 == 0};
+    for (const Row& row : drawn_rows(subject, testing::kSlowBuild ? 36 : 150)) {
+      expect_that_it_heals(scenario_of(row, subject), subject.crash);
+      EXPECT_EQ(row.test.nodes, subject.nodes.value_or(std::max<NodeId>(row.test.nodes, 2)));
+      expect_that_it_heals(scenario_of(row_named(kMixed, subject, row.test.seed), subject), subject.crash);
+    }
+  }
+}
+
+TEST(DrawnRows, GetWiderTheLongerTheSearchGoesOn) {
+  std::set<NodeId> nodes;
+  std::set<std::uint64_t> writes;
+  std::set<Duration> lengths;
+  for (const Row& row : drawn_rows({"./node", "broadcast"}, 600)) {
+    nodes.insert(row.test.nodes);
+    writes.insert(row.test.versions);
+    for (const search::Step& step : row.test.steps) lengths.insert(step.length().value_or(kSecond));
+    if (search::number_of_run(row.test.seed) == 11) {
+      EXPECT_LE(*lengths.rbegin(), 30 * kSecond);
+    }
+  }
+  EXPECT_THAT(nodes, ::testing::ElementsAre(2, 3, 4, 5, 6, 7, 8, 9, 25));
+  EXPECT_GT(*writes.rbegin(), 2'000U);
+  EXPECT_LT(*lengths.begin(), 10 * kMillisecond);
+  EXPECT_GT(*lengths.rbegin(), 18 * kMinute);
+}
+
+TEST(DrawnRows, TakeTheGreatestSeed) {
+  const Subject subject = {"./node", "g-set"};
+  EXPECT_NO_THROW(scenario_of(row_named(kSearch, subject, search::seed_of_run(INT64_MAX, 999'999)), subject));
+}
+
+TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
+  Subject subject = described("write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n");
+  subject.crash = true;
+  const std::string all = all_steps_of(drawn_rows(subject, 60, {{7946}, {80, 7946}}));
+  for (const faults::Kind& kind : faults::kinds())
+    if (!kind.drawings.empty()) {
+      EXPECT_THAT(all, HasSubstr(fmt::format("kind = \"{}\"", kind.known.declaration.name)));
+    }
+  for (const char* part : {"\"settle\"", "\"poke\"", "\"remove\"", "\"unreachable\"", "\"one-way\"",
+                           "step = ", "address = \"new\"", "state = \"wipe\"", "moment = \"busy\"",
+                           "nodes = \"*\"", "nodes = 0\n", "from = ", "protocol = \"udp\"", "port = 7946"})
+    EXPECT_THAT(all, HasSubstr(part));
+}
+
+TEST(DrawnRows, DestroyFewerThanHalfOfTheNodesAndNeverTheOnlyContact) {
+  for (const Row& row : drawn_rows(described("env.SEED = '{first}'\n"), 100)) {
+    NodeId destroyed = 0;
+    for (const search::Step& step : row.test.steps)
+      if (const faults::Drawing* drawing = search::drawing_of(step);
+          drawing != nullptr && drawing->place == faults::Drawing::Place::destruction) {
+        ++destroyed;
+        EXPECT_NE(*step.keys.find("nodes")->node.as<std::int64_t>(), 0);
+      }
+    EXPECT_LT(2 * destroyed, row.test.nodes);
+  }
+}
+
+TEST(DrawnRows, LackWhatTheDescriptionLeavesOut) {
+  const Subject subject = described("[search]\nwithout = ['power-off']\ndestroys = 0\n");
+  const std::string all = all_steps_of(drawn_rows(subject, 40));
+  for (const char* part : {"power-off", "\"leave", "\"death", "wipe"}) EXPECT_THAT(all, Not(HasSubstr(part)));
+  EXPECT_THAT(row_named("dead machine", subject, 1).why_not, HasSubstr("\"without\""));
+  EXPECT_THAT(row_named("dead node", subject, 1).why_not, HasSubstr("\"destroys\""));
+  EXPECT_EQ(row_named("seed restart", subject, 1).why_not, "");
+}
+
+TEST(FixedRows, FitEveryClusterSize) {
+  for (const NodeId nodes : {1U, 2U, 3U, 4U, 25U}) {
+    const Subject subject = {"./node", "broadcast", nodes, true};
+    for (const Row& row : fixed_rows(subject, 1)) EXPECT_EQ(scenario_of(row, subject).cluster.nodes, nodes);
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::questions

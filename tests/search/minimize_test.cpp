@@ -1,0 +1,103 @@
+// The minimizer, with a function in the place of runs.
+
+#include "search/minimize.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+
+#include "runner/load.hpp"
+
+namespace hearsay::search {
+namespace {
+
+class FailsIf final : public Oracle {
+ public:
+  explicit FailsIf(std::function<bool(const TestCase&)> fails) : fails_(std::move(fails)) {}
+
+  std::vector<Result> run(const std::vector<TestCase>& tests) override {
+    std::vector<Result> results(tests.size(), Result::unknown);
+    for (std::size_t i = 0; i < tests.size(); ++i) {
+      steps.push_back(tests[i].steps.size());
+      results[i] = fails_(tests[i]) ? Result::fails : Result::passes;
+      if (results[i] != Result::fails) continue;
+      runs_until.try_emplace(tests[i].steps.size(), steps.size());
+      break;
+    }
+    return results;
+  }
+
+  std::vector<std::size_t> steps;                 // of each run
+  std::map<std::size_t, std::size_t> runs_until;  // so many steps first failed
+
+ private:
+  std::function<bool(const TestCase&)> fails_;
+};
+
+const Step* step_named(const TestCase& test, const std::string& name) {
+  const auto found = std::ranges::find(test.steps, name, &Step::name);
+  return found == test.steps.end() ? nullptr : &*found;
+}
+
+TestCase with_pauses(int count) {
+  TestCase test;
+  for (int i = 0; i < count; ++i)
+    test.steps.push_back(step_of(std::to_string(i), "pause", "nodes = 1", i * kSecond, kSecond));
+  return test;
+}
+
+RC_GTEST_PROP(Minimize, ReachesTheThreeStepsThatMatterAmongFortyInFortyRuns, ()) {
+  const auto needed = *rc::gen::container<std::set<int>>(3, rc::gen::resize(100, rc::gen::inRange(0, 40)));
+  FailsIf oracle([&](const TestCase& test) {
+    return std::ranges::all_of(needed,
+                               [&](int each) { return step_named(test, std::to_string(each)) != nullptr; });
+  });
+  RC_ASSERT(
+      minimize(with_pauses(40), oracle, {.is_expensive = true, .only_thresholds = true}).test.steps.size() ==
+      3U);
+  RC_ASSERT(oracle.runs_until.at(3) <= 40U);
+}
+
+TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
+  TestCase test = with_pauses(5);
+  test.nodes = 7;
+  test.steps.push_back(
+      step_of("cut", "partition", "between = [[[5, 6], [0, 1]]]\nport = 80", kMinute, 40 * kSecond));
+  test.steps.push_back(step_of("off", "power-off", "nodes = '*'\nstate = 'wipe'", 2 * kMinute, 9 * kSecond));
+  test.set_time("clients", "quiet", 5 * kMinute);
+  FailsIf oracle([](const TestCase& each) {
+    const Step* const cut = step_named(each, "cut");
+    return cut != nullptr && cut->length() > 15 * kSecond && step_named(each, "off") != nullptr &&
+           each.nodes >= 3;
+  });
+  const Minimal found = minimize(test, oracle, {.is_expensive = true});
+  EXPECT_EQ(found.test.nodes, 3U);
+  ASSERT_EQ(found.test.steps.size(), 2U);
+  EXPECT_LE(found.test.steps[0].length(), 19 * kSecond);
+  EXPECT_LE(found.test.steps[0].at(), 3 * kSecond);
+  EXPECT_THAT(found.test.toml(), ::testing::AllOf(::testing::HasSubstr("state = \"keep\""),
+                                                  ::testing::Not(::testing::HasSubstr("port")),
+                                                  ::testing::Not(::testing::HasSubstr("\"*\"")),
+                                                  ::testing::HasSubstr("quiet = \"5m\"")));
+}
+
+TEST(TestCases, AreScenarioFilesInBothDirections) {
+  const scenario::Scenario first = runner::load_text(
+      "seed = 7\ncluster.nodes = 4\npublish = { versions = 3, interval = '2s' }\nnodes.command = 'it'\n"
+      "fault = [{ name = 'a', kind = 'kill', nodes = [1, 2], at = '1s..2s', restart_after = '3s' }, { name = "
+      "'b', kind = 'settle', at = '5s' }]",
+      "it", {});
+  const TestCase test = TestCase::of(first);
+  const scenario::Scenario second = runner::load_text(test.toml(), "it", {});
+  EXPECT_EQ(TestCase::of(second), test);
+  EXPECT_EQ(second.seed, 7U);
+  EXPECT_EQ(test.steps.at(0).length(), 3 * kSecond);
+  EXPECT_TRUE(std::ranges::equal(first.faults, second.faults, scenario::same_rule));
+}
+
+}  // namespace
+}  // namespace hearsay::search
