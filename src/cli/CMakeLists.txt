@@ -25,6 +25,7 @@ std::string_view hearsay::cli::shipped_description(std::string_view name) {
 ]])
 get_target_property(cli_library hearsay_cli NAME)
 target_sources(${cli_library} PRIVATE ${shipped})
+set_source_files_properties(${shipped} TARGET_DIRECTORY ${cli_library} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_executable(hearsay ${HEARSAY_HOT_OBJECTS} main.cpp)
 add_dependencies(hearsay hearsay_commit)

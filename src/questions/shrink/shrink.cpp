@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/story.hpp"
 #include "runner/load.hpp"
@@ -47,9 +48,10 @@ class Runs final : public search::Oracle {
       }
     std::vector<Result> results(tests.size(), Result::unknown);
     const auto take = [&](std::size_t i, const runner::Runs& run) {
-      progress_.say(fmt::format("run {}: {} nodes, {} versions and {} steps", ++count_,
-                                scenarios[i].cluster.nodes, scenarios[i].publish.versions,
-                                scenarios[i].faults.size()));
+      progress_.say(fmt::format("run {}: {}, {} and {}", ++count_,
+                                shown_count(scenarios[i].cluster.nodes, "node"),
+                                shown_count(scenarios[i].publish.versions, "version"),
+                                shown_count(scenarios[i].faults.size(), "step")));
       const measure::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
       if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
       work_ += kWorkOfStart * scenarios[i].cluster.nodes +
