@@ -55,10 +55,11 @@ endif()
 add_library(hearsay_unhurried INTERFACE)
 target_compile_options(hearsay_unhurried INTERFACE $<$<CONFIG:Release>:-O1>)
 
-# All presets but `debug` compile the rooms as three files, since most of the time goes into the headers of
-# libraries. `engine` and `worlds` handle every message. `front` reads the input and writes the results.
+# All presets but `debug` compile the rooms as a few files, since most of the time goes into the headers of
+# libraries. `engine`, `worlds` and `calls` handle every message. `front` reads the input and writes the results.
+# `asking` and `commands` change most often.
 if(CMAKE_UNITY_BUILD)
-  foreach(group engine worlds front)
+  foreach(group engine calls worlds front asking commands)
     add_library(hearsay_${group} STATIC)
     # Fuzzers need to know which branches were taken. Tracing comparisons as well would slow down all tests.
     if(HEARSAY_FUZZ)
@@ -66,14 +67,19 @@ if(CMAKE_UNITY_BUILD)
     endif()
   endforeach()
   target_link_libraries(hearsay_engine PUBLIC hearsay_worlds)
-  target_link_libraries(hearsay_worlds PUBLIC hearsay_front)
+  target_link_libraries(hearsay_calls PUBLIC hearsay_engine)
+  target_link_libraries(hearsay_worlds PUBLIC hearsay_front hearsay_calls)
+  target_link_libraries(hearsay_asking PUBLIC hearsay_front PRIVATE hearsay_unhurried)
+  target_link_libraries(hearsay_commands PUBLIC hearsay_asking PRIVATE hearsay_unhurried)
+  set_property(TARGET hearsay_engine PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
   target_link_libraries(hearsay_front PUBLIC hearsay_engine PRIVATE hearsay_unhurried)
   # Without this, tests under the address sanitizer take twice as long.
   if(HEARSAY_SANITIZE MATCHES address)
-    set_property(TARGET hearsay_engine hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)
+    set_property(TARGET hearsay_engine hearsay_calls hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)
   endif()
   # The linker keeps the first copy of each inline function. So programs list these objects first.
-  set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_engine> $<TARGET_OBJECTS:hearsay_worlds>)
+  set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_engine> $<TARGET_OBJECTS:hearsay_calls>
+                          $<TARGET_OBJECTS:hearsay_worlds>)
 endif()
 
 # room(NAME IN group FOLDER dir USES rooms... OWNS libraries...): the static library hearsay_NAME of the .cpp
