@@ -49,8 +49,8 @@ search::Menu menu_of(const Subject& subject, const search::Ports& ports) {
   if (!subject.server()) menu.blank.set("clients", "timed", false);
   if (!subject.server() && subject.keys.find("time") == nullptr)
     menu.blank.set_text("nodes", "time", "virtual");
-  search::add_ways(menu, ports, [](search::TestCase test) {
-    test.versions = test.text("nodes", "speaks").empty() ? 0 : 1;
+  search::add_ways(menu, ports, [&subject](search::TestCase test) {
+    test.versions = subject.has_versions() ? 1 : 0;
     try {
       runner::load_text(test.toml(), "menu", {});
       return true;
