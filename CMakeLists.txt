@@ -27,7 +27,7 @@ room(store     IN front    FOLDER src/store     USES base measure OWNS PkgConfig
 room(report    IN front    FOLDER src/report    USES base scenario measure checks verdict OWNS ${json} pugixml::pugixml)
 room(page      IN front    FOLDER src/page      USES base scenario measure faults run report OWNS ${json} ZLIB::ZLIB)
 room(live      IN worlds   FOLDER src/live      USES run control page OWNS PkgConfig::EVENT CURL::libcurl)
-room(host      IN calls    FOLDER src/host      USES base)
+room(host      IN calls    FOLDER src/host      USES base OWNS Threads::Threads PkgConfig::DW)
 room(programs  IN worlds   FOLDER src/programs  USES host checks faults run OWNS Threads::Threads ${HTTP_PARSER})
 room(runner    IN front    FOLDER src/runner    USES sim live programs verdict report OWNS Threads::Threads)
 room(questions IN asking   FOLDER src/questions USES runner baseline page search)

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "faults/momentary.hpp"
+#include "scenario/placeholders.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -42,16 +43,28 @@ std::vector<std::string_view> plain_actions(const Stage& stage) {
   return names;
 }
 
+/// Each run leaves out a random half of the actions, so that one with a plain bug does not end them all.
+std::string drawn_action(const Draw& draw, const Stage& stage) {
+  std::vector<std::string_view> names = plain_actions(stage);
+  const auto is_left_out = [half = Draw(Key(stage.run, "actions"))](std::string_view name) {
+    return half.one_in(2, name);
+  };
+  if (names.size() > 2 && !std::ranges::all_of(names, is_left_out)) std::erase_if(names, is_left_out);
+  const std::string name(names[draw.number("do", 0, names.size() - 1)]);
+  const scenario::Ask& action = stage.program.server.value().actions.at(name);
+  std::string keys = fmt::format(
+      "do = \"{}\"\n{}", name,
+      action.role.empty() || draw.one_in(3, "focus") ? stage.one() : stage.with_role(draw, action.role));
+  if (scenario::has_target(action, stage.program.values))
+    keys += fmt::format("\ntarget = {}", stage.order(draw).at(1 % stage.nodes));
+  return keys;
+}
+
 std::vector<Drawing> drawings_of_action() {
   return {
       {.name = "action",
        .noun = "an action",
-       .keys =
-           [](const Draw& draw, const Stage& stage) {
-             const std::vector<std::string_view> names = plain_actions(stage);
-             return fmt::format("do = \"{}\"\n{}", names[draw.number("do", 0, names.size() - 1)],
-                                stage.one());
-           },
+       .keys = drawn_action,
        .fits = [](const Stage& stage) { return !plain_actions(stage).empty(); },
        .weight = 4,
        .least_nodes = 1,
@@ -79,23 +92,29 @@ std::vector<scenario::Misfit> misfits_of_action(const scenario::Fault& rule,
                                    names.empty() ? "" : suggestion(name, names)),
              "an action of [nodes]"}};
   }
-  if (removes && !rule.has("target")) return {{"", "needs \"target\": the node to remove", "a \"target\""}};
-  if (!removes && rule.has("target")) return {{"target", "is only for do = \"remove\"", "no \"target\""}};
+  const bool takes_target = removes || scenario::has_target(actions.at(name), scenario.programs.values);
+  if (takes_target && !rule.has("target"))
+    return {{"",
+             removes ? "needs \"target\": the node to remove" : "needs \"target\": its action has {target}",
+             "a \"target\""}};
+  if (!takes_target && rule.has("target"))
+    return {{"target", "is only for do = \"remove\", and for an action that has {target}", "no \"target\""}};
   return {};
 }
 
 }  // namespace
 
 Kind action() {
-  return {.known = {.declaration = {.name = "action",
-                                    .summary = "runs a command of an operator on nodes that are up",
-                                    .parameters = {{"do", ParameterType::name, "",
-                                                    "one of [nodes.actions], or \"remove\""},
-                                                   {"nodes", ParameterType::nodes, "*",
-                                                    "where; a random choice is drawn at each opening"},
-                                                   {"target", ParameterType::nodes, "none",
-                                                    "the nodes to remove; they are not asked themselves"}},
-                                    .worlds = "servers"},
+  return {.known = {.declaration =
+                        {.name = "action",
+                         .summary = "runs a command of an operator on nodes that are up",
+                         .parameters =
+                             {{"do", ParameterType::name, "", "one of [nodes.actions], or \"remove\""},
+                              {"nodes", ParameterType::nodes, "*",
+                               "where; a random choice is drawn at each opening"},
+                              {"target", ParameterType::nodes, "none",
+                               "the nodes to remove, or those for {target}; they are not asked themselves"}},
+                         .worlds = "servers"},
                     .on_messages = false,
                     .lasting = false,
                     .effect = Effect::asks,
@@ -104,6 +123,7 @@ Kind action() {
           .length_key = "",
           .misfits = misfits_of_action,
           .why_not_elsewhere = "other nodes take no commands of an operator",
+          .instruction = "Run the action {do} on {nodes}",
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Action>(context);

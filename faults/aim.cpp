@@ -13,6 +13,10 @@ namespace {
 
 bool drops_responses(const scenario::Fault& rule) { return rule.has("what") && !rule.is("what", "request"); }
 
+bool aims_at_opener(const scenario::Fault& rule) {
+  return rule.opened_by.kind != scenario::Selector::Kind::all;
+}
+
 /// Reports the problems of one fault.
 struct Refusals {
   const scenario::Fault& fault;
@@ -33,6 +37,8 @@ struct Refusals {
 void check_protocol(const Refusals& refuse) {
   const scenario::Fault& fault = refuse.fault;
   const Target target = kind_of(fault).target;
+  if (target == Target::datagrams || fault.protocol == "udp")
+    refuse.key("opened_by", "is only for TCP: UDP has no connections");
   if (fault.protocol.empty()) return;
   if (target == Target::datagrams && fault.protocol != "udp")
     refuse.key("protocol", fmt::format("must be \"udp\": TCP would hide {} from the program", fault.kind));
@@ -53,12 +59,13 @@ void check_one_process(const Refusals& refuse) {
     refuse.whole(fmt::format("does not work with one_process: {} would hit all nodes at once", fault.kind));
   else if (fault.from.kind != scenario::Selector::Kind::all)
     refuse.key("from", kUnknown);
+  refuse.key("opened_by", kUnknown);
 }
 
 }  // namespace
 
 Aim::Aim(const scenario::Fault& rule)
-    : is_narrow_(!rule.protocol.empty() || rule.port != 0), port_(rule.port) {
+    : is_narrow_(!rule.protocol.empty() || rule.port != 0 || aims_at_opener(rule)), port_(rule.port) {
   const Target target = kind_of(rule).target;
   const bool any = rule.protocol.empty();
   const bool tcp = rule.protocol == "tcp";
@@ -88,6 +95,7 @@ void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& proble
   const auto& server = scenario.programs.server;
   for (const scenario::Fault& fault : scenario.faults) {
     const Refusals refuse = {fault, problems};
+    if (!server) refuse.key("opened_by", "needs servers: [nodes] with a \"port\"");
     if (scenario.programs.command.empty() && scenario.gossip.protocol == "memberlist") {
       refuse.key("port", "needs servers: a model has no ports");
       if (fault.protocol == "http")

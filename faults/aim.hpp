@@ -18,7 +18,7 @@ class Aim {
   /// For batches of servers, and of a model if the aim is narrow. Its initiator counts as a client on TCP.
   bool takes(const Batch& batch) const;
 
-  /// Whether the rule has `protocol` or `port`.
+  /// Whether the rule has `protocol`, `port` or `opened_by`.
   bool is_narrow() const { return is_narrow_; }
 
  private:

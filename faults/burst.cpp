@@ -180,6 +180,7 @@ Kind burst() {
            .effect = Effect::drops},
       .drawings = drawings_of_burst(),
       .target = Target::losses,
+      .instruction = "Drop bursts of messages",
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Burst>(context);
       },

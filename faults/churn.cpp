@@ -156,6 +156,7 @@ Kind churn() {
                 .ramps = {kRestart},
                 .effect = Effect::stops},
       .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
+      .instruction = "Kill and restart {nodes} at random times",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Churn>(context);

@@ -34,6 +34,7 @@ Kind corrupt() {
                         .keys = [](const Draw& draw, const Stage&) { return draw.probability(5, 30); },
                         .place = Drawing::Place::last_round}},
           .target = Target::datagrams,
+          .instruction = "Damage {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Corrupt>(context);
           },

@@ -25,13 +25,16 @@ class Cuts {
   /// The layer now has these faults of the scenario.
   void replace(const std::vector<scenario::Fault>& rules, const scenario::Scenario& scenario) {
     drops_.clear();
-    for (const scenario::Fault& fault : rules) {
-      const bool drops_all =
-          fault.drops_uniformly() && fault.has("probability") && fault.get<double>("probability") == 1;
-      if (!drops_all || fault.limit || Aim(fault).is_narrow()) continue;
-      const Context context = context_of(fault, scenario.seed, scenario.cluster.nodes);
-      drops_.push_back({Window(fault.window), {fault.from, context, "from"}, {fault.to, context, "to"}});
-    }
+    for (const scenario::Fault& fault : rules) add(fault, scenario);
+  }
+
+  /// The layer has opened this fault, too.
+  void add(const scenario::Fault& fault, const scenario::Scenario& scenario) {
+    const bool drops_all =
+        fault.drops_uniformly() && fault.has("probability") && fault.get<double>("probability") == 1;
+    if (!drops_all || fault.limit || Aim(fault).is_narrow() || scenario::is_cued(fault)) return;
+    const Context context = context_of(fault, scenario.seed, scenario.cluster.nodes);
+    drops_.push_back({Window(fault.window), {fault.from, context, "from"}, {fault.to, context, "to"}});
   }
 
   /// Whether a partition, or a drop of all messages, cuts one direction between two nodes.

@@ -127,6 +127,7 @@ Kind delay() {
             return {Ramping::of_duration(rule).most()};
           },
           .delay_keys = {"delay", "ramp"},
+          .instruction = "Add a delay of {delay} to the messages",
           .on_messages = make,
           .on_nodes = nullptr};
 }

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <numeric>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "base/ids.hpp"
 #include "base/random.hpp"
 #include "base/time.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::faults {
@@ -53,6 +55,14 @@ class Draw {
     return time(name, std::max(top / 2, kMillisecond), top);
   }
 
+  /// The same from `least` on.
+  Duration any_time(std::string_view name, Duration least, Duration most) const {
+    const auto halvings =
+        static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(most / least)));
+    const Duration top = most >> of(name).number("halvings", 0, std::max<std::uint64_t>(halvings, 2) - 2);
+    return time(name, std::max(top / 2, kMillisecond), std::max(top, kMillisecond));
+  }
+
   std::string probability(std::uint64_t least, std::uint64_t most) const {
     return fmt::format("probability = \"{}%\"", 5 * number("share", least / 5, most / 5));
   }
@@ -75,21 +85,38 @@ struct Stage {
   NodeId nodes;
   NodeId focus;  ///< the step is about this node
   Duration length;
-  bool is_durable = false;  ///< the user says that versions survive a kill
+  bool is_durable = false;          ///< the user says that versions survive a kill
+  std::optional<NodeId> peer = {};  ///< the steps of a burst often have this as their second node
+  std::uint64_t run = 0;            ///< the seed of the run
 
   /// All nodes in a random order, but the focus first.
   std::vector<NodeId> order(const Draw& draw) const {
     std::vector<NodeId> all = draw.shuffled(nodes);
     std::iter_swap(all.begin(), std::ranges::find(all, focus));
+    if (peer && peer != focus && !draw.one_in(3, "stranger"))
+      std::iter_swap(all.begin() + 1, std::ranges::find(all, *peer));
     return all;
   }
 
-  /// The key "nodes": the focus alone; or mostly that, but also two nodes, or all.
+  /// The key "nodes": the focus alone; or mostly that, but also two nodes, all, or one with a role.
   std::string one() const { return fmt::format("nodes = {}", focus); }
   std::string some(const Draw& draw) const {
     const std::uint64_t which = draw.number("some", 1, 8);
+    if (which > 6 && program.server && !program.server->roles.empty()) {
+      const scenario::Asks& roles = program.server->roles;
+      return with_role(draw, std::next(roles.begin(),
+                                       static_cast<std::ptrdiff_t>(draw.number("role", 0, roles.size() - 1)))
+                                 ->first);
+    }
     if (which > 2 || nodes < 3) return one();
     return which == 1 ? "nodes = \"*\"" : fmt::format("nodes = [{}, {}]", focus, order(draw)[1]);
+  }
+
+  /// The key "nodes" for one node with a role. Where a role can be that of the focus, it often is.
+  std::string with_role(const Draw& draw, const std::string& role) const {
+    const bool can_belong = scenario::Pattern(program.server.value().roles.at(role).match).groups() > 0;
+    return fmt::format("nodes = {{ role = \"{}\", count = 1{} }}", role,
+                       can_belong && draw.one_in(3, "of") ? fmt::format(", of = {}", focus) : "");
   }
 
   /// Whether a node that is new or empty has a way into the cluster.
@@ -124,6 +151,7 @@ struct Drawing {
   bool has_length = true;
   bool may_last = false;  ///< some runs have only this fault, for far longer than anybody has planned
   bool maelstrom_has_it = false;
+  bool is_narrow = false;  ///< it always aims at one protocol or port
 };
 
 }  // namespace hearsay::faults

@@ -68,7 +68,13 @@ std::vector<Drawing> drawings_of_drop() {
        .keys = [](const Draw&,
                   const Stage& stage) { return fmt::format("probability = \"100%\"\nto = {}", stage.focus); },
        .fits = [](const Stage& stage) { return stage.program.server && stage.program.server->one_process; },
-       .may_last = true}};
+       .may_last = true},
+      {.name = "firewall",
+       .noun = "a closed port",
+       .keys = [](const Draw&,
+                  const Stage& stage) { return fmt::format("probability = \"100%\"\nto = {}", stage.focus); },
+       .fits = [](const Stage& stage) { return stage.program.server.has_value(); },
+       .is_narrow = true}};
 }
 
 }  // namespace
@@ -93,6 +99,7 @@ Kind drop() {
                     .is_uniform = true},
           .drawings = drawings_of_drop(),
           .target = Target::losses,
+          .instruction = "Drop {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Drop>(context);
           },

@@ -44,6 +44,7 @@ Kind duplicate() {
                     .effect = Effect::copies},
           .drawings = drawings_of_duplicate(),
           .target = Target::datagrams,
+          .instruction = "Copy {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Duplicate>(context);
           },

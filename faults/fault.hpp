@@ -155,6 +155,9 @@ struct Kind {
                                            const scenario::Scenario& scenario) = nullptr;
   /// Why it does not work in the worlds that its declaration lacks; may be empty.
   std::string_view why_not_elsewhere = {};
+  /// What a rule does, as an instruction for a report. {name} stands for a parameter. Empty: the summary
+  /// does.
+  std::string_view instruction = {};
   std::unique_ptr<MessageFault> (*on_messages)(const Context& context);
   std::unique_ptr<NodeFault> (*on_nodes)(const Context& context);
 };

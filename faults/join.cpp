@@ -113,6 +113,7 @@ Kind join() {
       .length_key = "",
       .misfits = misfits_of_join,
       .why_not_elsewhere = "other nodes are told of all their peers at the start",
+      .instruction = "Start {nodes} for the first time",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Join>(context);

@@ -54,6 +54,7 @@ Kind kill() {
           .length_key = kRestart,
           .milder = {"state = \"keep\"", "address = \"same\"", "moment = \"exact\""},
           .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
+          .instruction = "Kill {nodes} with SIGKILL",
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::kill); }};
 }

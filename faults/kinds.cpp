@@ -19,14 +19,26 @@ constexpr Duration kMostDelay = kHour;
 // The least `every` of a fault that acts on nodes or draws them anew. No world could keep up with less.
 constexpr Duration kLeastEvery = kMillisecond;
 
-/// The longest latency, then the longest delay of every fault. For one message, all of them may add up.
-std::vector<Longest> longest_of(const scenario::Scenario& scenario) {
+/// Whether a fault may be open at the instant at which another one opens.
+bool may_meet(const scenario::Fault& fault, const scenario::Fault& other) {
+  const auto is_fixed = [](const scenario::Fault& each) {
+    return each.window.every == 0 && !each.spread && !each.when;
+  };
+  if (!is_fixed(fault) || !is_fixed(other)) return true;
+  return fault.window.open(other.window.at);
+}
+
+/// The longest latency, then the longest delay of every fault that may be open when `last` opens. For one
+/// message, all of them may add up. Without `last`, there is only the latency.
+std::vector<Longest> longest_of(const scenario::Scenario& scenario, const scenario::Fault* last) {
   Longest longest = Longest::of(scenario.network.latency.value_or(DurationModel{}));
   for (const scenario::LatencyGroup& group : scenario.network.groups)
     if (const Longest other = Longest::of(group.latency); other.duration > longest.duration) longest = other;
   std::vector<Longest> all = {longest};
   for (const scenario::Fault& fault : scenario.faults)
-    if (const auto longest_delay = kind_of(fault).longest_delay) all.push_back(longest_delay(fault));
+    if (const auto longest_delay = kind_of(fault).longest_delay;
+        longest_delay != nullptr && last != nullptr && may_meet(fault, *last))
+      all.push_back(longest_delay(fault));
   return all;
 }
 
@@ -44,10 +56,17 @@ Location place_of_delay(const scenario::Fault& fault) {
 void check_delays(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
   Duration most = 0;
   bool bounded = true;
-  for (const Longest& longest : longest_of(scenario)) {
-    most += longest.duration;
-    bounded = bounded && longest.bounded;
-  }
+  const auto look_at = [&](const scenario::Fault* last) {
+    Duration sum = 0;
+    for (const Longest& longest : longest_of(scenario, last)) {
+      sum += longest.duration;
+      bounded = bounded && longest.bounded;
+    }
+    most = std::max(most, sum);
+  };
+  look_at(nullptr);
+  for (const scenario::Fault& fault : scenario.faults)
+    if (kind_of(fault).longest_delay != nullptr) look_at(&fault);
   if (most <= kMostDelay) return;
   Location last = scenario.network.where;
   for (const scenario::Fault& fault : scenario.faults)
@@ -119,6 +138,15 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
     refuse("address", "needs \"restart_after\": a node that stays down gets no new address");
   if (fault.has("address") && fault.is("address", "new") && scenario::has_one_host(scenario))
     refuse("address", "cannot be \"new\" with \"one_host\": all nodes have the same address");
+  if (fault.when && !has_programs) refuse("when", "needs programs in [nodes]: a model has no log");
+  if (fault.when && fault.effect == Effect::settles)
+    refuse("when", "is not for settle: a round ends at a fixed time");
+  if (fault.when && scenario::asks_recovery(scenario))
+    refuse("when", "moves the end of the faults, so no expectation can have \"recovery\"");
+  if (fault.when && std::ranges::count(scenario.expectations, fault.name, &scenario::Expectation::during) > 0)
+    refuse("when", "moves the fault, so no expectation can have it in \"during\"");
+  if (fault.effect == Effect::joins && !scenario::roles_in(fault).empty())
+    return refuse("nodes", "cannot have a role: a node that has not joined has none");
   if (kind.misfits != nullptr)
     for (const scenario::Misfit& misfit : kind.misfits(fault, scenario))
       refuse(misfit.key, misfit.why, misfit.allowed);
@@ -134,9 +162,10 @@ const std::vector<Kind>& kinds() {
     return name();      \
   }()
   static const std::vector<Kind> table = {
-      ROW(action), ROW(burst), ROW(churn),     ROW(corrupt), ROW(delay),     ROW(drop),     ROW(duplicate),
-      ROW(join),   ROW(kill),  ROW(partition), ROW(pause),   ROW(power_off), ROW(reorder),  ROW(reset),
-      ROW(settle), ROW(skew),  ROW(slow),      ROW(stale),   ROW(stop),      ROW(throttle), ROW(upgrade)};
+      ROW(action),    ROW(burst),   ROW(churn),    ROW(corrupt), ROW(delay),     ROW(drop),
+      ROW(duplicate), ROW(hold),    ROW(join),     ROW(kill),    ROW(partition), ROW(pause),
+      ROW(power_off), ROW(reorder), ROW(reset),    ROW(settle),  ROW(skew),      ROW(slow),
+      ROW(stale),     ROW(stop),    ROW(throttle), ROW(upgrade)};
 #undef ROW
   return table;
 }

@@ -32,6 +32,7 @@ void move_rule(std::size_t index, std::vector<Rule>& from, std::vector<Rule>& to
 
 Layer::Layer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes, bool nodes_differ)
     : seed_(seed), nodes_(nodes), in_force_(faults) {
+  std::erase_if(in_force_, scenario::is_cued);
   for (const scenario::Fault& rule : faults) add(rule, 0);
   std::vector<const scenario::Fault*> active;
   for (const scenario::Fault& rule : faults)
@@ -43,17 +44,21 @@ Layer::Layer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, Nod
   put_in_order();
 }
 
-void Layer::add(const scenario::Fault& rule, Tick since) {
-  const Context context = context_of(rule, seed_, nodes_, since);
+/// A fault that waits for its cue gets only its evidence.
+void Layer::add(const scenario::Fault& rule, Tick since, std::uint64_t opening) {
+  Context context = context_of(rule, seed_, nodes_, since);
+  if (opening > 0) context.key = context.key.with(opening);
   const Kind& kind = kind_of(rule);
   const std::size_t index = find_evidence(rule.name);
   if (index == evidence_.size()) {
     evidence_.push_back({.name = rule.name, .kind = rule.kind});
-    opens_.push_back(rule.window.at);
+    opens_.push_back(kNever);
   }
   measure::Evidence& evidence = evidence_[index];
   evidence.kind = rule.kind;
   evidence.on_nodes = kind.on_nodes != nullptr;
+  if (scenario::is_cued(rule)) return;
+  if (opens_[index] == kNever) opens_[index] = rule.window.at;
   if (kind.on_messages != nullptr) {
     MessageRule made(kind.on_messages(context), context, index);
     evidence.off = made.fault().off();
@@ -65,6 +70,13 @@ void Layer::add(const scenario::Fault& rule, Tick since) {
     evidence.shared |= !evidence.off && made.fault->shared();
     if (!evidence.off) node_rules_.push_back(std::move(made));
   }
+}
+
+void Layer::open(const scenario::Fault& rule, std::uint64_t opening) {
+  add(rule, rule.window.at, opening);
+  in_force_.push_back(rule);
+  std::ranges::stable_sort(message_rules_, {}, &MessageRule::index);
+  put_in_order();
 }
 
 std::size_t Layer::find_evidence(const std::string& name) const {
@@ -119,6 +131,7 @@ std::vector<std::size_t> Layer::replace(const std::vector<scenario::Fault>& faul
   for (const MessageRule& rule : gone_messages) retire(rule);
   for (const NodeRule& rule : gone_nodes) rule.fault->heal(kNever, control);
   in_force_ = faults;
+  std::erase_if(in_force_, scenario::is_cued);
   put_in_order();
   const std::vector<std::size_t> open = open_at(since);
   std::erase_if(closed, [&open](std::size_t fault) { return std::ranges::find(open, fault) != open.end(); });

@@ -125,6 +125,10 @@ class Layer {
   std::vector<std::size_t> replace(const std::vector<scenario::Fault>& faults, Tick since,
                                    NodeControl& control);
 
+  /// A fault that waited for its cue has got it. `rule` has its name, but fixed times and nodes. Its earlier
+  /// openings go on.
+  void open(const scenario::Fault& rule, std::uint64_t opening);
+
   /// The evidence of all faults, in file order. The run ended at `end`.
   std::vector<measure::Evidence> evidence(Tick end) const;
 
@@ -143,7 +147,7 @@ class Layer {
     std::uint64_t opening;
   };
 
-  void add(const scenario::Fault& rule, Tick since);
+  void add(const scenario::Fault& rule, Tick since, std::uint64_t opening = 0);
   std::size_t find_evidence(const std::string& name) const;
   void refuse_more_than_fates(const std::vector<scenario::Fault>& faults) const;
   bool is_in_force(const scenario::Fault& rule) const;

@@ -20,6 +20,7 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
       window_(context.rule.window),
       from_(context.rule.from, context, "from"),
       to_(context.rule.to, context, "to"),
+      openers_(context.rule.opened_by, context, "opener"),
       aim_(context.rule),
       narrows_(fault_->narrows()),
       limit_(context.rule.limit.value_or(kNoLimit)) {}
@@ -31,6 +32,7 @@ std::uint64_t MessageRule::judge(Batch& batch, std::uint64_t opening, Effects& e
   const Traffic& traffic = batch.traffic();
   const bool is_of_servers = traffic.from_port != 0 || traffic.to_port != 0;
   if ((is_of_servers || aim_.is_narrow()) && !aim_.takes(batch)) return 0;
+  if (!openers_.matches(traffic.opener, opening)) return 0;
   const std::uint64_t eligible = mark(batch, opening, effects);
   if (eligible == 0) return 0;
   effects.at(place_ + 1);

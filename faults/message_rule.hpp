@@ -70,6 +70,7 @@ class MessageRule {
   Window window_;
   Selection from_;
   Selection to_;
+  Selection openers_;
   Aim aim_;
   bool narrows_;
   std::uint64_t limit_;

@@ -9,6 +9,7 @@
 
 #include "base/bytes.hpp"
 #include "base/wide.hpp"
+#include "faults/aim.hpp"
 #include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/selection.hpp"
@@ -43,8 +44,10 @@ std::vector<Pair> pairs_of(const Context& context) {
 bool is_unreachable(const scenario::Fault& rule) { return rule.has("how") && rule.is("how", "unreachable"); }
 
 std::vector<scenario::Misfit> check_partition(const scenario::Fault& rule) {
-  if (!is_unreachable(rule) || (rule.protocol.empty() && rule.port == 0)) return {};
-  return {{rule.port == 0 ? "protocol" : "port",
+  if (!is_unreachable(rule) || !Aim(rule).is_narrow()) return {};
+  return {{rule.port != 0          ? "port"
+           : rule.protocol.empty() ? "opened_by"
+                                   : "protocol",
            "cannot be combined with how = \"unreachable\": without a route, all sends fail",
            "how = \"silent\""}};
 }
@@ -198,6 +201,7 @@ Kind partition() {
                 .effect = Effect::separates},
       .drawings = drawings_of_partition(),
       .milder = {"how = \"silent\""},
+      .instruction = "Cut the network between {between}",
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Partition>(context);
       },

@@ -35,6 +35,7 @@ Kind pause() {
                     .lasting = true,
                     .effect = Effect::pauses},
           .drawings = drawings_of_pause(),
+          .instruction = "Freeze {nodes}",
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Pause>(context);

@@ -37,6 +37,7 @@ Kind reset() {
                     .effect = Effect::resets},
           .drawings = drawings_of_reset(),
           .target = Target::connections,
+          .instruction = "Reset the connection at {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Reset>(context);
           },

@@ -50,6 +50,7 @@ Kind settle() {
           .length_key = "",
           .misfits = misfits_of_settle,
           .why_not_elsewhere = "for a model, use \"after_heal\" in [[expect]]",
+          .instruction = "End all faults, and wait until the cluster has settled",
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Settle>(context);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 #include <string>
-#include <variant>
 
 namespace hearsay::faults {
 namespace {
@@ -12,12 +11,7 @@ using scenario::Selector;
 
 /// All selectors of a rule that are about nodes.
 std::vector<const Selector*> selectors(const scenario::Fault& rule) {
-  std::vector<const Selector*> all = {&rule.from, &rule.to};
-  for (const auto& [name, value] : rule.parameters) {
-    if (const auto* selector = std::get_if<Selector>(&value)) all.push_back(selector);
-    if (const auto* pairs = std::get_if<std::vector<scenario::Sides>>(&value))
-      for (const scenario::Sides& sides : *pairs) all.insert(all.end(), {&sides.a, &sides.b});
-  }
+  std::vector<const Selector*> all = scenario::selectors_in(rule);
   std::erase_if(all, [](const Selector* selector) {
     return selector->kind == Selector::Kind::all || selector->kind == Selector::Kind::initiator;
   });

@@ -54,6 +54,7 @@ Kind slow() {
                 [](const Draw& draw, const Stage& stage) {
                   return fmt::format("{}\ndelay = \"{}ms\"", stage.one(), draw.one_of("delay", {5, 20, 100}));
                 }}},
+      .instruction = "Slow down {nodes}",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Slow>(context);

@@ -41,6 +41,7 @@ Kind stop() {
       .milder = {"state = \"keep\"", "address = \"same\""},
       .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
       .why_not_elsewhere = "the nodes of a model say no goodbye; use kind = \"kill\"",
+      .instruction = "Shut down {nodes} gracefully",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::stop); }};
 }

@@ -149,6 +149,7 @@ Kind throttle() {
                     }}},
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},
+          .instruction = "Limit the rate of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Throttle>(context);
           },

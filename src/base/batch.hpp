@@ -37,6 +37,7 @@ struct Traffic {
   Unit unit = Unit::message;
   std::uint16_t from_port = 0;
   std::uint16_t to_port = 0;
+  NodeId opener = kInitiator;  ///< of its connection; kInitiator: it has none, or that is not known
 };
 
 /// Messages with the same content that one or more nodes send in the same round, one row for each message.

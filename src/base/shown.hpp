@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "base/ids.hpp"
 #include "base/text.hpp"
 #include "base/time.hpp"
 #include "base/unicode.hpp"
@@ -28,6 +30,9 @@ inline std::string capitalized(std::string text) {
 inline std::string shown_count(std::uint64_t count, std::string_view noun) {
   return std::to_string(count) + ' ' + std::string(noun) + (count == 1 ? "" : "s");
 }
+
+/// "node 3", "nodes 1, 2 and 4". There must be at least one.
+std::string nodes_in_words(const std::vector<NodeId>& nodes);
 
 /// A time in whole milliseconds.
 inline std::string shown_time(Duration time) {

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/text.hpp"
 #include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -125,6 +127,16 @@ bool would_fail(const scenario::Scenario& scenario, std::span<const Excuse> excu
   return std::ranges::any_of(findings, [&](const Finding& each) {
     return is_mistake(each) && can_fail(each, scenario) && excuses_for(each, excuses).empty();
   });
+}
+
+std::set<std::string> gravest_signatures(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+                                         const std::vector<Finding>& findings) {
+  std::map<int, std::set<std::string>> by_gravity;
+  for (const Finding& each : findings)
+    if (const Figure* const figure = figure_named(each.figure);
+        figure != nullptr && would_fail(scenario, excuses, {each}))
+      by_gravity[figure->gravity].insert(signature_of(each));
+  return by_gravity.empty() ? std::set<std::string>() : by_gravity.rbegin()->second;
 }
 
 bool are_alike(const Finding& one, const Finding& other) {

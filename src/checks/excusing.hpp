@@ -22,6 +22,11 @@ std::vector<const history::Excuse*> excuses_for(const measure::Finding& finding,
 bool would_fail(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
                 const std::vector<measure::Finding>& findings);
 
+/// The signatures of the gravest of those findings.
+std::set<std::string> gravest_signatures(const scenario::Scenario& scenario,
+                                         std::span<const history::Excuse> excuses,
+                                         const std::vector<measure::Finding>& findings);
+
 /// Whether two findings, perhaps of different runs, show the same kind of trouble.
 bool are_alike(const measure::Finding& one, const measure::Finding& other);
 

@@ -11,9 +11,6 @@
 
 namespace hearsay::checks {
 
-/// "node 2", or "nodes 0, 3 and 4".
-std::string nodes_in_words(const std::vector<NodeId>& nodes);
-
 class KeyStory {
  public:
   /// The history must outlive it.

@@ -51,6 +51,25 @@ std::string masked(std::string_view line) {
   return std::string(trimmed(whole.substr(begin, kMostKept)));
 }
 
+std::string_view phrase_of(std::string_view line) {
+  constexpr std::size_t kLeast = 4;
+  constexpr std::size_t kMost = 60;
+  constexpr std::size_t kMostRead = 300;
+  const auto is_plain = [](char letter) {
+    return letter == ' ' || (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z');
+  };
+  line = line.substr(0, kMostRead);
+  std::string_view longest;
+  for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
+    for (end = begin; end < line.size() && is_plain(line[end]);) ++end;
+    std::string_view words = line.substr(begin, end - begin);
+    if (end < line.size() && line[end] >= '0' && line[end] <= '9')
+      words = words.substr(0, words.rfind(' ') + 1);  // an id begins
+    if (trimmed(words).size() > longest.size()) longest = trimmed(words);
+  }
+  return longest.size() < kLeast ? "" : longest.substr(0, kMost);
+}
+
 std::string reason_of_crash(std::span<const std::string> lines) {
   static const std::array patterns = {
       scenario::Pattern(

@@ -19,6 +19,10 @@ std::string signature_of(const measure::Finding& finding);
 /// time stamp.
 std::string masked(std::string_view line);
 
+/// The longest run of plain words in a line, which tells it from other kinds of line. Empty if it has fewer
+/// than four letters.
+std::string_view phrase_of(std::string_view line);
+
 /// The one of the last lines of a program that names its failed assertion or its exception, masked. Empty if
 /// there is none.
 std::string reason_of_crash(std::span<const std::string> lines);

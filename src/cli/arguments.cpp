@@ -145,6 +145,18 @@ std::string& name_of_program() {
 const std::string& program_name() { return name_of_program(); }
 void set_program_name(const std::string& started_as) { name_of_program() = shell_word(started_as); }
 
+namespace {
+
+std::string& name_of_release() {
+  static std::string release = "hearsay";
+  return release;
+}
+
+}  // namespace
+
+const std::string& own_release() { return name_of_release(); }
+void set_own_release(const std::string& release) { name_of_release() = release; }
+
 std::string shell_file(const std::string& name) {
   return shell_word(name.starts_with('-') ? "./" + name : name);
 }

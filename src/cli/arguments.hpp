@@ -68,6 +68,10 @@ struct Overrides {
 const std::string& program_name();
 void set_program_name(const std::string& started_as);
 
+/// "hearsay 0.4.0 (443511c)".
+const std::string& own_release();
+void set_own_release(const std::string& release);
+
 /// A file name, quoted for a shell, and written so that no command takes it for an option.
 std::string shell_file(const std::string& name);
 

@@ -63,6 +63,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   CLI::App app("Fault-injection chaos testing for gossip: which faults keep news from reaching every node?",
                "hearsay");
   const std::string program = fmt::format("hearsay {} ({})", version, commit);
+  set_own_release(program);
   app.set_version_flag("--version", fmt::format("hearsay {} ({}, {})", version, commit, kCompiler));
   app.require_subcommand(1);
   shape_help(app);

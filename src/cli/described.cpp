@@ -1,13 +1,10 @@
 #include "cli/described.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <filesystem>
-#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -17,6 +14,7 @@
 #include "cli/arguments.hpp"
 #include "cli/examples.hpp"
 #include "cli/load.hpp"
+#include "cli/program_version.hpp"
 #include "cli/shell_command.hpp"
 #include "runner/load.hpp"
 #include "scenario/written.hpp"
@@ -28,6 +26,7 @@ struct KnownServer {
   std::string_view program;
   std::string_view verb;  // its first argument, which users may leave out
   std::string_view install;
+  std::string_view like = program;  // whose description it has
 };
 
 constexpr std::array kKnownServers = {
@@ -35,20 +34,11 @@ constexpr std::array kKnownServers = {
     KnownServer{"consul", "agent", "HashiCorp and conda-forge have builds"},
     KnownServer{"nomad", "agent", "HashiCorp and conda-forge have builds"},
     KnownServer{"redis-server", "", "on Debian and Ubuntu: apt install redis-server"},
+    KnownServer{"valkey-server", "", "Valkey's makers and conda-forge have builds", "redis-server"},
+    KnownServer{"nats-server", "", "on Debian and Ubuntu: apt install nats-server"},
     KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager"}};
 
-bool is_installed(const std::string& program) {
-  const auto runs = [](const std::filesystem::path& path) {
-    std::error_code error;
-    return std::filesystem::is_regular_file(path, error) && access(path.c_str(), X_OK) == 0;
-  };
-  if (program.find('/') != std::string::npos) return runs(program);
-  const char* const path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
-  for (std::string folder; std::getline(folders, folder, ':');)
-    if (runs(std::filesystem::path(folder) / program)) return true;
-  return false;
-}
+bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
 
 questions::Subject subject_of_file(const std::string& path) {
   const scenario::Scenario scenario = load({own_or_example(path)}, std::vector<std::string>()).front();
@@ -82,9 +72,9 @@ questions::Subject subject_of_known(const KnownServer& known, const ProgramInCom
             ? fmt::format("{0} is not installed, or not on PATH; {1}; or give its path: {2} try ./{0}",
                           known.program, known.install, program_name())
             : fmt::format("{}: there is no such program", printable(written.program)));
-  questions::Subject subject = shipped_subject(known.program);
+  questions::Subject subject = shipped_subject(known.like);
   const std::string word = shell_word(written.program);
-  subject.command.replace(0, known.program.size(), written.before + word);
+  subject.command.replace(0, known.like.size(), written.before + word);
   replace_client(subject.keys, known.program, word);
   return subject;
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <exception>
 #include <optional>
@@ -13,8 +14,10 @@
 #include "cli/arguments.hpp"
 #include "cli/environment.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/program_version.hpp"
 #include "cli/variants.hpp"
 #include "measure/journal.hpp"
+#include "questions/bug_report.hpp"
 #include "report/journal.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -29,8 +32,28 @@ struct KeptRun {
   bool has_real_time;
 };
 
+void write_report(OwnFolder& folder, const report::Result& judged, const measure::Outcome& run,
+                  const std::string& signature) {
+  const scenario::Scenario& scenario = judged.scenario;
+  const std::vector<verdict::Failure> bugs = verdict::bugs_among(verdict::failures_of(scenario, run), run);
+  if (bugs.empty()) return;
+  const auto same = std::ranges::find(bugs, signature, &verdict::Failure::signature);
+  const verdict::Failure& bug = same == bugs.end() ? bugs.front() : *same;
+  runner::LocalRunner local;
+  const std::vector<std::string> stack =
+      run.lag ? std::vector<std::string>() : questions::stack_of(local, scenario, bug);
+  const report::Result result = {
+      .scenario = scenario,
+      .outcome = run,
+      .judgement = {},
+      .command = judged.command,
+      .program = program_with_version(scenario.programs.command, scenario.programs.folder)};
+  folder.write("report.md", questions::report_on(result, bug, stack, own_release()));
+}
+
 /// Returns nothing if interrupted.
-std::optional<KeptRun> run_and_keep(OwnFolder& folder, const std::string& file) {
+std::optional<KeptRun> run_and_keep(OwnFolder& folder, const std::string& file,
+                                    const std::string& signature) {
   const scenario::Scenario scenario = load({file}, Overrides()).at(0);
   Recorded recorded;
   runner::LocalRunner local;
@@ -44,7 +67,7 @@ std::optional<KeptRun> run_and_keep(OwnFolder& folder, const std::string& file) 
   keep_run(folder,
            {scenario, *run.outcome, verdict::judge(scenario, *run.outcome),
             program_name() + " run " + shell_file(file)},
-           recorded);
+           recorded, signature);
   return KeptRun{verdict::failures_of(scenario, *run.outcome), run.outcome->lag.has_value()};
 }
 
@@ -59,7 +82,8 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       });
 }
 
-void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded) {
+void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded,
+              const std::string& signature) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     folder.write(fmt::format("n{}.log", node), report::timed_log(journal, node));
@@ -69,6 +93,7 @@ void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& r
   folder.write(kEnvironmentFile, digest_of_environment());
   folder.write("result.json", report::to_json({result}));
   folder.write("page.html", page_of(result, recorded));
+  write_report(folder, result, *recorded.outcome, signature);
   if (!journal.is_whole)
     tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
                      folder.path(), measure::Journal::kMostBytes >> 20));
@@ -93,7 +118,7 @@ void TrialOutputs::keep_failure(report::Tried::Failure& failure, std::size_t num
     for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
     const std::string file =
         folder.write("scenario.toml", story + (story.empty() ? "" : "\n") + failure.scenario);
-    kept = run_and_keep(folder, file);
+    kept = run_and_keep(folder, file, failure.signature);
   } catch (const CannotRun& error) {
     complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
   }
@@ -106,6 +131,7 @@ void TrialOutputs::keep_failure(report::Tried::Failure& failure, std::size_t num
   }
   failure.folder = path;
   say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", path));
+  if (!kept->failures.empty()) say(fmt::format("a report for its maintainers is in {}/report.md\n", path));
   if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");
 }
 

@@ -18,8 +18,10 @@ namespace hearsay::cli {
 /// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
 
-/// Writes all but the scenario. The recorded run must have a journal. Throws CannotRun.
-void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded);
+/// Writes all but the scenario. The recorded run must have a journal. If it fails, its report is about the
+/// failure with this signature, or else about the gravest. Throws CannotRun.
+void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded,
+              const std::string& signature = "");
 
 /// What `try` and `test` write besides their text.
 class TrialOutputs {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cli/print.hpp"
+#include "cli/program_version.hpp"
 #include "control/guard.hpp"
 #include "live/cluster.hpp"
 #include "page/file.hpp"
@@ -56,7 +57,10 @@ measure::Outcome run_on_a_page(const scenario::Scenario& scenario, run::Observer
 
 std::string page_of(const report::Result& result, const Recorded& recorded) {
   const std::vector<page::Remedy> remedies = remedies_for(result.scenario, *recorded.outcome);
-  return page::file_with(page::recording_of(result, *recorded.outcome, *recorded.recorder, remedies));
+  report::Result named = result;
+  if (const scenario::Programs& programs = result.scenario.programs; !programs.command.empty())
+    named.program = program_with_version(programs.command, programs.folder);
+  return page::file_with(page::recording_of(named, *recorded.outcome, *recorded.recorder, remedies));
 }
 
 }  // namespace hearsay::cli

@@ -1,4 +1,6 @@
 #include "cli/suite.hpp"
+#include "checks/kinds.hpp"
+#include "cli/program_version.hpp"
 
 #include <fmt/format.h>
 
@@ -111,6 +113,10 @@ class Suite {
     if (merged.outcome) {
       all_.results.push_back(
           {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
+      if (const auto& found = all_.results.back().outcome.programs;
+          found && scenario.programs.server && !checks::failures_in(*found).empty())
+        all_.results.back().program =
+            program_with_version(scenario.programs.command, scenario.programs.folder);
       conclude(all_.results.back());
       if (!options_.keep.empty() && recorded_.outcome && !recorded_.outcome->interrupted)
         keep(all_.results.back());

@@ -45,7 +45,8 @@ Excuses::Excuses(const scenario::Scenario& scenario, const Lives& lives, const O
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& fault = scenario.faults[i];
         fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps)
-      all_.push_back({Excuse::Cause::wrong_clock,
+      (scenario::is_cued(fault) ? cued_ : all_)
+          .push_back({Excuse::Cause::wrong_clock,
                       {static_cast<Fate>(i + 1)},
                       {},
                       fmt::format("after {} made a clock wrong, ", quote(fault.name)),
@@ -57,6 +58,7 @@ bool Excuses::may_end() const { return std::ranges::any_of(all_, awaits_its_end)
 void Excuses::observe(const Record& record) {
   if (const auto* message = std::get_if<Message>(&record)) return take(*message);
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
+  if (const auto* cue = std::get_if<Cue>(&record)) return take(*cue);
   if (const auto* right = std::get_if<FoundRight>(&record)) return take(*right);
   if (const auto* write = std::get_if<Operation>(&record);
       write != nullptr && write->writes() && write->result == Operation::Result::ok)
@@ -65,6 +67,13 @@ void Excuses::observe(const Record& record) {
     phase_ = change->phase;
     if (phase_ == Phase::end) add_deaths();
   }
+}
+
+void Excuses::take(const Cue& cue) {
+  const auto own = std::ranges::find(cued_, std::vector{cue.fault}, &Excuse::faults);
+  if (own == cued_.end()) return;
+  all_.emplace_back(std::move(*own)).from = cue.at;
+  cued_.erase(own);
 }
 
 void Excuses::take(const Message& message) {

@@ -52,6 +52,7 @@ class Excuses {
 
  private:
   void take(const NodeChange& change);
+  void take(const Cue& cue);
   void take(const Message& message);
   void take(const FoundRight& right);
   void add_start(NodeId node, Tick now);
@@ -61,6 +62,7 @@ class Excuses {
   const Lives& lives_;
   const Outages& outages_;
   std::vector<Excuse> all_;
+  std::vector<Excuse> cued_;   // of faults that have not opened yet
   std::vector<bool> runs_;     // by node
   std::vector<Tick> written_;  // by node: when the last write began that it acknowledged
   NodeId paused_ = 0;

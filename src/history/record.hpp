@@ -100,6 +100,22 @@ struct Statement {
   std::set<std::string> matches;
 };
 
+/// A node was asked whether an invariant holds. The texts are valid only while the record is told.
+struct Inquiry {
+  Tick at;
+  NodeId node;
+  std::string_view invariant;
+  std::optional<bool> holds;  ///< nothing: no answer came
+  std::string_view answer = {};
+  std::string_view failure = {};  ///< of the request
+};
+
+/// A fault that waited for a line of a log, or for roles, opens at this time.
+struct Cue {
+  Tick at;
+  Fate fault;
+};
+
 /// A line that a program wrote to its file of assertions. Its text is valid only while the record is told.
 struct Assertion {
   Tick at;
@@ -254,7 +270,7 @@ struct Step {
 /// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
 using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
                             LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
-                            measure::Usage, Calm, FoundRight, Round>;
+                            measure::Usage, Calm, FoundRight, Round, Inquiry, Cue>;
 
 class Observer {
  public:

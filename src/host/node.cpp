@@ -23,6 +23,7 @@
 #include "host/launch.hpp"
 #include "host/proc.hpp"
 #include "host/supervisor.hpp"
+#include "host/tracer.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -125,6 +126,7 @@ void Node::launch(Tick now) {
                   {their_input.number(), their_output.number(), (has_network ? their_output : log).number()},
                   filter ? &*filter : nullptr);
   if (!filter) return;
+  if (is_traced_) tracer_ = std::make_unique<Tracer>(std::vector{process_}, process_);
   Files files;
   files.set(STDIN_FILENO, std::make_shared<File>(File{File::Kind::input, std::move(their_input)}));
   files.set(STDOUT_FILENO, std::make_shared<File>(File{File::Kind::output, std::move(their_output)}));
@@ -182,6 +184,7 @@ void Node::resume() const { signal(SIGCONT); }
 
 /// A program that runs as another user is left behind. It may end when nobody writes to it.
 void Node::kill() {
+  if (tracer_) stack_ = std::exchange(tracer_, nullptr)->finish();
   signal(SIGKILL);
   const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;
   supervisor_.reset();
@@ -208,6 +211,21 @@ std::string Node::ending() {
 std::string Node::take_crash() {
   const int signal = supervisor_ ? std::exchange(supervisor_->machine().fatal_signal, 0) : 0;
   return signal == 0 ? "" : ended_by(signal);
+}
+
+void Node::trace() {
+  if (std::exchange(is_traced_, true) || !supervisor_) return;
+  std::vector<pid_t> threads;
+  for (const auto& thread : supervisor_->machine().threads) threads.push_back(thread->id);
+  tracer_ = std::make_unique<Tracer>(threads, process_);
+}
+
+std::vector<std::string> Node::take_stack(bool hangs) {
+  if (!tracer_) return std::exchange(stack_, {});
+  pid_t spinning = 0;
+  for (const auto& thread : supervisor_->machine().threads)
+    if (hangs && status_of(thread->id).state == 'R') spinning = thread->id;
+  return std::exchange(tracer_, nullptr)->finish(spinning);
 }
 
 bool Node::is_crash(std::string_view ending) {

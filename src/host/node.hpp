@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/random.hpp"
 #include "base/time.hpp"
@@ -22,6 +23,7 @@ namespace hearsay::host {
 
 class Disk;
 class Supervisor;
+class Tracer;
 namespace net {
 class Stack;
 }
@@ -97,6 +99,14 @@ class Node {
   /// 11 (Segmentation fault)". Empty: none has. A wrapper may have started the program again.
   std::string take_crash();
 
+  /// In virtual time: from now on, or from its start, a tracer waits for the program to crash. That may
+  /// change the order of its threads.
+  void trace();
+
+  /// Ends that. Returns the stack of the thread that got a fatal signal, or of the one that `hangs`. Empty if
+  /// there is none.
+  std::vector<std::string> take_stack(bool hangs);
+
   /// Whether an ending is by a signal that only a bug raises.
   static bool is_crash(std::string_view ending);
 
@@ -161,6 +171,9 @@ class Node {
   pid_t process_ = 0;
   bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;
+  bool is_traced_ = false;
+  std::unique_ptr<Tracer> tracer_;
+  std::vector<std::string> stack_;
 };
 
 }  // namespace hearsay::host

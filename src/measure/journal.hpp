@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -58,12 +59,31 @@ struct Journal {
     bool is_leave;  ///< from now on, others may believe the node gone
   };
 
+  /// A fault has opened, or a round has planned it.
+  struct Step {
+    Fate fault;
+    Tick at;
+    std::map<std::size_t, std::vector<NodeId>> chosen =
+        {};  ///< by roles; the keys are places among its selectors
+  };
+
+  /// How a server was started. Its folder has its name.
+  struct Start {
+    NodeId node;
+    std::string command = {};
+    std::map<std::string, std::string> files = {};
+
+    friend bool operator==(const Start&, const Start&) = default;
+  };
+
   /// Messages, lines and packets each stop when they need more memory than this.
   static constexpr std::size_t kMostBytes = std::size_t{128} << 20;
 
   std::vector<Message> messages = {};  ///< in the order in which they left; their numbers count from 1
   std::vector<Line> lines = {};        ///< in order of time
   std::vector<Change> changes = {};
+  std::vector<Step> steps = {};
+  std::vector<Start> starts = {};  ///< each different one once
   std::vector<Usage> usage = {};
   std::string history = {};  ///< as lines of JSON
   std::string pcap = {};     ///< of servers: all packets between machines, as a file

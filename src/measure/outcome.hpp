@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -273,6 +274,12 @@ struct Programs {
   /// The ports on which the first server listens in the end. Stores do not keep them.
   std::vector<std::uint16_t> udp_ports = {};
   std::vector<std::uint16_t> tcp_ports = {};
+
+  /// The longest run of plain words in each line that servers logged. Stores do not keep them.
+  std::set<std::string> phrases = {};
+
+  /// Of the node that the scenario traces. Stores do not keep it.
+  std::vector<std::string> stack = {};
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
   std::map<std::string, bool> sometimes = {};

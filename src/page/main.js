@@ -10,6 +10,7 @@ import { listenToHands } from './hands.js';
 import { keysOf, lifeOfKey } from './keys.js';
 import { connect, liveNow } from './live.js';
 import { keepUp } from './present.js';
+import { showRecipe } from './recipe.js';
 import { embeddedRecording, runOf } from './recording.js';
 import { discInWords, fate, momentSentence, presentSentence } from './sentences.js';
 import { isCalm, isPresent, onChange, pace, showLife, stage, timeShown } from './stage.js';
@@ -23,6 +24,7 @@ let said = '';
 function showWords() {
   said = '';
   showHeading();
+  showRecipe(stage.run);
   showLegend();
   showStory();
   showControls();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "faults/played.hpp"
 #include "page/objects.hpp"
 #include "page/traffic.hpp"
 
@@ -69,6 +70,27 @@ Json remedy_objects(const std::vector<Remedy>& remedies) {
   return all;
 }
 
+/// Rounds and cues move the faults of programs, so the journal has their windows.
+void add_steps(Json& recording, const report::Result& judged, const Outcome& run) {
+  const measure::Journal& journal = *run.programs.value().journal;
+  for (Json& fault : recording["faults"]) fault["windows"] = Json::array();
+  for (const measure::Journal::Step& step : journal.steps) {
+    const Json played = fault_objects({{faults::rule_of(step, judged.scenario)}},
+                                      {run.faults.at(step.fault - 1U)}, run.seed, run.nodes, run.duration)
+                            .front();
+    Json& fault = recording["faults"][step.fault - 1U];
+    if (fault["windows"].empty() && played.contains("sides")) fault["sides"] = played["sides"];
+    for (const Json& window : played["windows"]) fault["windows"].push_back(window);
+  }
+  Json steps = Json::array();
+  for (const auto& [at, name, text] : faults::instructions_for(journal, judged.scenario, run.duration))
+    steps.push_back({at, text});
+  Json commands = Json::array();
+  for (const measure::Journal::Start& start : journal.starts) commands.push_back({start.node, start.command});
+  recording["recipe"] = {
+      {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
+}
+
 }  // namespace
 
 std::string recording_of(const report::Result& judged, const Outcome& run, const Recorder& recorder,
@@ -90,6 +112,7 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["controls"] = false;
   recording["virtual"] = run.programs && !run.lag;
   recording["traffic"] = traffic_of(scenario, run, recorder);
+  if (run.programs && run.programs->journal) add_steps(recording, judged, run);
   recording["versions"] = version_objects(run, recorder, scale);
   return text_of(recording);
 }

@@ -16,6 +16,7 @@
 #include "faults/fault.hpp"
 #include "faults/kinds.hpp"
 #include "faults/limit.hpp"
+#include "faults/played.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
 #include "measure/journal.hpp"
@@ -139,8 +140,9 @@ Json finding_objects(const measure::Programs& found) {
 Json hold_rows(const scenario::Scenario& scenario, const measure::Outcome& run) {
   constexpr std::uint64_t kMost = 1'000;
   Json rows = Json::array();
-  for (std::size_t index = 0; index < scenario.faults.size(); ++index) {
-    const scenario::Fault& fault = scenario.faults[index];
+  for (const Journal::Step& step : run.programs.value().journal->steps) {
+    const std::size_t index = step.fault - 1U;
+    const scenario::Fault fault = faults::rule_of(step, scenario);
     using scenario::Effect;
     const bool holds =
         fault.effect == Effect::pauses || fault.effect == Effect::slows || fault.effect == Effect::skews;

@@ -18,6 +18,7 @@ scenario::Scenario without_faults(scenario::Scenario scenario) {
   scenario.programs.logs.clear();
   scenario.programs.keeps_journal = false;
   scenario.programs.stop.reset();
+  scenario.programs.traced.reset();
   scenario.programs.checks.parameters.erase("check");
   return scenario;
 }

@@ -170,6 +170,18 @@ void Cluster::start(NodeId node, Duration after) {
   if (faults_.is_paused(node)) machine.program->pause();
 }
 
+measure::Journal::Start Cluster::start_of(NodeId node) const {
+  scenario::Filling with = filling(node, {});
+  with.dir = scenario::name_of_node;
+  measure::Journal::Start start = {node};
+  for (const std::string& variable : programs_.environment)
+    start.command += shell_word(scenario::filled(variable, with)) + ' ';
+  start.command = (start.command.empty() ? "" : "env " + start.command) +
+                  scenario::filled_command(of(node).command, with);
+  for (const auto& [name, text] : options_.files) start.files[name] = scenario::filled(text, with);
+  return start;
+}
+
 void Cluster::kill(NodeId node, bool wipe) {
   Machine& machine = of(node);
   if (machine.program) machine.program->kill();

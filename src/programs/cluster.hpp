@@ -21,6 +21,7 @@
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
+#include "measure/journal.hpp"
 #include "programs/assertion_file.hpp"
 #include "programs/colours.hpp"
 #include "programs/log.hpp"
@@ -146,6 +147,12 @@ class Cluster {
   /// Writes the node's files, and starts its program; in virtual time only `after` some time.
   void start(NodeId node, Duration after = 0);
 
+  /// How the node starts now, for a reader: the folder of each node is named as the node.
+  measure::Journal::Start start_of(NodeId node) const;
+
+  /// The stack of the node that the scenario traces, when it crashed or hung. Empty: there is none.
+  const std::vector<std::string>& traced_stack() const { return traced_stack_; }
+
   /// Ends the program. `wipe`: its folder is empty when it starts again.
   void kill(NodeId node, bool wipe);
 
@@ -241,6 +248,7 @@ class Cluster {
   host::net::Directory directory_;
   host::net::OneHost host_;
   std::vector<Machine> all_;
+  std::vector<std::string> traced_stack_;
 };
 
 }  // namespace hearsay::programs

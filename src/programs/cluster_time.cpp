@@ -80,6 +80,9 @@ void Cluster::let_work(NodeId node, host::Node& program) const {
 
 /// Returns what a program did that hangs; else nothing.
 std::string Cluster::let_work(NodeId node) try {
+  if (const auto& traced = programs_.traced;
+      traced && traced->node == node && (traced->at == 0 || (began_ > 0 && run_time() >= traced->at)))
+    program(node).trace();
   if (std::exchange(all_[node].starts, kNever) != kNever)
     program(node).start(clock_of(node));
   else
@@ -135,6 +138,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
                                                                                 : "");
   const std::string crash = program.take_crash();
   std::string how = hang.empty() ? program.ending() : hang;
+  if (traced_stack_.empty() && !(how + crash).empty()) traced_stack_ = program.take_stack(!hang.empty());
   if (how.empty() && !crash.empty()) listener.crashed_inside(node, crash);
   if (how.empty()) return steps;
   if (!crash.empty() && !host::Node::is_crash(how)) how = crash;  // a script only passes on a status

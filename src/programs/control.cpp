@@ -197,9 +197,13 @@ void Control::go_down(NodeId node, const Departure& departure, const std::string
 // ---- Nodes go on.
 
 bool Control::ask(NodeId node, const std::string& action, std::optional<NodeId> target) {
-  if (!is_up(node) || is_leaving(node)) return false;
+  const bool removes = action == scenario::kRemove;
+  if (!is_up(node) || is_leaving(node) || (target && !removes && !cluster_.has_joined(*target))) return false;
   tell(node, NodeChange::What::asked,
-       target ? fmt::format("is told to remove node {}", *target) : "is told " + shown(action), target);
+       removes ? fmt::format("is told to remove node {}", target.value())
+               : "is told " + shown(action) +
+                     (target ? fmt::format(", with node {} as its target", *target) : ""),
+       removes ? target : std::nullopt);
   transport_->client().act(node, action, target);
   return true;
 }

@@ -70,6 +70,16 @@ void Inspector::add(measure::Journal::Change change) {
     journal_->changes.push_back(std::move(change));
 }
 
+void Inspector::add(measure::Journal::Step step) {
+  if (has_room(bytes_of_lines_, sizeof step)) journal_->steps.push_back(std::move(step));
+}
+
+void Inspector::add(measure::Journal::Start start) {
+  if (is_on() && std::ranges::count(journal_->starts, start) == 0 &&
+      has_room(bytes_of_lines_, sizeof start + start.command.size()))
+    journal_->starts.push_back(std::move(start));
+}
+
 void Inspector::add(const measure::Usage& usage) {
   if (has_room(bytes_of_lines_, sizeof usage)) journal_->usage.push_back(usage);
 }

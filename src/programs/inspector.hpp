@@ -39,6 +39,8 @@ class Inspector {
 
   void add(measure::Journal::Line line);
   void add(measure::Journal::Change change);
+  void add(measure::Journal::Step step);
+  void add(measure::Journal::Start start);
   void add(const measure::Usage& usage);
 
   /// The journal is then one of packets.

@@ -166,7 +166,9 @@ class OneSeed {
   /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows.
   bool is_cheap(BufferedRun& failed) const {
     constexpr std::uint64_t kMostWork = 50'000;
-    return failed.found().work <= kMostWork && !scenario_.clients.budget;
+    const auto is_hang = [](const measure::Finding& each) { return each.flaw.kind == checks::kHang.kind; };
+    return failed.found().work <= kMostWork && !scenario_.clients.budget && !scenario_.programs.traced &&
+           (!scenario_.programs.server || std::ranges::none_of(failed.found().findings, is_hang));
   }
 
   /// Throws CannotRun if clients see nothing even without faults.

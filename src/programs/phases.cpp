@@ -22,6 +22,10 @@
 namespace hearsay::programs {
 namespace {
 
+/// What is still wrong after so long without faults counts as a failure that was seen before, if it has its
+/// signature.
+constexpr Duration kToShowAgain = 20 * kSecond;
+
 class Phases {
  public:
   Phases(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript, Tick open_until)
@@ -98,10 +102,11 @@ class Phases {
                 &Phases::complete_stretch});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
+    const bool is_repeat = world_.repeats_itself();
     measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
     const measure::Programs& found = world_.found();
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
-    if (!has_crashed && !found.busy && why_blind.empty() && !scenario_.faults.empty())
+    if (!has_crashed && !found.busy && !is_repeat && why_blind.empty() && !scenario_.faults.empty())
       run_phases({&Phases::rest, &Phases::write_again});
     world_.finish(why_broken_off(),
                   runs_without(scenario_, observer_, world_.cluster().is_virtual(), open_until_));
@@ -189,11 +194,21 @@ class Phases {
   void load() {
     const auto may_end = [this] {
       if (world_.is_settling()) return Tick{0};
+      if (const Tick cued = world_.cued_until(); cued > 0) {
+        lasts_until_ = std::max(lasts_until_, cued);
+        last_ = std::max(last_, cued + scenario_.publish.deadline);
+      }
       if (!world_.is_calm_until(last_)) return kNever;
       if (pace_.is_watched) return world_.settles() == kNever ? kNever : lasts_until_;
       return world_.generator().is_done() && !world_.history().is_any_starting() ? lasts_until_ : kNever;
     };
-    for (step_until(last_, may_end); goes_on() && world_.is_settling(); step_until(last_, may_end)) {
+    const auto play_round = [&] {
+      step_until(kNever, [&] {
+        const Tick end = may_end();
+        return std::min(end, last_);
+      });
+    };
+    for (play_round(); goes_on() && world_.is_settling(); play_round()) {
       const Tick ended = now();
       world_.end_round();
       if (!settle()) {
@@ -214,10 +229,12 @@ class Phases {
     if (!pace_.is_watched) step_until(end);
     world_.client().ask_all();
     Tick since = kNever;
+    const Tick shown = now() + kToShowAgain;
     do {
       step_until(now() + kSecond);
       since = world_.has_settled() ? std::min(since, now()) : kNever;
-      if (checks::would_fail(scenario_, world_.history().excuses().all(), world_.found().findings))
+      if (checks::would_fail(scenario_, world_.history().excuses().all(), world_.found().findings) ||
+          (now() == shown && world_.repeats_itself()))
         return false;
     } while (goes_on() && now() < end && (since == kNever || now() < since + kStretch));
     return since != kNever || !world_.would_fail();
@@ -232,11 +249,17 @@ class Phases {
     if (pace_.is_watched) {
       history.add(history::PhaseChange{now(), history::Phase::wait});
       world_.begin_stretch();
-      step_until(now() + pace_.quiet, [&] {
+      const auto may_end = [&] {
         if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
         const Tick settles = world_.settles();
         return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
-      });
+      };
+      const Tick end = now() + pace_.quiet;
+      if (!scenario_.programs.seen.empty()) step_until(std::min(end, now() + kToShowAgain), may_end);
+      if (world_.repeats_itself())
+        pace_.stays_right = 0;
+      else
+        step_until(end, may_end);
     } else {
       while (goes_on() && world_.transport().last_arrival() == kNever) step_until(now() + kSecond);
       step_until(world_.transport().last_arrival());

@@ -9,6 +9,7 @@
 #include "checks/crashes.hpp"
 #include "checks/flaws.hpp"
 #include "faults/kinds.hpp"
+#include "faults/played.hpp"
 #include "faults/restarts.hpp"
 #include "programs/checker.hpp"
 #include "programs/learnings.hpp"
@@ -77,6 +78,7 @@ void World::begin() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (!cluster_.has_joined(node))
       events_.add({.at = 0, .kind = measure::Event::Kind::down, .to = node, .type = "has not joined yet"});
+  cues_.replace(scenario_.faults);
   add_windows();
   if (scenario::has_members(scenario_)) next_cuts_ = 0;
 }
@@ -88,10 +90,12 @@ void World::step(Tick until) {
   faults::Layer& faults = network_.faults();
   const bool has_begun = history_.has_begun();
   if (has_begun)
-    until = std::min({until, faults.next_action(), control_.next(), next_cuts_, inspector_.next()});
+    until =
+        std::min({until, faults.next_action(), control_.next(), next_cuts_, inspector_.next(), cues_.next()});
   cluster_.wait(cluster_.began() + std::min({until, transport_->next(), generator_.next(),
                                              last_writes_.next(), client().next()}));
   transport_->advance();
+  open_cued();
   for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
     faults.act(faults.next_action(), control_, true);
   if (next_cuts_ <= now()) note_cuts();
@@ -104,11 +108,30 @@ void World::step(Tick until) {
     client().invoke(*operation);
   while (const std::optional<history::Operation> write = last_writes_.take(now())) client().invoke(*write);
   found_.work += client().work();
+  open_cued();
   transport_->collect();
   if (has_begun) faults.look(now(), control_);
   history_.add(history::Step{now()});
   if (generator_.is_done()) note_done();
   look();
+}
+
+/// The limit of a fault holds for all its openings together.
+void World::open_cued() {
+  for (const auto& [step, number] : cues_.take(now(), client())) {
+    scenario::Fault rule = faults::rule_of(step, scenario_);
+    if (rule.limit && number > 0) {
+      const measure::Evidence so_far = network_.faults().evidence(now()).at(step.fault - 1U);
+      *rule.limit -= std::min(*rule.limit, so_far.hit);
+      if (rule.limit == 0U) continue;
+    }
+    network_.faults().open(rule, number);
+    cuts_.add(rule, scenario_);
+    if (scenario::has_members(scenario_)) next_cuts_ = now();
+    history_.add(history::Cue{now(), step.fault});
+    events_.add_windows(rule.window, step.fault, std::max(deadline_, cued_until()));
+    inspector_.add(step);
+  }
 }
 
 void World::begin_stretch() {
@@ -150,6 +173,8 @@ void World::heal() {
 }
 
 void World::replace_faults(const std::vector<scenario::Fault>& faults) {
+  last_acted_ = std::max(last_acted_, std::min(cued_until(), now()));
+  cues_.replace(faults);
   cuts_.replace(faults, scenario_);
   network_.faults().replace(faults, now(), control_);
   if (scenario::has_members(scenario_)) note_cuts();
@@ -162,6 +187,12 @@ void World::add_windows() {
   for (const scenario::Fault& fault : ahead_)
     if (fault.effect == scenario::Effect::settles) end = std::min(end, fault.window.at);
   events_.add_windows(network_.faults(), now(), end);
+  for (const scenario::Fault& fault : ahead_)
+    if (inspector_.is_on() && fault.window.at <= end && !scenario::is_cued(fault)) {
+      const auto place =
+          std::ranges::find(scenario_.faults, fault.name, &scenario::Fault::name) - scenario_.faults.begin();
+      inspector_.add(measure::Journal::Step{static_cast<Fate>(place + 1), fault.window.at});
+    }
 }
 
 void World::end_round() {
@@ -175,6 +206,14 @@ void World::end_round() {
 bool World::would_fail() {
   history_.add(history::Round{now(), true, round_ended_});
   return checks::would_fail(scenario_, history_.excuses().all(), checks_.findings_now());
+}
+
+bool World::repeats_itself() const {
+  const std::set<std::string>& seen = scenario_.programs.seen;
+  if (seen.empty()) return false;
+  const std::set<std::string> shown =
+      checks::gravest_signatures(scenario_, history_.excuses().all(), checks_.findings_now());
+  return !shown.empty() && std::ranges::includes(seen, shown);
 }
 
 Duration World::begin_round() {
@@ -260,7 +299,11 @@ void World::observe(const history::Record& record) {
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && inspector_.is_on())
     inspector_.add(measure::Journal::Line{line->at, line->node, std::string(line->text)});
   if (const auto* usage = std::get_if<measure::Usage>(&record)) inspector_.add(*usage);
+  if (const auto* change = std::get_if<NodeChange>(&record);
+      change != nullptr && change->what == NodeChange::What::starts && inspector_.is_on())
+    inspector_.add(cluster_.start_of(change->node));
   if (!history_.has_begun()) return;
+  if (const auto* line = std::get_if<history::LogLine>(&record)) cues_.hear(*line);
   if (const auto* belief = std::get_if<history::Belief>(&record))
     events_.add({.at = belief->at,
                  .kind = belief->is_alive ? Kind::believes_alive : Kind::believes_dead,
@@ -309,6 +352,7 @@ void World::finish(const std::string& why_broken_off, const checks::RunWithout& 
   checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
   checks_.count();
   transport_->conclude(found_);
+  found_.stack = cluster_.traced_stack();
   found_.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
   if (!checks::failures_in(found_).empty()) cluster_.check_room();
   if (why_broken_off.empty()) transport_->stop_programs(found_);

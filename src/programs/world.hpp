@@ -14,6 +14,7 @@
 #include "faults/cuts.hpp"
 #include "history/json_lines.hpp"
 #include "programs/control.hpp"
+#include "programs/cues.hpp"
 #include "programs/timeline.hpp"
 #include "programs/transport.hpp"
 #include "programs/usage_meter.hpp"
@@ -50,13 +51,20 @@ class World final : private Cluster::Listener, private history::Observer {
 
   /// Whether the run would fail if it ended now.
   bool would_fail();
+  /// Whether the gravest of what is wrong now has only signatures that the scenario has seen.
+  bool repeats_itself() const;
   bool has_settled() { return !is_busy() && !would_fail(); }
 
   /// Lets the later faults and the clients go on. Returns by how much they are later than before.
   Duration begin_round();
 
   /// Whether no fault will act on a node any more, until `end`.
-  bool is_calm_until(Tick end) const { return network_.faults().next_action() > end && !has_departures(); }
+  bool is_calm_until(Tick end) const {
+    return network_.faults().next_action() > end && !has_departures() && !cues_.may_open(now(), end);
+  }
+
+  /// When the faults that waited for a cue are over, as far as they have had it.
+  Tick cued_until() const { return cues_.busy_until(); }
 
   /// Whether some node is about to go down.
   bool has_departures() const { return control_.next() != kNever; }
@@ -95,6 +103,7 @@ class World final : private Cluster::Listener, private history::Observer {
   void note_done();
   void replace_faults(const std::vector<scenario::Fault>& faults);
   void add_windows();
+  void open_cued();
   bool is_busy() const;
   void look();
 
@@ -130,6 +139,7 @@ class World final : private Cluster::Listener, private history::Observer {
   Control control_;
   std::unique_ptr<Transport> transport_;
   faults::Cuts cuts_;
+  Cues cues_{scenario_};
   std::set<std::pair<NodeId, NodeId>> cut_;
   Tick next_cuts_ = kNever;  // when partitions may next change
   Tick last_acted_ = 0;      // a fault on nodes

@@ -22,6 +22,7 @@ struct Result {
   std::string command = {};  ///< the command that repeats it; empty: not known
   std::vector<Duration> spread =
       {};  ///< how long until each eighth of the nodes held a typical version; empty: not shown
+  std::string program = {};  ///< that the nodes run, with its version; empty: not shown
 };
 
 /// A scenario that was to be run and has no result.

@@ -33,7 +33,9 @@ std::string heading(const Result& result, const TextStyle& style) {
   const std::string line =
       fmt::format("{}  ({}, {}, {}, {})", printable(result.scenario.name), outcome.world,
                   plural(outcome.nodes, "node"), seeds(outcome), rounded_duration(outcome.duration));
-  return wrapped(line, 2, style.width) + '\n';
+  return wrapped(line, 2, style.width) + '\n' +
+         (result.program.empty() ? ""
+                                 : wrapped("program: " + printable(result.program), 2, style.width) + '\n');
 }
 
 /// Whether every node got the version, but after its deadline.

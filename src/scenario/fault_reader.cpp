@@ -68,6 +68,7 @@ class FaultReader {
         if (!lasts)
           refuse_key(end, (is_momentary ? quote(kind->momentary_with) : fault_.kind) + " acts at one moment",
                      "\"at\" and \"every\"");
+      read_when();
       read_limit();
       fields_.read("optional", yes_or_no(), fault_.is_optional);
       if (!kind->ramps.empty()) fields_.find("ramp");
@@ -132,12 +133,31 @@ class FaultReader {
 
   void read_aim(const FaultKind& kind) {
     if (!kind.on_messages) {
-      for (const std::string_view key : {"protocol", "port"})
+      for (const std::string_view key : {"protocol", "port", "opened_by"})
         refuse_key(key, fault_.kind + " acts on nodes, not on messages", "\"nodes\"");
       return;
     }
     fields_.read("protocol", choice({"udp", "tcp", "http"}), fault_.protocol);
     fields_.read("port", whole_number(1, 65'535, 7946), fault_.port);
+    fields_.read("opened_by", selector(Selects::nodes, context_.members), fault_.opened_by);
+  }
+
+  void read_when() {
+    Member* member = fields_.find("when");
+    if (member == nullptr) return;
+    Table* table = std::get_if<Table>(&member->node.value);
+    if (table == nullptr)
+      return fields_.refuse(
+          *member, mismatch(R"(a table, such as { log = 'elected', on = 2, after = "20ms" })", member->node));
+    Fields fields(*table, member->node.where, " in \"when\" of " + title_, problems_);
+    const Members without_roles = {context_.members.nodes, context_.members.groups};
+    When& when = fault_.when.emplace();
+    fields.require("log", regular_expression(), when.log);
+    fields.read("on", selector(Selects::nodes, without_roles), when.on);
+    fields.read("after", duration(0, "20ms"), when.after);
+    fields.read("within", duration(1, "10s"), when.within);
+    fields.finish();
+    refuse_key("until", "with \"when\", only the run tells when it opens", "\"for\"");
   }
 
   void read_window(bool lasting) {

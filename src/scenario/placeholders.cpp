@@ -271,6 +271,13 @@ std::vector<std::string_view> words_in_braces(std::string_view text, bool is_com
   return words;
 }
 
+bool has_target(const Ask& ask, const Values& values) {
+  std::string texts = ask.text + ' ' + ask.body;
+  for (const auto& [name, value] : ask.headers) texts += ' ' + value;
+  return !values.contains(kTarget) &&
+         std::ranges::count(words_in_braces(texts, ask.form == Ask::Form::run), kTarget) > 0;
+}
+
 std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kSaid = {{{"ip", "address"},
                                                                                    {"host", "address"},

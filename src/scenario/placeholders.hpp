@@ -20,7 +20,7 @@ std::string name_of_node(NodeId node);
 /// The port at which a node listens.
 std::uint16_t port_of_node(const Server& server, NodeId node);
 
-/// Only `remove` has this placeholder. A value of this name wins.
+/// Only `remove` and actions have this placeholder. A value of this name wins.
 inline constexpr std::string_view kTarget = "target";
 
 /// Only `write` and `delete` have this one. A value of this name wins.
@@ -56,6 +56,9 @@ const std::vector<std::string_view>& placeholders_of_servers();
 
 /// The words that stand in braces in a text, as a placeholder would: "port" of {port}, "peers" of {peers:…}.
 std::vector<std::string_view> words_in_braces(std::string_view text, bool is_command);
+
+/// Whether a request names a second node.
+bool has_target(const Ask& ask, const Values& values);
 
 /// The placeholder among `names` that a word in braces probably meant; empty: it is just text.
 std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names);

@@ -14,6 +14,7 @@
 #include "scenario/gossip_reader.hpp"
 #include "scenario/load.hpp"
 #include "scenario/network_reader.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/programs_reader.hpp"
 #include "scenario/search_reader.hpp"
@@ -60,8 +61,7 @@ class ScenarioReader {
     if (has_programs) check_programs(scenario_, top_, problems_);
     scenario_.clients = read_clients(section("clients"), scenario_, top_, known_);
     read_run(section("run"));
-    scenario_.faults = read_faults(top_.tables("fault", "fault"),
-                                   FaultContext{known_.faults, members_, course()}, problems_);
+    read_steps();
     for (Node& node : top_.tables("expect", "expect"))
       scenario_.expectations.push_back(read_expectation(node, names_of_phases(), problems_));
     if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
@@ -84,6 +84,20 @@ class ScenarioReader {
     }
     return {table != nullptr ? *table : empty_, member != nullptr ? member->node.where : top_.where(),
             fmt::format(" in [{}]", name), problems_};
+  }
+
+  /// Only faults may select nodes by their roles. An action hands its role to the faults that run it.
+  void read_steps() {
+    const Server server = scenario_.programs.server.value_or(Server());
+    Members members = members_;
+    for (const auto& [name, role] : server.roles) members.roles[name] = Pattern(role.match).groups() > 0;
+    scenario_.faults =
+        read_faults(top_.tables("fault", "fault"), FaultContext{known_.faults, members, course()}, problems_);
+    for (Fault& fault : scenario_.faults)
+      if (fault.effect == Effect::asks && fault.has("do"))
+        if (const auto action = server.actions.find(fault.get<std::string>("do"));
+            action != server.actions.end())
+          fault.role = action->second.role;
   }
 
   void take_defaults_of_servers() {
@@ -119,8 +133,7 @@ class ScenarioReader {
     Publish& publish = scenario_.publish;
     const std::size_t before = problems_.size();
     const std::optional<Server>& server = scenario_.programs.server;
-    fields.read("versions",
-                whole_number(server && (server->members || server->agree) ? 0 : 1, kMaxVersions, 20),
+    fields.read("versions", whole_number(server && has_other_checks(*server) ? 0 : 1, kMaxVersions, 20),
                 publish.versions);
     fields.read("interval", duration(known_.endless ? 1 : 0, "1s"), publish.interval);
     fields.read("deadline", duration(1, "30s"), publish.deadline);

@@ -25,6 +25,7 @@ Tick first_end_of(const Fault& fault, NodeId nodes, Duration start_within) {
   const Window& window = spread.earliest;
   Tick end = window.at + (spread.keeps_end ? 0 : spread.at) +
              (window.length == kNever ? 0 : window.length + spread.length);
+  if (fault.when) end += fault.when->after + (fault.when->within == kNever ? 0 : fault.when->within);
   const Duration down = longest_downtime(fault).value_or(0);
   end += down;
   const bool stops = fault.has("grace") && (!fault.has("by") || fault.is("by", "stop"));
@@ -36,7 +37,27 @@ Tick first_end_of(const Fault& fault, NodeId nodes, Duration start_within) {
   return end + waits;
 }
 
+auto all_selectors(auto& fault) {
+  std::vector all = {&fault.from, &fault.to, &fault.opened_by};
+  for (auto& [name, value] : fault.parameters) {
+    if (auto* selector = std::get_if<Selector>(&value)) all.push_back(selector);
+    if (auto* pairs = std::get_if<std::vector<Sides>>(&value))
+      for (auto& sides : *pairs) all.insert(all.end(), {&sides.a, &sides.b});
+  }
+  return all;
+}
+
 }  // namespace
+
+std::vector<Selector*> selectors_in(Fault& fault) { return all_selectors(fault); }
+std::vector<const Selector*> selectors_in(const Fault& fault) { return all_selectors(fault); }
+
+std::set<std::string> roles_in(const Fault& fault) {
+  std::set<std::string> roles = {fault.role};
+  for (const Selector* selector : selectors_in(fault)) roles.insert(selector->role);
+  roles.erase("");
+  return roles;
+}
 
 std::optional<Duration> longest_downtime(const Fault& fault) {
   if (!fault.has("restart_after")) return {};
@@ -165,7 +186,7 @@ Tick settles_from(const Scenario& scenario) {
 bool same_rule(const Fault& a, const Fault& b) {
   const auto said = [](const Fault& fault) {
     return std::tie(fault.name, fault.kind, fault.from, fault.to, fault.window, fault.limit, fault.ramp,
-                    fault.parameters, fault.protocol, fault.port);
+                    fault.parameters, fault.protocol, fault.port, fault.opened_by);
   };
   return said(a) == said(b);
 }

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -136,6 +137,16 @@ struct Programs {
   std::optional<Stop> stop = {};
   bool verifies_causes = true;  ///< a finding names a fault only if a run without that fault lacks it
   bool meters_usage = false;
+
+  /// Signatures that are known already. A run that shows only these does not wait out its quiet time.
+  std::set<std::string> seen = {};
+
+  /// The run takes the stack of this node if it crashes or hangs from this time on.
+  struct Traced {
+    NodeId node;
+    Tick at;
+  };
+  std::optional<Traced> traced = {};
 };
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].
@@ -229,6 +240,14 @@ enum class Effect : std::uint8_t {
   settles,  ///< it ends a round
 };
 
+/// `when` of a fault: it opens after the first line from `at` on that fits a pattern.
+struct When {
+  std::string log;
+  Selector on = {};
+  Duration after = 0;
+  Duration within = kNever;  ///< a later line does not count
+};
+
 /// One [[fault]], with the parameters that its kind declares. A parameter that is ramped is absent.
 struct Fault : Parameters {
   std::string name;
@@ -245,6 +264,10 @@ struct Fault : Parameters {
   // Only for servers.
   std::string protocol = {};  ///< "udp", "tcp" or "http"; empty: all that the fault can hit
   std::uint16_t port = 0;     ///< at either end; 0: any
+  Selector opened_by = {};    ///< unless this is all nodes, it hits only connections of TCP that these opened
+  std::string role = {};      ///< of its action: it hits only nodes that have this role
+
+  std::optional<When> when = {};
 
   // As its kind declares.
   Effect effect = Effect::drops;
@@ -260,6 +283,16 @@ struct Fault : Parameters {
   bool drops_uniformly() const { return effect == Effect::drops && is_uniform; }
   bool delays_uniformly() const { return effect == Effect::delays && is_uniform; }
 };
+
+/// All selectors of a fault, in a fixed order.
+std::vector<Selector*> selectors_in(Fault& fault);
+std::vector<const Selector*> selectors_in(const Fault& fault);
+
+/// The roles that must be known before a fault can open.
+std::set<std::string> roles_in(const Fault& fault);
+
+/// Whether only the run can tell when a fault opens, or whom it hits.
+inline bool is_cued(const Fault& fault) { return fault.when || !roles_in(fault).empty(); }
 
 /// How long a fault keeps a node down at most. Nothing: it restarts no node.
 std::optional<Duration> longest_downtime(const Fault& fault);

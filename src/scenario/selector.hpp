@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,13 +35,23 @@ struct Selector {
     ids,        ///< 3, "0..9", [1, 4], groups: `ranges` and `groups` together
     count,      ///< { count = 2 }: that many random nodes
     share,      ///< { share = "10%" }: a random tenth of the nodes, rounded to nearest, at least one
+    role,       ///< { role = "replica", of = 2, count = 1 }: the nodes that have it when the fault opens
   };
 
   Kind kind = Kind::all;
   std::vector<NodeRange> ranges = {};    ///< for ids: sorted, disjoint, each within 0..nodes-1
-  std::uint32_t count = 0;               ///< for count: 1..nodes
+  std::uint32_t count = 0;               ///< for count: 1..nodes; for role: at most so many, and 0 is all
   double share = 0;                      ///< for share: within (0, 1]
   std::vector<RandomGroup> groups = {};  ///< for ids: the random groups; the nodes of others are in `ranges`
+
+  std::string role = {};
+  std::optional<NodeId> of = {};  ///< for role: the node whose role it is; nothing: any
+
+  static Selector of_nodes(const std::vector<NodeId>& ascending) {
+    Selector selector = {Kind::ids};
+    for (const NodeId node : ascending) selector.ranges.push_back({node, node});
+    return selector;
+  }
 
   /// Whether any node is selected at random.
   bool random() const { return drawn_anew() || !groups.empty(); }

@@ -160,6 +160,7 @@ class SelectorReader {
   Result random(const Node& node, const Table& table) const {
     if (what_ == Selects::latencies)
       return refuse(mismatch(allowed_, node) + "; a latency needs fixed nodes");
+    if (table.find("role") != nullptr) return role(table);
     if (table.members.size() == 1) {
       const Member& member = table.members.front();
       if (member.key == "count") return count(member.node);
@@ -168,6 +169,36 @@ class SelectorReader {
                                 hint_for(member.key, {"count", "share"})));
     }
     return refuse(mismatch(allowed_, node));
+  }
+
+  Result role(const Table& table) const {
+    std::vector<std::string_view> names;
+    names.reserve(members_.roles.size());
+    for (const auto& [name, names_a_node] : members_.roles) names.emplace_back(name);
+    if (names.empty())
+      return refuse("cannot have a role: that needs [nodes.roles], and only the nodes of a fault have one");
+    const Reading<std::string> name = choice(names).read(table.find("role")->node);
+    if (!name.value) return refuse("has a role that " + name.why);
+    Selector selector = {.kind = Selector::Kind::role, .role = *name.value};
+    for (const Member& member : table.members) {
+      if (member.key == "count") {
+        Result counted = count(member.node);
+        if (!counted.value) return counted;
+        selector.count = counted.value->count;
+      } else if (member.key == "of") {
+        const auto of = whole_number(0, members_.nodes.value_or(kMaxNodes) - 1, 0).read(member.node);
+        if (!of.value) return refuse("has an \"of\" that " + of.why);
+        if (!members_.roles.at(selector.role))
+          return refuse(
+              fmt::format("cannot have \"of\": the pattern of the role {} has no group that names a node",
+                          quote(selector.role)));
+        selector.of = static_cast<NodeId>(*of.value);
+      } else if (member.key != "role") {
+        return refuse(fmt::format("has an unknown key {}{}", quote(member.key),
+                                  hint_for(member.key, {"role", "of", "count"})));
+      }
+    }
+    return {std::move(selector), {}};
   }
 
   Result count(const Node& node) const {

@@ -41,8 +41,13 @@ struct Ask {
   std::string names = {};   ///< of `members`: what the program calls each node, with placeholders
   bool shows_own = true;    ///< of `read`: a node also shows the versions that clients wrote at it
   bool is_partial = false;  ///< of `members`: a node knows only some others
-  std::string until = {};   ///< a pattern for the last line of an answer that has no other end
+  bool is_always =
+      false;  ///< of an invariant: it must hold at any time, not only when the cluster has settled
+  std::string until = {};  ///< a pattern for the last line of an answer that has no other end
+  std::string role = {};   ///< of an action: its node must have this role
 };
+
+using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name
 
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
 inline constexpr std::string_view kRemove = "remove";
@@ -60,11 +65,19 @@ struct Server {
   std::optional<Ask> members = {};  ///< its `match` finds the names or addresses of nodes that seem alive
   std::optional<Ask> join = {};     ///< brings a new node in; nothing: its `setup` does
   std::optional<Ask> leave = {};    ///< asks a node to go; nothing: SIGTERM does
-  std::map<std::string, Ask, std::less<>> actions = {};  ///< of an operator, by name; also kRemove
+  Asks actions = {};                ///< of an operator; also kRemove
+  Asks roles =
+      {};  ///< a node has a role if its answer fits; a group in `match` names the node whose role it is
+  Asks invariants = {};                           ///< each must succeed on each node that is up
   std::map<std::string, std::string> files = {};  ///< for the folder of each node: names, and texts to fill
 };
 
-/// [nodes.values]: texts by name.
+/// Whether there is something to judge without versions.
+inline bool has_other_checks(const Server& server) {
+  return server.members || server.agree || !server.invariants.empty();
+}
+
+/// [nodes.values]: texts by name. A knob that no value pins has its first text here.
 using Values = std::map<std::string, std::string, std::less<>>;
 
 }  // namespace hearsay::scenario

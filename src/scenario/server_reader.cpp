@@ -15,9 +15,9 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::array<std::string_view, 15> kKeysOfServers = {
-    "port",  "one_process", "ready", "setup", "write",  "delete",  "read",    "members",
-    "agree", "files",       "join",  "leave", "remove", "actions", "one_host"};
+constexpr std::array<std::string_view, 17> kKeysOfServers = {
+    "port",  "one_process", "ready", "setup",  "write",   "delete",   "read",  "members",   "agree",
+    "files", "join",        "leave", "remove", "actions", "one_host", "roles", "invariants"};
 constexpr std::int64_t kHighestPort = 65'535;
 
 ValueType<std::string> any_text(std::string_view example) {
@@ -75,6 +75,7 @@ class AskReader {
 
  private:
   bool watches() const { return key_ == "read" || key_ == "members"; }
+  bool is_invariant() const { return key_.starts_with("invariants."); }
   bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
 
   /// Returns how many forms are written.
@@ -113,7 +114,10 @@ class AskReader {
       ask_.is_partial = view == "partial";
     }
     if (key_ == "read") fields_.read("own", yes_or_no(), ask_.shows_own);
-    if (watches() || key_ == "agree") fields_.read("every", duration(1, "500ms"), ask_.every);
+    if (watches() || key_ == "agree" || is_invariant())
+      fields_.read("every", duration(1, "500ms"), ask_.every);
+    if (is_invariant()) fields_.read("always", yes_or_no(), ask_.is_always);
+    if (key_.starts_with("actions.")) fields_.read("role", plain_text("replica"), ask_.role);
     std::string on;
     if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
     ask_.on_first = on == "first";
@@ -164,6 +168,10 @@ class AskReader {
     ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";
     if (key_ == "agree" && ask_.match.empty()) ask_.match = ".+";
     if (key_ == "agree" && ask_.every == 0) ask_.every = 5 * kSecond;
+    if (is_invariant() && ask_.every == 0) ask_.every = ask_.is_always ? kSecond : 5 * kSecond;
+    if ((is_invariant() || key_.starts_with("roles.")) && ask_.match.empty() &&
+        (ask_.form == Ask::Form::send || ask_.form == Ask::Form::input))
+      report(R"(needs "match": only a pattern can tell a good answer to "send" or "stdin" from a bad one)");
     if (key_ != "members") return;
     if (ask_.match.empty())
       report(
@@ -201,30 +209,52 @@ std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Pro
   return {};
 }
 
-void read_actions(Fields& nodes, Server& server, std::vector<Problem>& problems) {
-  if (std::optional<Ask> remove = read_ask(kRemove, nodes, problems))
-    server.actions.emplace(kRemove, *std::move(remove));
-  Member* actions = nodes.find("actions");
-  if (actions == nullptr) return;
-  Table* table = std::get_if<Table>(&actions->node.value);
-  if (table == nullptr)
-    return nodes.refuse(*actions,
-                        R"(must be a table of requests, such as { failover = { run = "COMMAND" } })");
+/// Reads a table of requests, such as [nodes.actions]. `noun` is what one of them is called.
+Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, std::string_view key,
+               std::vector<Problem>& problems) {
+  Member* all = nodes.find(key);
+  if (all == nullptr) return {};
+  Table* table = std::get_if<Table>(&all->node.value);
+  if (table == nullptr) {
+    nodes.refuse(*all, fmt::format(R"(must be a table of requests, such as {{ {} = {{ run = "COMMAND" }} }})",
+                                   example));
+    return {};
+  }
   static const Pattern word(R"(^[A-Za-z][\w-]{0,63}$)");
-  for (Member& action : table->members) {
+  Asks asks;
+  for (Member& each : table->members) {
     const auto refuse = [&](std::string_view why) {
       problems.push_back(
-          {action.where, fmt::format("action {} in [nodes.actions] {}", quote(action.key), why)});
+          {each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key, why)});
     };
-    if (!word.is_in(action.key))
+    if (!word.is_in(each.key))
       refuse("must have a name of 1 to 64 letters, digits, - and _ that begins with a letter");
-    else if (action.key == kRemove)
+    else if (key == "actions" && each.key == kRemove)
       refuse("has a key of its own: write it in [nodes]");
-    else if (action.node.as<Table>() == nullptr)
-      refuse(mismatch(std::string(kAnAsk), action.node));
+    else if (each.node.as<Table>() == nullptr)
+      refuse(mismatch(std::string(kAnAsk), each.node));
     else
-      server.actions[action.key] = AskReader("actions." + action.key, action.node, problems).read();
+      asks[each.key] = AskReader(fmt::format("{}.{}", key, each.key), each.node, problems).read();
   }
+  return asks;
+}
+
+void read_operations(Fields& nodes, Server& server, std::vector<Problem>& problems) {
+  const std::optional<Ask> remove = read_ask(kRemove, nodes, problems);
+  server.actions = read_asks("action", "failover", nodes, "actions", problems);
+  if (remove) server.actions.emplace(kRemove, *remove);
+  const std::size_t before = problems.size();
+  server.roles = read_asks("role", "primary", nodes, "roles", problems);
+  std::vector<std::string_view> roles;
+  roles.reserve(server.roles.size());
+  for (const auto& [name, role] : server.roles) roles.emplace_back(name);
+  for (const auto& [name, action] : server.actions)
+    if (!action.role.empty() && !server.roles.contains(action.role) && problems.size() == before)
+      problems.push_back(
+          {action.where,
+           fmt::format("action {} needs the role {}, which [nodes.roles] does not have{}", quote(name),
+                       quote(action.role), roles.empty() ? "" : suggestion(action.role, roles))});
+  server.invariants = read_asks("invariant", "slots", nodes, "invariants", problems);
 }
 
 void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
@@ -247,10 +277,10 @@ void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
   }
 }
 
-/// Without `write` and `read`, a server speaks the protocol of Hearsay's own nodes, unless it has `members`
-/// or `agree`.
+/// Without `write` and `read`, a server speaks the protocol of Hearsay's own nodes, unless it has `members`,
+/// `agree` or invariants.
 void add_default_asks(Server& server, const Location& where) {
-  if ((server.members || server.agree) && !server.write && !server.read) return;
+  if (has_other_checks(server) && !server.write && !server.read) return;
   if (!server.write)
     server.write = {.form = Ask::Form::http, .text = "PUT /gossip", .body = "{version}", .where = where};
   if (!server.read)
@@ -289,7 +319,7 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
   server.members = read_ask("members", nodes, problems);
   server.join = read_ask("join", nodes, problems);
   server.leave = read_ask("leave", nodes, problems);
-  read_actions(nodes, server, problems);
+  read_operations(nodes, server, problems);
   read_files(nodes, server, problems);
   add_default_asks(server, nodes.where());
   if (!server.one_process) return server;

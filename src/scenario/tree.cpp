@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <utility>
 
@@ -67,8 +68,9 @@ void lay_over(Table& base, Table&& over, bool of_sections) {
   std::vector<Member> added;
   for (Member& member : over.members) {
     Member* same = base.find(member.key);
-    const bool is_section = of_sections || member.key == "groups" || member.key == "env" ||
-                            member.key == "values" || member.key == "files";
+    constexpr std::array<std::string_view, 7> kSections = {"groups", "env",   "values",    "files",
+                                                           "knobs",  "roles", "invariants"};
+    const bool is_section = of_sections || std::ranges::count(kSections, member.key) > 0;
     if (same == nullptr) {
       added.push_back(std::move(member));
     } else if (is_section && std::holds_alternative<Table>(same->node.value) &&

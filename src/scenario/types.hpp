@@ -83,6 +83,7 @@ enum class Selects { senders, receivers, nodes, side, latencies, group };
 struct Members {
   std::optional<NodeId> nodes = {};
   Groups groups = {};
+  std::map<std::string, bool, std::less<>> roles = {};  ///< whether each names the node whose role it is
 };
 
 /// From `least` to the number of nodes. `members` must outlive the type.

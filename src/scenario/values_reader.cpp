@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <set>
 #include <string>
@@ -29,8 +30,8 @@ class PlaceholderCheck {
         problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
       if (word == kTarget && std::ranges::count(names_, word) == 0) {
-        if (key == "join" || key == "leave" || key.starts_with("actions."))
-          refuse(", but only \"remove\" has a target");
+        if (key == "join" || key == "leave" || key.starts_with("roles.") || key.starts_with("invariants."))
+          refuse(", but only \"remove\" and actions have a target");
       } else if (std::ranges::count(names_, word) > 0) {
         used_.emplace(word);
         if (word == "version" && key != "write") refuse(", but only \"write\" has a version");
@@ -67,34 +68,66 @@ class PlaceholderCheck {
   std::set<std::string, std::less<>> used_;
 };
 
+/// Why a value or a knob cannot have this name; empty: it can.
+std::string why_no_name(const std::string& name) {
+  static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
+  if (!word.is_in(name)) return "must have a name of 1 to 64 letters, digits and _ that begins with a letter";
+  return std::ranges::count(placeholders_of_servers(), name) > 0
+             ? "has the name of a placeholder; choose another name"
+             : "";
+}
+
+Reading<std::string> text_of_value(const Node& node) {
+  const Text* text = node.as<Text>();
+  if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
+    return {{}, mismatch("a string, a number, true or false", node)};
+  if (text != nullptr && text->text.find('\0') != std::string::npos)
+    return {{}, "cannot have the character U+0000"};
+  return {text != nullptr ? text->text : describe(node)};
+}
+
+/// The first choice.
+Reading<std::string> text_of_knob(const Node& node) {
+  constexpr std::size_t kMostChoices = 100;
+  const Array* choices = node.as<Array>();
+  if (choices == nullptr || choices->empty() || choices->size() > kMostChoices)
+    return {{}, mismatch("a list of 1 to 100 choices, such as [15000, 500]", node)};
+  for (const Node& choice : *choices)
+    if (const Reading<std::string> one = text_of_value(choice); !one.value)
+      return {{}, "has a choice that " + one.why};
+  return text_of_value(choices->front());
+}
+
+/// [nodes.knobs] and [nodes.values]. The later one wins.
+struct TableOfValues {
+  std::string_view key;
+  std::string_view noun;
+  std::string_view form;
+  Reading<std::string> (*read)(const Node& node);
+};
+constexpr std::array kTablesOfValues = {
+    TableOfValues{"knobs", "knob", "lists, such as { timeout = [15000, 500] }", text_of_knob},
+    TableOfValues{"values", "value", "strings and numbers, such as { timeout = \"60s\" }", text_of_value}};
+
 }  // namespace
 
 Values read_values(Fields& nodes, std::vector<Problem>& problems) {
-  const Member* member = nodes.find("values");
-  if (member == nullptr) return {};
-  const Table* table = member->node.as<Table>();
-  if (table == nullptr) {
-    nodes.refuse(*member, "must be a table of strings and numbers, such as { timeout = \"60s\" }");
-    return {};
-  }
-  static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
   Values values;
-  for (const Member& value : table->members) {
-    const auto refuse = [&](std::string_view why) {
-      problems.push_back({value.where, fmt::format("value {} in [nodes.values] {}", quote(value.key), why)});
-    };
-    const Node& node = value.node;
-    const Text* text = node.as<Text>();
-    if (!word.is_in(value.key))
-      refuse("must have a name of 1 to 64 letters, digits and _ that begins with a letter");
-    else if (std::ranges::count(placeholders_of_servers(), value.key) > 0)
-      refuse("has the name of a placeholder; choose another name");
-    else if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
-      refuse(mismatch("a string, a number, true or false", node));
-    else if (text != nullptr && text->text.find('\0') != std::string::npos)
-      refuse("cannot have the character U+0000");
-    else
-      values[value.key] = text != nullptr ? text->text : describe(node);
+  for (const auto& [key, noun, form, read] : kTablesOfValues) {
+    const Member* member = nodes.find(key);
+    const Table* table = member == nullptr ? nullptr : member->node.as<Table>();
+    if (member != nullptr && table == nullptr)
+      nodes.refuse(*member, fmt::format("must be a table of {}", form));
+    if (table == nullptr) continue;
+    for (const Member& each : table->members) {
+      const std::string of_name = why_no_name(each.key);
+      const Reading<std::string> text = read(each.node);
+      if (of_name.empty() && text.value)
+        values[each.key] = *text.value;
+      else
+        problems.push_back({each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key,
+                                                    of_name.empty() ? text.why : of_name)});
+    }
   }
   return values;
 }
@@ -127,14 +160,23 @@ void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
     check.look_at(server->leave, "leave");
     for (const auto& [name, action] : server->actions)
       check.look_at(action, name == kRemove ? name : "actions." + name);
+    for (const auto& [name, role] : server->roles) check.look_at(role, "roles." + name);
+    for (const auto& [name, invariant] : server->invariants) check.look_at(invariant, "invariants." + name);
     if (server->write && !check.is_used("version") && problems.empty())
       problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
   }
-  for (const auto& [name, value] : programs.values)
-    if (!check.is_used(name))
-      problems.push_back({nodes.find("values")->node.as<Table>()->find(name)->where,
-                          fmt::format("no text in [nodes] uses the value {}; write {{{}}} where it belongs",
-                                      quote(name), name)});
+  // A file that gives its own command need not use the knobs of the file that it extends.
+  if (Member* knobs = nodes.find("knobs"); knobs != nullptr && knobs->node.as<Table>() != nullptr)
+    std::erase_if(std::get<Table>(knobs->node.value).members, [&](const Member& knob) {
+      return !check.is_used(knob.key) && knob.where.file != place("command").file;
+    });
+  for (const TableOfValues& kind : kTablesOfValues)
+    if (const Member* table = nodes.find(kind.key); table != nullptr && table->node.as<Table>() != nullptr)
+      for (const Member& each : table->node.as<Table>()->members)
+        if (programs.values.contains(each.key) && !check.is_used(each.key))
+          problems.push_back(
+              {each.where, fmt::format("no text in [nodes] uses the {} {}; write {{{}}} where it belongs",
+                                       kind.noun, quote(each.key), each.key)});
 }
 
 }  // namespace hearsay::scenario

@@ -3,35 +3,43 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <span>
 #include <utility>
+
+#include "search/deep_burst.hpp"
+#include "search/sketch.hpp"
 
 namespace hearsay::search {
 namespace {
 
 using faults::Draw;
 using Place = faults::Drawing::Place;
-using Ways = std::vector<const Way*>;
 
 constexpr std::uint64_t kRunsOfSeed = 1'000'000;
 constexpr std::uint64_t kRunsOfLap = 12;
 
 bool joins(const Way* way) { return way->kind->known.effect == scenario::Effect::joins; }
 
-template <typename T>
-const T& any_of(const std::vector<T>& all, const Draw& draw, std::string_view name) {
-  return all[draw.number(name, 0, all.size() - 1)];
+/// Whether a run of the search is deep, and its number among those of its sort. The first runs are mostly
+/// broad.
+std::pair<bool, std::uint64_t> sort_of_run(const Scale& scale, std::uint64_t number) {
+  constexpr std::uint64_t kEarly = 2 * kRunsOfLap;
+  constexpr std::uint64_t kLater = 6;  // one of so many later runs is broad
+  if (!scale.has_deep_runs) return {false, number};
+  if (number < kEarly) return {number % 2 == 1, number / 2};
+  return (number - kEarly) % kLater == 0 ? std::pair(false, kRunsOfLap + (number - kEarly) / kLater)
+                                         : std::pair(true, number);
 }
 
 class Generator {
  public:
   Generator(const Menu& menu, std::uint64_t seed)
       : menu_(menu),
-        number_(number_of_run(seed)),
+        is_deep_(sort_of_run(menu.scale, number_of_run(seed)).first),
+        number_(sort_of_run(menu.scale, number_of_run(seed)).second),
         lap_(lap_of(menu.scale, seed)),
         draw_(Key(seed, "search")),
-        test_(menu.blank) {
+        sketch_{menu, menu.blank} {
     test_.seed = seed;
     writes_ = menu.writes_one_in > 0 && draw_.one_in(menu.writes_one_in, "has writes");
   }
@@ -39,16 +47,12 @@ class Generator {
   TestCase run() {
     const std::uint64_t every = menu_.scale.marathons;
     const Ways lasting = ways([](const Way* way) { return way->drawing->may_last; }, false);
-    if (!lasting.empty() &&
+    if (!lasting.empty() && !is_deep_ &&
         (number_ % every == every - 1 || (number_ % every == every / 2 && menu_.writes_one_in > 0)))
       return marathon(*lasting[number_ / every % lasting.size()], number_ % every == every / 2);
     draw_cluster();
-    const std::uint64_t rounds =
-        has_only_load() ? 0 : draw_.number("rounds", (menu_.scale.rounds + 1) / 2, menu_.scale.rounds);
-    for (std::uint64_t round = 0; round < rounds; ++round) {
-      if (round > 0) add(step_of("settle", "settle", "", end_));
-      draw_burst(draw_.of(fmt::format("round {}", round)), rounds - 1 - round);
-    }
+    draw_knobs();
+    is_deep_ ? draw_deep_rounds() : draw_broad_rounds();
     is_server() ? draw_steady_load() : draw_load();
     std::ranges::stable_sort(test_.steps, {}, &Step::at);
     return std::move(test_);
@@ -78,6 +82,52 @@ class Generator {
     return ways([place](const Way* way) { return way->drawing->place == place && !joins(way); });
   }
 
+  void draw_broad_rounds() {
+    const std::uint64_t rounds =
+        has_only_load() ? 0 : draw_.number("rounds", (menu_.scale.rounds + 1) / 2, menu_.scale.rounds);
+    for (std::uint64_t round = 0; round < rounds; ++round) {
+      if (round > 0) sketch_.add(step_of("settle", "settle", "", end_));
+      draw_burst(draw_.of(fmt::format("round {}", round)), rounds - 1 - round);
+    }
+  }
+
+  /// A short burst finds what a later restart would hide, and a dense one what needs many steps. Short steps
+  /// make more bursts in a second, and long ones let timeouts expire.
+  void draw_deep_rounds() {
+    const bool is_dense = draw_.one_in(3, "dense");
+    const std::uint64_t rounds = is_dense ? draw_.number("rounds", 2, 4) : draw_.number("rounds", 2, 10);
+    longest_ = menu_.scale.turn / 10 * draw_.one_of<Duration>("tempo", {4, 12, 24, 40});
+    Duration begin = 0;
+    NodeId focus = 0;
+    for (std::uint64_t round = 0; round < rounds; ++round) {
+      const Draw own = draw_.of(fmt::format("round {}", round));
+      if (round > 0) sketch_.add(step_of("settle", "settle", "", end_));
+      begin = end_ + kSecond / 2;
+      if (members_ < test_.nodes) draw_chain(own.of("join"), *ways(joins).front(), members_++, begin);
+      const std::vector<NodeId> order = own.shuffled(members_);
+      focus = order.front();
+      draw_deep_burst(sketch_,
+                      {.kinds = draw_.one_in(2, "keeps its kinds") ? draw_ : own,
+                       .steps = is_dense ? own.number("steps", 12, 30) : own.number("steps", 3, 7),
+                       .variety = is_dense ? own.number("variety", 4, 8) : draw_.number("variety", 2, 4),
+                       .longest = is_dense ? longest_ / 2 : longest_,
+                       .focus = focus,
+                       .peer = order.at(1 % members_)},
+                      own, begin);
+      end_ = test_.steps_end() + kSecond / 2;
+    }
+    draw_ending(draw_.of("ending"), draw_.one_in(3, "amid") ? begin : end_,
+                draw_.one_in(2, "on the focus") ? std::optional(focus) : std::nullopt);
+    end_ = test_.steps_end();
+  }
+
+  /// Each knob that the description leaves open gets one of its choices.
+  void draw_knobs() {
+    for (const scenario::Member& knob : test_.knobs().members)
+      if (test_.value_of(knob.key) == nullptr)
+        test_.pin(knob.key, any_of(*knob.node.as<scenario::Array>(), draw_.of("knobs"), knob.key));
+  }
+
   /// One node is away for far longer, or misses far more, than anybody has planned for.
   TestCase marathon(const Way& way, bool is_backlog) {
     const Duration length =
@@ -85,7 +135,8 @@ class Generator {
     test_.nodes = menu_.nodes.value_or(3);
     test_.versions = menu_.writes_one_in == 0 ? 0 : is_backlog ? draw_.number("writes", 2'000, 4'000) : 10;
     test_.interval = length / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1));
-    add(way.step(draw_, stage(static_cast<NodeId>(draw_.number("focus", 0, test_.nodes - 1)), length),
+    sketch_.add(
+        way.step(draw_, sketch_.stage(static_cast<NodeId>(draw_.number("focus", 0, test_.nodes - 1)), length),
                  menu_.scale.turn / 10));
     if (!is_server()) test_.set("clients", "reads", std::int64_t{0});
     return std::move(test_);
@@ -95,16 +146,21 @@ class Generator {
   void draw_cluster() {
     constexpr NodeId kToForm = 3;
     constexpr NodeId kMostLate = 4;
-    const bool grows =
-        number_ % 3 == 0 && std::ranges::any_of(menu_.ways, [](const Way& way) { return joins(&way); });
-    const NodeId least = has_only_load() ? 7 : menu_.scale.least_nodes;
-    const NodeId most = has_only_load() || draw_.one_in(4, "large") ? lap_.nodes : 5;
+    const bool grows = number_ % (is_deep_ ? 5 : 3) == 0 &&
+                       std::ranges::any_of(menu_.ways, [](const Way& way) { return joins(&way); });
+    const NodeId for_roles = is_server() && !menu_.program.programs.server->roles.empty() ? 2 : 0;
+    const NodeId least = has_only_load() ? 7 : menu_.scale.least_nodes + for_roles;
+    const NodeId most =
+        std::max<NodeId>(has_only_load() || draw_.one_in(4, "large") ? lap_.nodes : 5, for_roles > 0 ? 7 : 0);
     const auto drawn =
         static_cast<NodeId>(has_burst_of_writes() ? least : draw_.number("nodes", least, most));
-    test_.nodes = menu_.nodes.value_or(has_many_nodes() ? 25 : grows ? kToForm + kMostLate : drawn);
+    test_.nodes = menu_.nodes.value_or(has_many_nodes() ? 25
+                                       : !grows         ? drawn
+                                       : is_deep_       ? drawn + 1
+                                                        : kToForm + kMostLate);
+    const NodeId late = std::min(is_deep_ ? 2 : kMostLate, test_.nodes);
     members_ = !grows || test_.nodes == 1 ? test_.nodes
-                                          : std::max(std::min(kToForm, test_.nodes - 1),
-                                                     test_.nodes - std::min(kMostLate, test_.nodes));
+                                          : std::max(std::min(kToForm, test_.nodes - 1), test_.nodes - late);
     destroys_ = std::min<NodeId>(menu_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
     if (const char* const topology =
             draw_.one_of("topology", {"", "", "", "line", "tree2", "tree4", "total"});
@@ -114,7 +170,7 @@ class Generator {
         "latency",
         {{"1ms..5ms", 5}, {"1ms..5ms", 5}, {"1ms", 1}, {"20ms", 20}, {"1ms..100ms", 100}, {"100ms", 100}});
     test_.set_text("network", "latency", latency);
-    exchange_ = (150 + 7 * slowest) * kMillisecond;
+    sketch_.exchange = (150 + 7 * slowest) * kMillisecond;
     const Ways ordinary = placed(Place::anywhere);
     turn_ = number_ * menu_.scale.rounds * menu_.scale.chains / (is_server() ? 2 : 1);
     std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const Way* way) {
@@ -148,7 +204,7 @@ class Generator {
 
   /// The steps that give an excuse come last. A node that all others need to join keeps its address and its
   /// data.
-  void draw_ending(const Draw& draw, Duration begin) {
+  void draw_ending(const Draw& draw, Duration begin, std::optional<NodeId> victim = {}) {
     const Ways all = ways([this](const Way* way) {
       return way->drawing->place == Place::last_round ||
              (way->drawing->place == Place::destruction && destroys_ > 0);
@@ -157,22 +213,24 @@ class Generator {
     for (std::uint64_t i = 0;
          !all.empty() && first < members_ && i < (destroys_ > 1 && draw.one_in(3, "two") ? 2 : 1); ++i) {
       const Draw own = draw.of(fmt::format("ending {}", i));
-      const Way& lead = i == 0 ? *all[number_ % all.size()] : *any_of(all, own, "way");
-      const auto focus =
-          static_cast<NodeId>(own.number("focus", first, own.one_in(3, "first") ? first : members_ - 1));
+      const Way& lead = i == 0 && !is_deep_ ? *all[number_ % all.size()] : *any_of(all, own, "way");
+      const auto focus = i == 0 && victim >= first
+                             ? *victim
+                             : static_cast<NodeId>(
+                                   own.number("focus", first, own.one_in(3, "first") ? first : members_ - 1));
       const Duration at = draw_chain(own, lead, focus, begin);
       if (const Ways after = placed(Place::aftermath); lead.drawing->place == Place::destruction &&
                                                        !lead.drawing->has_length && !after.empty() &&
                                                        own.one_in(2, "after"))
-        add(any_of(after, own, "after")
-                ->step(own, stage(focus, longest_),
-                       at + own.time("after at", 3 * menu_.scale.turn, 4 * menu_.scale.turn)));
+        sketch_.add(any_of(after, own, "after")
+                        ->step(own, sketch_.stage(focus, longest_),
+                               at + own.time("after at", 3 * menu_.scale.turn, 4 * menu_.scale.turn)));
     }
   }
 
   /// Returns when the lead begins. Nothing can happen to a node before it joins.
   Duration draw_chain(const Draw& draw, const Way& lead, NodeId focus, Duration begin) {
-    const std::uint64_t steps = draw.number("steps", joins(&lead) ? 3 : is_server() ? 2 : 1, 3);
+    const std::uint64_t steps = draw.number("steps", joins(&lead) ? 3 : is_server() && !is_deep_ ? 2 : 1, 3);
     const std::uint64_t place = joins(&lead) ? 0 : draw.number("place", 0, steps - 1);
     Duration at = begin + draw.any_time("at", is_server() ? longest_ / 4 : longest_ / 12);
     Duration lead_at = at;
@@ -185,10 +243,10 @@ class Generator {
                                   : own.time("length", longest_ / 2, longest_);
       const bool strays = i != place && !joins(&lead) && own.one_in(4, "strays");
       const faults::Stage here =
-          stage(strays ? static_cast<NodeId>(own.number("node", 0, members_ - 1)) : focus, length);
-      add(narrowed(way.step(own, here, at), way, own, here));
+          sketch_.stage(strays ? static_cast<NodeId>(own.number("node", 0, members_ - 1)) : focus, length);
+      sketch_.add(Sketch::narrowed(way, own, here, at));
       if (i == place) lead_at = at;
-      const Duration soon = own.time("soon", kMillisecond, exchange_);
+      const Duration soon = own.time("soon", kMillisecond, sketch_.exchange);
       const std::uint64_t aim = own.number("aim", 0, 3);
       if (joins(&lead))
         at = lead_at + soon;
@@ -199,26 +257,6 @@ class Generator {
                   : own.time("during", kMillisecond, length / 2 + kMillisecond);
     }
     return lead_at;
-  }
-
-  /// Lets a fault on messages hit only one node, one link, one protocol or one port.
-  static Step narrowed(Step step, const Way& way, const Draw& draw, const faults::Stage& stage) {
-    const std::vector<NodeId> order = stage.order(draw.of("link"));
-    std::size_t used = 0;
-    for (const std::string& end : way.ends)
-      if (used < order.size() && draw.one_in(3, end)) step.set(fmt::format("{} = {}", end, order[used++]));
-    if (!way.traffic.empty() && draw.one_in(5, "narrow")) step.set(any_of(way.traffic, draw, "traffic"));
-    return step;
-  }
-
-  faults::Stage stage(NodeId focus, Duration length) const {
-    return {menu_.program.programs, test_.nodes, focus, length, menu_.is_durable};
-  }
-
-  /// A drawn step may find nothing to hit. The second step of a way gets a number.
-  void add(Step step) {
-    if (const int count = ++names_[step.name]; count > 1) step.name += fmt::format(" {}", count);
-    test_.steps.push_back(std::move(step.set("optional = true")));
   }
 
   /// Clients of a server write until well after the last step: without a disk, only those versions count.
@@ -274,20 +312,20 @@ class Generator {
   }
 
   const Menu& menu_;
-  std::uint64_t number_;
+  bool is_deep_;
+  std::uint64_t number_;  // among the runs of its sort
   const Lap& lap_;
   Draw draw_;
-  TestCase test_;
+  Sketch sketch_;
+  TestCase& test_ = sketch_.test;
+  NodeId& members_ = sketch_.members;
   bool writes_;
-  NodeId members_ = 0;               // that have joined so far
   NodeId destroys_ = 0;              // how many it may
   Ways half_;                        // for the steps that lead no chain
   std::uint64_t turn_ = 0;           // of the next lead
-  Duration exchange_ = 0;            // about as long as a handshake takes
   Duration longest_ = 0;             // a step of this round
   Duration end_ = 0;                 // of the last round so far
   std::vector<std::size_t> chains_;  // where each begins among the steps
-  std::map<std::string, int> names_;
 };
 
 }  // namespace
@@ -300,7 +338,7 @@ std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number) {
 std::uint64_t number_of_run(std::uint64_t seed) { return seed % kRunsOfSeed; }
 
 const Lap& lap_of(const Scale& scale, std::uint64_t seed) {
-  return scale.laps.at(number_of_run(seed) / kRunsOfLap % scale.laps.size());
+  return scale.laps.at(sort_of_run(scale, number_of_run(seed)).second / kRunsOfLap % scale.laps.size());
 }
 
 TestCase generate(const Menu& menu, std::uint64_t seed) { return Generator(menu, seed).run(); }

@@ -71,7 +71,7 @@ void add_ways(Menu& menu, const Ports& ports, const std::function<bool(const Tes
           way.ends.emplace_back(end);
       for (const std::string& line : kinds_of_traffic(ports))
         if (kind.known.on_messages && takes(line)) way.traffic.push_back(line);
-      menu.ways.push_back(std::move(way));
+      if (!drawing.is_narrow || !way.traffic.empty()) menu.ways.push_back(std::move(way));
     }
 }
 

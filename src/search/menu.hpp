@@ -3,6 +3,7 @@
 // What a search may draw for one program. The kinds of fault describe themselves; this picks those that fit.
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,10 +26,11 @@ struct Lap {
 struct Scale {
   std::vector<Lap> laps;  ///< the first follows the last
   NodeId least_nodes;
-  std::uint64_t rounds;     ///< of a run, at most
-  std::uint64_t chains;     ///< of steps in a round, at most
-  Duration turn;            ///< what a node needs to come back, and to be of use again
-  std::uint64_t marathons;  ///< one of so many runs has a very long fault, and one a very long backlog
+  std::uint64_t rounds;        ///< of a run, at most
+  std::uint64_t chains;        ///< of steps in a round, at most
+  Duration turn;               ///< what a node needs to come back, and to be of use again
+  std::uint64_t marathons;     ///< one of so many runs has a very long fault, and one a very long backlog
+  bool has_deep_runs = false;  ///< see generate.hpp
 };
 
 /// A way to draw a step.
@@ -47,6 +49,9 @@ struct Way {
 /// The way that a step was drawn in, by its name; else the first of its kind. Null if the kind has none.
 const faults::Drawing* drawing_of(const Step& step);
 
+/// Patterns for lines of the log that came only with a fault, by its effect.
+using RareLines = std::map<scenario::Effect, std::vector<std::string>>;
+
 struct Menu {
   TestCase blank;              ///< the program, without steps and writes
   scenario::Scenario program;  ///< the same, as it was read
@@ -55,6 +60,7 @@ struct Menu {
   bool is_durable;
   std::uint64_t writes_one_in;  ///< of so many runs; 0: the program has no versions
   std::vector<Way> ways = {};
+  RareLines rare_lines = {};
 };
 
 /// The ports that a server listens on. Both are empty if they are not known.

@@ -35,13 +35,13 @@ class Minimizer {
   /// If runs are expensive, what makes the next ones cheaper comes first.
   Minimal run() {
     using M = Minimizer;
-    remove_steps();
+    each({&M::keep_last_round, &M::remove_steps});
     if (limits_.is_expensive)
       each({&M::stop_writing, &M::close_gaps, &M::write_less, &M::find_nodes, &M::remove_steps,
-            &M::make_milder, &M::shorten_steps, &M::speed_up_links});
+            &M::make_milder, &M::reset_knobs, &M::shorten_steps, &M::speed_up_links});
     else if (limits_.has_thresholds)
-      each({&M::begin_at_once, &M::speed_up_links, &M::find_nodes, &M::make_milder, &M::shorten_steps,
-            &M::write_less, &M::find_quiet, &M::make_deltas_distinct});
+      each({&M::begin_at_once, &M::speed_up_links, &M::find_nodes, &M::make_milder, &M::reset_knobs,
+            &M::shorten_steps, &M::write_less, &M::find_quiet, &M::make_deltas_distinct});
     Minimal found = {{}, std::move(thresholds_), test_.steps};
     for (std::string before; !limits_.only_thresholds && std::exchange(before, test_.toml()) != test_.toml();)
       if (limits_.is_expensive)
@@ -91,6 +91,17 @@ class Minimizer {
 
   // ---- Steps.
 
+  /// A run ends with the round that fails, and the earlier rounds seldom matter.
+  void keep_last_round() {
+    const auto is_settle = [](const Step& step) { return step.effect() == scenario::Effect::settles; };
+    TestCase last = test_;
+    while (!last.steps.empty() && is_settle(last.steps.back())) last.steps.pop_back();
+    const auto settle = std::find_if(last.steps.rbegin(), last.steps.rend(), is_settle);
+    if (settle == last.steps.rend()) return;
+    last.steps.erase(last.steps.begin(), settle.base());
+    take_first({without_gaps(last), last});
+  }
+
   /// Takes out all steps, then halves, quarters and so on. It begins at the end, which may follow the
   /// failure.
   void remove_steps() {
@@ -108,26 +119,38 @@ class Minimizer {
   }
 
   /// Takes out the whole seconds before and between the steps in which nothing acts.
-  void close_gaps() {
-    TestCase sooner = test_;
+  static TestCase without_gaps(const TestCase& test) {
+    TestCase sooner = test;
     std::ranges::stable_sort(sooner.steps, {}, &Step::at);
     Duration saved = 0;
     Duration busy = 0;
     for (Step& step : sooner.steps) {
-      if (!step.time("at") || step.keys.find("until") != nullptr) return;
+      if (!step.time("at") || step.keys.find("until") != nullptr) return test;
       saved += std::max<Duration>((step.at() - busy) / kSecond - 2, 0) * kSecond;
-      busy = std::max(busy, step.end(test_.nodes));
+      busy = std::max(busy, step.end(test.nodes));
       step.set("at", step.at() - saved);
     }
     if (sooner.interval > 0)
       sooner.versions = std::min(
           sooner.versions, static_cast<std::uint64_t>((busy - saved + 15 * kSecond) / sooner.interval + 1));
     if (sooner.time("run", "length") > busy - saved) sooner.erase("run", "length");
-    if (saved > 0 || sooner.versions < test_.versions) take(sooner);
+    return saved > 0 || sooner.versions < test.versions ? sooner : test;
   }
 
-  /// Tries what each kind calls milder, one node in the place of several, and all traffic in the place of a
-  /// part.
+  void close_gaps() { take(without_gaps(test_)); }
+
+  /// Tries the default of each knob.
+  void reset_knobs() {
+    for (const scenario::Member& knob : test_.knobs().members) {
+      const scenario::Node& usual = knob.node.as<scenario::Array>()->front();
+      const scenario::Node* const pinned = test_.value_of(knob.key);
+      if (pinned != nullptr && take(copy().pin(knob.key, usual)) == Result::passes)
+        thresholds_.push_back({.of = Of::knob, .passes = 0, .step = knob.key});
+    }
+  }
+
+  /// Tries what each kind calls milder, one node in the place of several or of a role, all traffic in the
+  /// place of a part, and a fixed time in the place of a line of the log.
   void make_milder() {
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
       for (const std::string_view line : faults::kind_named(test_.steps[i].kind).milder) {
@@ -137,14 +160,19 @@ class Minimizer {
         take(milder);
       }
       TestCase wider = test_;
-      for (const std::string_view key : {"protocol", "port"}) wider.steps[i].keys.erase(key);
+      for (const std::string_view key : {"protocol", "port", "opened_by"}) wider.steps[i].keys.erase(key);
       take(wider);
+      TestCase timed = test_;
+      timed.steps[i].keys.erase("when");
+      take(timed);
       const scenario::Member* const nodes = test_.steps[i].keys.find("nodes");
       std::vector<TestCase> fewer;
-      if (nodes != nullptr &&
-          (nodes->node.as<scenario::Array>() != nullptr || nodes->node.as<scenario::Text>() != nullptr))
+      const scenario::Table* const drawn = nodes == nullptr ? nullptr : nodes->node.as<scenario::Table>();
+      const bool has_role = drawn != nullptr && drawn->find("role") != nullptr;
+      if (nodes != nullptr && nodes->node.as<std::int64_t>() == nullptr && (drawn == nullptr || has_role))
         for (NodeId node = 0; node < std::min<NodeId>(test_.nodes, 5); ++node)
-          fewer.emplace_back(test_).steps[i].set("nodes = " + std::to_string(node));
+          fewer.emplace_back(test_).steps[i].set("nodes = " +
+                                                 std::to_string(has_role ? test_.nodes - 1 - node : node));
       take_first(fewer);
     }
   }

@@ -32,13 +32,13 @@ class Oracle {
 
 /// How much of something the failure needs, with the seed of the test case.
 struct Threshold {
-  enum class Of : std::uint8_t { length, latency, nodes, writes, quiet, deltas };
+  enum class Of : std::uint8_t { length, latency, nodes, writes, quiet, deltas, knob };
 
   Of of;
   std::int64_t fails = 0;                   ///< the least value that was seen to fail
   std::optional<std::int64_t> passes = {};  ///< the greatest value below it that was seen to pass
   bool is_least = false;                    ///< the least value that is worth a try fails, too
-  std::string step = {};                    ///< whose length it is
+  std::string step = {};                    ///< whose length it is; or the knob, whose default passes
 };
 
 struct Minimal {

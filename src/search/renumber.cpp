@@ -51,8 +51,14 @@ std::vector<scenario::Node*> selectors_of(Table& table) {
       for (scenario::Node& each : has_pairs ? std::span(std::get<Array>(side.value)) : std::span(&side, 1))
         all.push_back(&each);
   }
-  for (const char* key : {"nodes", "from", "to", "target"})
+  for (const char* key : {"nodes", "from", "to", "target", "opened_by"})
     if (scenario::Member* const member = table.find(key)) all.push_back(&member->node);
+  if (Table* const when = value_in<Table>(table, "when"); when != nullptr && when->find("on") != nullptr)
+    all.push_back(&when->find("on")->node);
+  for (scenario::Node* const selector : std::vector(all))
+    if (auto* const role = std::get_if<Table>(&selector->value);
+        role != nullptr && role->find("of") != nullptr)
+      all.push_back(&role->find("of")->node);
   return all;
 }
 

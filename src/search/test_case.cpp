@@ -53,7 +53,10 @@ Duration Step::end(NodeId nodes) const {
       limit == nullptr ? 0 : (*limit->node.as<std::int64_t>() - 1) * time("every").value_or(0);
   const Duration turns =
       time("gap") ? nodes * (time("gap").value_or(0) + time("restart_after").value_or(kSecond)) : 0;
-  return at() + repeats + turns + length().value_or(0);
+  const scenario::Member* const when = keys.find("when");
+  const Step cue = {"", kind, when == nullptr ? scenario::Table() : *when->node.as<scenario::Table>()};
+  return at() + cue.time("within").value_or(0) + cue.time("after").value_or(0) + repeats + turns +
+         length().value_or(0);
 }
 
 scenario::Effect Step::effect() const { return faults::kind_named(kind).known.effect; }
@@ -132,6 +135,22 @@ std::string TestCase::text(const std::string& section, std::string_view key) con
 
 std::optional<Duration> TestCase::time(const std::string& section, std::string_view key) const {
   return parse_duration(text(section, key));
+}
+
+scenario::Table TestCase::knobs() const {
+  const scenario::Node* const all = find("nodes", "knobs");
+  return all == nullptr ? scenario::Table() : *all->as<scenario::Table>();
+}
+
+const scenario::Node* TestCase::value_of(std::string_view name) const {
+  const scenario::Node* const all = find("nodes", "values");
+  const scenario::Member* const own = all == nullptr ? nullptr : all->as<scenario::Table>()->find(name);
+  return own == nullptr ? nullptr : &own->node;
+}
+
+TestCase& TestCase::pin(const std::string& knob, const scenario::Node& choice) {
+  put_key(section_of(section_of(rest, "nodes"), "values"), knob, choice.value);
+  return *this;
 }
 
 TestCase& TestCase::expect(const std::vector<scenario::Expectation>& expectations) {

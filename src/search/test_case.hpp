@@ -65,6 +65,11 @@ struct TestCase {
   std::string text(const std::string& section, std::string_view key) const;
   std::optional<Duration> time(const std::string& section, std::string_view key) const;
 
+  /// [nodes.knobs], and the value of [nodes.values] with a name; null: there is none.
+  scenario::Table knobs() const;
+  const scenario::Node* value_of(std::string_view name) const;
+  TestCase& pin(const std::string& knob, const scenario::Node& choice);
+
   /// These take the place of all that the file has.
   TestCase& expect(const std::vector<scenario::Expectation>& expectations);
 

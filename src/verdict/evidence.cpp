@@ -20,7 +20,13 @@ std::string cause_on_nodes(const Evidence& fault, Duration first_publish) {
       fault.eligible, fault.eligible == 1 ? "" : "s", format_duration(first_publish));
 }
 
-std::string cause(const Evidence& fault, Tick opens, Duration first_publish) {
+std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration first_publish) {
+  const Tick opens = rule.window.at;
+  if (!fault.opened && scenario::is_cued(rule)) {
+    const bool has_roles = !scenario::roles_in(rule).empty();
+    return fmt::format("{}{}{}", rule.when ? "no line of a log fit \"when\"" : "",
+                       rule.when && has_roles ? ", or " : "", has_roles ? "no node had its role" : "");
+  }
   if (!fault.opened) {
     return fmt::format("its window never opened (it opens at {}, after the end)", format_duration(opens));
   }
@@ -45,7 +51,7 @@ std::vector<std::string> faults_without_hit(const scenario::Scenario& scenario,
     reasons.push_back(fmt::format(
         "fault {} never hit{}", quote(fault.name),
         fault.added > 0 ? fmt::format(" in seed {}; runs that were added count only for rates", outcome.seed)
-                        : ": " + cause(fault, scenario.faults[i].window.at, scenario.publish.interval)));
+                        : ": " + cause(fault, scenario.faults[i], scenario.publish.interval)));
   }
   return reasons;
 }

@@ -3,6 +3,7 @@
 // How operations reach nodes, and how Hearsay learns what nodes hold. Each transport has its own client.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -36,6 +37,13 @@ class Client : public history::Observer {
   /// What an operator does. `ask_to_leave` returns false if the program has no way but SIGTERM.
   virtual bool ask_to_leave(NodeId /*node*/) { return false; }
   virtual void act(NodeId /*node*/, const std::string& /*action*/, std::optional<NodeId> /*target*/) {}
+
+  /// The nodes that have a role, each with the node whose role it is, if it names one.
+  using Holders = std::map<NodeId, std::optional<NodeId>>;
+
+  /// Asks each node that can answer whether it has a role. `holders` is null until all have answered.
+  virtual void ask_for(const std::string& /*role*/) {}
+  virtual const Holders* holders(const std::string& /*role*/) const { return nullptr; }
 
   /// Whether some node that is up cannot be asked now, so that the run must not end.
   virtual bool misses_a_node() const { return false; }

@@ -218,7 +218,7 @@ TEST_F(ChangingCluster, AFaultThatCannotApplyIsRefusedWithTheReason) {
       {members("") + fault("f", "action", "do = 'remove'\ntarget = 1"), "needs \"remove\" in [nodes]"},
       {members("", "actions.poke = { run = 'true' }\n") + fault("f", "action", "do = 'pok'"),
        "did you mean \"poke\""},
-      {members("", "leave = { run = 'bye {target}' }\n"), "only \"remove\" has a target"}};
+      {members("", "leave = { run = 'bye {target}' }\n"), "only \"remove\" and actions have a target"}};
   for (const auto& [scenario, why] : all) {
     const Ended ended = command("run", scenario);
     EXPECT_EQ(ended.exit_code, 64) << scenario;

@@ -86,7 +86,7 @@ TEST_F(AFailure, OfTryLeavesOneFolderAndShowsTheStackTrace) {
                                ContainsRegex("\\| +File .*node\", line 12"), HasSubstr("| KeyError: 1\n")));
   EXPECT_THAT(files_in("hearsay-failure"),
               ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",
-                                     "n1.log", "page.html", "result.json", "scenario.toml"));
+                                     "n1.log", "page.html", "report.md", "result.json", "scenario.toml"));
   EXPECT_EQ(here({"run", "hearsay-failure/scenario.toml"}).exit_code, 1);
 
   const nlohmann::json json = nlohmann::json::parse(tried.out);
@@ -118,10 +118,10 @@ TEST_F(AFailure, ReplacesTheLastOneButNothingOfTheUser) {
   folder_.write("hearsay-failure/notes", "mine");
   folder_.write("hearsay-failure/scenario.toml", "# mine, too");
   EXPECT_THAT(test().err, HasSubstr("is now hearsay-failure/scenario.toml.1"));
-  EXPECT_THAT(
-      files_in("hearsay-failure"),
-      ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log", "n1.log",
-                             "notes", "page.html", "result.json", "scenario.toml", "scenario.toml.1"));
+  EXPECT_THAT(files_in("hearsay-failure"),
+              ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",
+                                     "n1.log", "notes", "page.html", "report.md", "result.json",
+                                     "scenario.toml", "scenario.toml.1"));
   EXPECT_EQ(file("hearsay-failure/scenario.toml.1"), "# mine, too");
 
   const Ended refused = test({"--keep", "."});

@@ -63,7 +63,7 @@ TEST_F(TryWithServers, AKnownServerTakesAPathAndFurtherArguments) {
   std::filesystem::permissions(serf, std::filesystem::perms::owner_all);
   const std::string text = at_home({"init", "--node", "'" + serf + "' agent -profile=wan", "-"}).out;
   EXPECT_THAT(text, HasSubstr("'" + serf + "' agent -node={name}"));
-  EXPECT_THAT(text, HasSubstr("-replay -profile=wan"));
+  EXPECT_THAT(text, HasSubstr("-profile={profile} -profile=wan"));
   EXPECT_THAT(text, HasSubstr("run = \"'" + serf + "' leave"));
   EXPECT_THAT(text, HasSubstr("run = \"'" + serf + "' tags"));
 }

@@ -77,7 +77,8 @@ const std::map<std::string, Law, std::less<>> kLaws = {
 std::vector<std::string> kinds_on_messages() {
   std::vector<std::string> all;
   for (const Kind& kind : kinds())
-    if (kind.known.on_messages) all.emplace_back(kind.known.declaration.name);
+    if (kind.known.on_messages && kind.known.declaration.worlds != "programs")
+      all.emplace_back(kind.known.declaration.name);
   return all;
 }
 

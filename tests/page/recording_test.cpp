@@ -301,7 +301,7 @@ cluster.nodes = 5
 publish.versions = 5
 fault = [{ name = "nap", kind = "pause", nodes = 3, at = "1s", for = "500ms" }]
 )",
-                                    {});
+                                    {.steps = {{1, kSecond}}});
   EXPECT_EQ(traffic["holds"], Json::parse("[[1000000, 1500000, 3, 0]]"));
 }
 

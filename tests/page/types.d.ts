@@ -6,6 +6,7 @@ interface Recording {
   world: string;
   virtual?: boolean; // programs ran in virtual time
   traffic?: Traffic | null; // only of programs
+  recipe?: Recipe; // only of programs
   seed: number;
   nodes: number;
   weight: number; // how many nodes each entry of the columns stands for
@@ -28,6 +29,12 @@ interface Recording {
 }
 type NodeEvent = 'down' | 'up' | 'wiped'; // wiped: it went down, or came back, without its memory
 interface Messages { sent: number; delivered: number; dropped: number; failed: number; in_flight: number }
+interface Recipe {
+  program: string;
+  commands: [node: number, command: string][];
+  steps: [at_us: number, text: string][];
+  repeat: string;
+}
 interface Remedy { with: string; saves: number[]; loses: number[]; messages: number }
 interface Fault {
   name: string;

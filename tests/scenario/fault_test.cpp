@@ -167,7 +167,8 @@ TEST(BadFault, SaysWhatIsWrongWithParameters) {
            "m or h; at most 1000h), not 3; the unit is missing"},
           {with(kDrop, "banana = 1"),
            "6:1: unknown key \"banana\" in fault \"wifi\"; known names: \"name\", \"kind\", \"probability\", "
-           "\"from\", \"to\", \"protocol\", \"port\", \"at\", \"for\", \"until\", \"every\", \"limit\", "
+           "\"from\", \"to\", \"protocol\", \"port\", \"opened_by\", \"at\", \"for\", \"until\", \"every\", "
+           "\"when\", \"limit\", "
            "\"optional\" and "
            "\"ramp\""},
       }) {

@@ -24,6 +24,7 @@ inline const std::map<std::string_view, Lines>& needed_lines() {
       {"delay", {{"delay", "'1ms'"}}},
       {"drop", {{"probability", "0.1"}}},
       {"duplicate", {{"probability", "0.1"}}},
+      {"hold", {{"for", "'1s'"}}},
       {"kill", {{"nodes", "1"}}},
       {"partition", {{"between", "[0, 1]"}}},
       {"pause", {{"nodes", "1"}}},
@@ -110,6 +111,7 @@ inline Lines bad_lines(const faults::Kind& of, const std::string& key, const std
   Lines lines = needed_lines().at(of.known.declaration.name);
   if (key == "ramp")
     for (const std::string_view ramped : of.known.ramps) lines.erase(std::string(ramped));
+  if (key == "until") lines.erase("for");
   lines[key] = value;
   return lines;
 }

@@ -22,6 +22,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       history_(history),
       requests_(server_, cluster),
       operator_(scenario, cluster, requests_, history),
+      roles_(server_, cluster, requests_, history),
       startup_(server_, cluster, requests_, [this](NodeId node) {
         history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
         return operator_.welcome(node);
@@ -32,6 +33,8 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
     watchers_.push_back(&members_.emplace(*server_.members, cluster, requests_, history).watcher());
   if (server_.agree)
     watchers_.push_back(&statements_.emplace(*server_.agree, cluster, requests_, history).watcher());
+  for (const auto& [name, ask] : server_.invariants)
+    watchers_.push_back(&invariants_.emplace_back(name, ask, cluster, requests_, history).watcher());
 }
 
 void ServerClient::observe(const history::Record& record) {
@@ -41,8 +44,11 @@ void ServerClient::observe(const history::Record& record) {
       for (Watcher* watcher : watchers_) watcher->slow_down();
     if (change->phase == history::Phase::wait) operator_.join_again();
     if (change->phase == history::Phase::wait && statements_) statements_->watcher().ask_again();
+    if (change->phase == history::Phase::wait)
+      for (Invariant& invariant : invariants_) invariant.watcher().ask_again();
     if (change->phase == history::Phase::end) add_hints();
   }
+
   const auto* line = std::get_if<history::LogLine>(&record);
   if (line == nullptr) return;
   for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node) {
@@ -61,10 +67,14 @@ void ServerClient::take(const history::NodeChange& change) {
   if (change.what == history::NodeChange::What::starts && members_) members_->started(change.node);
   if (change.what == history::NodeChange::What::ready)
     for (Watcher* watcher : watchers_) watcher->start(change.node);
+  if (change.what == history::NodeChange::What::paused || change.what == history::NodeChange::What::resumed)
+    for (Invariant& invariant : invariants_) invariant.note_pause(change.node);
   if (!change.goes_down()) return;
   if (!history_.has_formed()) refuse_start(change);
   requests_.cancel(change.node);
   startup_.went_down(change.node);
+  roles_.went_down(change.node);
+  for (Invariant& invariant : invariants_) invariant.watcher().stop(change.node);
   if (versions_) versions_->went_down(change.node);
   if (members_) members_->went_down(change.node);
   if (statements_) statements_->went_down(change.node);

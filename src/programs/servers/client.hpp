@@ -3,13 +3,16 @@
 // The client of servers. It does what the description in [nodes] says, and turns the answers into records.
 
 #include <cstdint>
+#include <list>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "programs/servers/invariants.hpp"
 #include "programs/servers/members.hpp"
 #include "programs/servers/operator.hpp"
+#include "programs/servers/roles.hpp"
 #include "programs/servers/startup.hpp"
 #include "programs/servers/statements.hpp"
 #include "programs/servers/versions.hpp"
@@ -43,6 +46,8 @@ class ServerClient final : public workload::Client {
   void act(NodeId node, const std::string& action, std::optional<NodeId> target) override {
     operator_.act(node, action, target);
   }
+  void ask_for(const std::string& role) override { roles_.ask(role); }
+  const Holders* holders(const std::string& role) const override { return roles_.holders(role); }
   bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
   void ask_all() override;
   void ask_last() override;
@@ -66,11 +71,13 @@ class ServerClient final : public workload::Client {
   history::History& history_;
   Requests requests_;
   Operator operator_;
+  Roles roles_;
   Startup startup_;
   std::optional<Versions> versions_;
   std::optional<Members> members_;
   std::optional<Statements> statements_;
-  std::vector<Watcher*> watchers_;  // of those three
+  std::list<Invariant> invariants_;
+  std::vector<Watcher*> watchers_;  // of those four
 };
 
 }  // namespace hearsay::programs

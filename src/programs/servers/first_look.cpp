@@ -42,6 +42,12 @@ class Look final : Cluster::Listener {
     return speaks_maelstrom_ ? Listening() : conclude();
   }
 
+  Listening to_its_end() {
+    cluster_.start(0);
+    pass(kSecond);
+    return seen_.end.starts_with(fmt::format("node 0 {}", host::Node::kSucceeded)) ? seen_ : Listening();
+  }
+
   Listening with_others() {
     for (NodeId node = 0; node < kNodes; ++node) cluster_.start(node, 100 * kMillisecond * node);
     pass(15 * kSecond);
@@ -160,6 +166,12 @@ std::string Listening::ports_in_words() const {
 Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
   return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
               &Look::alone);
+}
+
+std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted) {
+  return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
+              &Look::to_its_end)
+      .log;
 }
 
 Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted) {

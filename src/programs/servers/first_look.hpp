@@ -33,7 +33,12 @@ struct Listening {
 /// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
 Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted);
 
-/// The same for the first of three nodes of a server, which all run. It also asks that node a little.
+/// Runs the command alone on a virtual machine, and returns what it printed. Nothing unless it succeeds at
+/// once.
+std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted);
+
+/// The same as `first_look` for the first of three nodes of a server, which all run. It also asks that node a
+/// little.
 Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted);
 
 }  // namespace hearsay::programs

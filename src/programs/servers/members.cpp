@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <string_view>
 
 #include "history/views.hpp"
+#include "programs/servers/names.hpp"
 
 namespace hearsay::programs {
 
@@ -17,25 +17,6 @@ Members::Members(const scenario::Ask& ask, const Cluster& cluster, Requests& req
       cluster_(cluster),
       history_(history),
       watcher_("members", ask, cluster, requests, {[this](const Matches& matches) { see(matches); }}) {}
-
-/// The node that a text names: "n3", "127.0.1.4:7946" or "3"; on one host also "localhost:7003" or "7003".
-std::optional<NodeId> Members::node_named(std::string_view text) const {
-  for (NodeId node = 0; !ask_.names.empty() && node < cluster_.nodes(); ++node)
-    if (text == scenario::filled(ask_.names, cluster_.filling(node, {}))) return node;
-  if (!ask_.names.empty()) return {};
-  const auto number_in = [](std::string_view digits) {
-    std::uint16_t number = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-    return error == std::errc{} && end == digits.data() + digits.size() ? std::optional(number)
-                                                                        : std::nullopt;
-  };
-  if (const auto id = number_in(text); id && *id < cluster_.directory().size()) return *id;
-  if (const auto machine = cluster_.directory().machine_in(text)) return static_cast<NodeId>(*machine);
-  constexpr std::string_view kOfPort = "0123456789";
-  text = text.substr(0, text.find_last_of(kOfPort) + 1);
-  const auto port = number_in(text.substr(text.find_last_not_of(kOfPort) + 1));
-  return port ? cluster_.node_at(*port) : std::nullopt;
-}
 
 std::vector<bool> Members::apart() const {
   std::vector<bool> has_joined(cluster_.nodes());
@@ -51,7 +32,7 @@ bool Members::has_formed() const {
 void Members::see(const Matches& matches) {
   std::vector<bool> is_named(cluster_.nodes());
   for (const std::string& text : matches.found)
-    if (const std::optional<NodeId> about = node_named(text)) {
+    if (const std::optional<NodeId> about = node_named(text, ask_.names, cluster_)) {
       is_named[*about] = has_found_ = true;
       names_[{matches.node, *about}] = text;
     }
@@ -66,7 +47,8 @@ void Members::see(const Matches& matches) {
 
 void Members::started(NodeId node) {
   for (const auto& [pair, name] : names_)
-    if (pair.second == node && history_.believes_alive(pair.first, node) && !node_named(name))
+    if (pair.second == node && history_.believes_alive(pair.first, node) &&
+        !node_named(name, ask_.names, cluster_))
       history_.add(history::Belief{cluster_.run_time(), pair.first, node, false});
 }
 

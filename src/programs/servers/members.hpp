@@ -35,7 +35,6 @@ class Members {
   std::string why_apart() const;
 
  private:
-  std::optional<NodeId> node_named(std::string_view text) const;
   std::vector<bool> apart() const;
   void see(const Matches& matches);
 

@@ -29,6 +29,12 @@ void Requests::listen(std::string_view key, const scenario::Ask& ask, NodeId nod
   requests_.push_back({key, &ask, node, {}, timeout, std::move(done), std::move(line)});
 }
 
+void Requests::inquire(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
+                       std::function<void(const Answer&)> answered) {
+  tell(key, ask, node, {}, timeout, {});
+  requests_.back().inquirer = std::move(answered);
+}
+
 void Requests::cancel(NodeId node) {
   requests_.remove_if([node](const Request& request) { return request.node == node; });
 }
@@ -65,7 +71,14 @@ std::uint64_t Requests::work() {
     if (request->is_over) {
       request->command.reset();
       request->socket.reset();
-      request->done(request->failure);
+      using Is = Answer::Is;
+      if (request->inquirer)
+        request->inquirer({request->failure.empty() ? Is::yes
+                           : request->says_no       ? Is::no
+                                                    : Is::missing,
+                           request->text, request->failure});
+      else
+        request->done(request->failure);
       request = requests_.erase(request);
     } else {
       ++request;
@@ -100,6 +113,7 @@ void Requests::work_on_command(Request& request, bool has_run) {
   request.partial = command.standard().untaken();
   const std::string how = command.ending();
   if (how.empty()) return;
+  request.says_no = how == "exited with status 1";
   end(request, how == host::Node::kSucceeded ? "" : "it " + how);
   if (how == "exited with status 127" || how == "exited with status 126")
     throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
@@ -180,6 +194,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
   if (!is_refused && !http.encoding().empty() && (request.line || request.must_fit != nullptr))
     return end(request, fmt::format("the answer has the encoding {}, though Hearsay asked for plain bytes",
                                     shown(http.encoding())));
+  request.says_no = is_refused;
   if (is_refused) request.line = {};  // the text of an error is no state
   take(request, body);
   if (request.is_over) return;
@@ -225,6 +240,7 @@ void Requests::hear_json(Request& request, std::string_view text) {
 void Requests::hear_text(Request& request, std::string_view line) {
   request.fits = request.fits || (request.must_fit != nullptr &&
                                   request.must_fit->is_in(request.window.add(*request.must_fit, line)));
+  if (request.inquirer && request.text.size() + line.size() < kMostAnswer) request.text.append(line) += '\n';
   if (request.line) request.line(line);
 }
 
@@ -234,7 +250,9 @@ void Requests::end(Request& request, const std::string& failure) {
   request.is_over = true;
   request.failure = failure;
   if (failure.empty() && request.ask->json && !request.follows()) hear_json(request, request.document);
-  if (request.failure.empty() && request.must_fit != nullptr && !request.fits)
+  const bool misfits = request.failure.empty() && request.must_fit != nullptr && !request.fits;
+  request.says_no |= misfits && (request.ask->form != scenario::Ask::Form::send || !request.said.empty());
+  if (misfits)
     request.failure = request.said.empty() ? "the answer is empty, and does not fit \"match\""
                                            : "no line of the answer fits \"match\"";
   if (!request.failure.empty() && !request.said.empty())
@@ -249,6 +267,8 @@ void Requests::give_up(Request& request) {
   if (request.last_line != nullptr) return end(request, "no line that fits \"until\" came within " + within);
   if (request.is_input() && request.must_fit == nullptr) return end(request, "");
   if (request.http) return end(request, "no whole answer came within " + within);
+  request.says_no =
+      request.must_fit != nullptr && !request.is_input() && !(request.said + request.partial).empty();
   if (request.must_fit != nullptr) return end(request, "no line that fits \"match\" came within " + within);
   end(request,
       fmt::format(

@@ -46,6 +46,24 @@ class Requests {
   void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout, Line line,
               Done done);
 
+  /// What a node answered to a question.
+  struct Answer {
+    enum class Is : std::uint8_t {
+      yes,      ///< the request succeeded, as for `tell`
+      no,       ///< a command exited with 1, HTTP refused, or the answer does not fit
+      missing,  ///< anything else
+    };
+
+    Is is;
+    std::string text;     ///< its first kMostAnswer bytes
+    std::string failure;  ///< as for `Done`
+  };
+  static constexpr std::size_t kMostAnswer = 65'536;
+
+  /// A request that succeeds only if something is true of the node.
+  void inquire(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
+               std::function<void(const Answer&)> answered);
+
   /// A line of a node's log. It may answer a request to standard input.
   void hear_log(NodeId node, std::string_view line);
 
@@ -69,6 +87,7 @@ class Requests {
     Line line = {};
     const scenario::Pattern* must_fit = nullptr;
     const scenario::Pattern* last_line = nullptr;
+    std::function<void(const Answer&)> inquirer = {};
 
     Tick began = kNever;
     std::unique_ptr<host::Node> command = {};
@@ -80,6 +99,8 @@ class Requests {
     std::string document = {};  // the lines so far, if the answer is JSON
     scenario::LineWindow window = {};
     Tick answered = kNever;  // by the log
+    std::string text = {};   // of the answer, for the inquirer
+    bool says_no = false;
     bool fits = false;
     bool has_last_line = false;
     bool is_over = false;

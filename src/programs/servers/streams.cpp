@@ -118,7 +118,7 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
   Connection& connection = *found->second;
   Stream& own = is_up ? connection.up : connection.down;
   Stream& other = is_up ? connection.down : connection.up;
-  Reading reading;
+  Reading reading = {.is_of_opener = is_up};
   if (!packet.is_resent && !packet.bytes.empty()) {
     if (is_up)
       reading.is_cut = !read_requests(connection, packet, judge);

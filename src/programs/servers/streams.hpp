@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -35,7 +36,9 @@ class Streams {
 
   struct Reading {
     bool is_http = false;
-    bool is_cut = false;                   ///< the packet must not go on
+    std::optional<bool> is_of_opener =
+        {};               ///< whether its sender opened the connection; nothing: that is not known
+    bool is_cut = false;  ///< the packet must not go on
     std::vector<std::string> bodies = {};  ///< of the requests whose last byte this packet acknowledges
   };
 

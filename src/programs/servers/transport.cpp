@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <variant>
 
@@ -12,6 +13,7 @@
 #include "base/shown.hpp"
 #include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/client.hpp"
 #include "programs/servers/wires.hpp"
@@ -42,7 +44,10 @@ class Packets final : public Transport {
     if (const auto* change = std::get_if<history::PhaseChange>(&record);
         change != nullptr && change->phase == history::Phase::load)
       wires_.begin(cluster_.now());
-    if (const auto* line = std::get_if<history::LogLine>(&record)) causes_.hear(line->text);
+    if (const auto* line = std::get_if<history::LogLine>(&record)) {
+      causes_.hear(line->text);
+      note_phrase(line->text);
+    }
   }
 
   Tick next() const override {
@@ -77,6 +82,7 @@ class Packets final : public Transport {
 
   void conclude(measure::Programs& found) const override {
     client_.conclude(found);
+    found.phrases.insert(phrases_.begin(), phrases_.end());
     found.udp_ports = cluster_.stack(0).ports(host::net::Protocol::udp);
     found.tcp_ports = cluster_.stack(0).ports(host::net::Protocol::tcp);
     if (checks::failures_in(found).empty()) return;
@@ -96,6 +102,13 @@ class Packets final : public Transport {
   }
 
  private:
+  void note_phrase(std::string_view line) {
+    constexpr std::size_t kMostPhrases = 500;
+    if (const std::string_view phrase = checks::phrase_of(line);
+        !phrase.empty() && phrases_.size() < kMostPhrases && !phrases_.contains(phrase))
+      phrases_.emplace(phrase);
+  }
+
   /// A node cannot know a version of another one unless some packet came.
   void refuse_shared_data() const {
     for (NodeId node = 0; cluster_.stacks().size() > 1 && node < holdings_.nodes(); ++node)
@@ -143,6 +156,7 @@ class Packets final : public Transport {
   Causes causes_;
   ServerClient client_;
   Wires wires_;
+  std::set<std::string, std::less<>> phrases_;
 };
 
 /// Runs that may go on side by side differ in one of these.

@@ -95,6 +95,12 @@ void Watcher::ask(NodeId node) {
   watched.answer = {.node = node, .is_whole = true, .asked = cluster_.now()};
   follow(node, cluster_.now());
   if (follows()) watched.failure.clear();
+  if (hooks_.answered)
+    return requests_.inquire(key_, ask_, node, Requests::kTimeout,
+                             [this, node](const Requests::Answer& answer) {
+                               hooks_.answered(node, nodes_[node].answer.asked, answer);
+                               ended(node, "");
+                             });
   requests_.listen(
       key_, ask_, node, follows() ? kNever : Requests::kTimeout,
       [this, node](std::string_view line) { take_line(node, line); },
@@ -150,7 +156,7 @@ void Watcher::ended(NodeId node, const std::string& failure) {
     last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
   else if (follows())
     saw_an_end_ = true;
-  else
+  else if (hooks_.saw)
     hooks_.saw(watched.answer);
 }
 

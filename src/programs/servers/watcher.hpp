@@ -1,7 +1,8 @@
 #pragma once
 
-// Watches all nodes for `read` or `members`. With `every`, it asks again and again, and each answer is a
-// node's whole state. Else it follows the log, the wire, or one endless answer, and each line is a change.
+// Watches all nodes for one request, such as `read` or `members`. With `every`, it asks again and again, and
+// each answer is a node's whole state. Else it follows the log, the wire, or one endless answer, and each
+// line is a change.
 
 #include <array>
 #include <functional>
@@ -29,9 +30,12 @@ struct Matches {
 class Watcher {
  public:
   struct Hooks {
-    std::function<void(const Matches&)> saw;
+    std::function<void(const Matches&)> saw = {};
     std::function<bool(NodeId)> wants = {};    ///< whether a node is worth asking again; empty: it always is
     std::function<void(NodeId)> follows = {};  ///< `follows_since` has changed; may be empty
+
+    /// In place of `saw`: the ask is a question, and this gets each answer, with the time of the question.
+    std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
   };
 
   /// All arguments must outlive the watcher. `key` names the ask in errors.

@@ -122,6 +122,7 @@ void Wires::send(Packet packet, Tick now) {
       journal_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
                          {link.from, link.to, run_time(now)});
     if (reading.is_cut) return cut(packet, link, now);
+    if (reading.is_of_opener) traffic.opener = *reading.is_of_opener ? link.from : link.to;
     traffic.unit = reading.is_http ? Traffic::Unit::http_packet : Traffic::Unit::packet;
   }
   if (!is_judged) return send_unjudged(std::move(packet), link, now);
@@ -159,7 +160,7 @@ void Wires::address(Content what, const Link& link, Series series, Tick now) {
 /// A request that goes on is not counted, since its packets are.
 Streams::Verdict Wires::judge_request(const Packet& packet, const Link& link, Tick now) {
   address(0, link, Series::requests, now);
-  batch_.carry({Traffic::Unit::request, packet.from.port, packet.to.port});
+  batch_.carry({Traffic::Unit::request, packet.from.port, packet.to.port, link.from});
   batch_.weigh(0);
   network_.judge_apart(batch_);
   if (batch_.fate()[0] != kGoesOn) {

@@ -6,6 +6,7 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
+#include "checks/flaws.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/story.hpp"
 #include "runner/load.hpp"
@@ -13,6 +14,17 @@
 
 namespace hearsay::questions {
 namespace {
+
+bool is_of_hang(const std::string& signature) { return signature.starts_with(checks::kHang.kind); }
+
+/// A run that only looks for one signature. A shorter bound stands in for that of a hang. If
+/// `is_checked_later` with all patience, it need not wait out its quiet time.
+scenario::Scenario hurried(scenario::Scenario scenario, const std::string& signature, bool is_checked_later) {
+  scenario.programs.verifies_causes = false;
+  if (is_of_hang(signature)) scenario.programs.hangs_after /= kShorterHang;
+  if (is_checked_later) scenario.programs.seen = {signature};
+  return scenario;
+}
 
 /// Runs the test cases of the minimizer, several at the same time.
 class Runs final : public search::Oracle {
@@ -39,11 +51,12 @@ class Runs final : public search::Oracle {
 
   std::vector<Result> run(const std::vector<search::TestCase>& tests) override {
     constexpr std::uint64_t kWorkOfStart = 300;  // of a node
+    constexpr std::uint64_t kWorkOfHang = 15'000;
     std::vector<scenario::Scenario> scenarios;
     std::vector<std::size_t> places;
     for (std::size_t i = 0; i < tests.size() && !is_over(); ++i)
       if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
-        scenarios.emplace_back(*std::move(valid)).programs.verifies_causes = false;
+        scenarios.push_back(hurried(*std::move(valid), signature_, plan_.patience.has_value()));
         places.push_back(i);
       }
     std::vector<Result> results(tests.size(), Result::unknown);
@@ -56,6 +69,7 @@ class Runs final : public search::Oracle {
       if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
       work_ += kWorkOfStart * scenarios[i].cluster.nodes +
                (outcome != nullptr && outcome->programs ? outcome->programs->work : 0);
+      if (is_of_hang(signature_) && results[places[i]] == Result::fails) work_ += kWorkOfHang;
       return results[places[i]] != Result::fails && !is_over();
     };
     runner::Watch watch;
@@ -109,8 +123,8 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener, const ShrinkPlan& plan) {
   search::TestCase test = search::TestCase::of(scenario);
-  scenario::Scenario first = variant_of(scenario, test).value();
-  first.programs.verifies_causes = false;
+  const scenario::Scenario first =
+      hurried(variant_of(scenario, test).value(), plan.signature, plan.patience.has_value());
   const measure::Outcome outcome = runner::run_once(runner, first);
   const std::optional<verdict::Failure> target =
       runner.interrupted() ? std::nullopt : target_of(first, outcome);
@@ -129,7 +143,9 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (plan.only_thresholds) return found;
 
   if (plan.patience) minimal.test.set_time("clients", "quiet", *plan.patience).erase("clients", "budget");
-  const scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
+  scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
+  if (is_of_hang(plan.signature))
+    smallest = hurried(smallest, plan.signature, false);  // the run that is kept has the full bound
   Story story;
   const std::optional<verdict::Failure> failure =
       runs.same_in(smallest, runner::run_once(runner, smallest, &story));

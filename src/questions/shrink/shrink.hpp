@@ -12,6 +12,9 @@
 
 namespace hearsay::questions {
 
+/// Where a hang is only counted or shrunk, this part of its bound stands in for all of it.
+inline constexpr Duration kShorterHang = 20;
+
 struct Smallest {
   std::string toml = {};                ///< the scenario
   std::vector<std::string> story = {};  ///< what happens in it, in lines of at most 76 characters

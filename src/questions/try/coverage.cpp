@@ -12,13 +12,14 @@
 namespace hearsay::questions {
 
 std::string what_was_covered(const Trial& trial, const Subject& subject) {
-  const std::array<std::pair<bool, std::string_view>, 8> checks = {
+  const std::array<std::pair<bool, std::string_view>, 9> checks = {
       {{true, "crashes"},
        {subject.has_versions() && !subject.is_map(),
         subject.promises_delivery() ? "lost versions" : "lost versions, which only warn"},
        {subject.is_map(), "keys that differ or come back"},
        {subject.has_members(), "who is believed alive"},
        {subject.has_agree(), "agreement"},
+       {subject.has_invariants(), "invariants"},
        {subject.server().has_value(), "storms"},
        {subject.keys.find("forbid") != nullptr, "forbidden lines"},
        {subject.keys.find("check") != nullptr, "your checker"}}};
@@ -54,6 +55,7 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
   add(has_machines && subject.has_members() && !server.actions.contains(scenario::kRemove),
       "the removal of a dead node", R"("remove" in [nodes])");
   add(is_server && !subject.has_agree(), "other state, such as a leader", R"("agree" in [nodes])");
+  add(is_server && !subject.has_invariants(), "what must hold within one node", "[nodes.invariants]");
   add(!search.without.empty(), fmt::format("{}", fmt::join(search.without, ", ")),
       R"(no "without" in [search])");
   add(has_machines && search.destroys.has_value(),

@@ -42,6 +42,11 @@ std::string in_words(const Threshold& threshold, const search::TestCase& test, s
     case Threshold::Of::quiet:
       return fmt::format("survives a quiet time of {}, {} from {} on", format_duration(*threshold.passes),
                          verb, format_duration(threshold.fails));
+    case Threshold::Of::knob:
+      return fmt::format(
+          "survives {0} = {1}, {2} with {0} = {3}", threshold.step,
+          scenario::describe(test.knobs().find(threshold.step)->node.as<scenario::Array>()->front()), verb,
+          scenario::describe(*test.value_of(threshold.step)));
     case Threshold::Of::deltas:
       return fmt::format("survives deltas that all differ, {} with 0 to 4", verb);
     case Threshold::Of::nodes:

@@ -37,7 +37,7 @@ class FixedRows {
   explicit FixedRows(Tester& tester)
       : tester_(tester), trial_(tester.trial), subject_(tester.subject), line_(tester.listener) {}
 
-  bool run() {
+  bool run(const std::function<void()>& search_early) {
     constexpr std::uint64_t kWorkOfNode = 100'000;
     std::vector<Row> rows = fixed_rows(subject_, tester_.plan.seed);
     const std::uint64_t budget = kWorkOfNode * rows.front().test.nodes;
@@ -70,7 +70,10 @@ class FixedRows {
     const auto extras = std::ranges::find(rows, true, &Row::is_extra);
     run_all({rows.begin(), others});
     if (trial_.first_new() != nullptr) return false;  // all others would fail for the same reason
-    run_all({others, extras});
+    const auto later = std::find_if_not(others, extras, std::mem_fn(&Row::is_early));
+    run_all({others, later});
+    if (later != others && trial_.has_virtual_time && !tester_.must_stop()) search_early();
+    run_all({later, extras});
     if (tester_.must_stop()) return false;
     tester_.examine_new_failures();
     run_all({extras, rows.end()});
@@ -90,6 +93,7 @@ class FixedRows {
       throw CannotRun("the program has no virtual time on this machine, and a search needs it");
     const TestResult calm(row, subject_, outcome);
     tester_.calm_work = calm.found().work;
+    tester_.calm_phrases = calm.found().phrases;
     tester_.ports = {calm.found().udp_ports, calm.found().tcp_ports};
     tester_.work_of_second = tester_.calm_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
     if (calm.found().cut_short && !calm.fails()) {
@@ -239,6 +243,7 @@ class FixedRows {
       result = *std::move(aimed);
     }
     if (tester_.runner.interrupted()) return;  // more time might have mended it
+    tester_.note_rare_lines(row, result);
     if (!result.fails()) {
       judge_held(row, result, waited);
     } else if (waited && waited->end == Waited::End::unknown && waited->has_progress) {
@@ -304,6 +309,8 @@ class FixedRows {
 
 }  // namespace
 
-bool run_fixed_rows(Tester& tester) { return FixedRows(tester).run(); }
+bool run_fixed_rows(Tester& tester, const std::function<void()>& search_early) {
+  return FixedRows(tester).run(search_early);
+}
 
 }  // namespace hearsay::questions

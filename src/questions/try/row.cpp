@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "base/text.hpp"
 #include "checks/flaws.hpp"
@@ -97,9 +98,13 @@ bool TestResult::is_grave() const {
 }
 
 bool TestResult::is_judged() const {
-  if (found().cut_short || found().unjudged.contains(checks::kDisagreements)) return false;
+  if (found().cut_short ||
+      std::ranges::any_of(std::array{checks::kDisagreements, checks::kBroken, checks::kBreaches},
+                          [this](std::string_view figure) { return found().unjudged.contains(figure); }))
+    return false;
   return (!outcome.versions.empty() && (is_durable || has_judged_versions())) ||
-         found().tally_of(checks::kDisagreements) ||
+         found().tally_of(checks::kDisagreements) || found().tally_of(checks::kBroken) ||
+         found().tally_of(checks::kBreaches) ||
          std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
            return figure->story == checks::Figure::Story::members && found().tally_of(figure->name);
          });

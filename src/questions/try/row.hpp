@@ -19,6 +19,8 @@ inline constexpr Duration kUsualDeadline = 10 * kSecond;
 inline constexpr Duration kUsualQuiet = 10 * kSecond;  ///< as in Maelstrom
 inline constexpr const char* kFastLinks = "1ms..5ms";
 inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
+inline constexpr std::string_view kHalfAttached =
+    "half attached";  ///< a fixed row in which no node need be missed
 inline constexpr std::string_view kSearch = "search";
 
 struct Row {
@@ -29,6 +31,7 @@ struct Row {
   std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
   std::string remark = {};   ///< for the end of its text
   std::string why_not = {};  ///< it does not apply to this description; empty: it may
+  bool is_early = false;     ///< it comes before the first runs of the search, which learn from it
   bool is_extra = false;     ///< it costs as much as many others, so it comes last
   bool only_warns = false;   ///< its cluster may be larger than the program allows
   bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing

@@ -70,7 +70,8 @@ bool goes_unnoticed(const Row& row, const TestResult& result) {
            step.effect() == faults::Effect::separates;
   };
   const std::optional<measure::Tally> deaths = result.found().tally_of(checks::kDeaths);
-  return deaths && deaths->sum == 0 && std::ranges::any_of(row.test.steps, silences);
+  return deaths && deaths->sum == 0 && row.name != kHalfAttached &&
+         std::ranges::any_of(row.test.steps, silences);
 }
 
 std::string refusals_in(const TestResult& result) {
@@ -89,6 +90,13 @@ std::string what_held(const Row& row, const TestResult& result) {
               result.found().count_of(checks::kUnsynced) ==
           0)
     parts.emplace_back("all agree");
+  const auto is_excused_invariant = [](const measure::Finding& each) {
+    return each.excused && each.excused->kind == "invariant";
+  };
+  if ((result.found().tally_of(checks::kBroken) || result.found().tally_of(checks::kBreaches)) &&
+      result.found().count_of(checks::kBroken) + result.found().count_of(checks::kBreaches) == 0 &&
+      std::ranges::none_of(result.found().findings, is_excused_invariant))
+    parts.emplace_back("the invariants hold");
   if (goes_unnoticed(row, result))
     parts.emplace_back(row.test.versions == 0 ? "no node noticed the fault"
                                               : "no node noticed that another one was away");

@@ -1,158 +1,170 @@
-// The search of `hearsay try`: drawn runs, until the budget is spent or a new failure comes.
+#include "questions/try/search.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <limits>
 
 #include "base/errors.hpp"
+#include "checks/flaws.hpp"
 #include "questions/try/profile.hpp"
-#include "questions/try/row_text.hpp"
 #include "questions/try/suite.hpp"
-#include "questions/try/tester.hpp"
 #include "search/generate.hpp"
 
 namespace hearsay::questions {
 namespace {
 
-class Search final : private runner::Watch {
- public:
-  explicit Search(Tester& tester)
-      : tester_(tester),
-        plan_(tester.plan),
-        menu_(menu_of(tester.subject, tester.ports)),
-        half_(plan_.time ? std::optional(*plan_.time / 2) : std::nullopt) {}
-
-  void run() {
-    const std::uint64_t most = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
-    while (rounds_done_ < most && !tester_.must_stop() && !interrupted() && !tester_.runner.interrupted()) {
-      run_some(most);
-      tester_.examine_new_failures();
-    }
-    tester_.trial.rounds = rounds_done_;
-    if (tester_.must_stop() || reach_.runs() + reach_.unjudged() == 0) return;
-    const TryLine::Kind held = reach_.lossy() > 0 ? TryLine::Kind::warning : TryLine::Kind::passed;
-    tester_.tell(reach_.runs() > 0 ? held : TryLine::Kind::untested, kSearch,
-                 reach_.text() + (slowest_.empty() ? "" : "; in the slowest, nodes agreed " + slowest_));
-  }
-
- private:
-  /// No run counts for more than this part of the usual work.
-  static constexpr std::uint64_t kLeastRuns = 10;
-
-  std::uint64_t usual_work() const { return tester_.subject.profile().work; }
-  bool has_done_enough() const { return !plan_.time && !plan_.rounds && work_ >= usual_work(); }
-  bool interrupted() override {
-    return has_done_enough() || (tester_.limit.interrupted() && half_.interrupted());
-  }
-
-  /// Ends early at a run with a new signature, since waiting for it may change the later runs.
-  void run_some(std::uint64_t most) {
-    constexpr std::size_t kAtATime = 24;
-    std::vector<Row> rows;
-    std::vector<std::uint64_t> rounds;
-    for (std::uint64_t round = rounds_done_; rows.size() < kAtATime && round < most; ++round)
-      if (Row row = row_of(round); is_affordable(row, round)) {
-        rows.push_back(std::move(row));
-        rounds.push_back(round);
-      }
-    if (rows.empty()) rounds_done_ = most;
-    std::optional<std::pair<Row, TestResult>> failed;
-    runner::ProgressLine line(tester_.listener);
-    const auto take = [&](std::size_t i, runner::Runs run) {
-      if (has_done_enough() || (run.outcome && run.outcome->interrupted)) return false;
-      rounds_done_ = rounds[i] + 1;
-      work_ += std::min(run.outcome ? run.outcome->programs.value().work : usual_work(),
-                        usual_work() / kLeastRuns);
-      line.say(fmt::format("searching: {} runs done", rounds_done_));
-      if (std::optional<TestResult> result = note_unless_news(rows[i], std::move(run)))
-        failed.emplace(rows[i], *std::move(result));
-      else if (!tester_.runner.interrupted() && tester_.trial.first_new() == nullptr)
-        tester_.listener.searched(rounds_done_, reach_.runs());
-      return !failed;
-    };
-    tester_.runner.run_each(tester_.scenarios_of(rows), take, *this);
-    if (failed) judge_failed(failed->first, failed->second);
-  }
-
-  /// A program that works a lot even without faults gets a greater budget.
-  Row row_of(std::uint64_t round) const {
-    Row row = drawn_row(tester_.subject, menu_,
-                        search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
-    row.set_quiet(std::max(row.quiet(), tester_.quiet));
-    const std::uint64_t budget = search::lap_of(menu_.scale, row.test.seed).budget;
-    row.set_budget(budget == 0 ? tester_.budget_by_time(row)
-                               : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work);
-    return row;
-  }
-
-  /// A very long run may take a quarter of the usual work, and more as the search goes on.
-  bool is_affordable(const Row& row, std::uint64_t round) const {
-    return !row.is_extra ||
-           tester_.work_of_second * row.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kLeastRuns);
-  }
-
-  /// Returns the result of a run that failed with a new signature. Without its late nodes, a cluster may not
-  /// form.
-  std::optional<TestResult> note_unless_news(const Row& row, runner::Runs run) {
-    try {
-      if (run.thrown) std::rethrow_exception(run.thrown);
-    } catch (const CannotRun& error) {
-      if (row.has_late_nodes()) return {};
-      if (!std::exchange(has_left_out_, true))
-        tester_.tell(TryLine::Kind::warning, kSearch,
-                     fmt::format("a run with {} is left out: {}", in_short(row), error.what()));
-      reach_.add_unjudged();
-    }
-    if (!run.outcome) return {};
-    TestResult result(row, tester_.subject, *std::move(run.outcome));
-    if (result.fails() && row.has_late_nodes() && result.outcome.duration == 0 && !result.is_grave())
-      return {};
-    if (result.fails() && !tester_.is_old(result)) return result;
-    if (result.fails())
-      note_failure(row, {Waited::End::fails, row.quiet(), row.quiet(), false, std::move(result)});
-    else if (result.is_judged())
-      note_pass(row, result);
-    else if (!row.may_not_apply || result.found().cut_short)
-      reach_.add_unjudged();
-    return {};
-  }
-
-  void note_pass(const Row& row, const TestResult& result) {
-    ++tester_.trial.runs;
-    tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
-    reach_.add(row, result);
-    tester_.note_pass(row, result);
-    tester_.warn(row, result);
-  }
-
-  void note_failure(const Row& row, const Waited& waited) {
-    tester_.note_failure(row, waited);
-    tester_.trial.runs += tester_.must_stop() ? 0 : 1;
-  }
-
-  void judge_failed(const Row& row, const TestResult& result) {
-    const Waited waited = tester_.wait_for(row, result);
-    if (waited.end == Waited::End::unknown) return reach_.add_unjudged();
-    if (waited.end == Waited::End::fails) return note_failure(row, waited);
-    slowest_ = how_late(waited);
-    note_pass(row, waited.result);
-  }
-
-  Tester& tester_;
-  const TryPlan& plan_;
-  search::Menu menu_;
-  runner::TimeLimit half_;
-  std::uint64_t rounds_done_ = plan_.rounds_before;
-  std::atomic<std::uint64_t> work_ = 0;  // runs ask for it from their threads
-  Reach reach_;
-  std::string slowest_;  // how long the slowest run needed, in words
-  bool has_left_out_ = false;
-};
+/// No run counts for more than this part of the usual work.
+constexpr std::uint64_t kLeastRuns = 10;
 
 }  // namespace
 
-void run_search(Tester& tester) { Search(tester).run(); }
+void Search::begin() {
+  constexpr std::uint64_t kFirstRuns = 4;
+  run_until(std::min(kFirstRuns, plan_.rounds.value_or(kFirstRuns)));
+}
+
+void Search::finish() {
+  half_.emplace(plan_.time ? std::optional(*plan_.time / 2) : std::nullopt);
+  run_until(plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max()));
+  if (tester_.must_stop() || reach_.runs() + reach_.unjudged() == 0) return;
+  const TryLine::Kind held = reach_.lossy() > 0 ? TryLine::Kind::warning : TryLine::Kind::passed;
+  tester_.tell(reach_.runs() > 0 ? held : TryLine::Kind::untested, kSearch,
+               reach_.text() + (slowest_.empty() ? "" : "; in the slowest, nodes agreed " + slowest_));
+}
+
+std::uint64_t Search::usual_work() const { return tester_.subject.profile().work; }
+bool Search::has_done_enough() const { return !plan_.time && !plan_.rounds && work_ >= usual_work(); }
+bool Search::interrupted() {
+  return has_done_enough() || (tester_.limit.interrupted() && (!half_ || half_->interrupted()));
+}
+
+void Search::run_until(std::uint64_t most) {
+  if (!menu_) menu_.emplace(menu_of(tester_.subject, tester_.ports)).rare_lines = tester_.rare_lines;
+  while (rounds_done_ < most && !tester_.must_stop() && !interrupted() && !tester_.runner.interrupted()) {
+    run_some(most);
+    if (half_) tester_.examine_new_failures();
+  }
+  tester_.trial.rounds = rounds_done_;
+}
+
+/// A run need not wait long for a failure that has come before, and has a short bound for a hang.
+std::vector<scenario::Scenario> Search::scenarios_of(const std::vector<Row>& rows) const {
+  std::vector<scenario::Scenario> scenarios = tester_.scenarios_of(rows);
+  for (scenario::Scenario& scenario : scenarios) {
+    for (const Counterexample& failure : tester_.trial.failures)
+      scenario.programs.seen.insert(failure.signature);
+    if (scenario.programs.server && !computes_long_) scenario.programs.hangs_after /= kShorterHang;
+  }
+  return scenarios;
+}
+
+/// The first hang must also outlast the full bound. Nothing if that run has no result.
+std::optional<TestResult> Search::result_of(const Row& row, measure::Outcome outcome) {
+  const auto hangs = [](const TestResult& result) {
+    return std::ranges::any_of(result.found().findings, [](const measure::Finding& each) {
+      return each.flaw.kind == checks::kHang.kind;
+    });
+  };
+  TestResult result(row, tester_.subject, std::move(outcome));
+  if (!tester_.subject.server() || !hangs(result) || tester_.is_old(result)) return result;
+  std::optional<TestResult> patient = run_row(tester_.runner, tester_.subject, row);
+  computes_long_ |= patient && !hangs(*patient);
+  return patient;
+}
+
+/// Ends early at a run with a new signature, since waiting for it may change the later runs.
+void Search::run_some(std::uint64_t most) {
+  constexpr std::size_t kAtATime = 24;
+  std::vector<Row> rows;
+  std::vector<std::uint64_t> rounds;
+  for (std::uint64_t round = rounds_done_; rows.size() < kAtATime && round < most; ++round)
+    if (Row row = row_of(round); is_affordable(row, round)) {
+      rows.push_back(std::move(row));
+      rounds.push_back(round);
+    }
+  if (rows.empty()) rounds_done_ = most;
+  std::optional<std::pair<Row, TestResult>> failed;
+  runner::ProgressLine line(tester_.listener);
+  const auto take = [&](std::size_t i, runner::Runs run) {
+    if (has_done_enough() || (run.outcome && run.outcome->interrupted)) return false;
+    rounds_done_ = rounds[i] + 1;
+    work_ +=
+        std::min(run.outcome ? run.outcome->programs.value().work : usual_work(), usual_work() / kLeastRuns);
+    line.say(fmt::format("searching: {} runs done", rounds_done_));
+    if (std::optional<TestResult> result = note_unless_news(rows[i], std::move(run)))
+      failed.emplace(rows[i], *std::move(result));
+    else if (!tester_.runner.interrupted() && tester_.trial.first_new() == nullptr)
+      tester_.listener.searched(rounds_done_, reach_.runs());
+    return !failed;
+  };
+  tester_.runner.run_each(scenarios_of(rows), take, *this);
+  if (failed) judge_failed(failed->first, failed->second);
+}
+
+/// A program that works a lot even without faults gets a greater budget.
+Row Search::row_of(std::uint64_t round) const {
+  Row row = drawn_row(tester_.subject, menu_.value(),
+                      search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
+  row.set_quiet(std::max(row.quiet(), tester_.quiet));
+  const std::uint64_t budget = search::lap_of(menu_->scale, row.test.seed).budget;
+  row.set_budget(budget == 0 ? tester_.budget_by_time(row)
+                             : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work);
+  return row;
+}
+
+/// A very long run may take a quarter of the usual work, and more as the search goes on.
+bool Search::is_affordable(const Row& row, std::uint64_t round) const {
+  return !row.is_extra ||
+         tester_.work_of_second * row.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kLeastRuns);
+}
+
+/// Returns the result of a run that failed with a new signature. Without its late nodes, a cluster may not
+/// form.
+std::optional<TestResult> Search::note_unless_news(const Row& row, runner::Runs run) {
+  try {
+    if (run.thrown) std::rethrow_exception(run.thrown);
+  } catch (const CannotRun& error) {
+    if (row.has_late_nodes()) return {};
+    if (!std::exchange(has_left_out_, true))
+      tester_.tell(TryLine::Kind::warning, kSearch,
+                   fmt::format("a run with {} is left out: {}", in_short(row), error.what()));
+    reach_.add_unjudged();
+  }
+  if (!run.outcome) return {};
+  std::optional<TestResult> whole = result_of(row, *std::move(run.outcome));
+  if (!whole) return {};
+  TestResult& result = *whole;
+  if (result.fails() && row.has_late_nodes() && result.outcome.duration == 0 && !result.is_grave()) return {};
+  if (result.fails() && !tester_.is_old(result)) return whole;
+  if (result.fails())
+    note_failure(row, {Waited::End::fails, row.quiet(), row.quiet(), false, std::move(result)});
+  else if (result.is_judged())
+    note_pass(row, result);
+  else if (!row.may_not_apply || result.found().cut_short)
+    reach_.add_unjudged();
+  return {};
+}
+
+void Search::note_pass(const Row& row, const TestResult& result) {
+  ++tester_.trial.runs;
+  tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
+  reach_.add(row, result);
+  tester_.note_pass(row, result);
+  tester_.warn(row, result);
+}
+
+void Search::note_failure(const Row& row, const Waited& waited) {
+  tester_.note_failure(row, waited);
+  tester_.trial.runs += tester_.must_stop() ? 0 : 1;
+}
+
+void Search::judge_failed(const Row& row, const TestResult& result) {
+  const Waited waited = tester_.wait_for(row, result);
+  if (waited.end == Waited::End::unknown) return reach_.add_unjudged();
+  if (waited.end == Waited::End::fails) return note_failure(row, waited);
+  slowest_ = how_late(waited);
+  note_pass(row, waited.result);
+}
 
 }  // namespace hearsay::questions

@@ -33,6 +33,7 @@ class ServerRows {
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
     if (subject_.is_map()) add_rows_of_maps();
+    for (Row& row : rows_) row.is_early = true;
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
         .if_idle = "nothing over TCP";
@@ -46,6 +47,13 @@ class ServerRows {
     if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
       add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
+          .is_extra = true;
+    if (subject_.has_members() && blank_.nodes > 3 && !scenario::has_partial_views(subject_.file))
+      add(kHalfAttached, "The last node reaches only the first one for three minutes.", 3 * kMinute,
+          {step_of("firewall", "partition",
+                   fmt::format("between = [{}, \"1..{}\"]", blank_.nodes - 1, blank_.nodes - 2), kSecond,
+                   3 * kMinute)},
+          0)
           .is_extra = true;
     if (blank_.nodes > 1) add_repeats();
     return std::move(rows_);
@@ -183,6 +191,10 @@ std::string title_of_server(const Subject& subject) {
     parts.emplace_back(!subject.is_map() ? "versions" : has_deletes ? "keys and deletes" : "keys");
   if (subject.has_members()) parts.emplace_back("members");
   if (subject.has_agree()) parts.emplace_back("a text to agree on");
+  if (subject.has_invariants()) parts.emplace_back("invariants");
+  if (parts.size() > 3)
+    return fmt::format("a server with {}, and {}, on a virtual network",
+                       fmt::join(parts.begin(), parts.end() - 1, ", "), parts.back());
   return fmt::format("a server with {}, on a virtual network",
                      fmt::join(parts, parts.size() > 2 || has_deletes ? ", and " : " and "));
 }
@@ -203,7 +215,8 @@ Profile server_profile() {
                     .rounds = 3,
                     .chains = 4,
                     .turn = 10 * kSecond,
-                    .marathons = 12},
+                    .marathons = 12,
+                    .has_deep_runs = true},
           .work = 120'000};
 }
 

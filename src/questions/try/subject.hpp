@@ -32,6 +32,7 @@ struct Subject {
   bool has_members() const { return scenario::has_members(file); }
   bool has_one_process() const { return scenario::has_one_process(file); }
   bool has_agree() const { return server() && server()->agree; }
+  bool has_invariants() const { return server() && !server()->invariants.empty(); }
   bool is_map() const { return workload == scenario::kWorkloadOfMaps; }
 
   /// False if the file says that a lost version only warns.

@@ -63,7 +63,8 @@ search::Menu menu_of(const Subject& subject, const search::Ports& ports) {
 
 Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed) {
   Row row = {std::string(kSearch), "A run of the search of `hearsay try`.", search::generate(menu, seed)};
-  row.is_extra = row.test.steps_end() > 15 * kMinute || row.test.versions >= 2'000;
+  row.is_extra =
+      (row.test.steps.size() == 1 && row.test.steps_end() > 15 * kMinute) || row.test.versions >= 2'000;
   row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
   if (!subject.crash && row.test.has(scenario::Effect::stops)) row.test.set("nodes", "durable", false);
   if (!subject.from.empty()) mix_releases(row, subject);

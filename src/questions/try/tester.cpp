@@ -93,6 +93,13 @@ void Tester::note_pass(const Row& row, const TestResult& result) {
   if (!trial.loss && result.loses_versions()) trial.loss = Counterexample{row};
 }
 
+void Tester::note_rare_lines(const Row& row, const TestResult& result) {
+  if (row.test.steps.size() != 1) return;
+  std::vector<std::string>& lines = rare_lines[row.test.steps.front().effect()];
+  for (const std::string& phrase : result.found().phrases)
+    if (!calm_phrases.contains(phrase) && std::ranges::count(lines, phrase) == 0) lines.push_back(phrase);
+}
+
 bool Tester::is_old(const TestResult& result) const {
   return std::ranges::all_of(result.bugs(), [this](const verdict::Failure& bug) {
     return std::ranges::count(trial.failures, bug.signature(), &Counterexample::signature) > 0;

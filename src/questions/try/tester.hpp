@@ -2,6 +2,7 @@
 
 // What the steps of `hearsay try` share: what they know of the program, and how they tell it.
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -25,10 +26,12 @@ struct Tester {
   const Subject& subject = plan.subject;
 
   Trial trial = {};
-  Duration quiet = kUsualQuiet;      ///< the longest that the program has needed
-  std::uint64_t calm_work = 0;       ///< of the run without faults
-  std::uint64_t work_of_second = 0;  ///< in that run
-  search::Ports ports = {};          ///< in that run
+  Duration quiet = kUsualQuiet;             ///< the longest that the program has needed
+  std::uint64_t calm_work = 0;              ///< of the run without faults
+  std::uint64_t work_of_second = 0;         ///< in that run
+  search::Ports ports = {};                 ///< in that run
+  std::set<std::string> calm_phrases = {};  ///< of its logs
+  search::RareLines rare_lines = {};
   std::vector<Row> undecided = {};
   std::set<std::string> survived = {};         ///< the kinds of faults that hit in a run that passed
   std::map<std::string, bool> sometimes = {};  ///< assertions: whether they held in some run
@@ -51,6 +54,9 @@ struct Tester {
 
   void note_pass(const Row& row, const TestResult& result);
 
+  /// Notes the lines that a row with one fault has logged, and the run without faults has not.
+  void note_rare_lines(const Row& row, const TestResult& result);
+
   /// Whether a failed run shows only signatures that came before.
   bool is_old(const TestResult& result) const;
 
@@ -64,12 +70,9 @@ struct Tester {
   void tell_what_never_came() const;
 };
 
-/// Runs each fixed row once, but only the first one if the program fails even there. Returns whether a search
-/// is worth its time.
-bool run_fixed_rows(Tester& tester);
-
-/// Draws runs until the budget is spent. If the fixed rows were slow, it still gets half the time.
-void run_search(Tester& tester);
+/// Runs each fixed row once, but only the first one if the program fails even there. Calls `search_early`
+/// after the early rows, unless one failed. Returns whether the search is worth more time.
+bool run_fixed_rows(Tester& tester, const std::function<void()>& search_early);
 
 /// Finds how much it takes to lose versions, for a program that may.
 void examine_loss(Tester& tester, Counterexample& loss);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "faults/kinds.hpp"
+#include "questions/try/search.hpp"
 #include "questions/try/tester.hpp"
 
 namespace hearsay::questions {
@@ -30,7 +31,8 @@ Counterexample* Trial::first_new() {
 Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener) {
   Tester tester = {runner, plan, listener};
   Trial& trial = tester.trial;
-  if (run_fixed_rows(tester)) run_search(tester);
+  Search search(tester);
+  if (run_fixed_rows(tester, [&search] { search.begin(); })) search.finish();
   if (!tester.must_stop()) tester.tell_what_never_came();
   if (trial.first_new() != nullptr) trial.loss.reset();
   tester.examine_new_failures();

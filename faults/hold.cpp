@@ -1,0 +1,88 @@
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/bytes.hpp"
+#include "faults/kinds.hpp"
+#include "faults/window.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+/// Delays each message until the window closes.
+class Hold final : public MessageFault {
+ public:
+  explicit Hold(const Context& context) : window_(context.rule.window) {}
+
+  std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
+    for (std::size_t i = 0; i < batch.size(); ++i)
+      if (eligible[i] != 0)
+        batch.delay()[i] += static_cast<std::uint32_t>(window_.change_after(batch.at()[i]) - batch.at()[i]);
+    return sum_of_bytes(eligible);
+  }
+
+  bool off() const override { return false; }
+  bool delays() const override { return true; }
+
+ private:
+  Window window_;
+};
+
+std::vector<scenario::Misfit> check_hold(const scenario::Fault& rule) {
+  if (rule.window.length != kNever) return {};
+  return {{"", "needs \"for\" or \"until\": its messages go on when it closes", "\"for\" or \"until\""}};
+}
+
+std::vector<Drawing> drawings_of_hold() {
+  const auto has_servers = [](const Stage& stage) { return stage.program.server.has_value(); };
+  return {
+      {.name = "old news",
+       .noun = "a hold",
+       .keys =
+           [](const Draw& draw, const Stage& stage) {
+             return fmt::format("from = {}\nlimit = {}", stage.focus, draw.one_of("limit", {1, 2, 4, 8, 16}));
+           },
+       .fits = has_servers,
+       .weight = 2},
+      {.name = "held connection",
+       .noun = "a held connection",
+       .keys =
+           [](const Draw& draw, const Stage& stage) {
+             const std::vector<NodeId> pair = stage.order(draw);
+             const std::uint64_t sender = draw.number("sender", 0, 1);
+             return fmt::format("from = {}\nto = {}\nopened_by = {}", pair[sender], pair[1 - sender],
+                                pair[draw.number("opener", 0, 1)]);
+           },
+       .fits = has_servers}};
+}
+
+}  // namespace
+
+Kind hold() {
+  return {
+      .known = {.declaration = {.name = "hold",
+                                .summary = "holds messages back, and lets them go on when it closes. A held "
+                                           "packet of TCP also holds the later ones of its connection",
+                                .parameters = {},
+                                .worlds = "programs"},
+                .on_messages = true,
+                .lasting = true,
+                .check = check_hold,
+                .effect = Effect::delays},
+      .drawings = drawings_of_hold(),
+      .milder = {"limit = 1"},
+      .longest_delay = [](const scenario::Fault& rule) -> Longest {
+        return {rule.spread ? rule.spread->earliest.length + rule.spread->length : rule.window.length};
+      },
+      .delay_keys = {"for", "until"},
+      .why_not_elsewhere = "for a model, use \"delay\" or \"reorder\"",
+      .instruction = "Hold back the messages",
+      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
+        return std::make_unique<Hold>(context);
+      },
+      .on_nodes = nullptr};
+}
+
+}  // namespace hearsay::faults

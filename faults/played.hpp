@@ -1,0 +1,26 @@
+#pragma once
+
+// The faults as a run played them. A round, a line of a log or a role decides what the scenario leaves open.
+
+#include <string>
+#include <vector>
+
+#include "measure/journal.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::faults {
+
+/// The rule of a step, with its time in the run, and with nodes in the place of roles.
+scenario::Fault rule_of(const measure::Journal::Step& step, const scenario::Scenario& scenario);
+
+struct Instruction {
+  Tick at;
+  std::string name;  ///< of the fault
+  std::string text;  ///< "Kill node 2 with SIGKILL. Start again after 3s."
+};
+
+/// What somebody must do to repeat the steps that began until `end`, in the order of time.
+std::vector<Instruction> instructions_for(const measure::Journal& journal, const scenario::Scenario& scenario,
+                                          Tick end);
+
+}  // namespace hearsay::faults

@@ -1,0 +1,44 @@
+#pragma once
+
+// Takes the stack of a program that crashes or hangs, as a debugger would.
+
+#include <sys/types.h>
+
+#include <atomic>
+#include <future>
+#include <set>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace hearsay::host {
+
+/// A thread of its own traces the program, and hands each signal on. The kernel detaches when that thread
+/// ends. Where ptrace is forbidden, there is no stack.
+class Tracer {
+ public:
+  /// Traces these threads, and all that they start. `child` is left for its parent to wait for.
+  Tracer(const std::vector<pid_t>& threads, pid_t child);
+  ~Tracer() { finish(); }
+  Tracer(const Tracer&) = delete;
+  Tracer& operator=(const Tracer&) = delete;
+
+  /// Returns the frames of the first thread that got a fatal signal, the innermost first. Without one, those
+  /// of the thread `spinning`, unless that is 0.
+  std::vector<std::string> finish(pid_t spinning = 0);
+
+ private:
+  void follow();
+  bool serve(pid_t thread);
+
+  pid_t child_;
+  std::set<pid_t> threads_;
+  std::vector<std::string> stack_;
+  std::atomic<pid_t> spinning_ = 0;
+  std::atomic<bool> is_over_ = false;
+  bool has_interrupted_ = false;
+  std::promise<void> attached_;
+  std::thread tracer_;
+};
+
+}  // namespace hearsay::host

@@ -1,0 +1,15 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "programs/cluster.hpp"
+
+namespace hearsay::programs {
+
+/// The node that a text of a server names: "n3", "127.0.1.4:7946" or "3"; on one host also "localhost:7003"
+/// or "7003". Unless `names` is empty, only that says what a node is called.
+std::optional<NodeId> node_named(std::string_view text, const std::string& names, const Cluster& cluster);
+
+}  // namespace hearsay::programs

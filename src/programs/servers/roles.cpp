@@ -1,0 +1,56 @@
+#include "programs/servers/roles.hpp"
+
+#include <sstream>
+
+#include "programs/servers/names.hpp"
+
+namespace hearsay::programs {
+
+Roles::Roles(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+             const history::History& history)
+    : names_(server.members ? server.members->names : ""),
+      cluster_(cluster),
+      requests_(requests),
+      history_(history) {
+  for (const auto& [name, ask] : server.roles)
+    roles_.emplace(name, Role{"roles." + name, ask, scenario::Pattern(ask.match)});
+}
+
+void Roles::ask(const std::string& name) {
+  Role& role = roles_.at(name);
+  role.holders.clear();
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (history_.is_up(node) && !cluster_.faults().is_paused(node) && role.awaited.insert(node).second)
+      requests_.inquire(role.key, role.ask, node, kTimeout,
+                        [this, &role, node](const Requests::Answer& answer) {
+                          role.awaited.erase(node);
+                          if (answer.is == Requests::Answer::Is::yes)
+                            role.holders[node] = owner_in(role, answer.text);
+                        });
+}
+
+const workload::Client::Holders* Roles::holders(const std::string& name) const {
+  const Role& role = roles_.at(name);
+  return role.awaited.empty() ? &role.holders : nullptr;
+}
+
+void Roles::went_down(NodeId node) {
+  for (auto& [name, role] : roles_) {
+    role.awaited.erase(node);
+    role.holders.erase(node);
+  }
+}
+
+std::optional<NodeId> Roles::owner_in(const Role& role, std::string_view answer) const {
+  if (role.pattern.groups() == 0) return {};
+  std::istringstream lines{std::string(answer)};
+  scenario::LineWindow window;
+  for (std::string line; std::getline(lines, line);)
+    for (const std::string_view text : role.pattern.all_in(window.add(role.pattern, line))) {
+      const std::optional<NodeId> node = node_named(text, names_, cluster_);
+      return node ? node : node_named(text, "", cluster_);
+    }
+  return {};
+}
+
+}  // namespace hearsay::programs

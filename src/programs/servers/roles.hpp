@@ -1,0 +1,51 @@
+#pragma once
+
+// Asks servers for their roles when a fault needs them.
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "history/history.hpp"
+#include "programs/servers/requests.hpp"
+#include "scenario/pattern.hpp"
+#include "workload/client.hpp"
+
+namespace hearsay::programs {
+
+class Roles {
+ public:
+  /// A node that needs longer to answer has no role.
+  static constexpr Duration kTimeout = kSecond;
+
+  /// All arguments must outlive this object.
+  Roles(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+        const history::History& history);
+
+  /// See workload::Client.
+  void ask(const std::string& name);
+  const workload::Client::Holders* holders(const std::string& name) const;
+
+  void went_down(NodeId node);
+
+ private:
+  struct Role {
+    std::string key;
+    const scenario::Ask& ask;
+    scenario::Pattern pattern;
+    std::set<NodeId> awaited = {};
+    workload::Client::Holders holders = {};
+  };
+
+  std::optional<NodeId> owner_in(const Role& role, std::string_view answer) const;
+
+  std::string names_;  // as in `members`
+  const Cluster& cluster_;
+  Requests& requests_;
+  const history::History& history_;
+  std::map<std::string, Role> roles_;
+};
+
+}  // namespace hearsay::programs

@@ -1,0 +1,208 @@
+#include "questions/bug_report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+#include "checks/signature.hpp"
+#include "faults/played.hpp"
+#include "questions/shrink/shrink.hpp"
+#include "report/markdown.hpp"
+#include "scenario/placeholders.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using measure::Journal;
+using report::markdown_block;
+using report::markdown_text;
+
+bool is_an_end(const measure::Finding& finding) {
+  return finding.flaw.kind == checks::kCrash.kind || finding.flaw.kind == checks::kHang.kind;
+}
+
+std::string as_block(const std::string& text) {
+  return markdown_block(printable(text, "\t\n") + (text.ends_with('\n') ? "" : "\n"));
+}
+
+class BugReport {
+ public:
+  BugReport(const report::Result& result, const verdict::Failure& failure)
+      : result_(result),
+        scenario_(result.scenario),
+        failure_(failure),
+        finding_(failure.finding),
+        journal_(*result.outcome.programs.value().journal),
+        end_(is_an_end(finding_) ? finding_.at : result.outcome.duration),
+        steps_(faults::instructions_for(journal_, scenario_, end_)) {}
+
+  std::string text(const std::vector<std::string>& stack, const std::string& hearsay) const {
+    std::string text = fmt::format("# {}\n\n- Program: {}\n- Found by: {}, with seed {}\n",
+                                   markdown_text(failure_.signature()), markdown_text(result_.program),
+                                   markdown_text(hearsay), scenario_.seed);
+    text += fmt::format(
+        "\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
+        markdown_text(capitalized(finding_.flaw.should.empty() ? "that " + failure_.expectation.that
+                                                               : finding_.flaw.should)),
+        markdown_text(capitalized(failure_.text())));
+    if (!stack.empty()) {
+      std::string frames;
+      for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i]);
+      text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, as_block(frames));
+    }
+    return text + cluster() + steps() + logs() + repeat();
+  }
+
+ private:
+  std::string cluster() const {
+    std::string commands;
+    for (const Journal::Start& start : journal_.starts)
+      commands += fmt::format("# node {}\n{}\n", start.node, start.command);
+    const DurationModel latency = scenario_.network.latency.value_or(DurationModel{});
+    std::string text = fmt::format("\n## The cluster\n\nIt has {}. A message between two takes {}{}.\n{}",
+                                   shown_count(scenario_.cluster.nodes, "node"), format_duration(latency.low),
+                                   latency.high == latency.low ? ""
+                                   : latency.high == kNever    ? " or more"
+                                                               : " to " + format_duration(latency.high),
+                                   as_block(commands));
+    if (!scenario_.programs.server || journal_.starts.empty()) return text;
+    const Journal::Start& first = journal_.starts.front();
+    for (const auto& [name, content] : first.files)
+      if (first.command.find(name) != std::string::npos)
+        text +=
+            fmt::format("\nThe file {} of node {}:\n{}", markdown_text(name), first.node, as_block(content));
+    return text + requests(*scenario_.programs.server);
+  }
+
+  /// Those that set the cluster up, that a step makes, or that show the failure.
+  std::string requests(const scenario::Server& server) const {
+    std::string lines;
+    const auto add = [&](const std::string& name, const scenario::Ask& ask) {
+      lines += fmt::format("# {}\n{}\n", name,
+                           trimmed(scenario::filled(ask.text + ' ' + ask.body, {scenario_.programs.values})));
+    };
+    if (server.setup)
+      add(server.setup->on_first ? "setup, on the first node" : "setup, on each node", *server.setup);
+    for (const auto& [name, action] : server.actions)
+      if (std::ranges::any_of(scenario_.faults, [&, &own = name](const scenario::Fault& each) {
+            return each.has("do") && each.is("do", own);
+          }))
+        add("the action " + quote(name), action);
+    for (const auto& [name, invariant] : server.invariants)
+      if (finding_.text.find("invariant " + quote(name)) != std::string::npos)
+        add("the invariant " + quote(name), invariant);
+    if (server.agree && finding_.figure == checks::kDisagreements)
+      add("what all nodes must answer alike", *server.agree);
+    std::erase(lines, '\r');
+    return lines.empty() ? ""
+                         : "\nHearsay makes these requests. `{address}` is the address of a node, and "
+                           "`{dir}` its folder. `scenario.toml` has all files in that folder.\n" +
+                               as_block(lines);
+  }
+
+  std::string steps() const {
+    std::string text =
+        "\n## Steps\n\nTimes count from the moment at which the cluster has formed.\n\n" +
+        report::markdown_line({"time", "step", "its name"}) +
+        report::markdown_rule({report::Align::right, report::Align::left, report::Align::left});
+    const scenario::Publish& publish = scenario_.publish;
+    if (publish.versions > 0)
+      text += report::markdown_line(
+          {shown_time(publish.interval),
+           fmt::format("Write {}, one every {}.", shown_count(publish.versions, "version"),
+                       format_duration(publish.interval)),
+           ""});
+    for (const faults::Instruction& step : steps_)
+      text += report::markdown_line({shown_time(step.at), step.text, step.name});
+    return text + report::markdown_line(
+                      {shown_time(finding_.at == kNever ? end_ : finding_.at), "The failure shows.", ""});
+  }
+
+  /// The node of the finding comes first. Of the others, those that steps act on matter most.
+  std::string logs() const {
+    constexpr std::size_t kMostNodes = 3;
+    std::vector<NodeId> nodes;
+    const auto add = [&](NodeId node) {
+      if (node != kInitiator && nodes.size() < kMostNodes && std::ranges::count(nodes, node) == 0)
+        nodes.push_back(node);
+    };
+    add(finding_.node);
+    for (const Journal::Change& change : journal_.changes) add(change.node);
+    for (const std::vector<NodeId>& side : finding_.scope.sides)
+      add(side.empty() ? kInitiator : side.front());
+    std::string text;
+    for (const NodeId node : nodes)
+      if (const std::string lines = log_of(node); !lines.empty())
+        text += fmt::format("\nNode {}:\n{}", node, as_block(lines));
+    return text.empty() ? ""
+                        : "\n## Logs\n\nThese are the lines from the first step on. A kind of line stands at "
+                          "most twice. `n0.log` and so on have all.\n" +
+                              text;
+  }
+
+  /// What a node wrote as it ended is kept whole, up to a limit.
+  std::string log_of(NodeId node) const {
+    constexpr std::size_t kMostLines = 30;
+    constexpr std::size_t kMostLast = 60;
+    constexpr std::size_t kMostBytes = 300;
+    std::map<std::string, int> times;
+    std::vector<std::string> earlier;
+    std::vector<std::string> last;
+    for (const Journal::Line& line : journal_.lines) {
+      const bool is_last = is_an_end(finding_) && node == finding_.node && line.at == end_;
+      if (line.node != node || line.at > end_ || trimmed(line.text).empty() ||
+          (!is_last && !steps_.empty() && line.at < steps_.front().at))
+        continue;
+      if (is_last ? last.size() < kMostLast : ++times[checks::masked(line.text)] <= 2)
+        (is_last ? last : earlier)
+            .push_back(fmt::format("{:9.3f}  {}\n", static_cast<double>(line.at) / kSecond,
+                                   line.text.substr(0, kMostBytes)));
+    }
+    if (earlier.size() > kMostLines) earlier.erase(earlier.begin(), earlier.end() - kMostLines);
+    return fmt::format("{}{}", fmt::join(earlier, ""), fmt::join(last, ""));
+  }
+
+  std::string repeat() const {
+    return fmt::format(
+        "\n## To repeat\n{}\n{} `page.html` shows every message.\n", report::markdown_code(result_.command),
+        result_.outcome.lag
+            ? "This program runs in real time, so another run may differ."
+            : "Hearsay runs the unmodified program in virtual time, so the same seed gives the same run.");
+  }
+
+  const report::Result& result_;
+  const scenario::Scenario& scenario_;
+  const verdict::Failure& failure_;
+  const measure::Finding& finding_;
+  const Journal& journal_;
+  Tick end_;
+  std::vector<faults::Instruction> steps_;
+};
+
+}  // namespace
+
+std::vector<std::string> stack_of(runner::Runner& runner, scenario::Scenario scenario,
+                                  const verdict::Failure& failure) {
+  const measure::Finding& finding = failure.finding;
+  if (!is_an_end(finding) || finding.node == kInitiator) return {};
+  scenario::Programs& programs = scenario.programs;
+  programs.traced = {finding.node, finding.at == kNever ? 0 : finding.at};
+  programs.verifies_causes = false;
+  programs.logs.clear();
+  programs.stop.reset();
+  if (finding.flaw.kind == checks::kHang.kind) programs.hangs_after /= kShorterHang;
+  runner::Watch watch;
+  const runner::Runs run = runner.run({std::move(scenario)}, watch);
+  const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
+  return outcome == nullptr ? std::vector<std::string>() : outcome->programs.value().stack;
+}
+
+std::string report_on(const report::Result& result, const verdict::Failure& failure,
+                      const std::vector<std::string>& stack, const std::string& hearsay) {
+  return BugReport(result, failure).text(stack, hearsay);
+}
+
+}  // namespace hearsay::questions

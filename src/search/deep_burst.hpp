@@ -1,0 +1,24 @@
+#pragma once
+
+// Bursts for bugs that need several events, each at the right moment.
+
+#include <cstdint>
+
+#include "search/sketch.hpp"
+
+namespace hearsay::search {
+
+struct DeepBurst {
+  faults::Draw kinds;  ///< bursts that share it have the same few kinds of step, so those repeat
+  std::uint64_t steps;
+  std::uint64_t variety;  ///< how many kinds
+  Duration longest;       ///< step
+  NodeId focus;           ///< most steps are about this node
+  NodeId peer;            ///< or about this one
+};
+
+/// Adds a burst from `begin` on. Each step begins shortly after the start or the end of an earlier one, or
+/// after a rare line of a log. Then the cluster often gets ordinary work, which shows what the steps broke.
+void draw_deep_burst(Sketch& sketch, const DeepBurst& burst, const faults::Draw& draw, Duration begin);
+
+}  // namespace hearsay::search
