@@ -250,7 +250,7 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   EXPECT_THAT(lines_,
               Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
   ASSERT_TRUE(trial.loss);
-  EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of ")));
+  EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of 1")));
 }
 
 TEST_F(TryServers, KeepsTheExpectationsOnFindingsEachWithItsSeverity) {

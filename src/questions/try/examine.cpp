@@ -104,10 +104,9 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
 void examine_loss(Tester& tester, Counterexample& loss) {
   Subject promising = tester.subject;
   promising.expectations = expectations_of(tester.subject, true, false);
-  if (const auto found = shrink(tester.runner, scenario_of(loss.row, promising), tester.listener,
-                                {.most = kToExamine / 40,
-                                 .keeps_nodes = tester.subject.nodes.has_value(),
-                                 .only_thresholds = true}))
+  if (const auto found = shrink(
+          tester.runner, scenario_of(loss.row, promising), tester.listener,
+          {.most = kToExamine / 8, .keeps_nodes = tester.subject.nodes.has_value(), .only_thresholds = true}))
     loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses versions");
   loss.row.test.erase("clients", "budget");
 }
