@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/bytes.hpp"
+#include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
@@ -98,10 +99,18 @@ std::unique_ptr<MessageFault> make(const Context& context) {
 }
 
 std::vector<Drawing> drawings_of_delay() {
-  return {{"delays", "delays", [](const Draw& draw, const Stage&) {
+  return {{"delays", "delays",
+           [](const Draw& draw, const Stage&) {
              const std::uint64_t least = 50 * draw.number("least", 0, 10);
              return fmt::format("delay = \"{}ms..{}ms\"", least, least + 50 * draw.number("more", 1, 20));
-           }}};
+           }},
+          {.name = "last words",
+           .noun = "delays",
+           .keys =
+               [](const Draw&, const Stage& stage) {
+                 return fmt::format("from = {}\ndelay = \"{}\"", stage.focus, format_duration(stage.length));
+               },
+           .place = Drawing::Place::prelude}};
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ std::string with_replaced(std::string_view text, const scenario::Pattern& patter
 
 std::string signature_of(const measure::Finding& finding) {
   const Figure* const figure = figure_named(finding.figure);
-  const std::string kind = figure != nullptr && figure->is_loss ? "lost-version" : finding.flaw.kind;
+  const std::string kind = figure != nullptr && figure->is_loss ? kLostVersion : finding.flaw.kind;
   return finding.mark.empty() ? kind : kind + ": " + finding.mark;
 }
 
@@ -78,6 +78,10 @@ std::string reason_of_crash(std::span<const std::string> lines) {
   for (const scenario::Pattern& pattern : patterns)
     for (const std::string& line : lines)
       if (pattern.is_in(line)) return masked(line);
+  static const scenario::Pattern giving_up(R"((?i)\b(?:fatal|unrecoverable)\b)");
+  for (const std::string& line : lines)
+    if (const std::string_view own = std::string_view(line).substr(0, line.find('"')); giving_up.is_in(own))
+      return masked(own);  // without the data that it quotes
   return "";
 }
 

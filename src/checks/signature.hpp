@@ -11,6 +11,9 @@
 
 namespace hearsay::checks {
 
+/// The signature of all losses.
+inline constexpr const char* kLostVersion = "lost-version";
+
 /// The kind of a finding, and its mark. All lost versions are of one kind, since the cause that a run shows
 /// depends on its seed.
 std::string signature_of(const measure::Finding& finding);
@@ -23,8 +26,8 @@ std::string masked(std::string_view line);
 /// than four letters.
 std::string_view phrase_of(std::string_view line);
 
-/// The one of the last lines of a program that names its failed assertion or its exception, masked. Empty if
-/// there is none.
+/// The one of the last lines of a program that names its failed assertion, its exception or its fatal error,
+/// masked. Empty if there is none.
 std::string reason_of_crash(std::span<const std::string> lines);
 
 }  // namespace hearsay::checks

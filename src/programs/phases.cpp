@@ -26,6 +26,8 @@ namespace {
 /// signature.
 constexpr Duration kToShowAgain = 20 * kSecond;
 
+constexpr Duration kStretchOfRound = 3 * kSecond;
+
 class Phases {
  public:
   Phases(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript, Tick open_until)
@@ -38,6 +40,7 @@ class Phases {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario))
       calm_since_ = std::min(outage->heals, last_);
     lasts_until_ = std::max(calm_since_, scenario.run.length);
+    if (scenario.programs.ends_once_settled) pace_.stays_right = std::min(pace_.stays_right, kStretchOfRound);
     const bool never_ends = std::ranges::any_of(scenario.faults, faults::has_no_end);
     if (never_ends && (!pace_.is_watched || scenario::has_members(scenario)))
       lasts_until_ = std::max(lasts_until_, open_until);
@@ -102,11 +105,11 @@ class Phases {
                 &Phases::complete_stretch});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
-    const bool is_repeat = world_.repeats_itself();
+    const bool is_over = scenario_.programs.ends_once_settled || world_.repeats_itself();
     measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
     const measure::Programs& found = world_.found();
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
-    if (!has_crashed && !found.busy && !is_repeat && why_blind.empty() && !scenario_.faults.empty())
+    if (!has_crashed && !found.busy && !is_over && why_blind.empty() && !scenario_.faults.empty())
       run_phases({&Phases::rest, &Phases::write_again});
     world_.finish(why_broken_off(),
                   runs_without(scenario_, observer_, world_.cluster().is_virtual(), open_until_));
@@ -199,7 +202,10 @@ class Phases {
         last_ = std::max(last_, cued + scenario_.publish.deadline);
       }
       if (!world_.is_calm_until(last_)) return kNever;
-      if (pace_.is_watched) return world_.settles() == kNever ? kNever : lasts_until_;
+      if (pace_.is_watched && world_.settles() != kNever) return lasts_until_;
+      if (pace_.is_watched)  // `last_` allows for nodes that are slow to restart
+        return std::min(last_, std::max({lasts_until_, writes_end_, world_.last_acted()})) +
+               scenario_.publish.deadline;
       return world_.generator().is_done() && !world_.history().is_any_starting() ? lasts_until_ : kNever;
     };
     const auto play_round = [&] {
@@ -217,14 +223,13 @@ class Phases {
         return;
       }
       const Duration pause = world_.begin_round();
-      for (Tick* time : {&last_, &lasts_until_, &calm_since_})
+      for (Tick* time : {&last_, &writes_end_, &lasts_until_, &calm_since_})
         if (*time > ended && *time != kNever) *time += pause;
     }
   }
 
   /// Waits between two rounds, at most for the quiet time. Returns false if the run would fail now.
   bool settle() {
-    constexpr Duration kStretch = 3 * kSecond;
     const Tick end = now() + pace_.quiet;
     if (!pace_.is_watched) step_until(end);
     world_.client().ask_all();
@@ -236,7 +241,7 @@ class Phases {
       if (checks::would_fail(scenario_, world_.history().excuses().all(), world_.found().findings) ||
           (now() == shown && world_.repeats_itself()))
         return false;
-    } while (goes_on() && now() < end && (since == kNever || now() < since + kStretch));
+    } while (goes_on() && now() < end && (since == kNever || now() < since + kStretchOfRound));
     return since != kNever || !world_.would_fail();
   }
 
@@ -359,6 +364,7 @@ class Phases {
   Pace pace_;
   Tick open_until_;
   Tick last_;  // the load ends then at the latest
+  Tick writes_end_ = static_cast<Tick>(scenario_.publish.versions) * scenario_.publish.interval;
   World world_;
   Tick lasts_until_ = 0;  // and not before this
   Tick calm_since_ = 0;

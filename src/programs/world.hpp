@@ -66,6 +66,8 @@ class World final : private Cluster::Listener, private history::Observer {
   /// When the faults that waited for a cue are over, as far as they have had it.
   Tick cued_until() const { return cues_.busy_until(); }
 
+  Tick last_acted() const { return last_acted_; }
+
   /// Whether some node is about to go down.
   bool has_departures() const { return control_.next() != kNever; }
 

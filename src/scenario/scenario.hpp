@@ -18,6 +18,8 @@
 #include "base/ids.hpp"
 #include "base/random_duration.hpp"
 #include "base/time.hpp"
+#include "scenario/parameters.hpp"
+#include "scenario/programs.hpp"
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
 #include "scenario/tree.hpp"
@@ -54,110 +56,9 @@ struct Network {
   Location where;                        ///< of `latency`, or else of [network]
 };
 
-/// The value of one parameter of a fault or protocol; which alternative it holds follows from its
-/// ParameterType: share, number and factor → double, rate → double per second, duration and step → Duration,
-/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice,
-/// command, name and pattern → string.
-using Value =
-    std::variant<double, Duration, DurationModel, std::uint64_t, Selector, std::vector<Sides>, std::string>;
-
-/// The parameters of a fault or a protocol, by name. Every declared parameter is there. Only one whose
-/// default is "never" or "none" is absent, unless it was written.
-struct Parameters {
-  std::map<std::string, Value, std::less<>> parameters = {};
-
-  bool has(std::string_view parameter) const { return parameters.find(parameter) != parameters.end(); }
-
-  /// The value of a parameter. Throws Bug if there is none of this name and type.
-  template <typename T>
-  const T& get(std::string_view parameter) const {
-    const auto found = parameters.find(parameter);
-    HEARSAY_CHECK(found != parameters.end() && std::holds_alternative<T>(found->second),
-                  "there is no such parameter: " + std::string(parameter));
-    return std::get<T>(found->second);
-  }
-
-  /// Whether this word was chosen for a parameter.
-  bool is(std::string_view parameter, std::string_view word) const {
-    return get<std::string>(parameter) == word;
-  }
-};
-
 /// [gossip]: a protocol, with the parameters that it declares.
 struct Gossip : Parameters {
   std::string protocol = "push";
-};
-
-/// A [[nodes.group]]: nodes that run another command.
-struct CommandGroup {
-  Selector nodes;
-  std::string command;
-};
-
-/// Where a run of programs stops for a debugger.
-struct Stop {
-  Tick at = 0;
-  std::uint64_t message = 0;  ///< if not 0: when the message with this number ends, instead
-};
-
-/// How the messages of programs travel.
-enum class Transport : std::uint8_t {
-  lines,    ///< as JSON on standard input and output: Maelstrom's protocol
-  packets,  ///< through sockets: the programs are servers
-};
-
-/// The workloads of a server, which no scenario names. A `write` with {key} makes it a map.
-inline constexpr std::string_view kWorkloadOfServers = "versions";
-inline constexpr std::string_view kWorkloadOfMaps = "map";
-
-/// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
-struct Programs {
-  std::string command = {};  ///< for a shell
-  std::string folder = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
-  std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
-  std::string workload = "broadcast";
-  std::string topology = "grid";
-  std::string time = {};  ///< "virtual" or "real"; empty: virtual where that is possible
-  std::string logs = {};  ///< the folder for what nodes write to standard error; empty: it is not kept
-  Duration start_within = 10 * kSecond;   ///< how long a node may take to answer "init"
-  Duration stop_within = 0;               ///< how long it may run on after its input has ended
-  std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
-  Values values = {};                     ///< for placeholders
-  std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
-  bool durable = true;                    ///< what a node acknowledged must survive a kill or a stop
-  Parameters checks = {};                 ///< the keys that checks declare
-  Transport transport = Transport::lines;
-  std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
-
-  Duration hangs_after = 20 * kSecond;   ///< of processor time in one instant
-  std::optional<Duration> expires = {};  ///< no node needs a version that is older
-
-  // Commands set these for one run. No file does, and they change no verdict.
-  bool keeps_journal = false;
-  std::optional<Stop> stop = {};
-  bool verifies_causes = true;  ///< a finding names a fault only if a run without that fault lacks it
-  bool meters_usage = false;
-
-  /// Signatures that are known already. A run that shows only these does not wait out its quiet time.
-  std::set<std::string> seen = {};
-
-  /// The run takes the stack of this node if it crashes or hangs from this time on.
-  struct Traced {
-    NodeId node;
-    Tick at;
-  };
-  std::optional<Traced> traced = {};
-};
-
-/// [clients]: what the clients of programs do, besides the writes of [publish].
-struct Clients {
-  std::optional<std::uint32_t> count = {};   ///< nothing: one for each node
-  std::optional<std::uint64_t> reads = {};   ///< among the writes; nothing: one for each write, up to a limit
-  std::optional<Duration> quiet = {};        ///< before the last read; nothing: longer if the program is slow
-  bool timed = true;                         ///< another run, with more reads, measures latency
-  std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
-  std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
-  std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short
 };
 
 /// As Publish::versions: publish without end. A scenario file cannot set this value.

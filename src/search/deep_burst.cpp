@@ -17,24 +17,39 @@ using scenario::Effect;
 
 /// How often a burst has steps of an effect. Those that change what a node knows or is count most.
 std::uint64_t weight_of(Effect effect, const Menu& menu) {
-  if (effect == Effect::asks) return 6 + 2 * menu.program.programs.server.value().actions.size();
-  if (effect == Effect::stops) return 10;
+  if (effect == Effect::asks) return 4 + 2 * menu.program.programs.server.value().actions.size();
+  if (effect == Effect::stops) return 8;
   if (effect == Effect::separates) return 6;
-  return effect == Effect::pauses || effect == Effect::delays || effect == Effect::drops ? 3 : 0;
+  if (effect == Effect::pauses) return 4;
+  return effect == Effect::delays ? 2 : effect == Effect::drops ? 4 : 0;
 }
+
+/// A step before it has its keys. The same draw gives the same keys again.
+struct Choice {
+  const Way* way;
+  Draw draw;
+  NodeId node;
+  Duration at;
+  Duration length;
+};
 
 class DeepDrawing {
  public:
   DeepDrawing(Sketch& sketch, const DeepBurst& burst, Duration begin)
-      : sketch_(sketch), burst_(burst), marks_{begin} {
+      : sketch_(sketch), burst_(burst), begin_(begin) {
     Ways others;
     for (const Way& way : sketch.menu.ways) {
       const Effect effect = way.kind->known.effect;
       if (way.drawing->least_nodes > sketch.test.nodes || effect == Effect::joins) continue;
+      if (effect == Effect::stops && !way.drawing->has_length)
+        continue;  // that takes long, and empties all memories
       if (way.drawing->place == faults::Drawing::Place::aftermath) aftermaths_.push_back(&way);
+      if (way.drawing->place == faults::Drawing::Place::prelude) preludes_.push_back(&way);
       if (way.drawing->place != faults::Drawing::Place::anywhere) continue;
       Ways& own = weight_of(effect, sketch.menu) > 0 ? by_effect_[effect] : others;
-      own.insert(own.end(), way.drawing->weight, &way);
+      own.insert(own.end(), std::size_t{way.drawing->weight} * (way.drawing->is_narrow ? 5 : 1), &way);
+      if (effect == Effect::separates && way.drawing->may_last)
+        cuts_.insert(cuts_.end(), way.drawing->weight, &way);
     }
     std::vector<Ways> all;
     for (const auto& [effect, ways] : by_effect_) all.insert(all.end(), weight_of(effect, sketch.menu), ways);
@@ -47,103 +62,131 @@ class DeepDrawing {
   void run(const Draw& draw) {
     for (std::uint64_t i = 0; i < burst_.steps && !kinds_.empty(); ++i)
       draw_step(draw.of(fmt::format("step {}", i)));
-    if (by_effect_.contains(Effect::asks) && !draw.one_in(3, "no work")) draw_work(draw.of("work"));
+    if (by_effect_.contains(Effect::asks) && !burst_.kinds.one_in(4, "no work")) draw_work(draw.of("work"));
   }
 
  private:
   Duration length(const Draw& draw) const {
-    return draw.any_time("length", burst_.longest / 32, burst_.longest);
+    return draw.one_in(2, "long") ? draw.time("length", burst_.longest / 2, burst_.longest)
+                                  : draw.any_time("length", burst_.longest / 32, burst_.longest);
   }
   Duration soon(const Draw& draw) const { return draw.time("soon", kMillisecond, sketch_.exchange); }
+  Duration gap(const Draw& draw) const {
+    return draw.one_in(3, "at once") ? soon(draw)
+                                     : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
+  }
 
+  NodeId any_node(const Draw& draw) const {
+    return static_cast<NodeId>(draw.number("node", 0, sketch_.members - 1));
+  }
+  NodeId other_than(NodeId node) const { return node == burst_.focus ? burst_.peer : burst_.focus; }
   NodeId node(const Draw& draw) const {
     const std::uint64_t which = draw.number("which node", 1, 5);
-    return which <= 3   ? burst_.focus
-           : which == 4 ? burst_.peer
-                        : static_cast<NodeId>(draw.number("node", 0, sketch_.members - 1));
+    return which <= 3 ? burst_.focus : which == 4 ? burst_.peer : any_node(draw);
   }
 
-  /// Mostly after one of the two latest marks.
+  /// Just after the start of an earlier step, amid it, or after its end. Mostly that step is the last one.
   Duration moment(const Draw& draw) const {
-    const std::size_t recent =
-        draw.one_in(4, "any mark") ? marks_.size() : std::min<std::size_t>(marks_.size(), 2);
-    const Duration mark = marks_[marks_.size() - draw.number("mark", 1, recent)];
-    return mark + (draw.one_in(3, "at once")
-                       ? soon(draw)
-                       : draw.any_time("gap", burst_.longest / 128, burst_.longest / 2));
+    if (made_.empty()) return begin_ + soon(draw);
+    const Choice& earlier = draw.one_in(3, "any step") ? any_of(made_, draw, "step") : made_.back();
+    const std::uint64_t where = draw.number("where", 1, 4);
+    if (where == 1) return earlier.at + soon(draw);
+    if (where == 2 && earlier.length > kMillisecond)
+      return earlier.at + draw.time("amid", kMillisecond, earlier.length);
+    return earlier.at + earlier.length + gap(draw);
   }
 
-  Step step_of(const Way& way, const Draw& draw, NodeId node, Duration at, Duration length) const {
-    faults::Stage stage = sketch_.stage(node, length);
-    stage.peer = node == burst_.focus ? burst_.peer : burst_.focus;
-    return Sketch::narrowed(way, draw, stage, at);
+  Step step_of(const Choice& choice) const {
+    faults::Stage stage = sketch_.stage(choice.node, choice.length);
+    stage.peer = other_than(choice.node);
+    return Sketch::narrowed(*choice.way, choice.draw, stage, choice.at);
   }
 
-  void add(const Step& step) {
-    sketch_.add(step);
-    last_ = step;
-    marks_.push_back(step.at());
-    if (const std::optional<Duration> length = step.length()) marks_.push_back(step.at() + *length);
+  void add(Choice choice) {
+    sketch_.add(step_of(choice));
+    if (!choice.way->drawing->has_length) choice.length = 0;
+    made_.push_back(choice);
+  }
+
+  const Way* way_with(Effect effect, const Draw& draw) const {
+    return any_of(by_effect_.at(effect), draw, "way");
   }
 
   void draw_step(const Draw& draw) {
-    const Way& way = *any_of(any_of(kinds_, draw, "kind"), draw, "way");
-    if (way.drawing->place == faults::Drawing::Place::aftermath) return draw_aftermath(way, draw);
-    Step step = step_of(way, draw, node(draw), moment(draw), length(draw));
-    if (last_ && step.effect() == Effect::delays && draw.one_in(2, "before")) {
-      // What is sent around the last step arrives after that is over.
-      step = step_of(way, draw, last_node_, std::max(last_->at() - soon(draw), marks_.front()),
-                     last_->length().value_or(0) + length(draw));
-    } else if (draw.one_in(6, "waits") && wait_for_line(step, draw)) {
-      return sketch_.add(step);
+    Choice choice = {any_of(any_of(kinds_, draw, "kind"), draw, "way"), draw, node(draw), moment(draw),
+                     length(draw)};
+    if (choice.way->drawing->place == faults::Drawing::Place::aftermath) return draw_aftermath(choice);
+    const Choice* const last =
+        made_.empty() || made_.back().way->drawing->place != faults::Drawing::Place::anywhere ? nullptr
+                                                                                              : &made_.back();
+    if (last != nullptr && last->way->kind->known.effect == Effect::asks && draw.one_in(4, "rival")) {
+      choice = {last->way, last->draw, other_than(last->node),
+                last->at + draw.any_time("rival at", sketch_.exchange), 0};
+    } else if (last != nullptr && draw.one_in(8, "waits") && wait_for_line(step_of(choice), *last, draw)) {
+      return;
     }
-    last_node_ = step.effect() == Effect::delays ? last_node_ : node(draw);
-    add(step);
+    add(choice);
+    if (burst_.kinds.one_in(2, "has preludes") && draw.one_in(2, "prelude")) draw_prelude(draw.of("prelude"));
   }
 
-  /// Lets the step wait for a line that faults like the last one have caused.
-  bool wait_for_line(Step& step, const Draw& draw) const {
-    const auto lines = last_ ? sketch_.menu.rare_lines.find(last_->effect()) : sketch_.menu.rare_lines.end();
+  /// A fault on what a node sends just before it goes down, and while it does. It takes effect after the
+  /// restart.
+  void draw_prelude(const Draw& draw) {
+    const Choice& last = made_.back();
+    if (last.way->kind->known.effect != Effect::stops || preludes_.empty()) return;
+    const Duration at =
+        std::max(last.at - draw.time("before", kMillisecond, burst_.longest / 2), begin_ - kSecond / 4);
+    const Duration until_back = last.at - at + last.length;
+    sketch_.add(step_of({any_of(preludes_, draw, "way"), draw, last.node, at,
+                         until_back + sketch_.exchange + gap(draw)})
+                    .set_length(std::min(until_back, last.at - at + sketch_.exchange)));
+  }
+
+  /// Adds the step so that it waits for a line that faults like the last one have caused, if there is one.
+  bool wait_for_line(Step step, const Choice& last, const Draw& draw) {
+    const auto lines = sketch_.menu.rare_lines.find(last.way->kind->known.effect);
     if (lines == sketch_.menu.rare_lines.end() || lines->second.empty()) return false;
-    step.set("at", last_->at())
-        .set(fmt::format(R"(when = {{ log = {}, after = "{}", within = "{}" }})",
-                         scenario::toml_string(any_of(lines->second, draw, "line")),
-                         format_duration(draw.any_time("after", burst_.longest / 8)),
-                         format_duration(last_->length().value_or(0) + kSecond)));
+    sketch_.add(step.set("at", last.at)
+                    .set(fmt::format(R"(when = {{ log = {}, after = "{}", within = "{}" }})",
+                                     scenario::toml_string(any_of(lines->second, draw, "line")),
+                                     format_duration(draw.any_time("after", burst_.longest / 8)),
+                                     format_duration(last.length + kSecond))));
     return true;
   }
 
   /// A node is down for long, and meanwhile the step is about it.
-  void draw_aftermath(const Way& way, const Draw& draw) {
-    const Duration down = draw.time("down", burst_.longest / 2, burst_.longest);
-    Step outage =
-        step_of(*any_of(by_effect_.at(Effect::stops), draw, "outage"), draw, node(draw), moment(draw), down);
-    if (outage.time("gap")) return;
-    add(outage.set(fmt::format("nodes = {}", node(draw))));
-    add(step_of(way, draw, node(draw), outage.at() + draw.time("meanwhile", down / 4, down - kMillisecond),
-                0));
+  void draw_aftermath(Choice choice) {
+    const Duration down = choice.draw.time("down", burst_.longest / 2, burst_.longest);
+    const Choice outage = {way_with(Effect::stops, choice.draw), choice.draw, choice.node, choice.at, down};
+    sketch_.add(step_of(outage).set(fmt::format("nodes = {}", choice.node)));
+    made_.push_back(outage);
+    choice.at += choice.draw.time("meanwhile", down / 4, down - kMillisecond);
+    add(choice);
   }
 
-  /// An action must take effect, also if its first news is lost.
+  /// Some nodes each get an action. It must take effect, also if its first news is lost.
   void draw_work(const Draw& draw) {
     const Duration at =
-        std::ranges::max(marks_) + draw.any_time("at", burst_.longest / 16, burst_.longest / 2);
-    const NodeId worker =
-        draw.one_in(2, "any") ? static_cast<NodeId>(draw.number("node", 0, sketch_.members - 1)) : node(draw);
-    if (by_effect_.contains(Effect::separates) && draw.one_in(2, "cut"))
-      add(step_of(*any_of(by_effect_.at(Effect::separates), draw, "cut"), draw.of("cut"), worker, at,
-                  kSecond));
-    add(step_of(*any_of(by_effect_.at(Effect::asks), draw, "action"), draw, worker, at + soon(draw), 0));
+        sketch_.test.steps_end() + draw.any_time("at", burst_.longest / 32, burst_.longest / 4);
+    std::vector<NodeId> workers = draw.shuffled(sketch_.members);
+    workers.resize(draw.number("workers", 1, std::min<NodeId>(sketch_.members, 4)));
+    for (const NodeId worker : workers) {
+      const Draw own = draw.of(std::to_string(worker));
+      if (!cuts_.empty() && !draw.one_in(4, "is heard"))
+        add({any_of(cuts_, own, "cut"), own.of("cut"), worker, at, kSecond});
+      add({way_with(Effect::asks, own), own, worker, at + soon(own), 0});
+    }
   }
 
   Sketch& sketch_;
   const DeepBurst& burst_;
+  Duration begin_;
   std::map<Effect, Ways> by_effect_;
+  Ways preludes_;
   Ways aftermaths_;
+  Ways cuts_;  // that part a node from others
   std::vector<Ways> kinds_;
-  std::vector<Duration> marks_;  // when steps begin and end
-  std::optional<Step> last_;
-  NodeId last_node_ = 0;
+  std::vector<Choice> made_;
 };
 
 }  // namespace

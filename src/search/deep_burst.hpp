@@ -17,8 +17,9 @@ struct DeepBurst {
   NodeId peer;            ///< or about this one
 };
 
-/// Adds a burst from `begin` on. Each step begins shortly after the start or the end of an earlier one, or
-/// after a rare line of a log. Then the cluster often gets ordinary work, which shows what the steps broke.
+/// Adds a burst from `begin` on. Each step is aimed at an earlier one: it competes with that step,
+/// falls into it, follows it closely, or waits for a rare line that it causes in a log. Then the cluster
+/// often gets ordinary work, which shows what the steps broke.
 void draw_deep_burst(Sketch& sketch, const DeepBurst& burst, const faults::Draw& draw, Duration begin);
 
 }  // namespace hearsay::search

@@ -24,7 +24,7 @@ bool joins(const Way* way) { return way->kind->known.effect == scenario::Effect:
 /// broad.
 std::pair<bool, std::uint64_t> sort_of_run(const Scale& scale, std::uint64_t number) {
   constexpr std::uint64_t kEarly = 2 * kRunsOfLap;
-  constexpr std::uint64_t kLater = 6;  // one of so many later runs is broad
+  constexpr std::uint64_t kLater = 8;  // one of so many later runs is broad
   if (!scale.has_deep_runs) return {false, number};
   if (number < kEarly) return {number % 2 == 1, number / 2};
   return (number - kEarly) % kLater == 0 ? std::pair(false, kRunsOfLap + (number - kEarly) / kLater)
@@ -92,24 +92,26 @@ class Generator {
   }
 
   /// A short burst finds what a later restart would hide, and a dense one what needs many steps. Short steps
-  /// make more bursts in a second, and long ones let timeouts expire.
+  /// make more bursts in a second, and long ones let timeouts expire. So all tempos get about the same time.
   void draw_deep_rounds() {
+    constexpr std::size_t kEnoughSteps = 150;  // one more round stays within the limit of a scenario
     const bool is_dense = draw_.one_in(3, "dense");
-    const std::uint64_t rounds = is_dense ? draw_.number("rounds", 2, 4) : draw_.number("rounds", 2, 10);
-    longest_ = menu_.scale.turn / 10 * draw_.one_of<Duration>("tempo", {4, 12, 24, 40});
+    const Duration time = menu_.scale.turn * static_cast<Duration>(draw_.number("turns", 2, 12));
+    longest_ = menu_.scale.turn / 10 * draw_.one_of<Duration>("tempo", {2, 5, 12, 30});
     Duration begin = 0;
     NodeId focus = 0;
-    for (std::uint64_t round = 0; round < rounds; ++round) {
+    for (Duration round = 0; end_ + round * menu_.scale.turn / 2 < time && test_.steps.size() < kEnoughSteps;
+         ++round) {
       const Draw own = draw_.of(fmt::format("round {}", round));
       if (round > 0) sketch_.add(step_of("settle", "settle", "", end_));
       begin = end_ + kSecond / 2;
       if (members_ < test_.nodes) draw_chain(own.of("join"), *ways(joins).front(), members_++, begin);
-      const std::vector<NodeId> order = own.shuffled(members_);
+      const std::vector<NodeId> order = (draw_.one_in(2, "keeps its focus") ? draw_ : own).shuffled(members_);
       focus = order.front();
       draw_deep_burst(sketch_,
                       {.kinds = draw_.one_in(2, "keeps its kinds") ? draw_ : own,
-                       .steps = is_dense ? own.number("steps", 12, 30) : own.number("steps", 3, 7),
-                       .variety = is_dense ? own.number("variety", 4, 8) : draw_.number("variety", 2, 4),
+                       .steps = is_dense ? own.number("steps", 12, 30) : own.number("steps", 2, 6),
+                       .variety = is_dense ? own.number("variety", 4, 8) : draw_.number("variety", 1, 4),
                        .longest = is_dense ? longest_ / 2 : longest_,
                        .focus = focus,
                        .peer = order.at(1 % members_)},
@@ -150,8 +152,8 @@ class Generator {
                        std::ranges::any_of(menu_.ways, [](const Way& way) { return joins(&way); });
     const NodeId for_roles = is_server() && !menu_.program.programs.server->roles.empty() ? 2 : 0;
     const NodeId least = has_only_load() ? 7 : menu_.scale.least_nodes + for_roles;
-    const NodeId most =
-        std::max<NodeId>(has_only_load() || draw_.one_in(4, "large") ? lap_.nodes : 5, for_roles > 0 ? 7 : 0);
+    const bool is_large = has_only_load() || draw_.one_in(is_deep_ ? 6 : 4, "large");
+    const NodeId most = is_large ? std::max<NodeId>(lap_.nodes, 5 + for_roles) : 5 + for_roles / 2;
     const auto drawn =
         static_cast<NodeId>(has_burst_of_writes() ? least : draw_.number("nodes", least, most));
     test_.nodes = menu_.nodes.value_or(has_many_nodes() ? 25
@@ -205,9 +207,11 @@ class Generator {
   /// The steps that give an excuse come last. A node that all others need to join keeps its address and its
   /// data.
   void draw_ending(const Draw& draw, Duration begin, std::optional<NodeId> victim = {}) {
-    const Ways all = ways([this](const Way* way) {
-      return way->drawing->place == Place::last_round ||
-             (way->drawing->place == Place::destruction && destroys_ > 0);
+    const bool is_death = is_deep_ && destroys_ > 0 && draw.one_in(2, "death");
+    const Ways all = ways([&](const Way* way) {
+      return way->drawing->place == Place::destruction
+                 ? destroys_ > 0 && !(is_death && way->drawing->has_length)
+                 : way->drawing->place == Place::last_round && !is_death;
     });
     const NodeId first = scenario::has_one_contact(menu_.program.programs) ? 1 : 0;
     for (std::uint64_t i = 0;

@@ -35,7 +35,7 @@ class Minimizer {
   /// If runs are expensive, what makes the next ones cheaper comes first.
   Minimal run() {
     using M = Minimizer;
-    each({&M::keep_last_round, &M::remove_steps});
+    each({&M::keep_last_round, &M::remove_kinds, &M::remove_steps});
     if (limits_.is_expensive)
       each({&M::stop_writing, &M::close_gaps, &M::write_less, &M::find_nodes, &M::remove_steps,
             &M::make_milder, &M::reset_knobs, &M::shorten_steps, &M::speed_up_links});
@@ -100,6 +100,27 @@ class Minimizer {
     if (settle == last.steps.rend()) return;
     last.steps.erase(last.steps.begin(), settle.base());
     take_first({without_gaps(last), last});
+  }
+
+  /// Takes out all steps of one kind at a time, the most frequent first. A long list has many kinds, and a
+  /// bug needs few. Each action is a kind of its own.
+  void remove_kinds() {
+    constexpr std::ptrdiff_t kLeastSteps = 3;
+    constexpr std::size_t kLeastKinds = 6;  // of fewer, most are needed
+    const auto kind_of = [](const Step& step) {
+      const scenario::Text* const action = step.keys.find_text("do");
+      return action == nullptr ? step.kind : action->text;
+    };
+    std::map<std::string, std::ptrdiff_t> counts;
+    for (const Step& step : test_.steps) ++counts[kind_of(step)];
+    std::multimap<std::ptrdiff_t, std::string, std::greater<>> kinds;
+    for (const auto& [kind, count] : counts)
+      if (count >= kLeastSteps && counts.size() >= kLeastKinds) kinds.emplace(count, kind);
+    for (const auto& [count, kind] : kinds) {
+      TestCase fewer = test_;
+      std::erase_if(fewer.steps, [&, &name = kind](const Step& step) { return kind_of(step) == name; });
+      take(fewer);
+    }
   }
 
   /// Takes out all steps, then halves, quarters and so on. It begins at the end, which may follow the
@@ -220,6 +241,7 @@ class Minimizer {
   /// Tries `values`, and then bisects. All values are multiples of `unit`.
   void find(Threshold bounds, const std::vector<std::int64_t>& values, std::int64_t unit,
             const Change& change) {
+    if (oracle_.is_spent()) return;
     narrow(bounds, values, change);
     while (const auto middle = round_between(bounds.passes.value_or(bounds.fails), bounds.fails, unit)) {
       narrow(bounds, {*middle}, change);
@@ -274,7 +296,8 @@ class Minimizer {
          [end = test_.writes_end()](TestCase& test, std::int64_t less) {
            test = publishing(test, less, end);
          });
-    if (thresholds_.back().passes < kFew) thresholds_.pop_back();
+    std::erase_if(thresholds_,
+                  [&](const Threshold& each) { return each.of == Of::writes && each.passes < kFew; });
   }
 
   /// Some programs lose versions when they are left alone. A slow program needs the long time, so a shorter

@@ -26,6 +26,8 @@ class Oracle {
   /// spent.
   virtual std::vector<Result> run(const std::vector<TestCase>& tests) = 0;
 
+  virtual bool is_spent() const { return false; }
+
   /// The version that the latest failure is about; 0: none.
   virtual Version version() const { return 0; }
 };

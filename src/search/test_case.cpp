@@ -55,8 +55,8 @@ Duration Step::end(NodeId nodes) const {
       time("gap") ? nodes * (time("gap").value_or(0) + time("restart_after").value_or(kSecond)) : 0;
   const scenario::Member* const when = keys.find("when");
   const Step cue = {"", kind, when == nullptr ? scenario::Table() : *when->node.as<scenario::Table>()};
-  return at() + cue.time("within").value_or(0) + cue.time("after").value_or(0) + repeats + turns +
-         length().value_or(0);
+  return at() + time("delay").value_or(0) + cue.time("within").value_or(0) + cue.time("after").value_or(0) +
+         repeats + turns + length().value_or(0);
 }
 
 scenario::Effect Step::effect() const { return faults::kind_named(kind).known.effect; }

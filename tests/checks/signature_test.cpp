@@ -34,6 +34,8 @@ TEST(Signatures, OfACrashHaveItsAssertionOrItsSignal) {
             "crash: panic: runtime error: index out of range [#] with length #");
   EXPECT_EQ(signature_of_crash(0, kSecond, {"Traceback (most recent call last):", "KeyError: 'n3'"}),
             "crash: KeyError: 'n#'");
+  EXPECT_EQ(signature_of_crash(0, kSecond, {"12:00:01 Unrecoverable error: bad line \"n3 primary\""}),
+            "crash: Unrecoverable error: bad line");
   EXPECT_EQ(signature_of_crash(0, kSecond, {}), "crash: was ended by signal 11 (Segmentation fault)");
 }
 

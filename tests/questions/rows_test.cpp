@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 #include <string>
 
@@ -99,6 +100,24 @@ TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
                            "step = ", "address = \"new\"", "state = \"wipe\"", "moment = \"busy\"",
                            "nodes = \"*\"", "nodes = 0\n", "from = ", "protocol = \"udp\"", "port = 7946"})
     EXPECT_THAT(all, HasSubstr(part));
+}
+
+TEST(DrawnRows, OfAServerAreValidAndDelayWhatANodeSentBeforeItsRestart) {
+  const Subject subject = described("");
+  int outlasting = 0;
+  for (const Row& row : drawn_rows(subject, testing::kSlowBuild ? 40 : 200, {{7946}, {7946}})) {
+    EXPECT_NO_THROW(scenario_of(row, subject)) << row.test.seed;
+    for (const search::Step& delay : row.test.steps) {
+      if (!delay.name.starts_with("last words")) continue;
+      const auto is_outlasted = [&](const search::Step& down) {
+        return down.effect() == scenario::Effect::stops && down.at() >= delay.at() &&
+               down.at() + down.length().value_or(kMinute) < delay.at() + delay.time("delay").value();
+      };
+      EXPECT_TRUE(std::ranges::any_of(row.test.steps, is_outlasted)) << row.test.seed;
+      ++outlasting;
+    }
+  }
+  EXPECT_GT(outlasting, 0);
 }
 
 TEST(DrawnRows, DestroyFewerThanHalfOfTheNodesAndNeverTheOnlyContact) {

@@ -7,6 +7,7 @@
 #include <rapidcheck/gtest.h>
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <set>
 
@@ -52,13 +53,17 @@ TestCase with_pauses(int count) {
 
 RC_GTEST_PROP(Minimize, ReachesTheThreeStepsThatMatterAmongFortyInFortyRuns, ()) {
   const auto needed = *rc::gen::container<std::set<int>>(3, rc::gen::resize(100, rc::gen::inRange(0, 40)));
-  FailsIf oracle([&](const TestCase& test) {
-    return std::ranges::all_of(needed,
-                               [&](int each) { return step_named(test, std::to_string(each)) != nullptr; });
+  FailsIf oracle([&](const TestCase& smaller) {
+    return std::ranges::all_of(
+        needed, [&](int each) { return step_named(smaller, std::to_string(each)) != nullptr; });
   });
-  RC_ASSERT(
-      minimize(with_pauses(40), oracle, {.is_expensive = true, .only_thresholds = true}).test.steps.size() ==
-      3U);
+  TestCase test = with_pauses(40);
+  const std::array kinds = {"pause", "kill", "stop", "partition", "drop",
+                            "delay", "skew", "hold", "reset",     "slow"};
+  const auto variety = *rc::gen::resize(100, rc::gen::inRange<std::size_t>(1, kinds.size() + 1));
+  for (Step& step : test.steps)
+    step.kind = kinds.at(*rc::gen::resize(100, rc::gen::inRange<std::size_t>(0, variety)));
+  RC_ASSERT(minimize(test, oracle, {.is_expensive = true, .only_thresholds = true}).test.steps.size() == 3U);
   RC_ASSERT(oracle.runs_until.at(3) <= 40U);
 }
 

@@ -40,7 +40,7 @@ int try_here(const questions::TryPlan& plan, const TryOptions& options, report::
     tell("\ninterrupted; the failure still gets its story and its folder, unless you interrupt again\n");
     runner::go_on_after_interrupt();
     failure->can_shrink &= trial.has_virtual_time;
-    if (!failure->is_examined) questions::examine(local, plan.subject, *failure, printer, true);
+    if (!failure->is_examined) questions::examine(local, plan.subject, *failure, printer, 0);
   }
   printer.conclude(trial);
   const int exit_code = options.outputs.conclude(tried);

@@ -17,12 +17,13 @@ namespace {
 
 bool is_of_hang(const std::string& signature) { return signature.starts_with(checks::kHang.kind); }
 
-/// A run that only looks for one signature. A shorter bound stands in for that of a hang. If
-/// `is_checked_later` with all patience, it need not wait out its quiet time.
-scenario::Scenario hurried(scenario::Scenario scenario, const std::string& signature, bool is_checked_later) {
+/// A run that only looks for one signature. A shorter bound stands in for that of a hang. If the result is
+/// checked later with all patience, the run need not wait out its quiet time.
+scenario::Scenario hurried(scenario::Scenario scenario, const ShrinkPlan& plan) {
   scenario.programs.verifies_causes = false;
-  if (is_of_hang(signature)) scenario.programs.hangs_after /= kShorterHang;
-  if (is_checked_later) scenario.programs.seen = {signature};
+  if (is_of_hang(plan.signature)) scenario.programs.hangs_after /= kShorterHang;
+  if (plan.patience) scenario.programs.seen = {plan.signature};
+  scenario.programs.ends_once_settled = plan.ends_once_settled && scenario.programs.server;
   return scenario;
 }
 
@@ -32,18 +33,18 @@ class Runs final : public search::Oracle {
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
        verdict::Failure target, const ShrinkPlan& plan)
       : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {
-    signature_ = plan.signature.empty() ? target_.signature() : plan.signature;
+    if (plan_.signature.empty()) plan_.signature = target_.signature();
   }
 
   std::uint32_t count() const { return count_; }
-  bool is_over() const { return runner_.interrupted() || (plan_.most && work_ >= *plan_.most); }
+  bool is_spent() const override { return runner_.interrupted() || (plan_.most && work_ >= *plan_.most); }
   Version version() const override { return target_.finding.version; }
 
   /// The failure of a run, if it is the same bug.
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const measure::Outcome& outcome) const {
     for (const verdict::Failure& each : verdict::bugs_among(verdict::failures_of(scenario, outcome), outcome))
-      if (each.signature() == signature_ ||
+      if (each.signature() == plan_.signature ||
           (each.is_loss && target_.is_loss && (plan_.only_thresholds || target_.figure == nullptr)))
         return each;
     return {};
@@ -54,9 +55,9 @@ class Runs final : public search::Oracle {
     constexpr std::uint64_t kWorkOfHang = 15'000;
     std::vector<scenario::Scenario> scenarios;
     std::vector<std::size_t> places;
-    for (std::size_t i = 0; i < tests.size() && !is_over(); ++i)
+    for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
       if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
-        scenarios.push_back(hurried(*std::move(valid), signature_, plan_.patience.has_value()));
+        scenarios.push_back(hurried(*std::move(valid), plan_));
         places.push_back(i);
       }
     std::vector<Result> results(tests.size(), Result::unknown);
@@ -69,8 +70,8 @@ class Runs final : public search::Oracle {
       if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
       work_ += kWorkOfStart * scenarios[i].cluster.nodes +
                (outcome != nullptr && outcome->programs ? outcome->programs->work : 0);
-      if (is_of_hang(signature_) && results[places[i]] == Result::fails) work_ += kWorkOfHang;
-      return results[places[i]] != Result::fails && !is_over();
+      if (is_of_hang(plan_.signature) && results[places[i]] == Result::fails) work_ += kWorkOfHang;
+      return results[places[i]] != Result::fails && !is_spent();
     };
     runner::Watch watch;
     runner_.run_each(scenarios, take, watch);
@@ -101,9 +102,8 @@ class Runs final : public search::Oracle {
   runner::Runner& runner_;
   const scenario::Scenario& original_;
   verdict::Failure target_;
-  const ShrinkPlan& plan_;
+  ShrinkPlan plan_;
   runner::ProgressLine progress_;
-  std::string signature_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;
 };
@@ -123,11 +123,17 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener, const ShrinkPlan& plan) {
   search::TestCase test = search::TestCase::of(scenario);
-  const scenario::Scenario first =
-      hurried(variant_of(scenario, test).value(), plan.signature, plan.patience.has_value());
+  const scenario::Scenario first = hurried(variant_of(scenario, test).value(), plan);
   const measure::Outcome outcome = runner::run_once(runner, first);
   const std::optional<verdict::Failure> target =
       runner.interrupted() ? std::nullopt : target_of(first, outcome);
+  const auto is_wanted = [&](const verdict::Failure& each) { return each.signature() == plan.signature; };
+  if (first.programs.ends_once_settled && !runner.interrupted() &&
+      std::ranges::none_of(verdict::failures_of(first, outcome), is_wanted)) {  // the failure comes late
+    ShrinkPlan whole = plan;
+    whole.ends_once_settled = false;
+    return shrink(runner, scenario, listener, whole);
+  }
   if (!target) return {};
   test.expect(expectations_for(*target, first));
   Runs runs(runner, listener, scenario, *target, plan);
@@ -145,7 +151,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (plan.patience) minimal.test.set_time("clients", "quiet", *plan.patience).erase("clients", "budget");
   scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
   if (is_of_hang(plan.signature))
-    smallest = hurried(smallest, plan.signature, false);  // the run that is kept has the full bound
+    smallest = hurried(smallest, {.signature = plan.signature});  // the run that is kept has the full bound
   Story story;
   const std::optional<verdict::Failure> failure =
       runs.same_in(smallest, runner::run_once(runner, smallest, &story));
@@ -159,7 +165,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (!failure) return {};
   found.toml = minimal.test.toml();
   found.story = story.of(smallest, *failure);
-  if (runs.is_over())
+  if (runs.is_spent())
     found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
   found.runs = runs.count() + 1;
   return found;

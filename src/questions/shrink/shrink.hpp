@@ -34,6 +34,9 @@ struct ShrinkPlan {
   /// The quiet time after which the failure was still there. The result has it, though most runs have a
   /// shorter one.
   std::optional<Duration> patience = {};
+
+  /// Servers that have settled pass at once, unless the failure shows only after that.
+  bool ends_once_settled = false;
 };
 
 /// The scenario of a test case, with the file and the command of the one that it comes from. Nothing if it is

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/units.hpp"
+#include "checks/signature.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/tester.hpp"
 
@@ -16,8 +17,6 @@ namespace hearsay::questions {
 namespace {
 
 using search::Threshold;
-
-constexpr std::uint64_t kToExamine = 400'000;  // steps of work
 
 std::string length_in_words(const Threshold& threshold, const search::TestCase& test, std::string_view verb) {
   const std::string noun = noun_of(*std::ranges::find(test.steps, threshold.step, &search::Step::name));
@@ -74,7 +73,7 @@ std::vector<std::string> thresholds_in_words(const Smallest& found, const search
 
 /// The budget of a run keeps nodes that never rest from taking all the work.
 void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure, TryListener& listener,
-             bool briefly) {
+             std::uint64_t work) {
   Row row = failure.row;
   row.set_quiet(row.quiet());
   if (failure.waited && !subject.server())
@@ -82,10 +81,11 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
   row.set_budget(2 * failure.work + kWorkToWaitAgain);
   if (failure.can_shrink)
     failure.smallest = shrink(runner, scenario_of(row, subject), listener,
-                              {.most = briefly ? 0 : kToExamine,
+                              {.most = work,
                                .keeps_nodes = subject.nodes.has_value(),
                                .signature = failure.signature,
-                               .patience = briefly ? row.quiet() : failure.waited.value_or(row.quiet())});
+                               .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
+                               .ends_once_settled = true});
   if (runner.interrupted()) return;
   if (failure.smallest) {
     failure.thresholds = thresholds_in_words(*failure.smallest, row.test, "fails");
@@ -104,9 +104,12 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
 void examine_loss(Tester& tester, Counterexample& loss) {
   Subject promising = tester.subject;
   promising.expectations = expectations_of(tester.subject, true, false);
-  if (const auto found = shrink(
-          tester.runner, scenario_of(loss.row, promising), tester.listener,
-          {.most = kToExamine / 8, .keeps_nodes = tester.subject.nodes.has_value(), .only_thresholds = true}))
+  if (const auto found = shrink(tester.runner, scenario_of(loss.row, promising), tester.listener,
+                                {.most = kToExamine / 8,
+                                 .keeps_nodes = tester.subject.nodes.has_value(),
+                                 .only_thresholds = true,
+                                 .signature = checks::kLostVersion,
+                                 .ends_once_settled = true}))
     loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses versions");
   loss.row.test.erase("clients", "budget");
 }

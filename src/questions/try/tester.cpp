@@ -143,7 +143,7 @@ void Tester::examine_new_failures() {
     if (failure.is_new() && !failure.is_examined && (plan.keeps_going || &failure == trial.first_new()) &&
         !runner.interrupted()) {
       failure.can_shrink &= trial.has_virtual_time;
-      examine(runner, subject, failure, listener);
+      examine(runner, subject, failure, listener, plan.keeps_going ? kToExamine / 4 : kToExamine);
     }
 }
 

@@ -102,9 +102,11 @@ struct Trial {
 /// a fixed row threw.
 Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener);
 
-/// Finds how much a failure takes, and its smallest run, and tells the listener. `briefly`: it only finds the
-/// story of the run as it is.
+inline constexpr std::uint64_t kToExamine = 400'000;  // steps of work
+
+/// Finds how much a failure takes, and its smallest run, and tells the listener. Without `work`, it only
+/// finds the story of the run as it is.
 void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure, TryListener& listener,
-             bool briefly = false);
+             std::uint64_t work);
 
 }  // namespace hearsay::questions

@@ -1,0 +1,95 @@
+#pragma once
+
+// The tables [nodes] and [clients] of a scenario: the programs that nodes run, and what their clients do.
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "scenario/parameters.hpp"
+#include "scenario/selector.hpp"
+#include "scenario/server.hpp"
+
+namespace hearsay::scenario {
+
+/// A [[nodes.group]]: nodes that run another command.
+struct CommandGroup {
+  Selector nodes;
+  std::string command;
+};
+
+/// Where a run of programs stops for a debugger.
+struct Stop {
+  Tick at = 0;
+  std::uint64_t message = 0;  ///< if not 0: when the message with this number ends, instead
+};
+
+/// How the messages of programs travel.
+enum class Transport : std::uint8_t {
+  lines,    ///< as JSON on standard input and output: Maelstrom's protocol
+  packets,  ///< through sockets: the programs are servers
+};
+
+/// The workloads of a server, which no scenario names. A `write` with {key} makes it a map.
+inline constexpr std::string_view kWorkloadOfServers = "versions";
+inline constexpr std::string_view kWorkloadOfMaps = "map";
+
+/// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
+struct Programs {
+  std::string command = {};  ///< for a shell
+  std::string folder = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
+  std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
+  std::string workload = "broadcast";
+  std::string topology = "grid";
+  std::string time = {};  ///< "virtual" or "real"; empty: virtual where that is possible
+  std::string logs = {};  ///< the folder for what nodes write to standard error; empty: it is not kept
+  Duration start_within = 10 * kSecond;   ///< how long a node may take to answer "init"
+  Duration stop_within = 0;               ///< how long it may run on after its input has ended
+  std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
+  Values values = {};                     ///< for placeholders
+  std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
+  bool durable = true;                    ///< what a node acknowledged must survive a kill or a stop
+  Parameters checks = {};                 ///< the keys that checks declare
+  Transport transport = Transport::lines;
+  std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
+
+  Duration hangs_after = 20 * kSecond;   ///< of processor time in one instant
+  std::optional<Duration> expires = {};  ///< no node needs a version that is older
+
+  // Commands set these for one run. No file does, and they change no verdict.
+  bool keeps_journal = false;
+  std::optional<Stop> stop = {};
+  bool verifies_causes = true;  ///< a finding names a fault only if a run without that fault lacks it
+  bool meters_usage = false;
+
+  /// Signatures that are known already. A run that shows only these does not wait out its quiet time.
+  std::set<std::string> seen = {};
+
+  /// The run ends as soon as the cluster has settled, as a round does. It misses what only comes later.
+  bool ends_once_settled = false;
+
+  /// The run takes the stack of this node if it crashes or hangs from this time on.
+  struct Traced {
+    NodeId node;
+    Tick at;
+  };
+  std::optional<Traced> traced = {};
+};
+
+/// [clients]: what the clients of programs do, besides the writes of [publish].
+struct Clients {
+  std::optional<std::uint32_t> count = {};   ///< nothing: one for each node
+  std::optional<std::uint64_t> reads = {};   ///< among the writes; nothing: one for each write, up to a limit
+  std::optional<Duration> quiet = {};        ///< before the last read; nothing: longer if the program is slow
+  bool timed = true;                         ///< another run, with more reads, measures latency
+  std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
+  std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
+  std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short
+};
+
+}  // namespace hearsay::scenario
