@@ -102,13 +102,16 @@ void Search::run_some(std::uint64_t most) {
   if (failed) judge_failed(failed->first, failed->second);
 }
 
-/// A program that works a lot even without faults gets a greater budget.
+/// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
+/// storm, may at first take only as much as the whole usual search.
 Row Search::row_of(std::uint64_t round) const {
   Row row = drawn_row(tester_.subject, menu_.value(),
                       search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
   row.set_quiet(std::max(row.quiet(), tester_.quiet));
   const std::uint64_t budget = search::lap_of(menu_->scale, row.test.seed).budget;
-  row.set_budget(budget == 0 ? tester_.budget_by_time(row)
+  const std::uint64_t most =
+      std::max(usual_work(), 8 * tester_.calm_work) * (row.is_extra ? 100 : 1 + round / kLeastRuns);
+  row.set_budget(budget == 0 ? std::min(most, tester_.budget_by_time(row))
                              : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work);
   return row;
 }
