@@ -38,13 +38,14 @@ std::string text_of_failure(const report::Tried::Failure& failure) {
 
 void print_loss(const questions::Counterexample& loss, const std::string& to_repeat,
                 const TrialOutputs& outputs) {
-  outputs.say(
-      "\n" +
-      report::wrapped(fmt::format("The program does not promise that versions arrive, so a loss is no "
-                                  "failure. How much it takes to lose some, as in \"{}\":",
-                                  loss.row.name),
-                      0, columns_of(1)) +
-      '\n');
+  outputs.say("\n" +
+              report::wrapped(
+                  fmt::format("The program does not promise that versions arrive, so a loss is no "
+                              "failure. {} in \"{}\":",
+                              loss.thresholds.empty() ? "It lost some" : "How much it takes to lose some, as",
+                              loss.row.name),
+                  0, columns_of(1)) +
+              '\n');
   for (const std::string& line : loss.thresholds)
     outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
   outputs.say("to repeat: " + to_repeat + '\n');

@@ -100,18 +100,21 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
   listener.examined(failure);
 }
 
-/// This only explains a warning, so it gets less work.
+/// This only explains a warning, so it gets less work, and none if that would not pay for two runs.
 void examine_loss(Tester& tester, Counterexample& loss) {
+  constexpr std::uint64_t kToExplain = kToExamine / 8;
+  const Row row = loss.row;
+  loss.row.test.erase("clients", "budget");
+  if (2 * loss.work > kToExplain) return;
   Subject promising = tester.subject;
   promising.expectations = expectations_of(tester.subject, true, false);
-  if (const auto found = shrink(tester.runner, scenario_of(loss.row, promising), tester.listener,
-                                {.most = kToExamine / 8,
+  if (const auto found = shrink(tester.runner, scenario_of(row, promising), tester.listener,
+                                {.most = kToExplain,
                                  .keeps_nodes = tester.subject.nodes.has_value(),
                                  .only_thresholds = true,
                                  .signature = checks::kLostVersion,
                                  .ends_once_settled = true}))
     loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses versions");
-  loss.row.test.erase("clients", "budget");
 }
 
 }  // namespace hearsay::questions

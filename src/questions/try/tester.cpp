@@ -90,7 +90,8 @@ Waited Tester::wait_for(const Row& row, const TestResult& failed) {
 void Tester::note_pass(const Row& row, const TestResult& result) {
   for (const measure::Evidence& fault : result.outcome.faults)
     if (fault.hit > 0) survived.insert(fault.kind);
-  if (!trial.loss && result.loses_versions()) trial.loss = Counterexample{row};
+  if (!trial.loss && result.loses_versions())
+    trial.loss.emplace(Counterexample{row}).work = result.found().work;
 }
 
 void Tester::note_rare_lines(const Row& row, const TestResult& result) {
