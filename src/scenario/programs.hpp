@@ -53,8 +53,8 @@ struct Programs {
   std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
   Values values = {};                     ///< for placeholders
   std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
-  bool durable = true;                    ///< what a node acknowledged must survive a kill or a stop
   Parameters checks = {};                 ///< the keys that checks declare
+  bool durable = true;                    ///< what a node acknowledged must survive a kill or a stop
   Transport transport = Transport::lines;
   std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
 
@@ -67,11 +67,11 @@ struct Programs {
   bool verifies_causes = true;  ///< a finding names a fault only if a run without that fault lacks it
   bool meters_usage = false;
 
-  /// Signatures that are known already. A run that shows only these does not wait out its quiet time.
-  std::set<std::string> seen = {};
-
   /// The run ends as soon as the cluster has settled, as a round does. It misses what only comes later.
   bool ends_once_settled = false;
+
+  /// Signatures that are known already. A run that shows only these does not wait out its quiet time.
+  std::set<std::string> seen = {};
 
   /// The run takes the stack of this node if it crashes or hangs from this time on.
   struct Traced {
