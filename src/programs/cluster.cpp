@@ -140,6 +140,13 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
   return setup;
 }
 
+/// No two servers start at the same moment, as on real machines. Many draw their identity from the clock.
+Tick Cluster::moment_of_start(Tick wanted) const {
+  constexpr Duration kApart = 100;
+  while (options_.has_network && std::ranges::count(all_, wanted, &Machine::starts) > 0) wanted += kApart;
+  return wanted;
+}
+
 void Cluster::start(NodeId node, Duration after) {
   if (runs(node)) return;
   Machine& machine = of(node);
@@ -163,7 +170,7 @@ void Cluster::start(NodeId node, Duration after) {
   machine.runs = true;
   ++machine.started;
   if (is_virtual()) {
-    machine.starts = now() + after;
+    machine.starts = moment_of_start(now() + after);
     return;
   }
   machine.program->start();

@@ -227,6 +227,7 @@ class Cluster {
   Machine& of(NodeId node) { return all_[first_of(node)]; }
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
   host::Setup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client) const;
+  Tick moment_of_start(Tick wanted) const;
   Tick clock_of(NodeId node) const;
   Tick next(NodeId node) const;
   void wait_for_files(Duration most) const;
