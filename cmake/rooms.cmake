@@ -23,6 +23,7 @@ pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(EVENT REQUIRED IMPORTED_TARGET libevent libevent_pthreads)
 pkg_check_modules(DW REQUIRED IMPORTED_TARGET libdw)
+find_library(LDNS ldns REQUIRED)
 find_library(RE2 re2 REQUIRED)
 find_library(HTTP_PARSER http_parser REQUIRED)
 

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "faults/momentary.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::faults {
@@ -52,11 +53,14 @@ std::string drawn_action(const Draw& draw, const Stage& stage) {
   if (names.size() > 2 && !std::ranges::all_of(names, is_left_out)) std::erase_if(names, is_left_out);
   const std::string name(names[draw.number("do", 0, names.size() - 1)]);
   const scenario::Ask& action = stage.program.server.value().actions.at(name);
+  Stage able = stage;  // about a node that has the action
+  for (const NodeId node : stage.order(draw))
+    if (!scenario::server_of(stage.program, able.focus).actions.contains(name)) able.focus = node;
   std::string keys = fmt::format(
       "do = \"{}\"\n{}", name,
-      action.role.empty() || draw.one_in(3, "focus") ? stage.one() : stage.with_role(draw, action.role));
+      action.role.empty() || draw.one_in(3, "focus") ? able.one() : able.with_role(draw, action.role));
   if (scenario::has_target(action, stage.program.values))
-    keys += fmt::format("\ntarget = {}", stage.order(draw).at(1 % stage.nodes));
+    keys += fmt::format("\ntarget = {}", able.order(draw).at(1 % stage.nodes));
   return keys;
 }
 

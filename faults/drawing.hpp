@@ -134,6 +134,7 @@ struct Drawing {
     last_round,   ///< it gives an excuse, which would also cover later rounds
     destruction,  ///< the same, and its node dies for good or is emptied
     aftermath,    ///< only after a destruction, on the same node
+    companion,    ///< only together with a destruction or a move, on the same node
     prelude,      ///< only just before a restart, on the same node; `Stage::length` outlasts that
   };
 

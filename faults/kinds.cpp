@@ -138,6 +138,10 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
     refuse("address", "needs \"restart_after\": a node that stays down gets no new address");
   if (fault.has("address") && fault.is("address", "new") && scenario::has_one_host(scenario))
     refuse("address", "cannot be \"new\" with \"one_host\": all nodes have the same address");
+  if (const std::optional<Subnet>& subnet = scenario.programs.subnet;
+      fault.has("address") && fault.is("address", "new") && subnet &&
+      subnet->capacity() < 2 * scenario.cluster.nodes)
+    refuse("address", "cannot be \"new\": \"subnet\" in [nodes] is too small for two addresses of each node");
   if (fault.when && !has_programs) refuse("when", "needs programs in [nodes]: a model has no log");
   if (fault.when && fault.effect == Effect::settles)
     refuse("when", "is not for settle: a round ends at a fixed time");
@@ -162,10 +166,10 @@ const std::vector<Kind>& kinds() {
     return name();      \
   }()
   static const std::vector<Kind> table = {
-      ROW(action),    ROW(burst),   ROW(churn),    ROW(corrupt), ROW(delay),     ROW(drop),
-      ROW(duplicate), ROW(hold),    ROW(join),     ROW(kill),    ROW(partition), ROW(pause),
-      ROW(power_off), ROW(reorder), ROW(reset),    ROW(settle),  ROW(skew),      ROW(slow),
-      ROW(stale),     ROW(stop),    ROW(throttle), ROW(upgrade)};
+      ROW(action), ROW(burst),     ROW(churn),   ROW(corrupt),  ROW(delay),  ROW(dns),
+      ROW(drop),   ROW(duplicate), ROW(hold),    ROW(join),     ROW(kill),   ROW(partition),
+      ROW(pause),  ROW(power_off), ROW(reorder), ROW(reset),    ROW(settle), ROW(skew),
+      ROW(slow),   ROW(stale),     ROW(stop),    ROW(throttle), ROW(upgrade)};
 #undef ROW
   return table;
 }

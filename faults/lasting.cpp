@@ -4,9 +4,9 @@
 
 namespace hearsay::faults {
 
-Lasting::Lasting(const Context& context)
+Lasting::Lasting(const Context& context, std::string_view key)
     : window_(context.rule.window),
-      nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
+      nodes_(context.rule.get<scenario::Selector>(key), context, key),
       limit_(context.rule.limit),
       opening_(window_.opening(context.since).value_or(window_.first_from(context.since))) {}
 

@@ -14,7 +14,8 @@ namespace hearsay::faults {
 /// they are up or down.
 class Lasting : public NodeFault {
  public:
-  explicit Lasting(const Context& context);
+  /// `key` is the parameter that selects the nodes.
+  explicit Lasting(const Context& context, std::string_view key = "nodes");
 
   Tick next() const final;
   void heal(Tick now, NodeControl& control) final;

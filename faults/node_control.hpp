@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/ids.hpp"
+#include "base/name_fault.hpp"
 #include "base/time.hpp"
 
 namespace hearsay::faults {
@@ -82,6 +83,9 @@ class NodeControl {
 
   /// Moves the wall clock of a node for good. Nodes of a model have none.
   virtual void step_clock(NodeId, Duration /*step*/) {}
+
+  /// Begins or ends a fault on the names that a node looks up. Only servers do that.
+  virtual void mislead(NodeId, const NameFault& /*fault*/, bool /*begins*/) {}
 
   /// Ends a round. Only programs have rounds.
   virtual void settle() {}

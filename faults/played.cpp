@@ -33,7 +33,8 @@ class Wording {
       if (const std::size_t at = text.find(fmt::format("{{{}}}", parameter.name)); at != std::string::npos)
         text.replace(at, parameter.name.size() + 2, take(parameter.name));
     for (const auto& [key, form] : kPhrases)
-      if (rule_.written.find(key) != nullptr) text += fmt::format(fmt::runtime(form), take(key));
+      if (rule_.written.find(key) != nullptr && !told_.contains(key))
+        text += fmt::format(fmt::runtime(form), take(key));
     if (says("direction", "one-way")) text += ", only in this direction";
     if (is_lasting(rule_) && rule_.window.length != kNever)
       text += ", for " + format_duration(rule_.window.length);
@@ -80,7 +81,8 @@ class Wording {
 
   std::string take(std::string_view key) {
     told_.emplace(key);
-    if (key == "from" || key == "to") return words_for(key == "to" ? rule_.to : rule_.from, key);
+    if ((key == "from" || key == "to") && !rule_.has(key))
+      return words_for(key == "to" ? rule_.to : rule_.from, key);
     if (key == "opened_by") return words_for(rule_.opened_by, "opener");
     if (key == "between") return sides();
     if (rule_.has(key))

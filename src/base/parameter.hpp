@@ -30,6 +30,7 @@ enum class ParameterType {
   pattern,         ///< a regular expression
   step,            ///< a duration with a sign: "90s" or "-90s"
   name,            ///< of something that the scenario defines
+  domains,         ///< a name of DNS, or a list of them
 };
 
 /// As Range::most: the range has no upper bound.

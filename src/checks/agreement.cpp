@@ -1,4 +1,4 @@
-// In the end, all nodes that are up give the same matches to `agree`.
+// In the end, all nodes that are up and get the same request for `agree` give the same matches.
 
 #include <fmt/format.h>
 
@@ -21,14 +21,15 @@
 namespace hearsay::checks {
 namespace {
 
-class Agreement final : public Check {
+/// The nodes that must agree with each other.
+class Circle {
  public:
-  explicit Agreement(const Context& context) : history_(context.history) {}
+  Circle(const history::History& history, NodeId first) : history_(history), first_(first) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::Record& record) {
     const auto* phase = std::get_if<history::PhaseChange>(&record);
     const auto* round = std::get_if<history::Round>(&record);
-    if (const auto* said = std::get_if<history::Statement>(&record))
+    if (const auto* said = std::get_if<history::Statement>(&record); said != nullptr && has(said->node))
       matches_[said->node] = said->matches;
     else if (const auto* change = std::get_if<history::NodeChange>(&record);
              change != nullptr && change->goes_down())
@@ -42,17 +43,16 @@ class Agreement final : public Check {
         matches_, [this](const auto& each) { return each.second == matches_.begin()->second; });
   }
 
-  /// Nodes are asked only after the faults, or to end an excuse.
-  Tick settles() const override {
-    if (!history_.is_waiting() && !history_.excuses().may_end()) return 0;
+  bool is_right() const {
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (history_.is_up(node) && !matches_.contains(node)) return kNever;
-    return are_alike_ && !are_all_empty() ? 0 : kNever;
+      if (has(node) && history_.is_up(node) && !matches_.contains(node)) return false;
+    return are_alike_ && !are_all_empty();
   }
 
-  void conclude(measure::Programs& found) const override {
-    if (matches_.empty()) return found.cannot_judge(kDisagreements, "no node that is up answered \"agree\"");
-    if (are_all_empty()) return found.cannot_judge(kDisagreements, "all answers to \"agree\" are empty");
+  bool has_answers() const { return !matches_.empty(); }
+  bool are_all_empty() const { return has_answers() && are_alike_ && matches_.begin()->second.empty(); }
+
+  void conclude(measure::Programs& found) const {
     if (are_alike_) return;
     std::map<std::string, std::vector<NodeId>> givers;
     for (const auto& [node, matches] : matches_)
@@ -72,7 +72,7 @@ class Agreement final : public Check {
  private:
   using Givers = std::map<std::string, std::vector<NodeId>>;  // of each match that some node lacks
 
-  bool are_all_empty() const { return !matches_.empty() && are_alike_ && matches_.begin()->second.empty(); }
+  bool has(NodeId node) const { return history_.duties(node).agrees_with == first_; }
 
   std::vector<std::vector<NodeId>> sides() const {
     std::map<std::set<std::string>, std::vector<NodeId>> by_answer;
@@ -124,8 +124,39 @@ class Agreement final : public Check {
   }
 
   const history::History& history_;
+  NodeId first_;
   std::map<NodeId, std::set<std::string>> matches_;  // of the last answer in each node's present life
   bool are_alike_ = true;
+};
+
+class Agreement final : public Check {
+ public:
+  explicit Agreement(const Context& context) : history_(context.history) {
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (history_.duties(node).agrees_with == node) circles_.emplace_back(history_, node);
+  }
+
+  void observe(const history::Record& record) override {
+    for (Circle& circle : circles_) circle.observe(record);
+  }
+
+  /// Nodes are asked only after the faults, or to end an excuse.
+  Tick settles() const override {
+    if (!history_.is_waiting() && !history_.excuses().may_end()) return 0;
+    return std::ranges::all_of(circles_, &Circle::is_right) ? 0 : kNever;
+  }
+
+  void conclude(measure::Programs& found) const override {
+    if (std::ranges::none_of(circles_, &Circle::has_answers))
+      found.cannot_judge(kDisagreements, "no node that is up answered \"agree\"");
+    if (std::ranges::any_of(circles_, &Circle::are_all_empty))
+      found.cannot_judge(kDisagreements, "all answers to \"agree\" are empty");
+    for (const Circle& circle : circles_) circle.conclude(found);
+  }
+
+ private:
+  const history::History& history_;
+  std::vector<Circle> circles_;
 };
 
 }  // namespace

@@ -39,6 +39,11 @@ void Beliefs::leaves(NodeId node, Tick now) {
 
 void Beliefs::went_down(NodeId node, Tick now) {
   const Node before = nodes_[node];
+  if (!has_begun_) {  // it starts anew
+    nodes_[node] = {};
+    for (NodeId about = 0; about < count(); ++about) pair(node, about) = {};
+    return;
+  }
   if (before.is_new) add({kInitiator, node, before.joined, now}, true, waits_.joins, waits_.join);
   nodes_[node] = {.runs = false,
                   .is_paused = before.is_paused,
@@ -143,7 +148,7 @@ std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
     return pair(node, about).is_known && pair(node, about).is_alive != nodes_[about].runs;
   };
   for (NodeId node = 0; node < count(); ++node)
-    if (node != about && nodes_[node].watches() && is_wrong(node)) nodes.push_back(node);
+    if (node != about && nodes_[node].watches() && !is_silent_[node] && is_wrong(node)) nodes.push_back(node);
   return nodes;
 }
 
@@ -181,7 +186,8 @@ void Beliefs::look(Tick now) {
 Tick Beliefs::settles() const {
   if (right_since_ == kNever) return kNever;
   const Tick merged = merge_ ? merge_->from + kGrace : 0;
-  if (std::ranges::all_of(nodes_, &Node::runs)) return merged;
+  if (std::ranges::all_of(nodes_, [](const Node& each) { return each.runs || each.is_absent; }))
+    return merged;
   return std::max(merged, right_since_ + (returns_ > 0 ? 3 : 1) * kGrace);
 }
 

@@ -37,7 +37,8 @@ class Beliefs {
         pairs_(std::size_t{nodes} * nodes),
         sees_only_news_(sees_only_news),
         are_partial_(are_partial),
-        is_apart_(nodes) {}
+        is_apart_(nodes),
+        is_silent_(nodes) {}
 
   /// Time 0 has come. What nodes believed before does not count.
   void begin() { has_begun_ = true; }
@@ -47,6 +48,8 @@ class Beliefs {
   /// The node is no part of the cluster yet. Its first start is then a join.
   void set_absent(NodeId node) { nodes_[node] = {.runs = false, .is_absent = true}; }
 
+  /// Others must see the node, but nobody asks what it believes.
+  void set_silent(NodeId node) { is_silent_[node] = true; }
   void restarted(NodeId node, Tick now);
   void ready(NodeId node, Tick now);
   void leaves(NodeId node, Tick now);
@@ -151,6 +154,7 @@ class Beliefs {
   bool sees_only_news_;
   bool are_partial_;
   std::vector<bool> is_apart_;  // from the largest part that partial views connect
+  std::vector<bool> is_silent_;
   std::size_t hindrances_ = 0;  // how many pairs are cut, and nodes paused
   bool has_begun_ = false;
   bool has_changed_ = true;

@@ -30,7 +30,8 @@ class Crashes final : public Check {
     if (const auto* finding = std::get_if<measure::Finding>(&record)) add(*finding);
     if (const auto* line = std::get_if<history::LogLine>(&record)) note(*line);
     if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && !change->how.empty() && !is_of_description(*change))
+        change != nullptr && !change->how.empty() && !change->is_supervised_exit() &&
+        !is_of_description(*change))
       add(finding_of(*change));
     const auto* operation = std::get_if<history::Operation>(&record);
     if (operation != nullptr && operation->result == history::Operation::Result::open &&

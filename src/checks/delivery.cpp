@@ -28,7 +28,7 @@ class Delivery final : public Check {
     for (NodeId node = 0; node < history.nodes(); ++node) {
       const Tick blind_until = holdings_.holder(node).blind_until;
       const Tick since = history.is_waiting() ? blind_until : 0;
-      if (history.is_up(node) && (blind_until == kNever || history.debts().lacks_any(node, since)))
+      if (history.serves_versions(node) && (blind_until == kNever || history.debts().lacks_any(node, since)))
         return kNever;
     }
     return 0;

@@ -19,10 +19,15 @@
 namespace hearsay::checks {
 namespace {
 
+const scenario::Asks& invariants_of(const scenario::Scenario& scenario, NodeId node) {
+  return scenario::server_of(scenario.programs, node).invariants;
+}
+
 bool has_invariants(const scenario::Scenario& scenario, bool always) {
-  return scenario.programs.server &&
-         std::ranges::any_of(scenario.programs.server->invariants,
-                             [always](const auto& each) { return each.second.is_always == always; });
+  for (NodeId node = 0; scenario.programs.server && node < scenario.cluster.nodes; ++node)
+    for (const auto& [name, ask] : invariants_of(scenario, node))
+      if (ask.is_always == always) return true;
+  return false;
 }
 
 /// A command says why it fails, and so does an answer of plain words. Any other answer is state, which
@@ -55,8 +60,7 @@ std::string why_unanswered(const history::Inquiry& inquiry) {
 /// The invariants that must hold when the cluster has settled.
 class Settled final : public Check {
  public:
-  explicit Settled(const Context& context)
-      : history_(context.history), asks_(context.scenario.programs.server.value().invariants) {}
+  explicit Settled(const Context& context) : scenario_(context.scenario), history_(context.history) {}
 
   void observe(const history::Record& record) override {
     const auto* phase = std::get_if<history::PhaseChange>(&record);
@@ -75,8 +79,8 @@ class Settled final : public Check {
   Tick settles() const override {
     if (!history_.is_waiting() && !history_.excuses().may_end()) return 0;
     std::size_t wanted = 0;
-    for (const auto& [name, ask] : asks_)
-      for (NodeId node = 0; node < history_.nodes(); ++node)
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      for (const auto& [name, ask] : invariants_of(scenario_, node))
         wanted += !ask.is_always && history_.is_up(node) ? 1U : 0U;
     const auto holds = [](const auto& each) { return !each.second.broken && each.second.why_not.empty(); };
     return last_.size() == wanted && std::ranges::all_of(last_, holds) ? 0 : kNever;
@@ -100,7 +104,7 @@ class Settled final : public Check {
   };
 
   void take(const history::Inquiry& inquiry) {
-    const auto& [name, ask] = *asks_.find(inquiry.invariant);
+    const auto& [name, ask] = *invariants_of(scenario_, inquiry.node).find(inquiry.invariant);
     if (ask.is_always) return;
     Last& last = last_[{name, inquiry.node}] = {};
     if (!inquiry.holds)
@@ -109,19 +113,19 @@ class Settled final : public Check {
       last.broken = finding_of(inquiry, ask, "in the end");
   }
 
+  const scenario::Scenario& scenario_;
   const history::History& history_;
-  const scenario::Asks& asks_;
   std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present life
 };
 
 /// The invariants with `always`.
 class Always final : public Check {
  public:
-  explicit Always(const Context& context)
-      : context_(context), asks_(context.scenario.programs.server.value().invariants) {
-    for (const auto& [name, ask] : asks_)
-      if (ask.is_always)
-        unjudged_[name] = fmt::format("no node could be asked for the invariant {}", quote(name));
+  explicit Always(const Context& context) : context_(context) {
+    for (NodeId node = 0; node < context.scenario.cluster.nodes; ++node)
+      for (const auto& [name, ask] : invariants_of(context.scenario, node))
+        if (ask.is_always)
+          unjudged_[name] = fmt::format("no node could be asked for the invariant {}", quote(name));
   }
 
   void observe(const history::Record& record) override {
@@ -129,7 +133,7 @@ class Always final : public Check {
       have_broken_.clear();  // the earlier findings may be excused
     const auto* inquiry = std::get_if<history::Inquiry>(&record);
     if (inquiry == nullptr) return;
-    const auto& [name, ask] = *asks_.find(inquiry->invariant);
+    const auto& [name, ask] = *invariants_of(context_.scenario, inquiry->node).find(inquiry->invariant);
     if (inquiry->holds)
       unjudged_.erase(name);
     else if (unjudged_.contains(name))
@@ -149,7 +153,6 @@ class Always final : public Check {
 
  private:
   Context context_;
-  const scenario::Asks& asks_;
   std::map<std::string_view, std::string> unjudged_;  // why, by name
   std::set<std::pair<std::string_view, NodeId>> have_broken_;
 };

@@ -15,14 +15,14 @@ const std::vector<Kind>& kinds() {
     extern Kind name(); \
     return name();      \
   }()
-  static const std::vector<Kind> table = {ROW(delivery),  ROW(sum),        ROW(monotonic),
-                                          ROW(crashes),   ROW(answers),    ROW(membership),
-                                          ROW(retries),   ROW(maelstrom),  ROW(forbid),
-                                          ROW(writes),    ROW(changes),    ROW(maps),
-                                          ROW(agreement), ROW(assertions), ROW(checker),
-                                          ROW(rest),      ROW(growth),     ROW(duplicates),
-                                          ROW(progress),  ROW(invariants), ROW(lasting_invariants),
-                                          ROW(bystanders)};
+  static const std::vector<Kind> table = {ROW(delivery),   ROW(sum),        ROW(monotonic),
+                                          ROW(crashes),    ROW(answers),    ROW(membership),
+                                          ROW(retries),    ROW(maelstrom),  ROW(forbid),
+                                          ROW(writes),     ROW(changes),    ROW(maps),
+                                          ROW(agreement),  ROW(assertions), ROW(checker),
+                                          ROW(rest),       ROW(growth),     ROW(duplicates),
+                                          ROW(progress),   ROW(invariants), ROW(lasting_invariants),
+                                          ROW(bystanders), ROW(restarts)};
 #undef ROW
   return table;
 }

@@ -13,12 +13,21 @@ namespace {
 
 constexpr std::string_view kWatched = "watched";
 
+bool tells_only_news(const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario::servers_in(scenario.programs), [](const scenario::Server* each) {
+    return each->members && each->members->every == 0;
+  });
+}
+
 class Membership final : public Check {
  public:
   explicit Membership(const Context& context)
       : context_(context),
-        beliefs_(context.history.nodes(), scenario::period_of_members(context.scenario) == 0,
-                 scenario::has_partial_views(context.scenario)) {}
+        beliefs_(context.history.nodes(), tells_only_news(context.scenario),
+                 scenario::has_partial_views(context.scenario)) {
+    for (NodeId node = 0; node < context.history.nodes(); ++node)
+      if (!context.history.duties(node).tells_members) beliefs_.set_silent(node);
+  }
 
   void observe(const history::Record& record) override {
     if (const auto* step = std::get_if<history::Step>(&record)) beliefs_.look(step->at);
@@ -27,9 +36,12 @@ class Membership final : public Check {
       beliefs_.passed(message->from, message->to, message->at);
     if (const auto* belief = std::get_if<history::Belief>(&record))
       beliefs_.believes(belief->node, belief->about, belief->is_alive, belief->at);
-    if (const auto* link = std::get_if<history::LinkChange>(&record))
+    if (const auto* link = std::get_if<history::LinkChange>(&record);
+        link != nullptr && is_member(link->one) && is_member(link->other))
       beliefs_.set_cut(link->one, link->other, link->is_cut, link->at);
-    if (const auto* change = std::get_if<history::NodeChange>(&record)) note(*change);
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && is_member(change->node))
+      note(*change);
     if (const auto* change = std::get_if<history::PhaseChange>(&record);
         change != nullptr && change->phase == history::Phase::load)
       begin();
@@ -47,9 +59,11 @@ class Membership final : public Check {
   }
 
  private:
+  bool is_member(NodeId node) const { return context_.history.duties(node).is_member; }
+
   void begin() {
     for (NodeId node = 0; node < context_.history.nodes(); ++node)
-      if (!context_.history.lives().of(node).has_joined) beliefs_.set_absent(node);
+      if (!context_.history.lives().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
     beliefs_.begin();
   }
 

@@ -81,7 +81,8 @@ class Rest final : public Check {
     if (std::ranges::any_of(faults, [](const scenario::Fault& fault) { return fault.has("command"); }))
       return "another release may rightly send more";
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (!history_.is_up(node) || history_.lives().of(node).may_stay_outside)
+      if (const history::Lives::Life& life = history_.lives().of(node);
+          (!history_.is_up(node) && !life.has_finished) || life.may_stay_outside)
         return fmt::format("node {} is down or has changed, so others may rightly keep calling it", node);
     return "";
   }

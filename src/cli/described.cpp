@@ -17,6 +17,7 @@
 #include "cli/program_version.hpp"
 #include "cli/shell_command.hpp"
 #include "runner/load.hpp"
+#include "scenario/load.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -27,6 +28,7 @@ struct KnownServer {
   std::string_view verb;  // its first argument, which users may leave out
   std::string_view install;
   std::string_view like = program;  // whose description it has
+  std::string_view runs = program;  // the program of its nodes
 };
 
 constexpr std::array kKnownServers = {
@@ -35,6 +37,10 @@ constexpr std::array kKnownServers = {
     KnownServer{"nomad", "agent", "HashiCorp and conda-forge have builds"},
     KnownServer{"redis-server", "", "on Debian and Ubuntu: apt install redis-server"},
     KnownServer{"valkey-server", "", "Valkey's makers and conda-forge have builds", "redis-server"},
+    KnownServer{"redis-sentinel", "", "on Debian and Ubuntu: apt install redis-server", "redis-sentinel",
+                "redis-server"},
+    KnownServer{"valkey-sentinel", "", "Valkey's makers and conda-forge have builds", "redis-sentinel",
+                "valkey-server"},
     KnownServer{"nats-server", "", "on Debian and Ubuntu: apt install nats-server"},
     KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager"}};
 
@@ -54,28 +60,33 @@ questions::Subject shipped_subject(std::string_view name) {
       runner::load_text(std::string(shipped_description(name)), std::string(name), {}));
 }
 
-void replace_client(scenario::Table& keys, std::string_view program, const std::string& path) {
-  for (scenario::Member& key : keys.members) {
-    if (auto* const inner = std::get_if<scenario::Table>(&key.node.value))
-      replace_client(*inner, program, path);
-    auto* const line = key.key == "run" ? std::get_if<scenario::Text>(&key.node.value) : nullptr;
-    if (line != nullptr && line->text.starts_with(fmt::format("{} ", program)))
-      line->text.replace(0, program.size(), path);
-  }
+/// Changes the program of each request and of each group.
+void replace_program(scenario::Node& node, bool is_command, std::string_view program,
+                     const std::string& path) {
+  if (auto* const table = std::get_if<scenario::Table>(&node.value))
+    for (scenario::Member& key : table->members)
+      replace_program(key.node, key.key == "run" || key.key == "command", program, path);
+  if (auto* const array = std::get_if<scenario::Array>(&node.value))
+    for (scenario::Node& each : *array) replace_program(each, false, program, path);
+  if (auto* const line = std::get_if<scenario::Text>(&node.value);
+      is_command && line != nullptr && line->text.starts_with(fmt::format("{} ", program)))
+    line->text.replace(0, program.size(), path);
 }
 
 /// The user's path takes the place of the program's name, also where the program is its own client.
-questions::Subject subject_of_known(const KnownServer& known, const ProgramInCommand& written) {
+questions::Subject subject_of_known(const KnownServer& known, ProgramInCommand written) {
+  written.program = std::filesystem::path(written.program).replace_filename(known.runs);
   if (!is_installed(written.program))
     throw CannotRun(
-        written.program == known.program
-            ? fmt::format("{0} is not installed, or not on PATH; {1}; or give its path: {2} try ./{0}",
-                          known.program, known.install, program_name())
+        written.program == known.runs
+            ? fmt::format("{0} is not installed, or not on PATH; {1}; or give its path: {2} try ./{3}",
+                          known.runs, known.install, program_name(), known.program)
             : fmt::format("{}: there is no such program", printable(written.program)));
   questions::Subject subject = shipped_subject(known.like);
   const std::string word = shell_word(written.program);
-  subject.command.replace(0, known.like.size(), written.before + word);
-  replace_client(subject.keys, known.program, word);
+  const std::string usual = subject.command.substr(0, subject.command.find(' '));
+  subject.command.replace(0, usual.size(), written.before + word);
+  for (scenario::Member& key : subject.keys.members) replace_program(key.node, false, usual, word);
   return subject;
 }
 
@@ -96,6 +107,7 @@ std::optional<questions::Subject> described_subject(const std::string& command) 
   const auto* const known = std::ranges::find(kKnownServers, name, &KnownServer::program);
   std::string_view arguments = trimmed(written.after);
   questions::Subject subject;
+  scenario::refuse_yaml(written.program);
   if (lower_case(name).ends_with(".toml")) {
     subject = subject_of_file(written.program);
     subject.command.insert(0, written.before);

@@ -15,6 +15,7 @@
 #include "base/unicode.hpp"
 #include "cli/arguments.hpp"
 #include "cli/shell_command.hpp"
+#include "host/private_paths.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
@@ -128,14 +129,42 @@ std::string with_placeholders(const std::string& command, int base, const progra
   return text + command.substr(done);
 }
 
+/// A folder that nodes share becomes private. A name in the command that nobody has stands for all nodes.
+/// Returns whether there was any.
+bool add_what_it_lacks(const programs::Listening& seen, scenario::Programs& programs) {
+  std::vector<std::string>& paths = programs.server.value().private_paths;
+  const std::size_t before = paths.size() + programs.names.size();
+  if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
+    paths.insert(paths.end(), seen.shared_folders.begin(), seen.shared_folders.end());
+  for (const std::string& name : seen.unknown_names)
+    if (lower_case(programs.command).find(name) != std::string::npos) programs.names[name] = {};
+  return paths.size() + programs.names.size() > before;
+}
+
+std::string deployment_of(const scenario::Programs& programs) {
+  std::string text;
+  const auto add = [&](const std::string& line, std::string_view why) {
+    text += fmt::format("{:<30} # {}\n", line, why);
+  };
+  if (programs.subnet) add("subnet = \"10.0.0.0/24\"", "each machine has a private address");
+  std::vector<std::string> words;
+  for (const std::string& path : programs.server.value().private_paths)
+    words.push_back(scenario::toml_string(path));
+  if (!words.empty())
+    add(fmt::format("private = [{}]", fmt::join(words, ", ")), "each node has its own; it begins empty");
+  for (const auto& [name, nodes] : programs.names)
+    add(fmt::format("names.{} = \"*\"", scenario::toml_string(name)),
+        "it gives all nodes; 0 gives the first");
+  return text;
+}
+
 /// Nodes get machines of their own, unless they talk only if they share one.
 Draft best_draft(const std::string& command, const programs::Listening& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.find("{port") != std::string::npos;
-  Draft draft = {{.command = command,
-                  .server = scenario::Server{.port = has_port ? programs::kPortOfFirstLook : ports.front()}},
-                 alone};
+  Draft draft = {programs::as_in_a_container(command), alone};
   scenario::Server& server = draft.programs.server.value();
+  if (!has_port) server.port = ports.front();
   const auto look = [](Draft each) {
     if (programs::Listening seen = programs::second_look(each.programs, runner::interrupted);
         seen.any() || !seen.end.empty())
@@ -144,11 +173,14 @@ Draft best_draft(const std::string& command, const programs::Listening& alone) {
   };
   if (in_a_row(ports) >= 3 && command.find("{peer") == std::string::npos) {
     draft.nodes_in_process = in_a_row(ports);
+    draft.programs.subnet.reset();
     return look(draft);
   }
   Draft apart = look(draft);
+  if (add_what_it_lacks(apart.seen, draft.programs)) apart = look(draft);
   if (apart.seen.talks) return apart;
   server.one_host = true;
+  draft.programs.subnet.reset();
   if (!has_port) draft.programs.command = with_placeholders(command, server.port, alone);
   if (draft.programs.command.find('{') == std::string::npos) return apart;
   const Draft together = look(draft);
@@ -167,6 +199,8 @@ std::string remarks_on(const Draft& draft) {
     add(seen.talks ? "With this command, three nodes talked to each other."
                    : "With this command, three nodes sent each other nothing within 15 s.");
   if (!is_one && !seen.causes.empty()) add("Mind that " + seen.causes + '.');
+  for (const std::string& name : seen.unknown_names)
+    add(fmt::format("It looked up {}, which no node has. \"names\" can give it some.", quote(name)));
   if (!is_one && seen.only_localhost && !draft.programs.server.value().one_host)
     add("So far it listens only on localhost, where no other node can reach it.");
   return text;
@@ -234,7 +268,8 @@ std::string draft_description(const std::string& command, const programs::Listen
       fmt::arg("cluster", is_one ? fmt::format("\ncluster.nodes = {}\n", draft.nodes_in_process) : ""),
       fmt::arg("remarks", remarks_on(draft)),
       fmt::arg("command", scenario::toml_string(draft.programs.command)),
-      fmt::arg("port", fmt::format("port = {}", port)), fmt::arg("shape", shape),
+      fmt::arg("port", fmt::format("port = {}", port)),
+      fmt::arg("shape", shape + deployment_of(draft.programs)),
       fmt::arg("date", fmt::format("date = {:%F}T23:59:00", fmt::gmtime(std::time(nullptr)))),
       fmt::arg("versions", requests_for(draft.seen, port)),
       fmt::arg("members",

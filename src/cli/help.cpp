@@ -54,7 +54,8 @@ constexpr std::array kExamples = std::to_array<Example>({
 
 constexpr std::string_view kProgram =
     "The program is a file that describes your server, as `hearsay init --node` writes it. Or it is a known "
-    "server: serf, consul, nomad, redis-server, valkey-server, nats-server or prometheus-alertmanager. Or it "
+    "server: serf, consul, nomad, redis-server, valkey-server, redis-sentinel, nats-server or "
+    "prometheus-alertmanager. Or it "
     "speaks Maelstrom's "
     "protocol, which "
     "is "

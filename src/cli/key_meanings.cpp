@@ -124,8 +124,9 @@ std::vector<Explained> explained_keys() {
       {"nodes", "remove", "how to tell a server that another one is gone", "none",
        "a table with run, http, send or stdin, such as { run = \"serf force-leave {target:{name}}\" }"},
       {"nodes", "actions",
-       "what an operator may do to a server at any time; it may have {target}, and need a \"role\"", "none",
-       "a table of requests, such as { failover = { send = \"CLUSTER FAILOVER\\r\\n\" } }"},
+       "what an operator may do to a server at any time; it may have {target}, and need a \"role\". inherit "
+       "= true keeps those of the file that this one extends",
+       "none", "a table of requests, such as { failover = { send = \"CLUSTER FAILOVER\\r\\n\" } }"},
       {"nodes", "roles",
        "how to see that a server has a role; a group in \"match\" names the node whose role it is", "none",
        "a table of requests, such as { primary = { send = \"ROLE\\r\\n\", match = '^master' } }"},
@@ -135,7 +136,8 @@ std::vector<Explained> explained_keys() {
       {"nodes", "durable",
        "false: only the versions that clients write after the last kill, stop or restart are judged",
        "true; for try, only with --crash"},
-      {"nodes", "files", "files that each server finds in its folder, with placeholders", "none",
+      {"nodes", "files",
+       "files that each server finds in its folder or below a private path, with placeholders", "none",
        "a table of texts, such as { \"node.conf\" = \"port {port}\" }"},
       {"nodes", "start_within", "how long a node may take to answer \"init\", or servers to form a cluster",
        format_duration(programs.start_within) + "; 1m for servers"},
@@ -146,8 +148,20 @@ std::vector<Explained> explained_keys() {
        "how long a node may run on after its input has ended or SIGTERM, before it is killed",
        format_duration(programs.stop_within)},
 
-      {"nodes.group", "nodes", "which nodes run another command; the first group that has a node counts", ""},
-      {"nodes.group", "command", "the shell command that starts their program", ""},
+      {"nodes", "subnet", "the private network from which the machines of servers have their addresses",
+       "none: 127.0.1.1 and so on"},
+      {"nodes", "hostname", "the name of each server's machine, with placeholders; {hostname} gives it",
+       "{name}"},
+      {"nodes", "names", "more names; each gives those of its nodes that run, and is missing if none does",
+       "none", "a table of selectors, such as { \"gossip.local\" = \"*\" }"},
+      {"nodes", "private",
+       "paths that each server has for itself; they begin empty, and belong to its folder", "none"},
+      {"nodes", "restart", "a supervisor starts a server again that has exited; a fatal signal still fails",
+       "no"},
+      {"nodes", "after", "the groups that must be ready before a server first starts", "none"},
+      {"nodes", "member", "false: nobody needs to see the server, and it is not asked for members", "true"},
+      {"nodes.group", "nodes", "which nodes differ from [nodes]; the first group that has a node counts", ""},
+      {"nodes.group", "name", "what faults, \"after\" and DNS call its nodes", "none"},
 
       {"clients", "count",
        "how many clients a Maelstrom program has; each asks one node, and has one open request",
@@ -242,6 +256,7 @@ void add_meaning(const Declaration& declaration, std::string_view key, std::vect
 std::vector<Meaning> meanings_of(std::string_view table, std::string_view key) {
   if (const Explained* found = explained(table, key))
     return {{"", std::string(found->meaning), fallback_text(found->fallback)}};
+  if (table == "nodes.group") return {{"", "as in [nodes]; false takes it away", "default: that of [nodes]"}};
   std::vector<Meaning> meanings;
   if (table == "nodes") add_meaning({"", "", runner::known().keys_of_checks, ""}, key, meanings);
   if (table == "gossip")
@@ -254,6 +269,7 @@ std::vector<Meaning> meanings_of(std::string_view table, std::string_view key) {
 
 std::string_view values_of_key(std::string_view table, std::string_view key) {
   const Explained* found = explained(table, key);
+  if (found == nullptr && table == "nodes.group") found = explained("nodes", key);
   return found == nullptr ? "" : found->takes;
 }
 

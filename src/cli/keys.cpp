@@ -27,7 +27,7 @@ std::string text_with(const Place& place, const std::string& line) {
   std::string text = place.table.empty() ? line + '\n' : "";
   if (place.table != "cluster" && !text.starts_with("cluster")) text += "cluster.nodes = 3\n";
   if (place.table.empty()) return text;
-  if (place.table == "nodes.group") text += "nodes.command = \"true\"\n";
+  if (place.table == "nodes.group") text += "nodes.command = \"true\"\nnodes.port = 1\n";
   text += heading(place.table, place.repeats) + '\n';
   for (const std::string& other : place.lines)
     if (!other.starts_with(key)) text += other + '\n';
@@ -78,7 +78,7 @@ std::vector<Place> places() {
                             {"publish"},
                             {"run"},
                             {"nodes", false, {"command = \"true\""}},
-                            {"nodes.group", true, {"nodes = \"*\"", "command = \"true\""}},
+                            {"nodes.group", true, {"nodes = \"*\"", "command = \"true\"", "port = 2"}},
                             {"clients"}};
   all.push_back({"gossip"});
   for (const Declaration& protocol : runner::known().protocols)

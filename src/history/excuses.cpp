@@ -136,7 +136,7 @@ void Excuses::add_outsider(NodeId node, Fate by, Tick now, const char* mark) {
 
 void Excuses::add_deaths() {
   for (NodeId node = 0; node < runs_.size(); ++node)
-    if (const NodeChange& end = lives_.last_end(node); !runs_[node] && end.is_killed())
+    if (const NodeChange& end = lives_.last_end(node); !runs_[node] && end.is_killed() && !end.is_restarted)
       all_.push_back({Excuse::Cause::death,
                       {end.by},
                       {},

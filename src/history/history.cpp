@@ -16,7 +16,10 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       outages_(nodes(), scenario::names(scenario.faults)),
       lives_(scenario, holdings_, outages_),
       excuses_(scenario, lives_, outages_),
-      quotes_(nodes()) {}
+      quotes_(nodes()) {
+  for (NodeId node = 0; node < nodes(); ++node)
+    duties_.push_back(scenario::duties_of(scenario.programs, node));
+}
 
 void History::add(const Record& record) {
   if (const auto* line = std::get_if<LogLine>(&record); line != nullptr && has_begun()) quotes_.add(*line);
@@ -42,7 +45,10 @@ void History::add(const Record& record) {
 
 void History::take(const NodeChange& change) {
   if (change.what == NodeChange::What::starts) states_[change.node] = State::starting;
-  if (change.what == NodeChange::What::starts && !lives_.of(change.node).has_joined) ++joined_;
+  if (change.what == NodeChange::What::starts && !lives_.of(change.node).has_joined) {
+    members_ += duties_[change.node].is_member ? 1U : 0U;
+    tellers_ += duties_[change.node].tells_members ? 1U : 0U;
+  }
   if (change.what == NodeChange::What::ready) states_[change.node] = State::up;
   if (!change.goes_down()) return;
   states_[change.node] = State::down;
@@ -58,7 +64,7 @@ void History::believe(NodeId node, NodeId about, bool is_alive) {
 std::vector<NodeId> History::witnesses() const {
   std::vector<NodeId> all;
   for (NodeId node = 0; node < nodes(); ++node)
-    if (is_up(node) && holdings_.holder(node).blind_until != kNever) all.push_back(node);
+    if (serves_versions(node) && holdings_.holder(node).blind_until != kNever) all.push_back(node);
   return all;
 }
 

@@ -16,6 +16,7 @@
 #include "history/outages.hpp"
 #include "history/quotes.hpp"
 #include "history/record.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::history {
@@ -48,8 +49,11 @@ class History {
 
   NodeId nodes() const { return static_cast<NodeId>(states_.size()); }
 
+  const scenario::Duties& duties(NodeId node) const { return duties_[node]; }
+
   /// Whether a node is ready, and takes requests.
   bool is_up(NodeId node) const { return states_[node] == State::up; }
+  bool serves_versions(NodeId node) const { return is_up(node) && duties_[node].holds_versions; }
   bool takes_writes(NodeId node) const {
     return is_up(node) && !lives_.of(node).is_leaving && !lives_.of(node).is_joining;
   }
@@ -63,8 +67,8 @@ class History {
     return beliefs_[std::size_t{node} * nodes() + about];
   }
 
-  /// Before time 0: whether all nodes that have joined believe each other alive.
-  bool do_all_believe_all() const { return believed_ == joined_ * (joined_ - 1); }
+  /// Before time 0: whether all members that have joined are believed alive by all that tell.
+  bool do_all_believe_all() const { return believed_ == tellers_ * (members_ - 1); }
 
   const Holdings& holdings() const { return holdings_; }
   const Entries& entries() const { return entries_; }
@@ -94,9 +98,11 @@ class History {
   bool is_settling_ = false;
   std::uint64_t operations_ = 0;
   std::vector<State> states_;
+  std::vector<scenario::Duties> duties_;
   std::vector<bool> beliefs_;
   std::size_t believed_ = 0;
-  std::size_t joined_ = 0;
+  std::size_t members_ = 0;
+  std::size_t tellers_ = 0;
   Holdings holdings_;
   Entries entries_{holdings_};
   Outages outages_;

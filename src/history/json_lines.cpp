@@ -20,6 +20,7 @@ std::string_view event_of(const NodeChange& change) {
   constexpr std::array kWays = {"killed", "stopped", "powered-off"};
   constexpr std::array kWhats = {"starts",  "ready",  "crashed", "hung",   "",      "",       "paused",
                                  "resumed", "leaves", "joins",   "joined", "asked", "stepped"};
+  if (change.is_supervised_exit()) return "exited";
   return change.is_killed() ? kWays.at(static_cast<std::size_t>(change.way))
                             : kWhats.at(static_cast<std::size_t>(change.what));
 }

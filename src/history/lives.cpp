@@ -45,6 +45,11 @@ void Lives::take(const Sample& sample) {
 void Lives::take(const NodeChange& change) {
   Life& life = lives_[change.node];
   if (change.what == NodeChange::What::starts) return start(change.node, change.at);
+  if (change.goes_down()) life.has_finished = change.is_supervised_exit() && !change.is_restarted;
+  if (change.is_supervised_exit() && !has_begun_) {
+    runs_[change.node] = false;
+    return;
+  }
   if (change.what == NodeChange::What::leaves) life.is_leaving = true;
   if (change.what == NodeChange::What::joins || change.what == NodeChange::What::joined)
     life.is_joining = change.what == NodeChange::What::joins;
@@ -68,7 +73,7 @@ void Lives::take(const NodeChange& change) {
   life.is_given_up = change.is_killed() && change.way != NodeChange::Way::kill;
   has_changes_ |= life.is_given_up;
   life.has_given_in = life.needs_join && life.entered != kNever && !life.has_trace &&
-                      change.how.starts_with("exited") &&
+                      change.how.starts_with("exited") && !change.is_supervised_exit() &&
                       !(outages_.losses(change.node, Outages::Way::from, life.started).empty() &&
                         outages_.losses(change.node, Outages::Way::to, life.started).empty());
 }
@@ -78,6 +83,7 @@ void Lives::start(NodeId node, Tick now) {
   const NodeChange& end = ends_[node];
   const bool is_late = !std::exchange(life.has_joined, true);
   runs_[node] = true;
+  life.has_finished = false;
   if (!has_begun_) return;
   const bool is_wiped = end.what == NodeChange::What::wiped;
   const bool is_emptied = is_wiped && (end.way != NodeChange::Way::kill || end.moves);

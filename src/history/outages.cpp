@@ -19,10 +19,14 @@ void Outages::observe(const Record& record) {
     if (message->from != kInitiator)
       losses_[{message->from, Way::from, message->by - 1U}].push_back(message->at);
   }
+  if (const auto* phase = std::get_if<PhaseChange>(&record); phase != nullptr && phase->phase == Phase::load)
+    for (std::vector<Absence>& own : absences_)  // times begin anew
+      std::erase_if(own, [](const Absence& each) { return each.has_exited; });
   const auto* change = std::get_if<NodeChange>(&record);
   if (change == nullptr) return;
   if (change->goes_down() || change->what == What::paused)
-    return absences_[change->node].push_back({change->what, change->by, change->at, change->way});
+    return absences_[change->node].push_back(
+        {change->what, change->by, change->at, change->way, kNever, change->is_supervised_exit()});
   if (change->what != What::ready && change->what != What::resumed) return;
   for (Absence& absence : absences_[change->node])
     if (absence.until == kNever && (absence.why == What::paused) == (change->what == What::resumed))
@@ -57,6 +61,7 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom) co
   using What = NodeChange::What;
   if (absence.why == What::crashed || absence.why == What::hung)
     return fmt::format("{} crashed at {}", whom, shown_time(absence.from));
+  if (absence.has_exited) return fmt::format("{} exited at {}", whom, shown_time(absence.from));
   return fmt::format("{} {} at {}{}", name_of(absence.by), absence.deed(whom), shown_time(absence.from),
                      absence.why == What::wiped ? " and wiped its folder" : "");
 }

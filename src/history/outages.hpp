@@ -21,6 +21,7 @@ class Outages {
     Tick from;
     NodeChange::Way way = NodeChange::Way::kill;
     Tick until = kNever;
+    bool has_exited = false;  ///< by itself, under a restart policy
 
     /// What the fault did: "killed it".
     std::string deed(const std::string& whom) const;

@@ -139,7 +139,7 @@ struct NodeChange {
     ready,
     crashed,
     hung,
-    killed,  ///< a fault took it down, in some `way`
+    killed,  ///< a fault took it down, in some `way`; or it exited under a restart policy
     wiped,   ///< the same, and its folder is empty
     paused,
     resumed,
@@ -163,6 +163,8 @@ struct NodeChange {
   std::vector<std::string> log = {};
   bool is_fatal = false;  ///< it hung, or got a signal that only a bug raises
 
+  bool is_restarted = false;  ///< a restart policy starts it again
+
   // Of a node that a fault took down.
   Way way = Way::kill;
   bool moves = false;       ///< it comes back at another address
@@ -173,6 +175,7 @@ struct NodeChange {
   std::string words = {};              ///< for people, unless `what` says all: "is asked to leave"
 
   bool is_killed() const { return what == What::killed || what == What::wiped; }
+  bool is_supervised_exit() const { return is_killed() && !how.empty(); }
   bool goes_down() const { return is_killed() || what == What::crashed || what == What::hung; }
 };
 

@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "base/shown.hpp"
+#include "host/private_paths.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -40,7 +41,11 @@ void walk(const fs::path& folder, const std::function<void(const fs::path&)>& ea
 
 }  // namespace
 
-Disk::Disk(const fs::path& folder) : folder_(fs::canonical(folder)), links_(folder_.string() + ".synced") {
+Disk::Disk(const fs::path& folder, const std::vector<std::string>& private_paths)
+    : folder_(fs::canonical(folder)), links_(folder_.string() + ".synced") {
+  std::error_code error;
+  for (const std::string& path : private_paths)
+    places_[fs::weakly_canonical(path, error)] = PrivatePaths::place_of(path, folder_);
   begin();
 }
 
@@ -70,7 +75,20 @@ void Disk::sync_all() {
   });
 }
 
-void Disk::sync(const fs::path& path, bool is_always) {
+/// Where we find a file that a program has at or below a private path. Any other path stays.
+fs::path Disk::outer_path(const fs::path& path) const {
+  std::error_code error;
+  const std::string seen =
+      !places_.empty() && path.string().starts_with("/proc/") ? fs::read_symlink(path, error) : path;
+  for (const auto& [own, place] : places_)
+    if ((seen + '/').starts_with(own + '/') && !seen.starts_with(folder_.string()) &&
+        !seen.ends_with(" (deleted)"))
+      return place + seen.substr(own.size());
+  return path;
+}
+
+void Disk::sync(const fs::path& given, bool is_always) {
+  const fs::path path = outer_path(given);
   constexpr off_t kAll = std::numeric_limits<off_t>::max();
   struct stat is = {};
   if (stat(path.c_str(), &is) != 0 || (!S_ISREG(is.st_mode) && !S_ISDIR(is.st_mode))) return;

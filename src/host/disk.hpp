@@ -19,8 +19,9 @@ namespace hearsay::host {
 
 class Disk {
  public:
-  /// All that the folder has now is synced. The disk keeps its links in a folder beside it.
-  explicit Disk(const std::filesystem::path& folder);
+  /// All that the folder has now is synced. The disk keeps its links in a folder beside it. Programs
+  /// also reach the folder by its private paths.
+  explicit Disk(const std::filesystem::path& folder, const std::vector<std::string>& private_paths = {});
   ~Disk();
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;
@@ -56,7 +57,8 @@ class Disk {
   };
 
   std::filesystem::path link_of(ino_t file) const { return links_ / std::to_string(file); }
-  void sync(const std::filesystem::path& path, bool is_always);
+  std::filesystem::path outer_path(const std::filesystem::path& path) const;
+  void sync(const std::filesystem::path& given, bool is_always);
   bool keep_path(const std::filesystem::path& path);
   ino_t keep_name(ino_t folder, const std::filesystem::path& path);
   void keep_names(ino_t folder, const std::filesystem::path& path);
@@ -68,6 +70,7 @@ class Disk {
 
   std::filesystem::path folder_;
   std::filesystem::path links_;
+  std::map<std::string, std::string> places_;  // of the private paths
   ino_t root_ = 0;
   std::map<ino_t, Kept> kept_;
   std::map<ino_t, off_t> nameless_;  // the lengths of files that had no name when they were synced

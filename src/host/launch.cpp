@@ -64,6 +64,7 @@ struct Plan {
   std::array<int, 3> files;
   rlimit open_files;
   Filter* filter;
+  const PrivatePaths* paths;
 };
 
 /// Even root cannot change the real network without these. Each call may fail if the process lacks them
@@ -85,13 +86,14 @@ void give_up_network() {
 [[gnu::noinline]] void become(const Plan& plan) {
   constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
+  const bool has_paths = plan.paths == nullptr || plan.paths->enter();
   give_up_network();
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
   const std::array<std::uint64_t, 4> by_default = {};  // the kernel's sigaction, which no sanitizer sees
   for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
   for (int file = 0; file < 3; ++file) dup2(plan.files[static_cast<std::size_t>(file)], file);
-  const bool is_there = *plan.folder == 0 || chdir(plan.folder) == 0;
+  const bool is_there = has_paths && (*plan.folder == 0 || chdir(plan.folder) == 0);
   if (!is_there) syscall(SYS_write, STDERR_FILENO, kNoFolder.data(), kNoFolder.size());
   if ((plan.filter == nullptr || plan.filter->install()) && is_there)
     for (const Plan::Program& program : plan.programs)
@@ -132,8 +134,9 @@ std::vector<std::string> texts_in(const std::string& path) {
 
 }  // namespace
 
-pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter) {
-  Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter};
+pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
+            const PrivatePaths* paths) {
+  Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter, paths};
   for (const Launch& launch : launches)
     plan.programs.push_back(
         {launch.path.c_str(), pointers_to(launch.arguments), pointers_to(launch.environment)});

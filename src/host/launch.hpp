@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "host/filter.hpp"
+#include "host/private_paths.hpp"
 
 namespace hearsay::host {
 
@@ -24,7 +25,8 @@ struct Launch {
 /// Starts the first of the launches that works, in a process group of its own. All must have the same folder.
 /// If none works, the process exits with 127. `files` become its standard input, output and error. If
 /// `filter` is not null, the calls of the program are trapped. Throws CannotRun if no process can be started.
-pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter);
+pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
+            const PrivatePaths* paths = nullptr);
 
 /// The Launch that would start the program which `process` runs now. Its NODE_DIR is `folder`. Returns
 /// nothing if the path of `folder` is also elsewhere in its arguments or environment, if it has other limits

@@ -124,7 +124,7 @@ void Node::launch(Tick now) {
       host::start(shortcut ? std::vector{with_folder(*shortcut, setup_.folder)}
                            : launches_of(setup_.command, setup_.folder),
                   {their_input.number(), their_output.number(), (has_network ? their_output : log).number()},
-                  filter ? &*filter : nullptr);
+                  filter ? &*filter : nullptr, setup_.private_paths.get());
   if (!filter) return;
   if (is_traced_) tracer_ = std::make_unique<Tracer>(std::vector{process_}, process_);
   Files files;

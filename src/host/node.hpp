@@ -63,6 +63,8 @@ struct Setup {
 
   /// In virtual time: the processor time after which a program that does not rest hangs.
   Duration hangs_after = 20 * kSecond;
+
+  std::shared_ptr<const PrivatePaths> private_paths = {};
 };
 
 class Node {

@@ -271,9 +271,12 @@ struct Programs {
   /// Why some run did not judge a figure, by its name. Stores do not keep the reasons.
   std::map<std::string, std::string, std::less<>> unjudged = {};
 
-  /// The ports on which the first server listens in the end. Stores do not keep them.
-  std::vector<std::uint16_t> udp_ports = {};
-  std::vector<std::uint16_t> tcp_ports = {};
+  /// What servers did on the network. Stores do not keep it.
+  struct Traffic {
+    std::set<std::uint16_t> udp = {};  ///< the ports on which they listen in the end
+    std::set<std::uint16_t> tcp = {};
+    std::optional<NodeId> most_named = {};  ///< whose name the others looked up most; nothing: none did
+  } traffic = {};
 
   /// The longest run of plain words in each line that servers logged. Stores do not keep them.
   std::set<std::string> phrases = {};

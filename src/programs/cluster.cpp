@@ -13,10 +13,23 @@
 namespace hearsay::programs {
 namespace {
 
-std::vector<std::string> names_of_machines(NodeId count) {
-  std::vector<std::string> names(count);
-  for (NodeId node = 0; node < count; ++node) names[node] = scenario::name_of_node(node);
-  return names;
+host::net::Directory directory_of(const scenario::Programs& programs, NodeId machines) {
+  std::vector<std::string> hosts(machines);
+  for (NodeId node = 0; node < machines; ++node) hosts[node] = scenario::hostname_of(programs, node);
+  host::net::Directory directory(std::move(hosts), programs.subnet);
+  for (NodeId node = 0; node < machines; ++node) directory.add(scenario::name_of_node(node), {{node}});
+  for (const auto& [name, nodes] : programs.names) {
+    host::net::Directory::Entry entry = {.machines = {}, .needs_program = true};
+    for (NodeId node = 0; node < machines; ++node)
+      if (scenario::selects(nodes, node)) entry.machines.push_back(node);
+    directory.add(name, std::move(entry));
+  }
+  return directory;
+}
+
+const std::vector<std::string>& variables_of(const scenario::Programs& programs, NodeId node) {
+  const scenario::Group* const group = scenario::group_of(programs, node);
+  return group != nullptr ? group->environment : programs.environment;
 }
 
 constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
@@ -30,12 +43,13 @@ Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
       folder_(options_.identity.empty() ? host::Folder()
                                         : host::Folder(options_.identity, options_.is_abandoned)),
       faults_(nodes),
-      directory_(names_of_machines(options_.shares_machine ? 1 : nodes)) {
+      directory_(directory_of(programs_, options_.shares_machine ? 1 : nodes)) {
   const bool keeps_logs = !programs_.logs.empty();
   std::error_code error;
   if (keeps_logs) std::filesystem::create_directories(programs_.logs, error);
   for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
-    const std::string& name = directory_.name(machine);
+    const auto node = static_cast<NodeId>(machine);
+    const std::string name = scenario::name_of_node(node);
     const std::string log = fmt::format("{}/{}.log", keeps_logs ? programs_.logs : folder_.path(), name);
     if (keeps_logs && !options_.has_network) std::filesystem::remove(log, error);
     all_.push_back(
@@ -47,11 +61,13 @@ Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
          .folder = fmt::format("{}/{}", folder_.path(), name),
          .command = programs_.command,
          .clock_step = date() - kUsualDate});
+    if (options_.has_network) all_.back().stack->name_server = &name_server_;
+    if (programs_.server && !server(node).private_paths.empty())
+      prepare_folder(node);  // fails before any start
     if (!is_one_host()) continue;
     all_.back().stack->share(host_);
     for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
-      host_.owners[{protocol, scenario::port_of_node(programs_.server.value(),
-                                                     static_cast<NodeId>(machine))}] = machine;
+      host_.owners[{protocol, scenario::port_of_node(server(node), node)}] = machine;
   }
 }
 
@@ -79,8 +95,8 @@ std::vector<host::Node*> Cluster::programs() const {
 }
 
 scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
-  return {.values = programs_.values,
-          .server = programs_.server ? &*programs_.server : nullptr,
+  return {.values = scenario::values_of(programs_, node),
+          .server = programs_.server ? &server(node) : nullptr,
           .nodes = nodes_,
           .node = node,
           .dir = [this](NodeId each) { return of(each).folder; },
@@ -95,7 +111,8 @@ scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
               [this, node](NodeId each) { return each == node || has_joined(each) || of(each).is_listed; },
           .first = details.first.value_or(first()),
           .target = details.target,
-          .key = details.key};
+          .key = details.key,
+          .programs = &programs_};
 }
 
 void Cluster::set_late(NodeId node, bool is_listed) {
@@ -115,8 +132,10 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
   constexpr std::uint32_t kOneIn = 4;  // of so many nodes, one has its writes trapped. The seed chooses which
   const Machine& machine = of(node);
   const scenario::Filling with = filling(node, details);
+  const scenario::Group* const group = scenario::group_of(programs_, node);
   host::Setup setup = {
-      .command = {scenario::filled_command(line, with), scenario::filled(programs_.folder, with),
+      .command = {scenario::filled_command(line, with),
+                  scenario::filled(group != nullptr ? group->folder : programs_.folder, with),
                   options_.environment, !is_client},
       .folder = machine.folder,
       .log = machine.log->source(),
@@ -128,8 +147,9 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .traps_files = options_.traps_files || options_.may_lose_power,
       .disk = machine.disk.get(),
       .clock_step = machine.clock_step,
-      .hangs_after = programs_.hangs_after};
-  for (const std::string& variable : programs_.environment)
+      .hangs_after = programs_.hangs_after,
+      .private_paths = machine.private_paths};
+  for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;
   const Key own = options_.randomness->with(first_of(node));
@@ -147,23 +167,46 @@ Tick Cluster::moment_of_start(Tick wanted) const {
   return wanted;
 }
 
+/// A program may have changed one of its files, so each is written only if it is missing or has a new text.
+/// A loss of power may have replaced folders, so each start has its own mounts.
+void Cluster::prepare_folder(NodeId node) {
+  static const scenario::Server kNone;
+  Machine& machine = of(node);
+  const scenario::Server& own = programs_.server ? server(node) : kNone;
+  std::vector<std::string> made;
+  const auto make = [&](const std::string& folder) {
+    std::error_code error;
+    if (std::filesystem::create_directories(folder, error)) made.push_back(folder);
+    if (error)
+      throw CannotRun(
+          fmt::format("{}: the folder of node {} cannot be made: {}", folder, node, error.message()));
+  };
+  make(machine.folder);
+  for (const std::string& path : own.private_paths) make(host::PrivatePaths::place_of(path, machine.folder));
+  for (const auto& [name, pattern] : own.files) {
+    const std::filesystem::path path = name.starts_with('/')
+                                           ? host::PrivatePaths::place_of(name, machine.folder)
+                                           : machine.folder + '/' + name;
+    const std::string text = scenario::filled(pattern, filling(node, {}));
+    if (std::error_code error; std::exchange(machine.files[name], text) == text && exists(path, error))
+      continue;
+    make(path.parent_path());
+    if (!(std::ofstream(path, std::ios::binary) << text << std::flush))
+      throw CannotRun(fmt::format("the file {} of node {} cannot be written", quote(name), node));
+    made.push_back(path);
+  }
+  if (options_.may_lose_power && is_virtual() && !machine.disk)
+    machine.disk = std::make_unique<host::Disk>(machine.folder, own.private_paths);
+  for (const std::string& path : made)
+    if (machine.disk) machine.disk->sync(path);
+  if (!own.private_paths.empty())
+    machine.private_paths = std::make_shared<host::PrivatePaths>(own.private_paths, machine.folder);
+}
+
 void Cluster::start(NodeId node, Duration after) {
   if (runs(node)) return;
   Machine& machine = of(node);
-  std::error_code error;
-  std::filesystem::create_directories(machine.folder, error);
-  if (error)
-    throw CannotRun(
-        fmt::format("{}: the folder of node {} cannot be made: {}", machine.folder, node, error.message()));
-  for (const auto& [name, text] : options_.files) {
-    std::ofstream file(machine.folder + '/' + name, std::ios::binary);
-    if (!(file << scenario::filled(text, filling(node, {})) << std::flush))
-      throw CannotRun(fmt::format("the file {} of node {} cannot be written", quote(name), node));
-  }
-  if (options_.may_lose_power && is_virtual() && !machine.disk)
-    machine.disk = std::make_unique<host::Disk>(machine.folder);
-  for (const auto& [name, text] : options_.files)
-    if (machine.disk) machine.disk->sync(machine.folder + '/' + name);
+  prepare_folder(node);
   if (machine.stack) machine.stack->set_power(true);
   machine.assertions.remove();
   machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, {}, false));
@@ -181,11 +224,12 @@ measure::Journal::Start Cluster::start_of(NodeId node) const {
   scenario::Filling with = filling(node, {});
   with.dir = scenario::name_of_node;
   measure::Journal::Start start = {node};
-  for (const std::string& variable : programs_.environment)
+  for (const std::string& variable : variables_of(programs_, node))
     start.command += shell_word(scenario::filled(variable, with)) + ' ';
   start.command = (start.command.empty() ? "" : "env " + start.command) +
                   scenario::filled_command(of(node).command, with);
-  for (const auto& [name, text] : options_.files) start.files[name] = scenario::filled(text, with);
+  if (programs_.server)
+    for (const auto& [name, text] : server(node).files) start.files[name] = scenario::filled(text, with);
   return start;
 }
 
@@ -194,6 +238,7 @@ void Cluster::kill(NodeId node, bool wipe) {
   if (machine.program) machine.program->kill();
   machine.runs = false;
   machine.starts = kNever;
+  directory_.set_running(first_of(node), false);
   if (!wipe) return;
   std::error_code error;
   std::filesystem::remove_all(machine.folder, error);

@@ -26,6 +26,7 @@
 #include "programs/colours.hpp"
 #include "programs/log.hpp"
 #include "run/nodes.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/scenario.hpp"
 
@@ -46,11 +47,10 @@ class Cluster {
     std::string identity =
         {};  ///< names the folder of the run, so that a repeat has the same one; empty: any name will do
     bool traps_all_writes = false;  ///< so that any node can be stopped at a write
-    bool traps_files = false;       ///< so that it can also be stopped at a change of a file, or move
+    bool traps_files = false;       ///< so that it can also be stopped at a change of a file
     bool may_lose_power = false;
     bool may_hang = false;  ///< a program that never pauses has a bug; else it needs real time
     std::vector<std::string> environment = {};
-    std::map<std::string, std::string> files = {};  ///< for the folder of each node, with placeholders
   };
 
   /// What placeholders stand for in one request.
@@ -103,8 +103,11 @@ class Cluster {
   // ---- Machines.
 
   NodeId nodes() const { return nodes_; }
+  /// The nodes must be servers.
+  const scenario::Server& server(NodeId node) const { return scenario::server_of(programs_, node); }
   const host::net::Directory& directory() const { return directory_; }
   std::vector<host::net::Stack*> stacks() const;
+  host::net::NameServer& name_server() { return name_server_; }
   host::net::Stack& stack(NodeId node) const { return *of(node).stack; }
   Log& log(NodeId node) const { return *of(node).log; }
 
@@ -144,7 +147,8 @@ class Cluster {
   /// The command with which the node starts the next time. It may have placeholders.
   void set_command(NodeId node, std::string command) { of(node).command = std::move(command); }
 
-  /// Writes the node's files, and starts its program; in virtual time only `after` some time.
+  /// Writes the node's files unless it has them, and starts its program; in virtual time only `after` some
+  /// time.
   void start(NodeId node, Duration after = 0);
 
   /// How the node starts now, for a reader: the folder of each node is named as the node.
@@ -211,6 +215,8 @@ class Cluster {
     std::string command;
     AssertionFile assertions{host::assertions_of(folder)};
     std::unique_ptr<host::Disk> disk = {};
+    std::shared_ptr<const host::PrivatePaths> private_paths = {};
+    std::map<std::string, std::string> files = {};  // as they were last written
     std::unique_ptr<host::Node> program = {};
     bool is_late = false;
     bool is_listed = true;
@@ -228,6 +234,7 @@ class Cluster {
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
   host::Setup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client) const;
   Tick moment_of_start(Tick wanted) const;
+  void prepare_folder(NodeId node);
   Tick clock_of(NodeId node) const;
   Tick next(NodeId node) const;
   void wait_for_files(Duration most) const;
@@ -247,6 +254,7 @@ class Cluster {
   host::Folder folder_;
   run::Nodes faults_;
   host::net::Directory directory_;
+  host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;
   std::vector<Machine> all_;
   std::vector<std::string> traced_stack_;

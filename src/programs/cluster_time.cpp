@@ -83,10 +83,12 @@ std::string Cluster::let_work(NodeId node) try {
   if (const auto& traced = programs_.traced;
       traced && traced->node == node && (traced->at == 0 || (began_ > 0 && run_time() >= traced->at)))
     program(node).trace();
-  if (std::exchange(all_[node].starts, kNever) != kNever)
+  if (std::exchange(all_[node].starts, kNever) != kNever) {
+    directory_.set_running(node, true);
     program(node).start(clock_of(node));
-  else
+  } else {
     let_work(node, program(node));
+  }
   return "";
 } catch (const host::OutOfMemory& why) {
   throw CannotRun(fmt::format("node {} {}", node, why.what()));

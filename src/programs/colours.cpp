@@ -4,6 +4,8 @@
 #include <optional>
 #include <variant>
 
+#include "scenario/groups.hpp"
+
 namespace hearsay::programs {
 
 std::string without_colours(std::string_view line) {
@@ -23,18 +25,16 @@ ColourNeeds::ColourNeeds(const scenario::Programs& programs) {
     if (const auto* text = std::get_if<std::string>(&value);
         text != nullptr && scenario::Pattern(*text).mistake().empty())
       patterns_.emplace_back(*text);
-  if (!programs.server) return;
-  const scenario::Server& server = *programs.server;
   const auto add = [this](const scenario::Ask& ask) {
     if (ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::input) return;
     for (const std::string& text : {ask.list.empty() ? ask.match : ask.list, ask.gone})
       if (!text.empty()) patterns_.emplace_back(text);
   };
-  for (const std::optional<scenario::Ask>& ask :
-       {server.ready, server.setup, server.write, server.read, server.erase, server.agree, server.members,
-        server.join, server.leave})
-    if (ask) add(*ask);
-  for (const auto& [name, ask] : server.actions) add(ask);
+  for (const scenario::Server* server : scenario::servers_in(programs)) {
+    for (const auto& [key, ask] : scenario::kSingleAsks)
+      if (const std::optional<scenario::Ask>& own = server->*ask) add(*own);
+    for (const auto& [name, ask] : server->actions) add(ask);
+  }
 }
 
 bool ColourNeeds::needs(std::string_view coloured, std::string_view plain) const {

@@ -7,7 +7,7 @@ namespace hearsay::programs {
 std::string first_command(const scenario::Scenario& scenario, NodeId node) {
   const scenario::Fault nothing = {};
   faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
-  for (const scenario::CommandGroup& group : scenario.programs.groups) {
+  for (const scenario::Group& group : scenario.programs.groups) {
     context.key = context.key.with("group");  // each draws its own nodes
     if (faults::Selection(group.nodes, context, "nodes").matches(node, 0)) return group.command;
   }

@@ -51,12 +51,18 @@ void Control::start_all(Duration within) {
     set_command(node, "");
     const auto drawn = static_cast<Duration>(
         scaled(static_cast<std::uint64_t>(within - head_start), offsets.block(node, 0, 0, 0)[0]));
-    if (cluster_.has_joined(node))
+    if (cluster_.has_joined(node) && !orchestrator_.holds_back(node, drawn))
       start(node, head_start > 0 && node == cluster_.first() ? 0 : head_start + drawn);
   }
 }
 
+void Control::start_due() {
+  while (const std::optional<Orchestrator::Start> due = orchestrator_.take())
+    start(due->node, due->delay, due->is_restart ? "is started again by its restart policy" : "");
+}
+
 void Control::start(NodeId node, Duration after, std::string words) {
+  orchestrator_.cancel_restart(node);
   const auto down = down_.extract(node);
   if (down && down.mapped().moves) {
     cluster_.move(node);
@@ -115,7 +121,7 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
       departure.way.comes_back &= earlier.mapped().way.comes_back;
       if (departure.by == kGoesOn) departure.by = earlier.mapped().by;
     }
-    const bool runs = cluster_.runs(node);
+    const bool runs = cluster_.runs(node) || orchestrator_.will_restart(node);
     go_down(node, departure);
     return runs;
   }
@@ -166,9 +172,24 @@ bool Control::has_left(NodeId node, const std::string& how, bool hangs) {
   return true;
 }
 
-/// `exit`: how the program has ended by itself.
+bool Control::has_exited(NodeId node, const std::string& how) {
+  if (!orchestrator_.supervises(node, how)) return false;
+  const Log& log = cluster_.log(node);
+  history_.add(NodeChange{.at = now(),
+                          .node = node,
+                          .what = NodeChange::What::killed,
+                          .was_up = is_up(node),
+                          .how = how,
+                          .last_words = log.last_words(),
+                          .log = log.end(),
+                          .is_restarted = orchestrator_.plan_restart(node, how)});
+  return true;
+}
+
+/// `exit`: how the program has ended by itself. A fault also holds down a node that waits for its restart.
 void Control::go_down(NodeId node, const Departure& departure, const std::string& exit) {
-  if (!cluster_.runs(node) && exit.empty()) return;
+  const bool is_between_lives = orchestrator_.cancel_restart(node);
+  if (!cluster_.runs(node) && exit.empty() && !is_between_lives) return;
   const faults::Takedown& way = down_[node] = departure.way;
   NodeChange change = {.at = now(),
                        .node = node,
@@ -182,7 +203,7 @@ void Control::go_down(NodeId node, const Departure& departure, const std::string
   } else if (way.how == How::stop) {
     change.way = NodeChange::Way::stop;
     change.is_overdue = exit.empty() && history_.lives().of(node).is_leaving && !departure.is_hindered;
-    change.words = exit.empty() ? "is killed after the grace" : "has left";
+    change.words = exit.empty() && !is_between_lives ? "is killed after the grace" : "has left";
   } else {
     const std::string lost = cluster_.power_off(node);
     change.way = NodeChange::Way::power_off;
@@ -198,7 +219,9 @@ void Control::go_down(NodeId node, const Departure& departure, const std::string
 
 bool Control::ask(NodeId node, const std::string& action, std::optional<NodeId> target) {
   const bool removes = action == scenario::kRemove;
-  if (!is_up(node) || is_leaving(node) || (target && !removes && !cluster_.has_joined(*target))) return false;
+  if (!is_up(node) || is_leaving(node) || !cluster_.server(node).actions.contains(action) ||
+      (target && (removes ? !history_.duties(*target).is_member : !cluster_.has_joined(*target))))
+    return false;
   tell(node, NodeChange::What::asked,
        removes ? fmt::format("is told to remove node {}", target.value())
                : "is told " + shown(action) +
@@ -228,6 +251,10 @@ void Control::slow(NodeId node, faults::Slowness& by) {
 void Control::unslow(NodeId node, faults::Slowness& by) {
   cluster_.faults().unslow(node, by);
   transport_->set_slow(node, by, false);
+}
+
+void Control::mislead(NodeId node, const NameFault& fault, bool begins) {
+  begins ? cluster_.name_server().add(node, fault) : cluster_.name_server().remove(node, fault);
 }
 
 void Control::step_clock(NodeId node, Duration step) {

@@ -12,6 +12,7 @@
 #include "faults/node_control.hpp"
 #include "history/history.hpp"
 #include "programs/cluster.hpp"
+#include "programs/orchestrator.hpp"
 #include "programs/transport.hpp"
 #include "scenario/scenario.hpp"
 
@@ -34,6 +35,14 @@ class Control final : public faults::NodeControl {
 
   /// The program of a node has ended by itself. Returns true if it was asked to, so that this is no crash.
   bool has_left(NodeId node, const std::string& how, bool hangs);
+
+  /// The same if a restart policy covers that end.
+  bool has_exited(NodeId node, const std::string& how);
+
+  /// Call this when it is known which nodes are ready. Starts those that have waited for them, and those that
+  /// their policy starts again.
+  void start_due();
+  const Orchestrator& orchestrator() const { return orchestrator_; }
 
   /// The faults are over. Nodes that are down stay down, except those that gave up a join under faults.
   void end();
@@ -58,6 +67,7 @@ class Control final : public faults::NodeControl {
   void skew(NodeId node, double factor) override { cluster_.faults().skew(node, factor, cluster_.now()); }
   void unskew(NodeId node, double factor) override { cluster_.faults().unskew(node, factor, cluster_.now()); }
   void step_clock(NodeId node, Duration step) override;
+  void mislead(NodeId node, const NameFault& fault, bool begins) override;
 
  private:
   /// A node that is about to go down. Computing takes no virtual time, so a kill at a given instant always
@@ -81,6 +91,7 @@ class Control final : public faults::NodeControl {
   history::History& history_;
   const faults::Layer& faults_;
   const std::unique_ptr<Transport>& transport_;
+  Orchestrator orchestrator_{scenario_.programs, cluster_, history_};
   Key busy_key_;
   std::uint32_t busy_draws_ = 0;
   std::map<NodeId, Departure> departures_;

@@ -20,11 +20,13 @@ void Timeline::observe(const history::Record& record) {
   if (const auto* sample = std::get_if<history::Sample>(&record);
       sample != nullptr && !sample->is_late && !scenario::is_map(scenario_))
     take(*sample);
-  if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+  if (const auto* change = std::get_if<history::NodeChange>(&record);
+      change != nullptr && history_.duties(change->node).holds_versions)
+    take(*change);
   if (const auto* change = std::get_if<history::PhaseChange>(&record);
       change != nullptr && change->phase == history::Phase::load)
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (!history_.is_up(node)) all_.push_back({0, What::goes_down, node});
+      if (!history_.serves_versions(node)) all_.push_back({0, What::goes_down, node});
 }
 
 void Timeline::learn(NodeId node, Slot slot, Tick at, Tick earliest) {

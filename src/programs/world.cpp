@@ -25,7 +25,6 @@ Cluster::Options options_of(const scenario::Scenario& scenario, run::Observer& o
   for (const scenario::Fault& fault : scenario.faults) {
     const faults::Takedown way = faults::takedown_in(fault).value_or(faults::Takedown{});
     options.traps_all_writes |= way.is_busy;
-    options.traps_files |= way.moves;
     options.may_lose_power |=
         way.how == faults::Takedown::How::power_off && !way.wipe && fault.has(faults::kRestart);
   }
@@ -76,8 +75,11 @@ void World::begin() {
   observer_.ready({});
   history_.add(PhaseChange{0, Phase::load});
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (!cluster_.has_joined(node))
-      events_.add({.at = 0, .kind = measure::Event::Kind::down, .to = node, .type = "has not joined yet"});
+    if (const bool is_over = history_.lives().of(node).has_finished; is_over || !cluster_.has_joined(node))
+      events_.add({.at = 0,
+                   .kind = measure::Event::Kind::down,
+                   .to = node,
+                   .type = is_over ? "has finished" : "has not joined yet"});
   cues_.replace(scenario_.faults);
   add_windows();
   if (scenario::has_members(scenario_)) next_cuts_ = 0;
@@ -92,8 +94,8 @@ void World::step(Tick until) {
   if (has_begun)
     until =
         std::min({until, faults.next_action(), control_.next(), next_cuts_, inspector_.next(), cues_.next()});
-  cluster_.wait(cluster_.began() + std::min({until, transport_->next(), generator_.next(),
-                                             last_writes_.next(), client().next()}));
+  until = std::min({until, transport_->next(), generator_.next(), last_writes_.next(), client().next()});
+  cluster_.wait(std::min(cluster_.began() + until, control_.orchestrator().next()));
   transport_->advance();
   open_cued();
   for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
@@ -104,6 +106,7 @@ void World::step(Tick until) {
   found_.work += cluster_.run(*this);
   control_.take_down_due();
   client().prepare();
+  control_.start_due();
   while (const std::optional<history::Operation> operation = generator_.take(now()))
     client().invoke(*operation);
   while (const std::optional<history::Operation> write = last_writes_.take(now())) client().invoke(*write);
@@ -145,8 +148,7 @@ void World::look() {
   const bool may_end_excuse = history_.excuses().may_end();
   if (history_.phase().phase >= Phase::end || (!is_in_stretch_ && !may_end_excuse)) return;
   checks_.look(now());
-  const bool are_all_there = !history_.is_any_starting() && !has_departures() && !client().misses_a_node();
-  if (!are_all_there) last_absence_ = now();
+  if (misses_a_node()) last_absence_ = now();
   if (const Tick since = checks_.right_since(); may_end_excuse && since != kNever)
     history_.add(history::FoundRight{now(), std::max(since, last_absence_)});
 }
@@ -228,8 +230,8 @@ Duration World::begin_round() {
   return pause;
 }
 
-bool World::is_busy() const {
-  return !generator_.is_idle() || history_.is_any_starting() || has_departures() ||
+bool World::misses_a_node() const {
+  return history_.is_any_starting() || has_departures() || control_.orchestrator().has_restarts() ||
          transport_->client().misses_a_node();
 }
 
@@ -252,6 +254,7 @@ void World::asserted_too_much(NodeId node, const std::string& limit) {
 void World::ended(NodeId node, const std::string& how, bool hangs) {
   if (control_.has_left(node, how, hangs)) return;
   cluster_.check_room();
+  if (control_.has_exited(node, how)) return;
   const auto what = hangs ? NodeChange::What::hung : NodeChange::What::crashed;
   const Log& log = cluster_.log(node);
   history_.add(NodeChange{now(), node, what, kGoesOn, history_.is_up(node), how, log.last_words(), log.end(),

@@ -106,7 +106,8 @@ class World final : private Cluster::Listener, private history::Observer {
   void replace_faults(const std::vector<scenario::Fault>& faults);
   void add_windows();
   void open_cued();
-  bool is_busy() const;
+  bool misses_a_node() const;
+  bool is_busy() const { return !generator_.is_idle() || misses_a_node(); }
   void look();
 
   // Keeps the ledger, the events and the journal.

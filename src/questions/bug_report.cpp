@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/shown.hpp"
 #include "checks/flaws.hpp"
@@ -11,6 +12,7 @@
 #include "faults/played.hpp"
 #include "questions/shrink/shrink.hpp"
 #include "report/markdown.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::questions {
@@ -69,11 +71,13 @@ class BugReport {
                                                                : " to " + format_duration(latency.high),
                                    as_block(commands));
     if (!scenario_.programs.server || journal_.starts.empty()) return text;
-    const Journal::Start& first = journal_.starts.front();
-    for (const auto& [name, content] : first.files)
-      if (first.command.find(name) != std::string::npos)
-        text +=
-            fmt::format("\nThe file {} of node {}:\n{}", markdown_text(name), first.node, as_block(content));
+    std::set<std::pair<const scenario::Server*, std::string>> shown;  // each file of each group
+    for (const Journal::Start& start : journal_.starts)
+      for (const auto& [name, content] : start.files)
+        if ((name.starts_with('/') || start.command.find(name) != std::string::npos) &&
+            shown.emplace(&scenario::server_of(scenario_.programs, start.node), name).second)
+          text += fmt::format("\nThe file {} of node {}:\n{}", markdown_text(name), start.node,
+                              as_block(content));
     return text + requests(*scenario_.programs.server);
   }
 

@@ -126,7 +126,7 @@ class FaultReader {
       const std::string why =
           fault_.kind + (kind.on_messages ? " uses \"between\" instead" : " acts on nodes, not on messages");
       const std::string allowed = kind.on_messages ? "\"between\"" : "\"nodes\"";
-      refuse_key("from", why, allowed);
+      if (!fields_.is_known("from")) refuse_key("from", why, allowed);  // else it is a parameter
       refuse_key("to", why, allowed);
     }
   }

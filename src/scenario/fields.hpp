@@ -50,6 +50,10 @@ class Fields {
   /// like a misspelling of it.
   void finish() const;
 
+  /// Whether the key was asked for, and all that were.
+  bool is_known(std::string_view key) const;
+  const std::vector<std::string_view>& known() const { return known_; }
+
   /// The table's place in its file.
   const Location& where() const { return where_; }
 
@@ -58,9 +62,6 @@ class Fields {
     std::string_view key;
     std::string allowed;
   };
-
-  /// Whether the key was asked for.
-  bool is_known(std::string_view key) const;
 
   Table& table_;
   Location where_;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "scenario/decode.hpp"
 #include "scenario/gossip_reader.hpp"
 #include "scenario/toml.hpp"
@@ -119,7 +120,16 @@ Table load(const fs::path& path, const Known& known, const std::optional<Extensi
 
 }  // namespace
 
+void refuse_yaml(const fs::path& path) {
+  if (const std::string end = lower_case(path.extension().string());
+      (end == ".yml" || end == ".yaml") && unfit(path).empty() && !is_scenario(path))
+    fail({path.string()},
+         "Hearsay runs no compose file and no manifest. It needs a description in TOML, which can keep your "
+         "commands. The recipe \"From a compose file\" in docs/recipes.md translates one key by key");
+}
+
 Loaded load(const fs::path& path, const Known& known) {
+  refuse_yaml(path);
   Loaded loaded;
   loaded.tree = load(path, known, {}, loaded.files);
   return loaded;

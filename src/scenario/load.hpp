@@ -25,4 +25,7 @@ Loaded load(const std::filesystem::path& path, const Known& known = {});
 /// Whether the file could be a scenario or a part of one: it is TOML, and has a key.
 bool is_scenario(const std::filesystem::path& path);
 
+/// Throws InputError for a file of YAML, which says what Hearsay needs in its place.
+void refuse_yaml(const std::filesystem::path& path);
+
 }  // namespace hearsay::scenario

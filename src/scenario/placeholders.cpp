@@ -11,6 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -127,7 +128,7 @@ class Filler {
       add(text.substr(0, begin), with_.node);
       bool is_first = true;
       for (peer_ = 0; peer_ < with_.nodes; ++peer_) {
-        if (peer_ == with_.node || !with_.has_joined(peer_)) continue;
+        if (peer_ == with_.node || !with_.has_joined(peer_) || !server(peer_).is_member) continue;
         if (!std::exchange(is_first, false)) add(" ", with_.node);
         add(text.substr(begin, end - begin), with_.node);
       }
@@ -166,14 +167,23 @@ class Filler {
       const std::optional<Braces> braces = braces_at(text, at, is_command_);
       if (braces && add_placeholder(*braces, braces->word == "port" ? of_port : node)) {
         at = braces->end;
-        of_port = is_on_one_host() && text.substr(at).starts_with(":{port")
-                      ? node_named_by(braces->word).value_or(node)
-                      : node;
+        of_port = text.substr(at).starts_with(":{port") ? node_named_by(braces->word).value_or(node) : node;
       } else {
         quoting_.pass(text[at]);
         text_ += text[at++];
       }
     }
+  }
+
+  const Server& server(NodeId node) const {
+    return with_.programs != nullptr ? server_of(*with_.programs, node) : *with_.server;
+  }
+
+  /// Other descriptions may have the text {hostname}, as in a script.
+  bool has_hostnames() const {
+    return with_.programs != nullptr &&
+           std::ranges::any_of(servers_in(*with_.programs),
+                               [](const Server* each) { return !each->hostname.empty(); });
   }
 
   bool is_on_one_host() const { return with_.server != nullptr && with_.server->one_host; }
@@ -203,7 +213,7 @@ class Filler {
     is_in_list_ = true;
     bool is_first = true;
     for (NodeId node = 0; node < with_.nodes; ++node) {
-      if (node == with_.node && list.word == "peers") continue;
+      if ((node == with_.node && list.word == "peers") || !server(node).is_member) continue;
       if (!std::exchange(is_first, false)) add(list.separator, node);
       add(list.text.value_or(is_on_one_host() ? "{address}:{port}" : "{address}"), node);
     }
@@ -212,7 +222,8 @@ class Filler {
 
   NodeId count() const {
     NodeId joined = 0;
-    for (NodeId node = 0; node < with_.nodes; ++node) joined += with_.has_joined(node) ? 1U : 0U;
+    for (NodeId node = 0; node < with_.nodes; ++node)
+      joined += with_.has_joined(node) && server(node).is_member ? 1U : 0U;
     return joined;
   }
 
@@ -221,8 +232,9 @@ class Filler {
     if (with_.server == nullptr) return {};
     if (word == "id") return fmt::to_string(node + braces.plus);
     if (word == "name") return name_of_node(node);
+    if (word == "hostname" && has_hostnames()) return hostname_of(*with_.programs, node);
     if (word == "address") return with_.address(node);
-    if (word == "port") return fmt::to_string(port_of_node(*with_.server, node) + braces.plus);
+    if (word == "port") return fmt::to_string(port_of_node(server(node), node) + braces.plus);
     if (word == "dir") return with_.dir(is_in_list_ ? with_.node : node);
     if (word == "here") return std::filesystem::current_path().string();
     if (word == "count") return fmt::to_string(count());

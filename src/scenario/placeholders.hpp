@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/ids.hpp"
-#include "scenario/server.hpp"
+#include "scenario/programs.hpp"
 
 namespace hearsay::scenario {
 
@@ -38,14 +38,15 @@ struct Filling {
   std::function<bool(NodeId)> has_joined = [](NodeId) { return true; };  ///< for {count} and {peer}
   NodeId first = 0;
   std::optional<NodeId> target = {};
-  std::uint32_t key = 0;  ///< 0: there is none
+  std::uint32_t key = 0;               ///< 0: there is none
+  const Programs* programs = nullptr;  ///< tells of the other nodes; null: all are like this one
 };
 
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and
 /// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas, or as
-/// {peers(SEPARATOR):TEXT} says. {target:TEXT} and {first:TEXT} give it for that node. On one host, the
-/// {port} of {peer}:{port} is that of the peer; the same holds for {first} and {target}. In a list, {dir}
-/// stays the node's own folder.
+/// {peers(SEPARATOR):TEXT} says. {target:TEXT} and {first:TEXT} give it for that node. The {port} of
+/// {peer}:{port} is that of the peer; the same holds for {first} and {target}. Lists and counts have only
+/// members. In a list, {dir} stays the node's own folder.
 std::string filled(std::string_view text, const Filling& with);
 
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.

@@ -3,6 +3,7 @@
 // The tables [nodes] and [clients] of a scenario: the programs that nodes run, and what their clients do.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "base/ids.hpp"
+#include "base/subnet.hpp"
 #include "base/time.hpp"
 #include "scenario/parameters.hpp"
 #include "scenario/selector.hpp"
@@ -17,10 +19,19 @@
 
 namespace hearsay::scenario {
 
-/// A [[nodes.group]]: nodes that run another command.
-struct CommandGroup {
-  Selector nodes;
-  std::string command;
+/// The most nodes that run programs.
+inline constexpr NodeId kMostProcesses = 200;
+
+/// A [[nodes.group]], with all that it inherits from [nodes].
+struct Group {
+  Selector nodes = {};
+  std::string command = {};
+  // Only if groups differ in more than their commands. See Programs.
+  std::string name = {};
+  std::string folder = {};
+  std::vector<std::string> environment = {};
+  Values values = {};
+  std::optional<Server> server = {};
 };
 
 /// Where a run of programs stops for a debugger.
@@ -48,18 +59,26 @@ struct Programs {
   std::string topology = "grid";
   std::string time = {};  ///< "virtual" or "real"; empty: virtual where that is possible
   std::string logs = {};  ///< the folder for what nodes write to standard error; empty: it is not kept
-  Duration start_within = 10 * kSecond;   ///< how long a node may take to answer "init"
-  Duration stop_within = 0;               ///< how long it may run on after its input has ended
-  std::vector<CommandGroup> groups = {};  ///< the first group that has a node gives it its command
-  Values values = {};                     ///< for placeholders
-  std::optional<Server> server = {};      ///< nothing: the program speaks Maelstrom's protocol
-  Parameters checks = {};                 ///< the keys that checks declare
-  bool durable = true;                    ///< what a node acknowledged must survive a kill or a stop
+  Duration start_within = 10 * kSecond;  ///< how long a node may take to answer "init"
+  Duration stop_within = 0;              ///< how long it may run on after its input has ended
+  std::vector<Group> groups = {};        ///< a node belongs to the first one that has it
+  Values values = {};                    ///< for placeholders
+  /// Nothing: the program speaks Maelstrom's protocol. If groups differ, it has each request that some node
+  /// has; groups.hpp tells what holds for one node.
+  std::optional<Server> server = {};
+  Parameters checks = {};  ///< the keys that checks declare
+  bool durable = true;     ///< what a node acknowledged must survive a kill or a stop
   Transport transport = Transport::lines;
   std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
 
   Duration hangs_after = 20 * kSecond;   ///< of processor time in one instant
   std::optional<Duration> expires = {};  ///< no node needs a version that is older
+
+  // Of servers as they are deployed.
+  bool groups_differ = false;            ///< in more than their commands. Then their nodes are fixed
+  std::optional<Server> ungrouped = {};  ///< if they do: the server of all other nodes
+  std::optional<Subnet> subnet = {};
+  std::map<std::string, Selector> names = {};  ///< each stands for fixed nodes; in small letters
 
   // Commands set these for one run. No file does, and they change no verdict.
   bool keeps_journal = false;

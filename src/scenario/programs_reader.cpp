@@ -7,6 +7,9 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "scenario/deployment_reader.hpp"
+#include "scenario/group_reader.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
@@ -15,7 +18,6 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr NodeId kMostProcesses = 200;
 constexpr Duration kServersStartWithin = 60 * kSecond;
 constexpr std::int64_t kMostClients = 10'000;
 constexpr std::int64_t kMostReads = 1'000'000;
@@ -33,35 +35,6 @@ ValueType<std::int64_t> date_of_start() {
               return {{}, fmt::format("must be {}, not {}", allowed, date->text)};
             return {date->seconds, {}};
           }};
-}
-
-/// The variables that `fields` set, each as NAME=value.
-void read_environment(Fields& fields, std::vector<std::string>& environment) {
-  const Member* member = fields.find("env");
-  if (member == nullptr) return;
-  const Table* table = member->node.as<Table>();
-  const auto is_right = [](const Member& variable) {
-    return variable.node.as<Text>() != nullptr && !variable.key.empty() &&
-           variable.key.find('=') == std::string::npos;
-  };
-  if (table == nullptr || !std::ranges::all_of(table->members, is_right))
-    return fields.refuse(*member, "must be a table of strings, such as { LEVEL = \"debug\" }");
-  for (const Member& variable : table->members)
-    environment.push_back(variable.key + "=" + variable.node.as<Text>()->text);
-}
-
-void read_command_groups(Fields& nodes, const Members& members, Programs& programs,
-                         std::vector<Problem>& problems) {
-  for (Node& node : nodes.tables("group", "nodes.group")) {
-    Fields fields(std::get<Table>(node.value), node.where, " in [[nodes.group]]", problems);
-    CommandGroup& group = programs.groups.emplace_back();
-    fields.require("nodes", selector(Selects::nodes, members), group.nodes);
-    fields.require("command", plain_text("./my-old-node"), group.command);
-    fields.finish();
-  }
-  if (!programs.groups.empty() && programs.server && programs.server->one_process)
-    nodes.refuse(*nodes.find("group"),
-                 "cannot be combined with \"one_process\": all nodes share one command");
 }
 
 /// Reports keys that only simulated nodes can follow.
@@ -87,7 +60,7 @@ void refuse_what_is_maelstroms(const Programs& programs, Fields& fields) {
 
 }  // namespace
 
-Programs read_programs(Fields fields, Fields& top, const Known& known, const Members& members,
+Programs read_programs(Fields fields, Fields& top, const Known& known, Members& members,
                        std::vector<Problem>& problems) {
   Programs programs;
   const Member* nodes = top.find("nodes");
@@ -100,33 +73,36 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
   workloads.reserve(known.workloads.size());
   for (const KnownWorkload& workload : known.workloads) workloads.push_back(workload.name);
   std::string speaks;
-  fields.require("command", plain_text("./my-node"), programs.command);
+  Group own = read_service(fields, problems);
+  programs.command = std::move(own.command);
+  programs.folder = std::move(own.folder);
+  programs.environment = std::move(own.environment);
+  programs.values = std::move(own.values);
   fields.read("speaks", choice({"maelstrom"}), speaks);
   fields.read("workload", choice(workloads), programs.workload);
   fields.read("topology", choice({"grid", "line", "tree2", "tree3", "tree4", "total"}), programs.topology);
   fields.read("time", choice({"virtual", "real"}), programs.time);
-  fields.read("dir", plain_text("build"), programs.folder);
-  read_environment(fields, programs.environment);
   fields.read("logs", plain_text("logs"), programs.logs);
   fields.read("durable", yes_or_no(), programs.durable);
   if (fields.read("date", date_of_start(), programs.date) && programs.time == "real")
     fields.refuse(*fields.find("date"), "needs virtual time: remove time = \"real\" from [nodes]");
-  programs.values = read_values(fields, problems);
-  programs.server = read_server(fields, problems);
-  if (programs.server) {
+  if (has_keys_of_servers(fields)) {
+    programs.server = read_server(fields, false, problems);
     programs.transport = Transport::packets;
-    programs.workload =
-        read_map(*programs.server, programs.values, problems) ? kWorkloadOfMaps : kWorkloadOfServers;
     programs.start_within = kServersStartWithin;
     refuse_what_is_maelstroms(programs, fields);
   }
   for (const Parameter& key : known.keys_of_checks) read_parameter(key, members, fields, programs.checks);
-  read_command_groups(fields, members, programs, problems);
-  check_placeholders(programs, fields, top, problems);
   fields.read("start_within", duration(1, "10s"), programs.start_within);
   fields.read("hangs_after", duration(1, "1m"), programs.hangs_after);
   fields.read("expires", duration(1, "20s"), programs.expires);
   fields.read("stop_within", duration(0, "1s"), programs.stop_within);
+  read_node_groups(fields, *nodes->node.as<Table>(), members, programs, problems);
+  if (programs.server) {
+    complete_servers(programs, members.nodes.value_or(0), fields.where(), problems);
+    read_addresses(fields, members, programs, problems);
+  }
+  check_placeholders(programs, fields, top, problems);
   fields.finish();
   refuse_what_is_simulated(top);
   return programs;
@@ -134,10 +110,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, const Mem
 
 Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const Known& known) {
   Clients clients;
-  if (const std::optional<Server>& server = scenario.programs.server) {
-    clients.reads = 0;  // "read" says when they read
-    if (server->write && server->write->on_first) clients.count = 1;
-  }
+  if (scenario.programs.server) clients.reads = 0;  // "read" says when they read
   const Member* table = top.find("clients");
   if (table == nullptr) return clients;
   fields.read("count", whole_number(1, kMostClients, 10), clients.count);

@@ -11,7 +11,7 @@
 namespace hearsay::scenario {
 
 /// Reads [nodes]. `top`: the whole file. Reports keys in it that cannot be used with [nodes].
-Programs read_programs(Fields fields, Fields& top, const Known& known, const Members& members,
+Programs read_programs(Fields fields, Fields& top, const Known& known, Members& members,
                        std::vector<Problem>& problems);
 
 /// Reads [clients]. `scenario` has its programs and its versions.

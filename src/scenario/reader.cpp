@@ -12,6 +12,7 @@
 #include "scenario/fault_reader.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/gossip_reader.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/load.hpp"
 #include "scenario/network_reader.hpp"
 #include "scenario/pattern.hpp"
@@ -48,8 +49,9 @@ class ScenarioReader {
     top_.read("seed", whole_number(0, kNoBound, 7), scenario_.seed);
     top_.read("world", choice(known_.worlds), scenario_.world);
     scenario_.cluster = read_cluster(section("cluster"), members_, problems_, has_servers_);
-    scenario_.network = read_network(section("network"), members_, problems_);
     scenario_.programs = read_programs(section("nodes"), top_, known_, members_, problems_);
+    scenario_.cluster.groups = members_.groups;
+    scenario_.network = read_network(section("network"), members_, problems_);
     if (scenario_.programs.server) take_defaults_of_servers();
     const Member* nodes = top_.find("nodes");
     const bool has_programs = nodes != nullptr && nodes->node.as<Table>() != nullptr;
@@ -106,6 +108,9 @@ class ScenarioReader {
     const std::optional<Server>& server = scenario_.programs.server;
     if (server && !server->write) scenario_.publish.versions = 0;
     if (server && (server->members || !server->write)) scenario_.run.length = 60 * kSecond;
+    const auto holds_nothing = [](const Server* each) { return !each->read; };
+    if (server && server->read && std::ranges::any_of(servers_in(scenario_.programs), holds_nothing))
+      scenario_.cluster.commit = CommitRule::alive;  // those count as down
   }
 
   void read_run(Fields fields) {

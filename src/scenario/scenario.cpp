@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "base/random.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::scenario {
@@ -92,7 +93,7 @@ void set_seed(Scenario& scenario, std::uint64_t seed) {
 std::vector<std::string*> commands_in(Scenario& scenario) {
   if (scenario.programs.command.empty()) return {};
   std::vector<std::string*> all = {&scenario.programs.command};
-  for (CommandGroup& group : scenario.programs.groups) all.push_back(&group.command);
+  for (Group& group : scenario.programs.groups) all.push_back(&group.command);
   for (Fault& fault : scenario.faults)
     if (const auto command = fault.parameters.find("command"); command != fault.parameters.end())
       all.push_back(&std::get<std::string>(command->second));
@@ -114,7 +115,10 @@ bool repeats_faults_on_servers(const Scenario& scenario) {
 }
 
 Duration period_of_members(const Scenario& scenario) {
-  return has_members(scenario) ? scenario.programs.server->members->every : 0;
+  Duration longest = 0;
+  for (const Server* server : servers_in(scenario.programs))
+    if (server->members) longest = std::max(longest, server->members->every);
+  return longest;
 }
 
 bool has_one_process(const Scenario& scenario) {
@@ -145,10 +149,14 @@ bool starts_with_placeholder(const Programs& programs, std::string_view word) {
   if (!programs.server) return false;
   std::vector<std::string_view> texts = {programs.command};
   texts.insert(texts.end(), programs.environment.begin(), programs.environment.end());
-  for (const CommandGroup& group : programs.groups) texts.emplace_back(group.command);
-  for (const auto& [name, text] : programs.server->files) texts.emplace_back(text);
-  if (const std::optional<Ask>& setup = programs.server->setup; setup && !programs.server->join)
-    texts.insert(texts.end(), {setup->text, setup->body});
+  for (const Group& group : programs.groups) {
+    texts.emplace_back(group.command);
+    texts.insert(texts.end(), group.environment.begin(), group.environment.end());
+  }
+  for (const Server* server : servers_in(programs)) {
+    for (const auto& [name, text] : server->files) texts.emplace_back(text);
+    if (server->setup && !server->join) texts.insert(texts.end(), {server->setup->text, server->setup->body});
+  }
   return std::ranges::any_of(texts, [word](std::string_view text) {
     return std::ranges::count(words_in_braces(text, false), word) > 0;
   });

@@ -134,8 +134,9 @@ enum class Effect : std::uint8_t {
   stops,
   pauses,
   slows,
-  skews,  ///< clocks
-  steps,  ///< wall clocks
+  skews,     ///< clocks
+  steps,     ///< wall clocks
+  misleads,  ///< their lookups of names
   joins,
   asks,     ///< as an operator
   settles,  ///< it ends a round

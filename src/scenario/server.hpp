@@ -2,10 +2,13 @@
 
 // What [nodes] says about a server: a program that uses sockets. Plain data.
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "base/time.hpp"
@@ -52,8 +55,11 @@ using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
 inline constexpr std::string_view kRemove = "remove";
 
+/// When a supervisor starts a server again that has exited.
+enum class Restart : std::uint8_t { never, on_failure, always };
+
 struct Server {
-  std::uint16_t port = 0;
+  std::uint16_t port = 0;           ///< 0: it has none, and is ready at once
   bool one_process = false;         ///< one program holds all nodes; node i has port + i
   bool one_host = false;            ///< all nodes share one localhost; node i has port + i
   std::optional<Ask> ready = {};    ///< nothing: a node is ready when it listens on its port
@@ -68,9 +74,46 @@ struct Server {
   Asks actions = {};                ///< of an operator; also kRemove
   Asks roles =
       {};  ///< a node has a role if its answer fits; a group in `match` names the node whose role it is
-  Asks invariants = {};                           ///< each must succeed on each node that is up
-  std::map<std::string, std::string> files = {};  ///< for the folder of each node: names, and texts to fill
+  Asks invariants = {};  ///< each must succeed on each node that is up
+  /// Texts to fill, by their names in the folder of each node, or by their paths below a private path.
+  std::map<std::string, std::string> files = {};
+
+  bool refuses_reads = false;  ///< a group says so. Then it gets no default request
+  bool refuses_writes = false;
+
+  // How it is deployed.
+  std::string hostname = {};  ///< with placeholders; empty: "n0" and so on
+  Location where_hostname = {};
+  bool is_member = true;
+  std::vector<std::string> private_paths = {};
+  std::vector<std::string> after = {};  ///< the groups that must be ready before its first start
+  Restart restart = Restart::never;
 };
+
+/// The requests of which a server has at most one each, by their keys.
+struct SingleAsk {
+  std::string_view key;
+  std::optional<Ask> Server::*ask;
+};
+inline constexpr std::array<SingleAsk, 9> kSingleAsks = {{{"ready", &Server::ready},
+                                                          {"setup", &Server::setup},
+                                                          {"write", &Server::write},
+                                                          {"delete", &Server::erase},
+                                                          {"read", &Server::read},
+                                                          {"agree", &Server::agree},
+                                                          {"members", &Server::members},
+                                                          {"join", &Server::join},
+                                                          {"leave", &Server::leave}}};
+
+inline bool is_at_or_below(std::string_view path, std::string_view folder) {
+  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
+}
+
+/// Whether a path is a private one of the server, or below one.
+inline bool is_private(const Server& server, std::string_view path) {
+  return std::ranges::any_of(server.private_paths,
+                             [path](const std::string& folder) { return is_at_or_below(path, folder); });
+}
 
 /// Whether there is something to judge without versions.
 inline bool has_other_checks(const Server& server) {

@@ -9,15 +9,17 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "scenario/deployment_reader.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::array<std::string_view, 17> kKeysOfServers = {
-    "port",  "one_process", "ready", "setup",  "write",   "delete",   "read",  "members",   "agree",
-    "files", "join",        "leave", "remove", "actions", "one_host", "roles", "invariants"};
+constexpr std::array<std::string_view, 24> kKeysOfServers = {
+    "port",       "one_process", "ready",  "setup", "write",   "delete",  "read",     "members",
+    "agree",      "files",       "join",   "leave", "remove",  "actions", "one_host", "roles",
+    "invariants", "hostname",    "member", "after", "restart", "private", "subnet",   "names"};
 constexpr std::int64_t kHighestPort = 65'535;
 
 ValueType<std::string> any_text(std::string_view example) {
@@ -227,6 +229,9 @@ Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, s
       problems.push_back(
           {each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key, why)});
     };
+    if (const bool* flag = each.node.as<bool>();
+        flag != nullptr && (!*flag || (key == "actions" && each.key == "inherit")))
+      continue;  // both are about the file that this one extends
     if (!word.is_in(each.key))
       refuse("must have a name of 1 to 64 letters, digits, - and _ that begins with a letter");
     else if (key == "actions" && each.key == kRemove)
@@ -264,26 +269,31 @@ void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
   if (table == nullptr)
     return nodes.refuse(*files, R"(must be a table of texts, such as { "node.conf" = "port {port}" })");
   static const Pattern plain_name(R"(^\w[\w.-]{0,99}$)");
+  static const Pattern plain_path(R"(^(?:/\.?\w[\w.-]{0,99}){2,20}$)");
   for (const Member& file : table->members) {
     const auto refuse = [&](std::string_view why) {
       problems.push_back({file.where, fmt::format("file {} in [nodes.files] {}", quote(file.key), why)});
     };
     if (file.node.as<Text>() == nullptr)
       refuse("must be a string; write a name with a dot in quotes, such as \"node.conf\"");
-    else if (!plain_name.is_in(file.key))
+    else if (file.key.starts_with('/') &&
+             (!plain_path.is_in(file.key) || !is_private(server, file.key.substr(0, file.key.rfind('/')))))
+      refuse(
+          R"(must lie below one of the "private" paths, and have names of letters, digits, dots, - and _)");
+    else if (!file.key.starts_with('/') && !plain_name.is_in(file.key))
       refuse("must have a name of 1 to 100 letters, digits, dots, - and _, such as \"node.conf\"");
     else
       server.files[file.key] = file.node.as<Text>()->text;
   }
 }
 
-/// Without `write` and `read`, a server speaks the protocol of Hearsay's own nodes, unless it has `members`,
-/// `agree` or invariants.
-void add_default_asks(Server& server, const Location& where) {
-  if (has_other_checks(server) && !server.write && !server.read) return;
-  if (!server.write)
+}  // namespace
+
+void add_default_asks(Server& server, const Server& of_all, const Location& where) {
+  if (has_other_checks(of_all) && !of_all.write && !of_all.read) return;
+  if (!of_all.write && !server.refuses_writes)
     server.write = {.form = Ask::Form::http, .text = "PUT /gossip", .body = "{version}", .where = where};
-  if (!server.read)
+  if (!of_all.read && !server.refuses_reads)
     server.read = {.form = Ask::Form::http,
                    .text = "GET /versions",
                    .match = R"("[^"]*"\s*:\s*-?[\d.]+|(\d+))",  // not the 3 of {"node": 3}
@@ -291,8 +301,6 @@ void add_default_asks(Server& server, const Location& where) {
                    .where = where,
                    .takes_any_number = true};
 }
-
-}  // namespace
 
 bool describes_server(const Table& file) {
   const Member* nodes = file.find("nodes");
@@ -302,26 +310,29 @@ bool describes_server(const Table& file) {
          });
 }
 
-std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems) {
-  if (std::ranges::count_if(kKeysOfServers,
-                            [&](std::string_view key) { return nodes.find(key) != nullptr; }) == 0)
-    return {};
+bool has_keys_of_servers(Fields& nodes) {
+  return std::ranges::count_if(kKeysOfServers,
+                               [&](std::string_view key) { return nodes.find(key) != nullptr; }) > 0;
+}
+
+Server read_server(Fields& nodes, bool is_group, std::vector<Problem>& problems) {
   Server server;
-  nodes.require("port", whole_number(1, kHighestPort, 8000), server.port);
-  nodes.read("one_process", yes_or_no(), server.one_process);
-  nodes.read("one_host", yes_or_no(), server.one_host);
-  server.ready = read_ask("ready", nodes, problems);
-  server.setup = read_ask("setup", nodes, problems);
-  server.write = read_ask("write", nodes, problems);
-  server.erase = read_ask("delete", nodes, problems);
-  server.read = read_ask("read", nodes, problems);
-  server.agree = read_ask("agree", nodes, problems);
-  server.members = read_ask("members", nodes, problems);
-  server.join = read_ask("join", nodes, problems);
-  server.leave = read_ask("leave", nodes, problems);
+  if (is_group) {
+    nodes.read("port", whole_number(1, kHighestPort, 8000), server.port);
+  } else {
+    nodes.require("port", whole_number(1, kHighestPort, 8000), server.port);
+    nodes.read("one_process", yes_or_no(), server.one_process);
+    nodes.read("one_host", yes_or_no(), server.one_host);
+  }
+
+  for (const auto& [key, ask] : kSingleAsks) server.*ask = read_ask(key, nodes, problems);
   read_operations(nodes, server, problems);
+  read_deployment(nodes, server);
   read_files(nodes, server, problems);
-  add_default_asks(server, nodes.where());
+  if (!server.is_member) {
+    for (const auto ask : {&Server::members, &Server::join, &Server::leave}) (server.*ask).reset();
+    server.actions.erase(std::string(kRemove));
+  }
   if (!server.one_process) return server;
   if (server.one_host)
     nodes.refuse(*nodes.find("one_host"),
@@ -339,17 +350,20 @@ std::optional<Server> read_server(Fields& nodes, std::vector<Problem>& problems)
   return server;
 }
 
-bool read_map(Server& server, const Values& values, std::vector<Problem>& problems) {
-  const auto has_key = [&](const std::optional<Ask>& ask) {
-    return ask && !values.contains(kKey) &&
-           std::ranges::count(words_in_braces(ask->text + ' ' + ask->body, ask->form == Ask::Form::run),
-                              kKey) > 0;
-  };
-  const bool is_map = has_key(server.write);
-  if (server.erase && !(is_map && has_key(server.erase)))
+bool has_key(const std::optional<Ask>& ask, const Values& values) {
+  return ask && !values.contains(kKey) &&
+         std::ranges::count(words_in_braces(ask->text + ' ' + ask->body, ask->form == Ask::Form::run), kKey) >
+             0;
+}
+
+void read_map(Server& server, bool is_map, const Values& values, std::vector<Problem>& problems) {
+  if (!problems.empty()) return;
+  if (server.erase && !(is_map && has_key(server.erase, values)))
     problems.push_back(
         {server.erase->where, "\"delete\" in [nodes] needs the placeholder {key}, and so does \"write\""});
-  if (!is_map || !server.read || !problems.empty()) return is_map;
+  if (server.write && has_key(server.write, values) != is_map)
+    problems.push_back({server.write->where, "either each \"write\" has the placeholder {key}, or none"});
+  if (!is_map || !server.read || !problems.empty()) return;
   Ask& read = *server.read;
   const int groups = Pattern(read.match).groups();
   read.has_keys = groups == 2;
@@ -361,7 +375,6 @@ bool read_map(Server& server, const Values& values, std::vector<Problem>& proble
     problems.push_back(
         {read.where,
          R"("read" in [nodes] needs a "match" with a group for the version, or with one for the key and one for the version, such as 'k(\d+)=(\d+)': {key} in "write" makes a map)"});
-  return true;
 }
 
 }  // namespace hearsay::scenario

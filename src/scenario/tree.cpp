@@ -68,9 +68,12 @@ void lay_over(Table& base, Table&& over, bool of_sections) {
   std::vector<Member> added;
   for (Member& member : over.members) {
     Member* same = base.find(member.key);
-    constexpr std::array<std::string_view, 7> kSections = {"groups", "env",   "values",    "files",
-                                                           "knobs",  "roles", "invariants"};
-    const bool is_section = of_sections || std::ranges::count(kSections, member.key) > 0;
+    const Table* const table = member.node.as<Table>();
+    const Member* const inherit =
+        member.key == "actions" && table != nullptr ? table->find("inherit") : nullptr;
+    const bool is_section =
+        of_sections || is_merged_by_key(member.key) ||
+        (inherit != nullptr && inherit->node.as<bool>() != nullptr && *inherit->node.as<bool>());
     if (same == nullptr) {
       added.push_back(std::move(member));
     } else if (is_section && std::holds_alternative<Table>(same->node.value) &&
@@ -89,6 +92,12 @@ void lay_over(Table& base, Table&& over, bool of_sections) {
 }
 
 }  // namespace
+
+bool is_merged_by_key(std::string_view key) {
+  constexpr std::array<std::string_view, 8> kSections = {"groups", "env",   "values",     "files",
+                                                         "knobs",  "roles", "invariants", "names"};
+  return std::ranges::count(kSections, key) > 0;
+}
 
 void merge(Table& base, Table&& over) { lay_over(base, std::move(over), true); }
 

@@ -65,7 +65,11 @@ struct Member {
 
 /// Lays one scenario over another. Sections, such as [gossip] and [nodes.env], are merged key by key.
 /// Anything else in `over` replaces what `base` has, even a table: that is one value, such as a distribution.
+/// [nodes.actions] is merged key by key only if it has `inherit = true`.
 void merge(Table& base, Table&& over);
+
+/// Whether a table within a section is a section, too.
+bool is_merged_by_key(std::string_view key);
 
 /// A value as an error shows it: `3`, `0.5`, `"x"`, `an array`, `a table`, `a date`.
 std::string describe(const Node& node);

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "scenario/deployment_reader.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/words.hpp"
@@ -226,6 +227,8 @@ ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
       return as_value<Duration>(signed_duration());
     case ParameterType::name:
       return as_value<std::string>(plain_text("failover"));
+    case ParameterType::domains:
+      return as_value<std::vector<std::string>>(one_or_more(domain_name()));
     case ParameterType::count:
       return as_value<std::uint64_t>(count(parameter, members));
     case ParameterType::number:

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
 
@@ -22,12 +23,15 @@ class PlaceholderCheck {
   PlaceholderCheck(const Programs& programs, std::vector<Problem>& problems) : problems_(problems) {
     if (programs.server) names_ = placeholders_of_servers();
     for (const auto& [name, value] : programs.values) names_.push_back(name);
+    for (const Group& group : programs.groups)
+      for (const auto& [name, value] : group.values) names_.push_back(name);
   }
 
   void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) {
     for (const std::string_view word : words_in_braces(text, is_command)) {
       const auto refuse = [&](const std::string& why) {
-        problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
+        if (told_.emplace(where, word).second)  // groups inherit texts
+          problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
       if (word == kTarget && std::ranges::count(names_, word) == 0) {
         if (key == "join" || key == "leave" || key.starts_with("roles.") || key.starts_with("invariants."))
@@ -66,6 +70,7 @@ class PlaceholderCheck {
   std::vector<Problem>& problems_;
   std::vector<std::string_view> names_;
   std::set<std::string, std::less<>> used_;
+  std::set<std::pair<Location, std::string>> told_;
 };
 
 /// Why a value or a knob cannot have this name; empty: it can.
@@ -147,17 +152,16 @@ void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
   check.look_at_commands(top.find("fault"));
   for (const std::string& variable : programs.environment)
     check.look_at(variable, "env", place("env"), false);
-  if (const std::optional<Server>& server = programs.server) {
+  for (const Group& group : programs.groups) {
+    if (group.folder != programs.folder) check.look_at(group.folder, "dir", place("group"), false);
+    for (const std::string& variable : group.environment)
+      if (std::ranges::count(programs.environment, variable) == 0)
+        check.look_at(variable, "env", place("group"), false);
+  }
+  for (const Server* server : servers_in(programs)) {
     for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), false);
-    check.look_at(server->ready, "ready");
-    check.look_at(server->setup, "setup");
-    check.look_at(server->write, "write");
-    check.look_at(server->erase, "delete");
-    check.look_at(server->read, "read");
-    check.look_at(server->agree, "agree");
-    check.look_at(server->members, "members");
-    check.look_at(server->join, "join");
-    check.look_at(server->leave, "leave");
+    check.look_at(server->hostname, "hostname", server->where_hostname, false);
+    for (const auto& [key, ask] : kSingleAsks) check.look_at(server->*ask, key);
     for (const auto& [name, action] : server->actions)
       check.look_at(action, name == kRemove ? name : "actions." + name);
     for (const auto& [name, role] : server->roles) check.look_at(role, "roles." + name);

@@ -223,6 +223,7 @@ class Generator {
                              : static_cast<NodeId>(
                                    own.number("focus", first, own.one_in(3, "first") ? first : members_ - 1));
       const Duration at = draw_chain(own, lead, focus, begin);
+      draw_companion(own.of("companion"), lead, focus, at);
       if (const Ways after = placed(Place::aftermath); lead.drawing->place == Place::destruction &&
                                                        !lead.drawing->has_length && !after.empty() &&
                                                        own.one_in(2, "after"))
@@ -230,6 +231,16 @@ class Generator {
                         ->step(own, sketch_.stage(focus, longest_),
                                at + own.time("after at", 3 * menu_.scale.turn, 4 * menu_.scale.turn)));
     }
+  }
+
+  /// It begins with the lead, and has an end only if the node comes back.
+  void draw_companion(const Draw& draw, const Way& lead, NodeId focus, Duration at) {
+    const Ways all = ways([&](const Way* way) {
+      return way->drawing->place == Place::companion && way->drawing->has_length == lead.drawing->has_length;
+    });
+    if (!all.empty() && !draw.one_in(3, "none"))
+      sketch_.add(
+          any_of(all, draw, "way")->step(draw, sketch_.stage(focus, longest_ + menu_.scale.turn), at));
   }
 
   /// Returns when the lead begins. Nothing can happen to a node before it joins.

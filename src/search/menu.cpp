@@ -11,22 +11,23 @@ namespace {
 using faults::Drawing;
 
 /// A port from 32768 on was chosen by the machine, and is another one on each node.
-std::vector<std::string> kinds_of_traffic(const Ports& ports) {
+std::vector<std::string> kinds_of_traffic(const Traffic& traffic) {
   constexpr std::uint16_t kFirstChosen = 32'768;
   std::vector<std::string> all;
-  if (!ports.udp.empty()) all = {"protocol = \"udp\"", "protocol = \"tcp\""};
-  std::set<std::uint16_t> numbers(ports.udp.begin(), ports.udp.end());
-  numbers.insert(ports.tcp.begin(), ports.tcp.end());
+  if (!traffic.udp.empty()) all = {"protocol = \"udp\"", "protocol = \"tcp\""};
+  std::set<std::uint16_t> numbers = traffic.udp;
+  numbers.insert(traffic.tcp.begin(), traffic.tcp.end());
   for (const std::uint16_t port : numbers)
     if (numbers.size() > 1 && port < kFirstChosen) all.push_back(fmt::format("port = {}", port));
   return all;
 }
 
-bool is_allowed(const Way& way, const Menu& menu, const Ports& ports) {
+bool is_allowed(const Way& way, const Menu& menu, const Traffic& traffic) {
   const scenario::Search& search = menu.program.search;
   const Drawing::Place place = way.drawing->place;
   const bool lacks_datagrams =
-      ports.udp.empty() && !ports.tcp.empty() && way.kind->target == faults::Target::datagrams;
+      traffic.udp.empty() && !traffic.tcp.empty() && way.kind->target == faults::Target::datagrams;
+  if (way.kind->known.effect == scenario::Effect::misleads && !traffic.most_named) return false;
   return std::ranges::count(search.without, way.kind->known.declaration.name) == 0 && !lacks_datagrams &&
          (place == Drawing::Place::anywhere || menu.program.programs.server) &&
          menu.nodes.value_or(kMaxNodes) >= way.drawing->least_nodes;
@@ -52,12 +53,12 @@ const Drawing* drawing_of(const Step& step) {
   return found != all.end() ? &*found : all.empty() ? nullptr : &all.front();
 }
 
-void add_ways(Menu& menu, const Ports& ports, const std::function<bool(const TestCase&)>& is_valid) {
+void add_ways(Menu& menu, const Traffic& traffic, const std::function<bool(const TestCase&)>& is_valid) {
   const faults::Stage stage = {menu.program.programs, menu.nodes.value_or(3), 0, kSecond, menu.is_durable};
   for (const faults::Kind& kind : faults::kinds())
     for (const Drawing& drawing : kind.drawings) {
       Way way = {&kind, &drawing};
-      if (!is_allowed(way, menu, ports) || !drawing.fits(stage)) continue;
+      if (!is_allowed(way, menu, traffic) || !drawing.fits(stage)) continue;
       TestCase test = menu.blank;
       test.nodes = stage.nodes;
       const Step step = way.step(faults::Draw(Key(1, "menu")), stage, kSecond);
@@ -69,7 +70,7 @@ void add_ways(Menu& menu, const Ports& ports, const std::function<bool(const Tes
       for (const char* end : {"from", "to"})
         if (kind.known.on_messages && step.keys.find(end) == nullptr && takes(fmt::format("{} = 0", end)))
           way.ends.emplace_back(end);
-      for (const std::string& line : kinds_of_traffic(ports))
+      for (const std::string& line : kinds_of_traffic(traffic))
         if (kind.known.on_messages && takes(line)) way.traffic.push_back(line);
       if (!drawing.is_narrow || !way.traffic.empty()) menu.ways.push_back(std::move(way));
     }

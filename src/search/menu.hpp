@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "faults/kinds.hpp"
+#include "measure/outcome.hpp"
 #include "search/test_case.hpp"
 
 namespace hearsay::search {
@@ -63,13 +64,10 @@ struct Menu {
   RareLines rare_lines = {};
 };
 
-/// The ports that a server listens on. Both are empty if they are not known.
-struct Ports {
-  std::vector<std::uint16_t> udp = {};
-  std::vector<std::uint16_t> tcp = {};
-};
+/// What a run without faults has shown. All is empty if there was none.
+using Traffic = measure::Programs::Traffic;
 
 /// Adds the ways that fit the program, and that [search] allows. `is_valid` says whether a test case loads.
-void add_ways(Menu& menu, const Ports& ports, const std::function<bool(const TestCase&)>& is_valid);
+void add_ways(Menu& menu, const Traffic& traffic, const std::function<bool(const TestCase&)>& is_valid);
 
 }  // namespace hearsay::search

@@ -274,7 +274,8 @@ class Minimizer {
   void find_nodes() {
     std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
     if (limits_.is_expensive) values.erase(values.begin());
-    if (!limits_.keeps_nodes) find({Of::nodes, test_.nodes}, values, 1, set_nodes);
+    if (!limits_.keeps_nodes && !limits_.needs_all_nodes)
+      find({Of::nodes, test_.nodes}, values, 1, set_nodes);
   }
 
   void shorten_steps() {
@@ -373,6 +374,7 @@ class Minimizer {
 
   /// With fewer nodes, the failure may need another seed, and fewer hits.
   void take_fewer_nodes() {
+    if (limits_.needs_all_nodes) return;
     std::vector<TestCase> smaller;
     for (const std::uint32_t less : kSizes)
       for (std::uint64_t i = 0; i < kSeeds && less < test_.nodes && (less > 1 || !limits_.is_expensive);

@@ -54,6 +54,7 @@ struct Limits {
   bool keeps_nodes = false;   ///< while it finds the thresholds
   bool has_thresholds = true;
   bool only_thresholds = false;
+  bool needs_all_nodes = false;  ///< they have different jobs, so fewer may fail for another reason
 };
 
 /// Takes out steps, as delta debugging does. Then it makes one thing milder at a time, which gives the

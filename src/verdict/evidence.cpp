@@ -30,6 +30,7 @@ std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration f
   if (!fault.opened) {
     return fmt::format("its window never opened (it opens at {}, after the end)", format_duration(opens));
   }
+  if (rule.effect == scenario::Effect::misleads) return "no node looked up such a name while it was open";
   if (fault.on_nodes) return cause_on_nodes(fault, first_publish);
   if (fault.eligible == 0) return "nothing matched it while its window was open";
   if (fault.expected_hits < static_cast<double>(fault.eligible)) {

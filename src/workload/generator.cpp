@@ -35,6 +35,13 @@ Duration idle_time(const scenario::Scenario& scenario) {
       scaled(range, static_cast<std::uint32_t>((scenario.seed - 1) * kGoldenRatio >> 32)));
 }
 
+std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario) {
+  std::vector<NodeId> all;
+  for (NodeId node = 0; node < std::min(clients_of(scenario), scenario.cluster.nodes); ++node)
+    if (scenario::duties_of(scenario.programs, node).takes_writes) all.push_back(node);
+  return all;
+}
+
 using history::Operation;
 
 Generator::Generator(const scenario::Scenario& scenario, const history::History& history)
@@ -43,9 +50,11 @@ Generator::Generator(const scenario::Scenario& scenario, const history::History&
       key_(scenario.seed, "entries"),
       has_jitter_(has_jitter(scenario)),
       next_client_(scenario.cluster.nodes),
-      free_(std::min(clients_of(scenario), scenario.cluster.nodes)),
+      asked_(nodes_with_clients(scenario)),
+      free_(scenario.cluster.nodes),
       reads_(scenario.clients.reads.value_or(std::min(scenario_.publish.versions, kUsualReads))) {
-  for (std::uint32_t i = 0; i < clients_of(scenario); ++i) free_[i % free_.size()].push_back(next_client_++);
+  for (std::uint32_t i = 0; i < (scenario.programs.server ? asked_.size() : clients_of(scenario)); ++i)
+    free_[asked_[i % asked_.size()]].push_back(next_client_++);
   for (std::uint32_t i = 0; i < reads_.size(); ++i)
     reads_[i] = static_cast<double>(scenario_.publish.versions) * key_.block(i, 1, 0, 0)[0] * 0x1p-32;
   std::ranges::sort(reads_, std::greater<>());
@@ -73,18 +82,18 @@ Tick Generator::due() const {
          std::min(lag, scenario_.publish.interval) + delay_;
 }
 
-/// The first node from `first` on that is up and has a free client.
-std::optional<NodeId> Generator::free_node(NodeId first) const {
-  for (std::size_t i = 0; i < free_.size(); ++i)
-    if (const auto node = static_cast<NodeId>((first + i) % free_.size());
-        !free_[node].empty() && history_.takes_writes(node))
-      return node;
+/// The first place in `asked_` from `first` on whose node is up and has a free client.
+std::optional<NodeId> Generator::free_place(NodeId first) const {
+  for (std::size_t i = 0; i < asked_.size(); ++i)
+    if (const auto place = static_cast<NodeId>((first + i) % asked_.size());
+        !free_[asked_[place]].empty() && history_.takes_writes(asked_[place]))
+      return place;
   return {};
 }
 
 Tick Generator::next() const {
   const Tick gives_up = waiting_.empty() ? kNever : waiting_.begin()->second.invoked + kClientWaits;
-  return std::min(gives_up, due() != kNever && free_node(0) ? due() : kNever);
+  return std::min(gives_up, due() != kNever && free_place(0) ? due() : kNever);
 }
 
 /// A write without an answer may still happen. So Maelstrom replaces its client by a new one.
@@ -102,22 +111,24 @@ std::optional<Operation> Generator::take(Tick now) {
   const bool reads = reads_next();
   const Block drawn = reads ? key_.block(static_cast<std::uint32_t>(reads_.size()), 2, 0, 0)
                             : key_.block(written_ + 1, 0, 0, 0);
-  const auto others = static_cast<NodeId>(std::max<std::size_t>(free_.size(), 2) - 1);
-  const std::optional<NodeId> node = free_node(races_next() ? last_node_ + 1 + drawn[0] % others : drawn[0]);
-  if (!node) return {};
+  const auto others = static_cast<NodeId>(std::max<std::size_t>(asked_.size(), 2) - 1);
+  const std::optional<NodeId> place =
+      free_place(races_next() ? last_place_ + 1 + drawn[0] % others : drawn[0]);
+  if (!place) return {};
+  const NodeId node = asked_[*place];
   Operation operation = {.function = reads ? Operation::Function::read : Operation::Function::write,
-                         .node = *node,
-                         .client = free_[*node].front(),
+                         .node = node,
+                         .client = free_[node].front(),
                          .number = history_.operations() + 1,
                          .invoked = now};
-  free_[*node].pop_front();
+  free_[node].pop_front();
   if (reads) {
     reads_.pop_back();
   } else {
     operation.version = ++written_;
     operation.value = value_of(kind_of(scenario_), scenario_, operation.version);
     give_key(scenario_, operation);
-    last_node_ = *node;
+    last_place_ = *place;
   }
   return waiting_[operation.number] = operation;
 }

@@ -53,7 +53,7 @@ class Generator final : public history::Observer {
   double place_of_write() const;
   bool reads_next() const;
   Tick due() const;
-  std::optional<NodeId> free_node(NodeId first) const;
+  std::optional<NodeId> free_place(NodeId first) const;
   void give_up(Tick now);
 
   const scenario::Scenario& scenario_;
@@ -61,11 +61,12 @@ class Generator final : public history::Observer {
   Key key_;
   bool has_jitter_;  // each write falls anywhere in its interval, and not at its end
   std::uint32_t next_client_;
-  std::vector<std::deque<std::uint32_t>> free_;          // clients, by node; only nodes that have clients
+  std::vector<NodeId> asked_;                            // the nodes that have clients
+  std::vector<std::deque<std::uint32_t>> free_;          // clients, by node
   std::map<std::uint64_t, history::Operation> waiting_;  // by number
   std::vector<double> reads_;  // each after how many writes, with a fraction; the next is last
   Slot written_ = 0;
-  NodeId last_node_ = 0;  // that got a write
+  NodeId last_place_ = 0;  // of the node that got a write
   bool is_stopped_ = false;
   bool is_paused_ = false;
   Duration delay_ = 0;
@@ -75,7 +76,10 @@ class Generator final : public history::Observer {
 /// of a program. Consecutive seeds spread evenly over the range, and seed 1 does not wait.
 Duration idle_time(const scenario::Scenario& scenario);
 
-/// How many clients a scenario has.
+/// The nodes to which clients write.
+std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario);
+
+/// How many clients a Maelstrom program has.
 inline std::uint32_t clients_of(const scenario::Scenario& scenario) {
   return scenario.clients.count.value_or(scenario.cluster.nodes);
 }

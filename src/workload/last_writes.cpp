@@ -16,12 +16,15 @@ using history::Operation;
 LastWrites::LastWrites(const scenario::Scenario& scenario, const history::History& history)
     : scenario_(scenario),
       history_(history),
-      nodes_(std::min(clients_of(scenario), scenario.cluster.nodes)),
-      version_(static_cast<Version>(scenario.publish.versions)) {}
+      asked_(nodes_with_clients(scenario)),
+      nodes_(scenario.cluster.nodes, Node{kNever}),
+      version_(static_cast<Version>(scenario.publish.versions)) {
+  for (const NodeId node : asked_) nodes_[node].due = 0;
+}
 
 NodeId LastWrites::nodes() const {
   NodeId count = 0;
-  for (NodeId node = 0; node < nodes_.size(); ++node) count += history_.is_up(node) ? 1 : 0;
+  for (const NodeId node : asked_) count += history_.is_up(node) ? 1 : 0;
   return count;
 }
 

@@ -32,13 +32,14 @@ class LastWrites final : public history::Observer {
 
  private:
   struct Node {
-    Tick due = 0;  // of the next write; kNever: it has taken one
+    Tick due = 0;  // of the next write; kNever: it has taken one, or has no client
     std::uint64_t open = 0;
     std::uint32_t tries = 0;
   };
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
+  std::vector<NodeId> asked_;
   std::vector<Node> nodes_;
   NodeId takers_ = 0;
   Version version_;

@@ -44,6 +44,8 @@ std::string how_written(const Parameter& parameter) {
       return "duration with a sign: \"90s\" or \"-90s\"";
     case ParameterType::name:
       return "name: \"failover\"";
+    case ParameterType::domains:
+      return "names: \"db\" or [\"db\", \"n1\"]";
     case ParameterType::count:
       return whole_number(parameter.limits());
     case ParameterType::number:

@@ -1,4 +1,4 @@
-// Calls that change or sync files. Only nodes that may lose power, move, or stop at such a call have them
+// Calls that change or sync files. Only nodes that may lose power, or stop at such a call have them
 // trapped.
 
 #include "host/calls/disk.hpp"
@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
@@ -21,7 +20,6 @@
 #include <utility>
 
 #include "host/disk.hpp"
-#include "host/net/stack.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -66,28 +64,6 @@ Answer on_io_setup(Call& call) {
   if (Disk* disk = call.machine.disk)
     disk->keep_all("it uses asynchronous I/O, whose syncs Hearsay cannot see");
   return Answer::go_on();
-}
-
-/// Resolvers read /etc/hosts again only if its time has changed.
-Answer on_stat(Call& call) {
-  const int path = call.number() == SYS_stat ? 0 : 1;
-  const net::Stack* const network = call.machine.network;
-  if (network == nullptr || call.process.text_at(call.argument(path)) != "/etc/hosts") return Answer::go_on();
-  const auto changed = static_cast<time_t>(kDateOfBoot / kNanosInSecond + network->directory().moves());
-  constexpr std::uint16_t kMode = S_IFREG | 0644;
-  if (call.number() == SYS_statx) {
-    struct statx about = {};
-    about.stx_mask = STATX_BASIC_STATS;
-    about.stx_mode = kMode;
-    about.stx_mtime.tv_sec = changed;
-    call.put(4, about);
-  } else {
-    struct stat about = {};
-    about.st_mode = kMode;
-    about.st_mtime = changed;
-    call.put(path + 1, about);
-  }
-  return Answer::give(0);
 }
 
 TrappedCall about_files(
@@ -140,10 +116,7 @@ Family disk_calls() {
           about_files(HEARSAY_CALL(mkdir), OnFiles::changes),
           about_files(HEARSAY_CALL(mkdirat), OnFiles::changes),
           about_files(HEARSAY_CALL(rmdir), OnFiles::changes),
-          about_files(HEARSAY_CALL(io_setup), OnFiles::looks, on_io_setup),
-          about_files(HEARSAY_CALL(stat), OnFiles::looks, on_stat),
-          about_files(HEARSAY_CALL(newfstatat), OnFiles::looks, on_stat),
-          about_files(HEARSAY_CALL(statx), OnFiles::looks, on_stat)};
+          about_files(HEARSAY_CALL(io_setup), OnFiles::looks, on_io_setup)};
 }
 
 }  // namespace hearsay::host

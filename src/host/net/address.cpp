@@ -11,6 +11,13 @@ Address Address::v4(std::array<std::uint8_t, 4> bytes, std::uint16_t port) {
   return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, bytes[0], bytes[1], bytes[2], bytes[3]}, port};
 }
 
+Address Address::of_number(std::uint32_t number, std::uint16_t port) {
+  const auto byte = [number](int shift) { return static_cast<std::uint8_t>(number >> shift); };
+  return v4({byte(24), byte(16), byte(8), byte(0)}, port);
+}
+
+std::uint32_t Address::number() const { return ((ip[12] * 256U + ip[13]) * 256U + ip[14]) * 256U + ip[15]; }
+
 bool Address::is_v4() const { return std::equal(ip.begin(), ip.begin() + 12, localhost().ip.begin()); }
 
 bool Address::is_any() const { return ip == Address{}.ip || ip == v4({}).ip; }

@@ -16,6 +16,10 @@ struct Address {
   static Address v4(std::array<std::uint8_t, 4> bytes, std::uint16_t port = 0);
   static Address localhost(std::uint16_t port = 0) { return v4({127, 0, 0, 1}, port); }
 
+  /// Of IPv4, as one number.
+  static Address of_number(std::uint32_t number, std::uint16_t port = 0);
+  std::uint32_t number() const;
+
   bool is_v4() const;
   bool is_any() const;  ///< 0.0.0.0 or ::
   bool is_loopback() const;

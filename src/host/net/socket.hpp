@@ -109,6 +109,7 @@ class Socket {
   void report_to(std::shared_ptr<bool> has_news) { has_news_ = std::move(has_news); }
 
  private:
+  friend class NamePort;
   friend class Stack;
 
   void wake(bool in, bool out);

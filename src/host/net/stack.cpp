@@ -15,19 +15,6 @@ constexpr std::uint16_t kPortOfDns = 53;
 constexpr std::size_t kSegmentOfEthernet = 1'460;
 constexpr std::size_t kSegmentOfLoopback = 65'483;
 
-/// The name that a DNS query asks for. Empty if it asks for the name of an address.
-std::string name_in_query(std::string_view query) {
-  constexpr std::size_t kHeader = 12;
-  constexpr std::size_t kMostName = 255;
-  std::string name;
-  for (std::size_t at = kHeader; at < query.size() && query[at] > 0 && name.size() < kMostName;) {
-    const std::string_view label = query.substr(at + 1, static_cast<std::size_t>(query[at]));
-    name.append(name.empty() ? "" : ".").append(label);
-    at += 1 + label.size();
-  }
-  return name.ends_with(".arpa") ? "" : name;
-}
-
 std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}", port); }
 
 }  // namespace
@@ -35,11 +22,13 @@ std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}"
 Stack::Stack(std::size_t machine, const Directory& directory, bool loops_out)
     : machine_(machine), directory_(directory), loops_out_(loops_out) {}
 
-Stack::~Stack() = default;
+/// The sockets of the port close while it is no longer asked to work.
+Stack::~Stack() { name_port_.reset(); }
 
 void Stack::run(Tick now) {
   now_ = std::max(now_, now);
-  while (next() <= now_) {
+  if (name_port_ && name_port_->next() <= now_) loop_back();
+  while (next_of_tcp() <= now_) {
     const std::shared_ptr<Connection> connection = connections_.at(timers_.begin()->second);
     connection->tcp.expire(now_);
     settle(connection);
@@ -74,10 +63,7 @@ std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
 }
 
 void Stack::note_outside(std::string what) {
-  const std::optional<std::size_t> named = directory_.machine_in(what);
-  const bool is_machine =
-      named && directory_.name(*named) == what;  // some resolvers ask DNS for its IPv6 address
-  if (outside_.size() < kMostOutside && !what.empty() && !is_machine) outside_.insert(std::move(what));
+  if (outside_.size() < kMostOutside && !what.empty()) outside_.insert(std::move(what));
 }
 
 /// So a connection that localhost refused before was not meant for a server outside.
@@ -87,8 +73,8 @@ void Stack::note_listener(std::uint16_t port) {
 }
 
 bool Stack::is_own(const Address& address) const {
-  return address.is_loopback() &&
-         (!directory_.is_for_machines(address) || address.ip == directory_.address(machine_).ip);
+  return directory_.is_for_machines(address) ? address.ip == directory_.address(machine_).ip
+                                             : address.is_loopback();
 }
 
 bool Stack::can_reach(const Address& to) {
@@ -129,6 +115,7 @@ Address Stack::shown(const Address& address) const {
 
 /// The address that a program means by `to`.
 Address Stack::meant(Protocol protocol, const Address& to) const {
+  if (directory_.is_broadcast(to)) return Address::v4({255, 255, 255, 255}, to.port);
   if (host_ == nullptr || !is_own(to) || to.is_for_many() || find(protocol, to, {}) != nullptr) return to;
   const auto owner = host_->owners.find({protocol, to.port});
   return owner == host_->owners.end() || owner->second == machine_
@@ -165,6 +152,7 @@ bool Stack::is_taken_here(const Socket& by, const Address& address) const {
 
 /// The socket that names the addresses most exactly.
 Socket* Stack::find(Protocol protocol, const Address& to, const Address& from) const {
+  if (name_port_ && protocol == Protocol::tcp && to == NameServer::address()) return name_port_->listener();
   const auto rank = [](const Socket* socket) {
     return std::pair(socket->peer_.has_value(), !socket->local().is_any());
   };
@@ -259,7 +247,11 @@ void Stack::send_to_all(Packet packet, bool loops, bool leaves_machine) {
 
 void Stack::loop_back() {
   if (std::exchange(is_looping_, true)) return;
-  for (; !looping_.empty(); looping_.pop_front()) take_in(looping_.front());
+  do {
+    for (; !looping_.empty(); looping_.pop_front()) take_in(looping_.front());
+    if (name_port_)
+      for (Packet& answer : name_port_->work(now_)) send(std::move(answer));
+  } while (!looping_.empty());
   is_looping_ = false;
 }
 
@@ -269,7 +261,17 @@ void Stack::receive(const Packet& packet) {
   loop_back();
 }
 
+/// Opens the port of the name server when it is first needed.
+bool Stack::is_for_name_server(const Packet& packet) {
+  if (packet.to.port != kPortOfDns || packet.to != NameServer::address() || name_server == nullptr)
+    return false;
+  if (!name_port_) name_port_ = std::make_unique<NamePort>(*this, *name_server);
+  return true;
+}
+
 void Stack::take_in(const Packet& packet) {
+  if (is_for_name_server(packet) && packet.protocol == Protocol::udp)
+    return name_port_->take_datagram(packet, now_);
   if (packet.protocol == Protocol::udp) return take_datagram(packet);
   const bool is_first = packet.syn && packet.acknowledged == 0;
   if (const auto known = connections_.find({packet.to, packet.from}); known != connections_.end()) {
@@ -300,9 +302,7 @@ void Stack::take_datagram(const Packet& packet) {
   }
   if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
   if (packet.is_refusal) return;
-  if (packet.to.port == kPortOfDns && !directory_.is_for_machines(packet.to))
-    note_outside(name_in_query(packet.bytes));
-  else if (!packet.is_of_client && !directory_.is_for_machines(packet.to))
+  if (!packet.is_of_client && packet.from != NameServer::address() && !directory_.is_for_machines(packet.to))
     Remarks::add(remarks.unheard, packet.to.port);
   send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
 }

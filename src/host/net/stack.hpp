@@ -3,6 +3,7 @@
 // The network stack of one machine: its ports and connections. It does no I/O. Packets for the machine itself
 // arrive at once. Its user carries all others, and moves its clock.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -17,6 +18,7 @@
 
 #include "base/time.hpp"
 #include "host/net/directory.hpp"
+#include "host/net/name_port.hpp"
 #include "host/net/one_host.hpp"
 #include "host/net/packet.hpp"
 #include "host/net/remarks.hpp"
@@ -48,7 +50,7 @@ class Stack {
   void run(Tick now);
 
   /// When a timer next expires; kNever: none runs.
-  Tick next() const { return timers_.empty() ? kNever : timers_.begin()->first; }
+  Tick next() const { return std::min(next_of_tcp(), name_port_ ? name_port_->next() : kNever); }
 
   /// The packets that have left since the last call, in order. Each is for an existing machine:
   /// the one at `to`, or this one with `loops_out`.
@@ -77,6 +79,9 @@ class Stack {
   /// If this is set, and false for another machine, sends and new connections to it fail with ENETUNREACH.
   /// Their packets leave all the same, so that the fault which takes them counts them.
   std::function<bool(std::size_t machine)> has_route;
+
+  /// Answers the machine's queries of DNS, and must outlive it. Null: nobody does.
+  NameServer* name_server = nullptr;
 
   /// A new socket for IPv4, or for both. Null if the machine has too many. Clients of Hearsay use a socket as
   /// a program does; they set `is_of_client`.
@@ -124,6 +129,8 @@ class Stack {
   friend class Socket;
   using Ends = std::pair<Address, Address>;  // local, remote
 
+  Tick next_of_tcp() const { return timers_.empty() ? kNever : timers_.begin()->first; }
+  bool is_for_name_server(const Packet& packet);
   void note_listener(std::uint16_t port);
   bool is_own(const Address& address) const;
   Address meant(Protocol protocol, const Address& to) const;
@@ -164,7 +171,8 @@ class Stack {
   std::set<std::string> outside_;
   std::set<std::uint16_t> had_listener_;
   std::set<std::string> paths_;
-  std::multiset<Address> groups_;  // that its sockets have joined
+  std::multiset<Address> groups_;        // that its sockets have joined
+  std::unique_ptr<NamePort> name_port_;  // since the first query
 };
 
 }  // namespace hearsay::host::net

@@ -45,18 +45,65 @@ std::string Causes::lacking() const {
                      : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
 }
 
-std::string Causes::collision() const {
+std::vector<Causes::Shared> Causes::shared() const {
+  std::vector<Shared> all;
   std::map<std::string, std::size_t> users;
   for (const auto paths : {&host::net::Remarks::bound, &host::net::Remarks::written})
     for (const host::net::Stack* stack : cluster_.stacks())
-      for (const std::string& path : stack->remarks.*paths)
+      for (const std::string& path : stack->remarks.*paths) {
+        if (scenario::is_private(cluster_.server(static_cast<NodeId>(stack->machine())), path)) continue;
         if (const std::size_t first = users.try_emplace(path, stack->machine()).first->second;
             first != stack->machine() && is_in_a_folder(path))
-          return fmt::format(
-              "nodes {} and {} both use {}: machines share all files. Give each node its own, in the folder "
-              "{{dir}}",
-              first, stack->machine(), printable(path));
-  return "";
+          all.push_back({path, first, stack->machine()});
+      }
+  return all;
+}
+
+std::set<std::string> Causes::shared_folders() const {
+  std::set<std::string> folders;
+  for (const Shared& each : shared())
+    if (const std::string folder = std::filesystem::path(each.path).parent_path();
+        !scenario::is_at_or_below(std::filesystem::current_path().string(), folder) && folder != "/")
+      folders.insert(folder);
+  return folders;
+}
+
+std::string Causes::collision() const {
+  const std::vector<Shared> all = shared();
+  if (all.empty()) return "";
+  const std::set<std::string> folders = shared_folders();
+  return fmt::format(
+      "nodes {} and {} both use {}: machines share all files. Give each node its own, in the folder "
+      "{{dir}}{}",
+      all.front().one, all.front().other, printable(all.front().path),
+      folders.empty() ? "" : fmt::format(", or with private = [{}] in [nodes]", quote(*folders.begin())));
+}
+
+/// All else that programs tried to reach has a port or a path.
+std::set<std::string> Causes::unknown_names() const {
+  std::set<std::string> all;
+  for (const host::net::Stack* stack : cluster_.stacks())
+    for (const std::string& what : stack->outside())
+      if (what.find_first_of(":/@") == std::string::npos) all.insert(what);
+  return all;
+}
+
+std::string Causes::missing_name() const {
+  const std::set<std::string> names = unknown_names();
+  return names.empty()
+             ? ""
+             : fmt::format(
+                   "no node has the name {}. \"hostname\", \"names\" or the \"name\" of a group can give it",
+                   quote(*names.begin()));
+}
+
+std::string Causes::no_private_address(const std::string& error) const {
+  static const scenario::Pattern words(
+      "(?i)no private ip|no (suitable|routable|non-loopback) .{0,20}address");
+  return cluster_.directory().address(0).is_loopback() && words.is_in(error)
+             ? "the machines have only loopback addresses. With subnet = \"10.0.0.0/24\" in [nodes], they "
+               "have private ones"
+             : "";
 }
 
 /// A port of the nodes, or one next to it, is probably that of a peer.
@@ -83,7 +130,8 @@ std::string Causes::wrong_date(const std::string& error) const {
 
 std::string Causes::before(const std::string& error) const {
   std::string text;
-  for (const std::string& cause : {lacking(), wrong_date(error), collision(), other_localhost()})
+  for (const std::string& cause : {lacking(), wrong_date(error), collision(), other_localhost(),
+                                   missing_name(), no_private_address(error)})
     if (!cause.empty()) text += cause + ".\n";
   return text.empty() ? error : text + "That may be why " + error;
 }

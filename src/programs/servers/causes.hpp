@@ -3,8 +3,10 @@
 // What the machines saw that may explain why servers do not work. It comes before any blame on a pattern or a
 // log.
 
+#include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "programs/cluster.hpp"
 
@@ -25,7 +27,21 @@ class Causes {
   std::string lacking() const;
   std::string collision() const;
 
+  /// The folders outside of the current one in which several nodes use one path.
+  std::set<std::string> shared_folders() const;
+  /// The names that nodes looked up, and that nobody has.
+  std::set<std::string> unknown_names() const;
+
  private:
+  struct Shared {
+    std::string path;
+    std::size_t one;
+    std::size_t other;
+  };
+
+  std::vector<Shared> shared() const;
+  std::string missing_name() const;
+  std::string no_private_address(const std::string& error) const;
   std::string other_localhost() const;
   std::string wrong_date(const std::string& error) const;
 

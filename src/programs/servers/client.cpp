@@ -20,10 +20,10 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       server_(programs_.server.value()),
       cluster_(cluster),
       history_(history),
-      requests_(server_, cluster),
+      requests_(cluster),
       operator_(scenario, cluster, requests_, history),
       roles_(server_, cluster, requests_, history),
-      startup_(server_, cluster, requests_, [this](NodeId node) {
+      startup_(programs_, cluster, requests_, history, [this](NodeId node) {
         history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
         return operator_.welcome(node);
       }) {
@@ -31,10 +31,9 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
     watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
   if (server_.members)
     watchers_.push_back(&members_.emplace(*server_.members, cluster, requests_, history).watcher());
-  if (server_.agree)
-    watchers_.push_back(&statements_.emplace(*server_.agree, cluster, requests_, history).watcher());
+  if (server_.agree) watchers_.push_back(&statements_.emplace(cluster, requests_, history).watcher());
   for (const auto& [name, ask] : server_.invariants)
-    watchers_.push_back(&invariants_.emplace_back(name, ask, cluster, requests_, history).watcher());
+    watchers_.push_back(&invariants_.emplace_back(name, cluster, requests_, history).watcher());
 }
 
 void ServerClient::observe(const history::Record& record) {
@@ -70,9 +69,9 @@ void ServerClient::take(const history::NodeChange& change) {
   if (change.what == history::NodeChange::What::paused || change.what == history::NodeChange::What::resumed)
     for (Invariant& invariant : invariants_) invariant.note_pause(change.node);
   if (!change.goes_down()) return;
-  if (!history_.has_formed()) refuse_start(change);
+  if (!history_.has_formed() && !change.is_supervised_exit()) refuse_start(change);
   requests_.cancel(change.node);
-  startup_.went_down(change.node);
+  startup_.went_down(change);
   roles_.went_down(change.node);
   for (Invariant& invariant : invariants_) invariant.watcher().stop(change.node);
   if (versions_) versions_->went_down(change.node);
@@ -122,13 +121,15 @@ Tick ServerClient::forms() const {
                       "again, add every = \"500ms\"",
                       quote(watcher->key())));
   if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (startup_.is_awaited(node)) return kNever;  // its policy starts it again
   return versions_ ? versions_->may_begin() : 0;
 }
 
 std::string ServerClient::why_not_formed() const {
   const std::string within = format_duration(programs_.start_within) + outside();
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (cluster_.has_joined(node) && !history_.is_up(node))
+    if (startup_.is_awaited(node) && history_.lives().of(node).has_joined)  // others may wait for it
       return fmt::format("node {} was not ready within {}: {}{}", node, within, startup_.why_not_ready(node),
                          startup_.lines_of(node));
   if (!startup_.is_set_up())
@@ -178,7 +179,9 @@ Slot ServerClient::lost_at_first() const {
 bool ServerClient::shows_own_writes() const {
   const history::Holdings& holdings = history_.holdings();
   for (Slot slot = 0; slot < holdings.versions(); ++slot)
-    if (holdings.trail(slot, holdings.write(slot).node).seen != kNever) return true;
+    if (const NodeId node = holdings.write(slot).node;
+        holdings.trail(slot, node).seen != kNever || !history_.duties(node).holds_versions)
+      return true;
   return false;
 }
 

@@ -4,6 +4,7 @@
 #include <csignal>
 
 #include <algorithm>
+#include <filesystem>
 #include <iterator>
 #include <optional>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include "programs/maelstrom/protocol.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/http_client.hpp"
+#include "scenario/pattern.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -132,6 +134,8 @@ class Look final : Cluster::Listener {
         });
     const Causes causes(server_, cluster_);
     seen_.causes = causes.lacking().empty() ? causes.collision() : causes.lacking();
+    seen_.shared_folders = causes.shared_folders();
+    seen_.unknown_names = causes.unknown_names();
     return seen_;
   }
 
@@ -163,9 +167,24 @@ std::string Listening::ports_in_words() const {
   return fmt::format("{}", fmt::join(parts, " and "));
 }
 
+/// A last name with a dot is that of a file.
+scenario::Programs as_in_a_container(const std::string& command) {
+  static const scenario::Pattern paths(R"([\s=]['"]?((?:/[\w-][\w.-]*)+))");
+  scenario::Server server = {.port = kPortOfFirstLook};
+  for (const std::string_view word : paths.all_in(command)) {
+    const std::filesystem::path path(word);
+    const std::string folder = path.has_extension() ? path.parent_path() : path;
+    if (std::error_code error; !std::filesystem::exists(folder, error) &&
+                               !scenario::is_private(server, folder) && !folder.starts_with("/proc/") &&
+                               !folder.starts_with("/sys/") && !folder.starts_with("/dev/"))
+      server.private_paths.push_back(folder);
+  }
+  if (!server.private_paths.empty() && !host::PrivatePaths::are_allowed()) server.private_paths.clear();
+  return {.command = command, .server = std::move(server), .subnet = Subnet{10U << 24, 24}};
+}
+
 Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
-  return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
-              &Look::alone);
+  return look(as_in_a_container(command), is_interrupted, &Look::alone);
 }
 
 std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted) {

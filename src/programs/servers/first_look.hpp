@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,9 +26,16 @@ struct Listening {
   std::string causes = {};            ///< what the machines lack, or what nodes share; may be empty
   std::vector<std::string> log = {};  ///< its first lines
 
+  std::set<std::string> shared_folders = {};  ///< see Causes
+  std::set<std::string> unknown_names = {};
+
   std::string ports_in_words() const;
   bool any() const { return !tcp.empty() || !udp.empty(); }
 };
+
+/// A server with this command, as in a container. It has an address in 10.0.0.0/24. The folders in the
+/// command that this machine lacks are private, if the machine allows that.
+scenario::Programs as_in_a_container(const std::string& command);
 
 /// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
 /// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.

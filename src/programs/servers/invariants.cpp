@@ -6,15 +6,19 @@
 
 namespace hearsay::programs {
 
-Invariant::Invariant(const std::string& name, const scenario::Ask& ask, const Cluster& cluster,
-                     Requests& requests, history::History& history)
+Invariant::Invariant(const std::string& name, const Cluster& cluster, Requests& requests,
+                     history::History& history)
     : name_(name),
       key_("invariants." + name),
-      ask_(ask),
       cluster_(cluster),
       history_(history),
       paused_(cluster.nodes(), -1),
-      watcher_(key_, ask, cluster, requests,
+      watcher_(key_,
+               [&name](const scenario::Server& server) {
+                 const auto own = server.invariants.find(name);
+                 return own == server.invariants.end() ? nullptr : &own->second;
+               },
+               cluster, requests,
                {.wants = [this](NodeId node) { return wants(node); },
                 .answered = [this](NodeId node, Tick asked,
                                    const Requests::Answer& answer) { take(node, asked, answer); }}) {}
@@ -26,8 +30,8 @@ bool Invariant::can_answer(NodeId node) const {
 
 bool Invariant::wants(NodeId node) const {
   if (!history_.has_formed() || !can_answer(node)) return false;
-  return ask_.is_always || (history_.phase().phase < history::Phase::end &&
-                            (history_.is_waiting() || history_.excuses().may_end()));
+  return watcher_.ask(node).is_always || (history_.phase().phase < history::Phase::end &&
+                                          (history_.is_waiting() || history_.excuses().may_end()));
 }
 
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {

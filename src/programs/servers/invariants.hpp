@@ -14,8 +14,7 @@ namespace hearsay::programs {
 class Invariant {
  public:
   /// All arguments must outlive this object.
-  Invariant(const std::string& name, const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
-            history::History& history);
+  Invariant(const std::string& name, const Cluster& cluster, Requests& requests, history::History& history);
 
   Watcher& watcher() { return watcher_; }
 
@@ -29,7 +28,6 @@ class Invariant {
 
   const std::string& name_;
   std::string key_;
-  const scenario::Ask& ask_;
   const Cluster& cluster_;
   history::History& history_;
   std::vector<Tick> paused_;  // when a pause of each node last began or ended

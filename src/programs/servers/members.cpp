@@ -11,34 +11,36 @@
 
 namespace hearsay::programs {
 
-Members::Members(const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
+Members::Members(const scenario::Ask& first, const Cluster& cluster, Requests& requests,
                  history::History& history)
-    : ask_(ask),
+    : first_(first),
       cluster_(cluster),
       history_(history),
-      watcher_("members", ask, cluster, requests, {[this](const Matches& matches) { see(matches); }}) {}
+      watcher_("members", Watcher::single(&scenario::Server::members), cluster, requests,
+               {[this](const Matches& matches) { see(matches); }}) {}
 
 std::vector<bool> Members::apart() const {
   std::vector<bool> has_joined(cluster_.nodes());
-  for (NodeId node = 0; node < cluster_.nodes(); ++node) has_joined[node] = cluster_.has_joined(node);
+  for (NodeId node = 0; node < cluster_.nodes(); ++node) has_joined[node] = is_in(node);
   return history::apart_from_most(
       has_joined, [this](NodeId node, NodeId about) { return history_.believes_alive(node, about); });
 }
 
 bool Members::has_formed() const {
-  return ask_.is_partial ? std::ranges::count(apart(), true) == 0 : history_.do_all_believe_all();
+  return first_.is_partial ? std::ranges::count(apart(), true) == 0 : history_.do_all_believe_all();
 }
 
 void Members::see(const Matches& matches) {
   std::vector<bool> is_named(cluster_.nodes());
   for (const std::string& text : matches.found)
-    if (const std::optional<NodeId> about = node_named(text, ask_.names, cluster_)) {
+    if (const std::optional<NodeId> about = node_named(text, watcher_.ask(matches.node).names, cluster_)) {
       is_named[*about] = has_found_ = true;
       names_[{matches.node, *about}] = text;
     }
   for (NodeId about = 0; about < cluster_.nodes(); ++about) {
     const bool is_alive = is_named[about] && !matches.is_gone;
-    if ((!matches.is_whole && !is_named[about]) || about == matches.node) continue;
+    if ((!matches.is_whole && !is_named[about]) || about == matches.node || !history_.duties(about).is_member)
+      continue;
     const bool is_first = told_.emplace(matches.node, about).second;
     if (history_.believes_alive(matches.node, about) != is_alive || is_first)
       history_.add(history::Belief{cluster_.run_time(), matches.node, about, is_alive});
@@ -48,7 +50,7 @@ void Members::see(const Matches& matches) {
 void Members::started(NodeId node) {
   for (const auto& [pair, name] : names_)
     if (pair.second == node && history_.believes_alive(pair.first, node) &&
-        !node_named(name, ask_.names, cluster_))
+        !node_named(name, watcher_.ask(pair.first).names, cluster_))
       history_.add(history::Belief{cluster_.run_time(), pair.first, node, false});
 }
 
@@ -67,10 +69,10 @@ std::vector<NodeId> Members::mute() const {
 std::string Members::why_apart() const {
   if (!has_found_)
     return watcher_.why_nothing(
-        ask_.names.empty()
+        first_.names.empty()
             ? R"(the name or the address of a node; "names" can say what the program calls its nodes)"
             : "one of \"names\"");
-  if (ask_.is_partial) {
+  if (first_.is_partial) {
     const std::vector<bool> is_apart = apart();
     const auto node = static_cast<NodeId>(std::ranges::find(is_apart, true) - is_apart.begin());
     return fmt::format("the views do not connect node {} with most others{}", node,
@@ -79,7 +81,7 @@ std::string Members::why_apart() const {
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
     std::vector<NodeId> unseen;
     for (NodeId about = 0; about < cluster_.nodes(); ++about)
-      if (about != node && cluster_.has_joined(node) && cluster_.has_joined(about) &&
+      if (about != node && watcher_.watches(node) && is_in(node) && is_in(about) &&
           !history_.believes_alive(node, about))
         unseen.push_back(about);
     if (unseen.empty()) continue;

@@ -15,8 +15,8 @@ namespace hearsay::programs {
 
 class Members {
  public:
-  /// All arguments must outlive this object.
-  Members(const scenario::Ask& ask, const Cluster& cluster, Requests& requests, history::History& history);
+  /// `first` is the request of the first node that has one. All arguments must outlive this object.
+  Members(const scenario::Ask& first, const Cluster& cluster, Requests& requests, history::History& history);
 
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
@@ -35,10 +35,11 @@ class Members {
   std::string why_apart() const;
 
  private:
+  bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.duties(node).is_member; }
   std::vector<bool> apart() const;
   void see(const Matches& matches);
 
-  const scenario::Ask& ask_;
+  const scenario::Ask& first_;
   const Cluster& cluster_;
   history::History& history_;
   Watcher watcher_;

@@ -14,14 +14,7 @@ using history::NodeChange;
 
 Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
                    history::History& history)
-    : scenario_(scenario),
-      server_(scenario.programs.server.value()),
-      join_(server_.join                                ? &*server_.join
-            : server_.setup && !server_.setup->on_first ? &*server_.setup
-                                                        : nullptr),
-      cluster_(cluster),
-      requests_(requests),
-      history_(history) {}
+    : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history) {}
 
 void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
                     const Cluster::Details& details, Duration timeout, std::function<void(bool)> done) {
@@ -44,11 +37,18 @@ void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
       });
 }
 
+const scenario::Ask* Operator::join_of(NodeId node) const {
+  const scenario::Server& server = cluster_.server(node);
+  if (server.join) return &*server.join;
+  return server.is_member && server.setup && !server.setup->on_first ? &*server.setup : nullptr;
+}
+
 /// Without `join`, a node that a plain kill has wiped gets its `setup` as after any restart.
 bool Operator::welcome(NodeId node) {
   const history::Lives::Life& life = history_.lives().of(node);
   told_.erase(node);
-  if (join_ == nullptr || !life.needs_join || (!server_.join && life.entered == kNever)) return false;
+  if (join_of(node) == nullptr || !life.needs_join || (!cluster_.server(node).join && life.entered == kNever))
+    return false;
   told_.insert(node);
   join(node, "is told to join");
   return true;
@@ -59,12 +59,13 @@ void Operator::join(NodeId node, std::string words) {
   Cluster::Details details;
   for (NodeId other = cluster_.nodes(); other-- > 0;)
     if (const history::Lives::Life& life = history_.lives().of(other);
-        other != node && history_.takes_writes(other) && (!life.needs_join || life.has_trace))
+        other != node && history_.duties(other).is_member && history_.takes_writes(other) &&
+        (!life.needs_join || life.has_trace))
       details.first = other;
   history_.add(NodeChange{
       .at = cluster_.run_time(), .node = node, .what = NodeChange::What::joins, .words = std::move(words)});
-  tell(server_.join ? "join" : "setup", *join_, node, details, scenario_.programs.start_within,
-       [this, node](bool has_succeeded) {
+  tell(cluster_.server(node).join ? "join" : "setup", *join_of(node), node, details,
+       scenario_.programs.start_within, [this, node](bool has_succeeded) {
          if (has_succeeded) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::What::joined});
        });
 }
@@ -76,15 +77,16 @@ void Operator::join_again() {
 }
 
 bool Operator::ask_to_leave(NodeId node) {
-  if (!server_.leave) return false;
-  tell("leave", *server_.leave, node, {}, kNever, [this, node](bool has_succeeded) {
+  const std::optional<scenario::Ask>& leave = cluster_.server(node).leave;
+  if (!leave) return false;
+  tell("leave", *leave, node, {}, kNever, [this, node](bool has_succeeded) {
     if (!has_succeeded) cluster_.program(node).terminate();
   });
   return true;
 }
 
 void Operator::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
-  const auto& [name, ask] = *server_.actions.find(action);
+  const auto& [name, ask] = *cluster_.server(node).actions.find(action);
   tell(name, ask, node, {.target = target}, scenario_.programs.start_within, [](bool) {});
 }
 

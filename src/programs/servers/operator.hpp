@@ -37,13 +37,13 @@ class Operator {
   void conclude(measure::Programs& found) const;
 
  private:
+  /// Null: the node joins by itself.
+  const scenario::Ask* join_of(NodeId node) const;
   void join(NodeId node, std::string words);
   void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
             Duration timeout, std::function<void(bool has_succeeded)> done);
 
   const scenario::Scenario& scenario_;
-  const scenario::Server& server_;
-  const scenario::Ask* join_;  // null: nodes join by themselves
   Cluster& cluster_;
   Requests& requests_;
   history::History& history_;

@@ -140,9 +140,10 @@ void Requests::work_on_input(Request& request) {
 
 void Requests::connect(Request& request) {
   const scenario::Ask& ask = *request.ask;
+  const scenario::Server& server = cluster_.server(request.node);
   const std::uint16_t port =
-      ask.port == 0 ? scenario::port_of_node(server_, request.node)
-                    : static_cast<std::uint16_t>(ask.port + (server_.one_host ? request.node : 0));
+      ask.port == 0 ? scenario::port_of_node(server, request.node)
+                    : static_cast<std::uint16_t>(ask.port + (server.one_host ? request.node : 0));
   host::net::Stack& stack = cluster_.stack(request.node);
   const std::optional<host::net::Address> to = stack.listener_at(port);
   if (!to) return end(request, fmt::format("nothing listens on TCP port {}", port));

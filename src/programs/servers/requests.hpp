@@ -27,8 +27,8 @@ class Requests {
       100 * kMillisecond;  ///< how long one lasts after the server has read its input
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;  ///< a longer line fails the request
 
-  /// Both must outlive this object.
-  Requests(const scenario::Server& server, Cluster& cluster) : server_(server), cluster_(cluster) {}
+  /// The cluster must outlive this object.
+  explicit Requests(Cluster& cluster) : cluster_(cluster) {}
 
   /// `failure` is empty if the request succeeded. Else it says why not, for the words "… failed: ". `Done` is
   /// called once, in `work`, unless the request is cancelled. It may make new requests.
@@ -124,7 +124,6 @@ class Requests {
   static void end(Request& request, const std::string& failure);
   void give_up(Request& request);
 
-  const scenario::Server& server_;
   Cluster& cluster_;
   std::list<Request> requests_;
   std::map<std::string, scenario::Pattern> patterns_;

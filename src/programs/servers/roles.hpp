@@ -33,19 +33,18 @@ class Roles {
  private:
   struct Role {
     std::string key;
-    const scenario::Ask& ask;
-    scenario::Pattern pattern;
     std::set<NodeId> awaited = {};
     workload::Client::Holders holders = {};
   };
 
-  std::optional<NodeId> owner_in(const Role& role, std::string_view answer) const;
+  std::optional<NodeId> owner_in(const scenario::Ask& ask, std::string_view answer);
 
   std::string names_;  // as in `members`
   const Cluster& cluster_;
   Requests& requests_;
   const history::History& history_;
   std::map<std::string, Role> roles_;
+  std::map<std::string, scenario::Pattern> patterns_;
 };
 
 }  // namespace hearsay::programs

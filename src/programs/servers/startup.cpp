@@ -10,54 +10,72 @@
 
 namespace hearsay::programs {
 
-Startup::Startup(const scenario::Server& server, Cluster& cluster, Requests& requests,
-                 std::function<bool(NodeId)> ready)
+Startup::Startup(const scenario::Programs& programs, Cluster& cluster, Requests& requests,
+                 const history::History& history, std::function<bool(NodeId)> ready)
     : cluster_(cluster),
-      server_(server),
+      programs_(programs),
       requests_(requests),
+      history_(history),
       ready_(std::move(ready)),
+      log_patterns_(cluster.nodes()),
       nodes_(cluster.nodes()) {
-  if (server_.ready && server_.ready->form == scenario::Ask::Form::log)
-    log_pattern_.emplace(server_.ready->match);
+  for (NodeId node = 0; node < nodes_.size(); ++node)
+    if (const std::optional<scenario::Ask>& own = ready_of(node);
+        own && own->form == scenario::Ask::Form::log)
+      log_patterns_[node].emplace(own->match);
 }
 
 void Startup::hear(NodeId node, std::string_view line) {
-  if (!log_pattern_ || !is_starting(node)) return;
+  const std::optional<scenario::Pattern>& pattern = log_patterns_[node];
+  if (!pattern || !is_starting(node)) return;
   lines_.add(line);
-  nodes_[node].has_told |= log_pattern_->is_in(nodes_[node].window.add(*log_pattern_, line));
+  nodes_[node].has_told |= pattern->is_in(nodes_[node].window.add(*pattern, line));
 }
 
-/// By TCP or UDP.
+/// By TCP or UDP. A program without a port need only run.
 bool Startup::listens(NodeId node) const {
-  const std::uint16_t port = scenario::port_of_node(server_, node);
+  if (cluster_.server(node).port == 0) return cluster_.directory().runs(node);
+  const std::uint16_t port = scenario::port_of_node(cluster_.server(node), node);
   const host::net::Stack& stack = cluster_.stack(node);
   return stack.listener_at(port) || std::ranges::count(stack.ports(host::net::Protocol::udp), port) > 0;
 }
 
+bool Startup::is_awaited(NodeId node) const {
+  const scenario::Duties& duties = history_.duties(node);
+  const bool is_needed = duties.holds_versions || (duties.is_member && programs_.server.value().members);
+  return cluster_.has_joined(node) && !is_ready(node) &&
+         (is_needed || !history_.lives().of(node).has_finished);
+}
+
 Tick Startup::next() const {
   Tick next = kNever;
-  for (const Node& node : nodes_)
-    if (node.is_starting) next = std::min(next, node.has_told ? cluster_.now() : asks() ? node.due : kNever);
+  for (NodeId node = 0; node < nodes_.size(); ++node)
+    if (const Node& own = nodes_[node]; own.is_starting)
+      next = std::min(next, own.has_told ? cluster_.now() : asks(node) ? own.due : kNever);
   return next;
 }
 
 void Startup::act() {
   for (NodeId node = 0; node < nodes_.size(); ++node) {
     if (!is_starting(node)) continue;
-    if (server_.ready ? nodes_[node].has_told : listens(node)) {
+    const scenario::Server& server = cluster_.server(node);
+    if (server.ready ? nodes_[node].has_told : listens(node)) {
       nodes_[node] = {.is_ready = true};
       const bool is_set_up = ready_(node);
-      if (has_set_up_ && !is_set_up && server_.setup && !server_.setup->on_first) set_up(node, false);
-    } else if (server_.ready && asks() && nodes_[node].due <= cluster_.now()) {
-      ask(*server_.ready, node);
+      if (owing_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
+        set_up(node, owing_.contains(node));
+    } else if (server.ready && asks(node) && nodes_[node].due <= cluster_.now()) {
+      ask(*server.ready, node);
     }
   }
   if (has_set_up_) return;
   for (NodeId node = 0; node < nodes_.size(); ++node)
-    if (cluster_.has_joined(node) && !is_ready(node)) return;
+    if (is_awaited(node)) return;
   has_set_up_ = true;
-  for (NodeId node = 0; server_.setup && node < nodes_.size(); ++node)
-    if (server_.setup->on_first ? node == cluster_.first() : cluster_.has_joined(node)) set_up(node, true);
+  for (NodeId node = 0; node < nodes_.size(); ++node)
+    if (scenario::is_asked(programs_, &scenario::Server::setup, node,
+                           [this](NodeId each) { return is_ready(each); }))
+      set_up(node, true);
 }
 
 void Startup::ask(const scenario::Ask& ready, NodeId node) {
@@ -74,11 +92,11 @@ void Startup::ask(const scenario::Ask& ready, NodeId node) {
 }
 
 void Startup::set_up(NodeId node, bool must_succeed) {
-  if (!server_.setup) return;
-  setups_ += must_succeed ? 1 : 0;
-  requests_.tell("setup", *server_.setup, node, {}, must_succeed ? kNever : Requests::kTimeout,
+  if (must_succeed) owing_.insert(node);
+  requests_.tell("setup", cluster_.server(node).setup.value(), node, {},
+                 must_succeed ? kNever : Requests::kTimeout,
                  [this, node, must_succeed](const std::string& failure) {
-                   setups_ -= must_succeed ? 1 : 0;
+                   owing_.erase(node);
                    if (failure.empty()) return;
                    if (must_succeed)
                      throw CannotRun(fmt::format("\"setup\" in [nodes] failed on node {}: {}{}", node,
@@ -88,12 +106,14 @@ void Startup::set_up(NodeId node, bool must_succeed) {
 }
 
 std::string Startup::why_not_ready(NodeId node) const {
-  if (server_.ready && log_pattern_)
-    return fmt::format("no line of its log fits '{}'", shortened(server_.ready->match));
-  if (server_.ready)
+  const scenario::Server& server = cluster_.server(node);
+  if (!history_.has_begun() && exits_.contains(node)) return "it last " + exits_.at(node);
+  if (server.ready && log_patterns_[node])
+    return fmt::format("no line of its log fits '{}'", shortened(server.ready->match));
+  if (server.ready)
     return nodes_[node].failure.empty() ? "\"ready\" got no answer"
                                         : "\"ready\" failed: " + nodes_[node].failure;
-  std::string text = fmt::format("it does not listen on port {}", scenario::port_of_node(server_, node));
+  std::string text = fmt::format("it does not listen on port {}", scenario::port_of_node(server, node));
   std::string_view joint = ", but on";
   for (const auto& [protocol, name] :
        {std::pair(host::net::Protocol::tcp, "TCP"), {host::net::Protocol::udp, "UDP"}})
@@ -103,11 +123,12 @@ std::string Startup::why_not_ready(NodeId node) const {
 }
 
 std::string Startup::lines_of(NodeId node) const {
-  if (!server_.ready || !log_pattern_) return cluster_.log(node).tail();
+  const scenario::Server& server = cluster_.server(node);
+  if (!server.ready || !log_patterns_[node] || exits_.contains(node)) return cluster_.log(node).tail();
   if (lines_.empty())
     return "; its log is empty: the server writes it to a file, or buffers it; `stdbuf -oL` before the "
            "command may help";
-  return lines_.closest_to(server_.ready->match);
+  return lines_.closest_to(server.ready->match);
 }
 
 }  // namespace hearsay::programs

@@ -3,11 +3,14 @@
 // How servers get ready, and are set up.
 
 #include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "history/history.hpp"
 #include "programs/servers/near_lines.hpp"
 #include "programs/servers/requests.hpp"
 
@@ -17,12 +20,15 @@ class Startup {
  public:
   /// `ready` is called when a node has got ready. It returns true if the node needs no `setup`. All arguments
   /// must outlive this object.
-  Startup(const scenario::Server& server, Cluster& cluster, Requests& requests,
-          std::function<bool(NodeId)> ready);
+  Startup(const scenario::Programs& programs, Cluster& cluster, Requests& requests,
+          const history::History& history, std::function<bool(NodeId)> ready);
 
   /// The server of a node is about to start, or went down.
   void started(NodeId node) { nodes_[node] = {.is_starting = true, .due = cluster_.now()}; }
-  void went_down(NodeId node) { nodes_[node] = {}; }
+  void went_down(const history::NodeChange& end) {
+    nodes_[end.node] = {};
+    if (end.is_supervised_exit()) exits_[end.node] = end.how;
+  }
 
   /// A line of the node's log.
   void hear(NodeId node, std::string_view line);
@@ -37,7 +43,10 @@ class Startup {
 
   bool is_ready(NodeId node) const { return nodes_[node].is_ready; }
   bool is_starting(NodeId node) const { return nodes_[node].is_starting; }
-  bool is_set_up() const { return has_set_up_ && setups_ == 0; }
+  bool is_set_up() const { return has_set_up_ && owing_.empty(); }
+
+  /// Whether the cluster cannot form before the node is ready. A job that has finished need not be.
+  bool is_awaited(NodeId node) const;
 
   /// The end of a sentence which says why a node that is starting is not ready.
   std::string why_not_ready(NodeId node) const;
@@ -56,20 +65,23 @@ class Startup {
     scenario::LineWindow window = {};
   };
 
-  bool asks() const { return server_.ready && !log_pattern_; }
+  const std::optional<scenario::Ask>& ready_of(NodeId node) const { return cluster_.server(node).ready; }
+  bool asks(NodeId node) const { return ready_of(node) && !log_patterns_[node]; }
   bool listens(NodeId node) const;
   void ask(const scenario::Ask& ready, NodeId node);
   void set_up(NodeId node, bool must_succeed);
 
   Cluster& cluster_;
-  const scenario::Server& server_;
+  const scenario::Programs& programs_;
   Requests& requests_;
+  const history::History& history_;
   std::function<bool(NodeId)> ready_;
-  std::optional<scenario::Pattern> log_pattern_;
+  std::vector<std::optional<scenario::Pattern>> log_patterns_;  // by node
   NearLines lines_;
   std::vector<Node> nodes_;
+  std::map<NodeId, std::string> exits_;  // how each last ended under a restart policy
   bool has_set_up_ = false;
-  NodeId setups_ = 0;  // that are open, and must succeed
+  std::set<NodeId> owing_;  // whose setup must still succeed
 };
 
 }  // namespace hearsay::programs

@@ -2,10 +2,9 @@
 
 namespace hearsay::programs {
 
-Statements::Statements(const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
-                       history::History& history)
+Statements::Statements(const Cluster& cluster, Requests& requests, history::History& history)
     : history_(history),
-      watcher_("agree", ask, cluster, requests,
+      watcher_("agree", Watcher::single(&scenario::Server::agree), cluster, requests,
                {.saw =
                     [this, &cluster, &history](const Matches& matches) {
                       have_answered_.insert(matches.node);
@@ -27,7 +26,8 @@ void Statements::went_down(NodeId node) {
 std::vector<NodeId> Statements::mute() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < history_.nodes(); ++node)
-    if (history_.is_up(node) && (!have_answered_.contains(node) || !watcher_.failure(node).empty()))
+    if (history_.is_up(node) && watcher_.watches(node) &&
+        (!have_answered_.contains(node) || !watcher_.failure(node).empty()))
       nodes.push_back(node);
   return nodes;
 }

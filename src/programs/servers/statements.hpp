@@ -14,7 +14,7 @@ namespace hearsay::programs {
 class Statements {
  public:
   /// All arguments must outlive this object.
-  Statements(const scenario::Ask& ask, const Cluster& cluster, Requests& requests, history::History& history);
+  Statements(const Cluster& cluster, Requests& requests, history::History& history);
 
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }

@@ -83,8 +83,7 @@ class Packets final : public Transport {
   void conclude(measure::Programs& found) const override {
     client_.conclude(found);
     found.phrases.insert(phrases_.begin(), phrases_.end());
-    found.udp_ports = cluster_.stack(0).ports(host::net::Protocol::udp);
-    found.tcp_ports = cluster_.stack(0).ports(host::net::Protocol::tcp);
+    add_traffic(found.traffic);
     if (checks::failures_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
@@ -95,13 +94,31 @@ class Packets final : public Transport {
     client_.stop_servers(found);
   }
 
-  /// Nobody can read the packets, so versions may have travelled together.
+  /// Nobody can read the packets, so versions may have travelled together. A fault on names counts lookups.
   void complete(measure::Outcome& outcome) const override {
     outcome.unit = measure::Unit::run;
     outcome.trace_digest = wires_.digest();
+    for (measure::Evidence& fault : outcome.faults)
+      if (const auto& hits = cluster_.name_server().hits(); hits.contains(fault.name)) {
+        fault.eligible = hits.at(fault.name).eligible;
+        fault.hit = hits.at(fault.name).hit;
+      }
   }
 
  private:
+  /// The first node of each group stands for all.
+  void add_traffic(measure::Programs::Traffic& traffic) const {
+    std::set<const scenario::Server*> seen;
+    for (NodeId node = 0; node < cluster_.nodes(); ++node)
+      if (seen.insert(&cluster_.server(node)).second)
+        for (const auto& [protocol, ports] :
+             {std::pair(host::net::Protocol::udp, &traffic.udp), {host::net::Protocol::tcp, &traffic.tcp}})
+          for (const std::uint16_t port : cluster_.stack(node).ports(protocol)) ports->insert(port);
+    if (const auto& lookups = cluster_.name_server().lookups(); !lookups.empty())
+      traffic.most_named = static_cast<NodeId>(
+          std::ranges::max_element(lookups, {}, [](const auto& each) { return each.second; })->first);
+  }
+
   void note_phrase(std::string_view line) {
     constexpr std::size_t kMostPhrases = 500;
     if (const std::string_view phrase = checks::phrase_of(line);
@@ -181,7 +198,6 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
   options.may_hang = true;
   options.traps_files |= options.traps_all_writes;
   options.environment = {"no_proxy=*", "NO_PROXY=*", "PYTHONUNBUFFERED=1"};
-  options.files = server.files;
   options.identity = identity_of_run(scenario);
 }
 

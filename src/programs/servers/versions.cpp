@@ -7,7 +7,6 @@
 #include <optional>
 #include <utility>
 
-#include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
@@ -17,24 +16,13 @@ namespace hearsay::programs {
 
 using history::Operation;
 
-namespace {
-
-const scenario::Ask& given(const std::optional<scenario::Ask>& ask) {
-  HEARSAY_CHECK(ask, "a server with versions has \"write\" and \"read\"");
-  return *ask;
-}
-
-}  // namespace
-
 Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
                    history::History& history)
     : cluster_(cluster),
-      write_(given(scenario.programs.server.value().write)),
-      erase_(scenario.programs.server.value().erase),
-      read_(given(scenario.programs.server.value().read)),
+      has_deletes_(scenario.programs.server.value().erase.has_value()),
       requests_(requests),
       history_(history),
-      watcher_("read", read_, cluster, requests,
+      watcher_("read", Watcher::single(&scenario::Server::read), cluster, requests,
                {.saw = [this](const Matches& matches) { see(matches); },
                 .wants =
                     [this, is_map = scenario::is_map(scenario)](NodeId node) {
@@ -52,21 +40,22 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
       answered_(cluster.nodes(), -1) {}
 
 bool Versions::needs_first_read(NodeId node) const {
-  return !history_.has_formed() && !watcher_.follows() && !read_.takes_any_number && answered_[node] < 0 &&
-         watcher_.failure(node).empty();
+  return !history_.has_formed() && !watcher_.follows(node) && !watcher_.ask(node).takes_any_number &&
+         answered_[node] < 0 && watcher_.failure(node).empty();
 }
 
 Tick Versions::followed_from(NodeId node) const {
   constexpr Duration kToSubscribe = 100 * kMillisecond;
   const Tick since = watcher_.follows_since(node);
-  return since == kNever ? kNever : since + (read_.text.empty() ? 0 : kToSubscribe) - cluster_.began();
+  return since == kNever ? kNever
+                         : since + (watcher_.ask(node).text.empty() ? 0 : kToSubscribe) - cluster_.began();
 }
 
 Tick Versions::may_begin() const {
   Tick latest = 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (cluster_.has_joined(node))
-      latest = std::max(latest, watcher_.follows()       ? followed_from(node)
+    if (cluster_.has_joined(node) && watcher_.watches(node))
+      latest = std::max(latest, watcher_.follows(node)   ? followed_from(node)
                                 : needs_first_read(node) ? kNever
                                                          : 0);
   return latest;
@@ -76,15 +65,19 @@ Tick Versions::may_begin() const {
 
 void Versions::write(const Operation& operation) {
   history_.add(open_[operation.number] = operation);
+  const scenario::Server& server = cluster_.server(operation.node);
+  if (operation.deletes && !server.erase)
+    return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
   requests_.tell(
-      operation.deletes ? "delete" : "write", operation.deletes ? given(erase_) : write_, operation.node,
-      {.version = operation.version, .key = operation.key}, Requests::kTimeout,
+      operation.deletes ? "delete" : "write", (operation.deletes ? server.erase : server.write).value(),
+      operation.node, {.version = operation.version, .key = operation.key}, Requests::kTimeout,
       [this, operation](const std::string& failure) {
         const NodeId node = operation.node;
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
                  failure);
         if (failure.empty()) {
-          if (!read_.shows_own && operation.purpose == history::Purpose::load &&
+          if (watcher_.watches(node) && !watcher_.ask(node).shows_own &&
+              operation.purpose == history::Purpose::load &&
               history_.holdings().trail(static_cast<Slot>(operation.version - 1), node).seen == kNever)
             history_.add(history::Sample{
                 cluster_.run_time(), node, {static_cast<Slot>(operation.version - 1)}, false});
@@ -146,16 +139,17 @@ bool Versions::was_written(Version version, std::string_view key) const {
 
 /// A number that nobody wrote. Each counts once, wherever it spreads.
 void Versions::note_stray(NodeId node, const std::string& number) {
-  const std::size_t most = read_.takes_any_number ? 1 : 20;
+  const scenario::Ask& read = watcher_.ask(node);
+  const std::size_t most = read.takes_any_number ? 1 : 20;
   if (history_.phase().phase >= history::Phase::end || strays_.size() == most ||
       !strays_.insert(number).second)
     return;
-  if (!read_.takes_any_number && history_.holdings().versions() == 0)
+  if (!read.takes_any_number && history_.holdings().versions() == 0)
     throw CannotRun(
         fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
                     "run: keep that in the folder {{dir}}. "
                     "Or the pattern of \"read\" in [nodes], '{}', also fits other numbers",
-                    node, number, shortened(read_.match)));
+                    node, number, shortened(read.match)));
   measure::Finding finding = {
       .text = fmt::format("node {} shows version {} at {}, which nobody wrote", node, number,
                           shown_time(cluster_.run_time())),
@@ -164,7 +158,7 @@ void Versions::note_stray(NodeId node, const std::string& number) {
       .at = cluster_.run_time(),
       .figure = std::string(checks::kCrashes),
       .scope = {.since = answered_[node] < 0 ? kNever : answered_[node] - cluster_.began()}};
-  if (read_.takes_any_number)
+  if (read.takes_any_number)
     finding = {.text = fmt::format(
                    "\"read\" takes any number for a version, and node {} showed {}, which nobody had "
                    "written. Hearsay ignores that, but a "
@@ -182,17 +176,17 @@ void Versions::ask_last() {
 std::vector<NodeId> Versions::mute() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (history_.is_up(node) &&
-        (watcher_.follows() ? followed_from(node) == kNever : answered_[node] < last_from_))
+    if (history_.serves_versions(node) &&
+        (watcher_.follows(node) ? followed_from(node) == kNever : answered_[node] < last_from_))
       nodes.push_back(node);
   return nodes;
 }
 
 std::string Versions::why_nothing() const {
   const bool has_none = history_.holdings().acknowledged() == 0;
-  if ((has_none || (!has_read_ && erase_)) && !refusal_.empty())
+  if ((has_none || (!has_read_ && has_deletes_)) && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
-  const bool needs_no_message = !read_.shows_own && cluster_.nodes() == 1;
+  const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";
   return "no read showed any version: " + watcher_.why_nothing("a version that was written");
 }

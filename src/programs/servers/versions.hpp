@@ -52,9 +52,8 @@ class Versions {
   Tick followed_from(NodeId node) const;
 
   const Cluster& cluster_;
-  const scenario::Ask& write_;
-  const std::optional<scenario::Ask>& erase_;
-  const scenario::Ask& read_;
+
+  bool has_deletes_;
   Requests& requests_;
   history::History& history_;
   Watcher watcher_;

@@ -19,21 +19,30 @@ bool needs_requests(const scenario::Ask& ask) {
 
 }  // namespace
 
-Watcher::Watcher(std::string_view key, const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
+Watcher::Watcher(std::string_view key, const AskOf& ask_of, const Cluster& cluster, Requests& requests,
                  Hooks hooks)
     : key_(key),
-      ask_(ask),
       cluster_(cluster),
       requests_(requests),
       hooks_(std::move(hooks)),
-      match_(ask.match),
+      ways_(cluster.nodes()),
       nodes_(cluster.nodes()) {
-  if (!ask.gone.empty()) gone_.emplace(ask.gone);
-  if (!ask.list.empty()) list_.emplace(ask.list);
+  for (NodeId node = 0; node < cluster.nodes(); ++node) {
+    const scenario::Ask* const own = ask_of(cluster.server(node));
+    if (own == nullptr) continue;
+    auto way = std::ranges::find(all_ways_, own, [](const Way& each) { return &each.ask; });
+    if (way == all_ways_.end()) {
+      way = all_ways_.insert(way, Way{*own, scenario::Pattern(own->match)});
+      if (!own->gone.empty()) way->gone.emplace(own->gone);
+      if (!own->list.empty()) way->list.emplace(own->list);
+    }
+    ways_[node] = &*way;
+  }
 }
 
 void Watcher::start(NodeId node) {
-  if (needs_requests(ask_))
+  if (!watches(node)) return;
+  if (needs_requests(ask(node)))
     nodes_[node].due = cluster_.now();
   else
     follow(node, cluster_.now());
@@ -45,13 +54,13 @@ void Watcher::stop(NodeId node) {
 }
 
 void Watcher::follow(NodeId node, Tick since) {
-  if (!follows()) return;
+  if (!follows(node)) return;
   nodes_[node].since = since;
   if (hooks_.follows) hooks_.follows(node);
 }
 
 void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text) {
-  while (form == ask_.form && !text.empty()) {
+  while (watches(node) && form == ask(node).form && !text.empty()) {
     std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     if (line.ends_with('\r')) line.remove_suffix(1);
@@ -61,8 +70,9 @@ void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text)
 
 Tick Watcher::due(NodeId node) const {
   const Tick due = nodes_[node].due;
-  return due == kNever || follows() || nodes_[node].is_stale || !hooks_.wants || hooks_.wants(node) ? due
-                                                                                                    : kNever;
+  return due == kNever || follows(node) || nodes_[node].is_stale || !hooks_.wants || hooks_.wants(node)
+             ? due
+             : kNever;
 }
 
 Tick Watcher::next() const {
@@ -72,9 +82,10 @@ Tick Watcher::next() const {
 }
 
 void Watcher::ask_again() {
-  if (follows()) return;
   asked_again_ = cluster_.now();
-  for (Watched& watched : nodes_) {
+  for (NodeId node = 0; node < nodes_.size(); ++node) {
+    Watched& watched = nodes_[node];
+    if (follows(node)) continue;
     watched.is_stale = watched.is_open || watched.due != kNever;
     if (watched.due != kNever) watched.due = cluster_.now();
   }
@@ -84,60 +95,60 @@ bool Watcher::is_current() const { return std::ranges::none_of(nodes_, &Watched:
 
 void Watcher::act() {
   for (NodeId node = 0; node < nodes_.size(); ++node)
-    if (due(node) <= cluster_.now()) ask(node);
+    if (due(node) <= cluster_.now()) request(node);
 }
 
-void Watcher::ask(NodeId node) {
+void Watcher::request(NodeId node) {
   Watched& watched = nodes_[node];
   watched.due = kNever;
   watched.is_open = true;
   watched.windows = {};
   watched.answer = {.node = node, .is_whole = true, .asked = cluster_.now()};
   follow(node, cluster_.now());
-  if (follows()) watched.failure.clear();
+  if (follows(node)) watched.failure.clear();
   if (hooks_.answered)
-    return requests_.inquire(key_, ask_, node, Requests::kTimeout,
+    return requests_.inquire(key_, ask(node), node, Requests::kTimeout,
                              [this, node](const Requests::Answer& answer) {
                                hooks_.answered(node, nodes_[node].answer.asked, answer);
                                ended(node, "");
                              });
   requests_.listen(
-      key_, ask_, node, follows() ? kNever : Requests::kTimeout,
+      key_, ask(node), node, follows(node) ? kNever : Requests::kTimeout,
       [this, node](std::string_view line) { take_line(node, line); },
       [this, node](const std::string& failure) { ended(node, failure); });
 }
 
 void Watcher::take_line(NodeId node, std::string_view line) {
+  const auto& [own, match, gone, list] = *ways_[node];
   lines_.add(line);
-  const std::string_view text = nodes_[node].windows[1].add(list_ ? *list_ : match_, line);
-  if (list_) {
-    for (const std::vector<std::string_view>& groups : list_->groups_in(text))
-      take_list(node, groups.front());
+  const std::string_view text = nodes_[node].windows[1].add(list ? *list : match, line);
+  if (list) {
+    for (const std::vector<std::string_view>& groups : list->groups_in(text)) take_list(node, groups.front());
     return;
   }
-  if (ask_.has_keys) {
-    for (const std::vector<std::string_view>& groups : match_.groups_in(text)) {
+  if (own.has_keys) {
+    for (const std::vector<std::string_view>& groups : match.groups_in(text)) {
       nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMostFound));
       last_found_ = nodes_[node].answer.found.emplace_back(groups.back().substr(0, kMostFound));
     }
     return;
   }
   std::vector<std::string_view> found =
-      gone_ ? gone_->all_in(nodes_[node].windows[0].add(*gone_, line)) : std::vector<std::string_view>();
+      gone ? gone->all_in(nodes_[node].windows[0].add(*gone, line)) : std::vector<std::string_view>();
   Matches change = {.node = node, .is_gone = !found.empty(), .asked = cluster_.now()};
   saw_gone_ |= change.is_gone;
-  if (found.empty()) found = match_.all_in(text);
+  if (found.empty()) found = match.all_in(text);
   if (found.empty()) return;
   last_found_ = found.back().substr(0, kMostFound);
   for (const std::string_view each : found)
-    (follows() ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMostFound));
-  if (follows()) hooks_.saw(change);
+    (follows(node) ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMostFound));
+  if (follows(node)) hooks_.saw(change);
 }
 
 /// A version that a later list lacks is not taken back, as in any other log.
 void Watcher::take_list(NodeId node, std::string_view list) {
   Matches all = {.node = node, .is_whole = key_ == "members", .asked = cluster_.now()};
-  for (const std::string_view each : match_.all_in(list))
+  for (const std::string_view each : ways_[node]->match.all_in(list))
     last_found_ = all.found.emplace_back(each.substr(0, kMostFound));
   hooks_.saw(all);
 }
@@ -148,43 +159,45 @@ void Watcher::ended(NodeId node, const std::string& failure) {
   Watched& watched = nodes_[node];
   watched.is_open = false;
   watched.is_stale &= watched.answer.asked < asked_again_;
-  const Duration period = has_formed_ ? ask_.every : std::min(ask_.every, kMostWhileForming);
-  watched.due = cluster_.now() + (follows() ? kToFollowAgain : watched.is_stale ? 0 : period);
+  const Duration period = has_formed_ ? ask(node).every : std::min(ask(node).every, kMostWhileForming);
+  watched.due = cluster_.now() + (follows(node) ? kToFollowAgain : watched.is_stale ? 0 : period);
   follow(node, kNever);
   watched.failure = failure;
   if (!failure.empty())
     last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
-  else if (follows())
+  else if (follows(node))
     saw_an_end_ = true;
   else if (hooks_.saw)
     hooks_.saw(watched.answer);
 }
 
 std::string Watcher::doubt_of_gone() const {
-  if (!gone_ || saw_gone_) return "";
-  const std::string best = lines_.best_for(ask_.gone);
+  const auto& [own, match, gone, list] = all_ways_.front();
+  if (!gone || saw_gone_) return "";
+  const std::string best = lines_.best_for(own.gone);
   return fmt::format("the pattern \"gone\" in [nodes], '{}', has fit no line, so it may be wrong{}",
-                     shortened(ask_.gone), best.empty() ? "" : "; this line came closest: " + shown(best));
+                     shortened(own.gone), best.empty() ? "" : "; this line came closest: " + shown(best));
 }
 
 std::string Watcher::why_nothing(std::string_view wanted) const {
+  const auto& [own, match, gone, list] = all_ways_.front();
   const std::string pattern =
-      fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(ask_.match));
+      fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(own.match));
   if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }))
     return last_failure_;
   if (!last_found_.empty())
     return fmt::format("{} finds {}, which is not {}{}", pattern, shown(last_found_), wanted,
-                       match_.groups() == 0 ? "; put parentheses around the part that is" : "");
+                       match.groups() == 0 ? "; put parentheses around the part that is" : "");
   if (lines_.empty() && !last_failure_.empty()) return last_failure_;
-  if (!lines_.empty() && list_)
-    return fmt::format("{} finds nothing in what '{}' picks from the log{}", pattern, shortened(ask_.list),
-                       lines_.closest_to(ask_.list));
-  if (!lines_.empty()) return pattern + " fits no line" + lines_.closest_to(ask_.match);
-  if (ask_.json)
-    return fmt::format("no answer to {} in [nodes] has anything at {}", quote(key_), shown(*ask_.json));
-  if (ask_.form == scenario::Ask::Form::wire)
+  if (!lines_.empty() && list)
+    return fmt::format("{} finds nothing in what '{}' picks from the log{}", pattern, shortened(own.list),
+                       lines_.closest_to(own.list));
+  if (!lines_.empty()) return pattern + " fits no line" + lines_.closest_to(own.match);
+  if (own.json)
+    return fmt::format("no answer to {} in [nodes] has anything at {}", quote(key_), shown(*own.json));
+  if (own.form == scenario::Ask::Form::wire)
     return "no datagram and no body of an HTTP request reached any node";
-  if (ask_.form != scenario::Ask::Form::log && ask_.form != scenario::Ask::Form::input)
+  if (own.form != scenario::Ask::Form::log && own.form != scenario::Ask::Form::input)
     return fmt::format("all answers to {} in [nodes] are empty", quote(key_));
   return "the log is empty: the server writes it to a file, or buffers it; `stdbuf -oL` before the command "
          "may help";

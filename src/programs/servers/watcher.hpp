@@ -6,6 +6,7 @@
 
 #include <array>
 #include <functional>
+#include <list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,12 +39,20 @@ class Watcher {
     std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
   };
 
+  /// The request of a node; null: it has none, and is not watched. Some node must have one.
+  using AskOf = std::function<const scenario::Ask*(const scenario::Server&)>;
+  static AskOf single(std::optional<scenario::Ask> scenario::Server::*ask) {
+    return [ask](const scenario::Server& server) { return server.*ask ? &*(server.*ask) : nullptr; };
+  }
+
   /// All arguments must outlive the watcher. `key` names the ask in errors.
-  Watcher(std::string_view key, const scenario::Ask& ask, const Cluster& cluster, Requests& requests,
-          Hooks hooks);
+  Watcher(std::string_view key, const AskOf& ask_of, const Cluster& cluster, Requests& requests, Hooks hooks);
 
   std::string_view key() const { return key_; }
-  bool follows() const { return ask_.every == 0; }
+  bool watches(NodeId node) const { return ways_[node] != nullptr; }
+  /// Of a node that it watches.
+  const scenario::Ask& ask(NodeId node) const { return ways_[node]->ask; }
+  bool follows(NodeId node) const { return watches(node) && ask(node).every == 0; }
 
   /// The node is ready, or went down. Its requests are cancelled by others.
   void start(NodeId node);
@@ -80,6 +89,14 @@ class Watcher {
   std::string doubt_of_gone() const;
 
  private:
+  /// A request, which many nodes may share, with its patterns.
+  struct Way {
+    const scenario::Ask& ask;
+    scenario::Pattern match;
+    std::optional<scenario::Pattern> gone = {};
+    std::optional<scenario::Pattern> list = {};
+  };
+
   struct Watched {
     Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
     Tick since = kNever;
@@ -92,19 +109,17 @@ class Watcher {
 
   Tick due(NodeId node) const;
   void follow(NodeId node, Tick since);
-  void ask(NodeId node);
+  void request(NodeId node);
   void take_line(NodeId node, std::string_view line);
   void take_list(NodeId node, std::string_view list);
   void ended(NodeId node, const std::string& failure);
 
   std::string_view key_;
-  const scenario::Ask& ask_;
   const Cluster& cluster_;
   Requests& requests_;
   Hooks hooks_;
-  scenario::Pattern match_;
-  std::optional<scenario::Pattern> gone_;
-  std::optional<scenario::Pattern> list_;
+  std::list<Way> all_ways_;       // errors are about the first
+  std::vector<const Way*> ways_;  // by node
   std::vector<Watched> nodes_;
   NearLines lines_;
   std::string last_found_;

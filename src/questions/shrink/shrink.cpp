@@ -142,9 +142,10 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
     return std::ranges::find(outcome.faults, step.name, &measure::Evidence::name)->eligible == 0;
   });
   if (busy != test && runs.run({busy}).front() == search::Oracle::Result::fails) test = busy;
-  search::Minimal minimal = search::minimize(
-      test, runs,
-      {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(), plan.only_thresholds});
+  search::Minimal minimal =
+      search::minimize(test, runs,
+                       {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
+                        plan.only_thresholds, first.programs.groups_differ});
   Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
   if (plan.only_thresholds) return found;
 

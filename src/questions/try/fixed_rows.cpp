@@ -48,6 +48,9 @@ class FixedRows {
     const Duration calm_time = stopwatch_.passed();
     const std::uint64_t calm_size = rows.front().size();
 
+    Subject seen = subject_;
+    seen.most_named = tester_.traffic.most_named;
+    rows = fixed_rows(seen, tester_.plan.seed);
     rows.erase(rows.begin());
     if (trial_.has_virtual_time && trial_.warnings.contains(checks::kSlow.kind))
       tester_.quiet = 2 * kUsualDeadline;
@@ -94,7 +97,7 @@ class FixedRows {
     const TestResult calm(row, subject_, outcome);
     tester_.calm_work = calm.found().work;
     tester_.calm_phrases = calm.found().phrases;
-    tester_.ports = {calm.found().udp_ports, calm.found().tcp_ports};
+    tester_.traffic = calm.found().traffic;
     tester_.work_of_second = tester_.calm_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
     if (calm.found().cut_short && !calm.fails()) {
       give_up(row, outcome);

@@ -40,7 +40,7 @@ bool Search::interrupted() {
 }
 
 void Search::run_until(std::uint64_t most) {
-  if (!menu_) menu_.emplace(menu_of(tester_.subject, tester_.ports)).rare_lines = tester_.rare_lines;
+  if (!menu_) menu_.emplace(menu_of(tester_.subject, tester_.traffic)).rare_lines = tester_.rare_lines;
   while (rounds_done_ < most && !tester_.must_stop() && !interrupted() && !tester_.runner.interrupted()) {
     run_some(most);
     if (half_) tester_.examine_new_failures();

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "questions/try/profile.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -15,12 +16,20 @@ using search::step_of;
 
 constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
 constexpr Duration kHalfMinute = 30 * kSecond;
-constexpr const char* kAnyNode = "nodes = { count = 1 }";
 
 class ServerRows {
  public:
   ServerRows(const Subject& subject, std::uint64_t seed)
-      : subject_(subject), blank_(blank_test(subject, seed)), draw_(Key(seed, "ladder")) {}
+      : subject_(subject), blank_(blank_test(subject, seed)), draw_(Key(seed, "ladder")) {
+    const auto is_member = [&](NodeId node) {
+      return scenario::server_of(subject.file.programs, node).is_member;
+    };
+    for (NodeId node = 0; node < blank_.nodes; ++node)
+      if (is_member(node)) members_.push_back(node);
+    if (members_.size() == blank_.nodes) return;
+    if (members_.empty()) members_ = {0};
+    any_node_ = fmt::format("nodes = {}", members_[draw_.number("member", 0, members_.size() - 1)]);
+  }
 
   std::vector<Row> all() {
     const bool is_one = subject_.has_one_process();
@@ -48,11 +57,12 @@ class ServerRows {
       add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
           .is_extra = true;
-    if (subject_.has_members() && blank_.nodes > 3 && !scenario::has_partial_views(subject_.file))
+    if (subject_.has_members() && members_.size() > 3 && !scenario::has_partial_views(subject_.file))
       add(kHalfAttached, "The last node reaches only the first one for three minutes.", 3 * kMinute,
           {step_of("firewall", "partition",
-                   fmt::format("between = [{}, \"1..{}\"]", blank_.nodes - 1, blank_.nodes - 2), kSecond,
-                   3 * kMinute)},
+                   fmt::format("between = [{}, [{}]]", members_.back(),
+                               fmt::join(members_.begin() + 1, members_.end() - 1, ", ")),
+                   kSecond, 3 * kMinute)},
           0)
           .is_extra = true;
     if (blank_.nodes > 1) add_repeats();
@@ -77,7 +87,7 @@ class ServerRows {
   }
 
   void add_faults_on_nodes() {
-    const std::string keep = fmt::format("state = \"keep\"\n{}\n", kAnyNode);
+    const std::string keep = fmt::format("state = \"keep\"\n{}\n", any_node_);
     if (subject_.has_members() && blank_.nodes > 1) {
       add("dead node", "One node is killed for good.", 2 * kSecond, {step_of("death", "kill", keep, kSecond)},
           0);
@@ -89,7 +99,7 @@ class ServerRows {
           {step_of("outage", "kill", keep + "every = \"9s\"\nlimit = 3", 3 * kSecond + kMillisecond,
                    2 * kSecond)});
     add("frozen node", "One node is paused for half a minute.", kHalfMinute,
-        {step_of("freeze", "pause", kAnyNode, kSecond, kHalfMinute)});
+        {step_of("freeze", "pause", any_node_, kSecond, kHalfMinute)});
   }
 
   /// All nodes have the first values before the fault begins, and no later write hides what it did.
@@ -102,7 +112,7 @@ class ServerRows {
                   40 * kSecond, cut("alone", 20 * kSecond, 2 * minute_), 120));
     if (!subject_.has_one_process())
       with_keys(add("wrong clock", "The wall clock of one node is set back.", kMinute,
-                    {step_of("step", "skew", kAnyNode, kSecond).set("step = \"-90s\"")}, 120));
+                    {step_of("step", "skew", any_node_, kSecond).set("step = \"-90s\"")}, 120));
   }
 
   /// Clients write during each. Without --crash, only the versions after a restart count.
@@ -115,10 +125,11 @@ class ServerRows {
       if (!subject_.crash && !row.has_late_nodes()) row.test.set("nodes", "durable", false);
       return row;
     };
-    const std::string last = fmt::format("nodes = {}", blank_.nodes - 1);
-    const std::uint64_t victim =
-        faults::Draw(Key(blank_.seed, "changes"))
-            .number("victim", scenario::has_one_contact(subject_.file.programs) ? 1 : 0, blank_.nodes - 1);
+    const std::string last = fmt::format("nodes = {}", members_.back());
+    const bool spares_first =
+        scenario::has_one_contact(subject_.file.programs) && members_.front() == 0 && members_.size() > 1;
+    const NodeId victim = members_[faults::Draw(Key(blank_.seed, "changes"))
+                                       .number("victim", spares_first ? 1 : 0, members_.size() - 1)];
     change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kAt)).why_not =
         can_join() ? ""
                    : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
@@ -131,6 +142,15 @@ class ServerRows {
            step_of("dead machine", "power-off", last, kAt));
     change("seed restart", "The first node is stopped, and starts again with its folder.",
            step_of("restart", "stop", "nodes = 0", kAt, 10 * kSecond));
+    if (!subject_.most_named) return;
+    const NodeId named = *subject_.most_named;
+    change("lost name", "A machine loses power for good, and lookups of its name are slow to fail.",
+           step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kAt))
+        .test.steps.push_back(
+            step_of("lost name", "dns",
+                    fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true",
+                                fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \"")),
+                    kAt));
   }
 
   bool can_join() const { return faults::Stage{subject_.file.programs, blank_.nodes, 0, 0}.can_join(); }
@@ -161,7 +181,9 @@ class ServerRows {
                         {Step(flap).set("every", 20 * kSecond)}, 24);
     flapping.test.interval -= kSecond / 3;
     flapping.is_extra = true;
-    if (!subject_.has_members() || !can_join() || blank_.nodes > kMostWithGuests) return;
+    if (!subject_.has_members() || !can_join() || blank_.nodes > kMostWithGuests ||
+        !scenario::server_of(subject_.file.programs, blank_.nodes + kGuests).is_member)
+      return;
     const NodeId first = subject_.nodes.value_or(3);
     Row& row = add(
         "turnover", "New nodes join one after the other, and each leaves again.",
@@ -181,6 +203,8 @@ class ServerRows {
   faults::Draw draw_;
   Duration minute_ = draw_.time("minute", 50 * kSecond, 70 * kSecond) / kSecond *
                      kSecond;  // a round one would fall in step with timers
+  std::vector<NodeId> members_;
+  std::string any_node_ = "nodes = { count = 1 }";  // among them
   std::vector<Row> rows_;
 };
 

@@ -26,6 +26,9 @@ struct Subject {
       {};                                  ///< on findings; without those that all programs have
   std::vector<std::string> left_out = {};  ///< expectations that hold only for the file's own faults
 
+  /// The node whose name the others look up most; nothing: a run has shown that they look up none.
+  std::optional<NodeId> most_named = 0;
+
   const Profile& profile() const;
   const std::optional<scenario::Server>& server() const { return file.programs.server; }
   bool has_versions() const { return file.publish.versions > 0; }

@@ -40,7 +40,7 @@ std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
 
 /// If a lost version is no failure, it only makes a run wait. A few runs still write, since that may crash a
 /// node.
-search::Menu menu_of(const Subject& subject, const search::Ports& ports) {
+search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
   const bool needs_writes = subject.promises_delivery() || !subject.has_members();
   search::Menu menu = {blank_test(subject, 1),  subject.file,
                        subject.profile().scale, subject.nodes,
@@ -49,7 +49,7 @@ search::Menu menu_of(const Subject& subject, const search::Ports& ports) {
   if (!subject.server()) menu.blank.set("clients", "timed", false);
   if (!subject.server() && subject.keys.find("time") == nullptr)
     menu.blank.set_text("nodes", "time", "virtual");
-  search::add_ways(menu, ports, [&subject](search::TestCase test) {
+  search::add_ways(menu, traffic, [&subject](search::TestCase test) {
     test.versions = subject.has_versions() ? 1 : 0;
     try {
       runner::load_text(test.toml(), "menu", {});

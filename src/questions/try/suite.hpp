@@ -15,7 +15,7 @@ namespace hearsay::questions {
 std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed);
 
 /// What the search may draw. Without `ports`, no step aims at a protocol or a port.
-search::Menu menu_of(const Subject& subject, const search::Ports& ports = {});
+search::Menu menu_of(const Subject& subject, const search::Traffic& traffic = {});
 
 /// The run of the search with this seed.
 Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed);

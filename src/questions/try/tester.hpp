@@ -29,7 +29,7 @@ struct Tester {
   Duration quiet = kUsualQuiet;             ///< the longest that the program has needed
   std::uint64_t calm_work = 0;              ///< of the run without faults
   std::uint64_t work_of_second = 0;         ///< in that run
-  search::Ports ports = {};                 ///< in that run
+  search::Traffic traffic = {};             ///< in that run
   std::set<std::string> calm_phrases = {};  ///< of its logs
   search::RareLines rare_lines = {};
   std::vector<Row> undecided = {};

@@ -38,8 +38,6 @@ Answer list_interfaces(Call& call) {
 
 /// Returns false for a request that it does not know.
 bool describe_interface(const Interface& it, int request, ifreq& entry) {
-  Interface::Ip mask = {};
-  std::fill_n(mask.begin(), it.prefix / 8, 255);
   switch (request) {
     case SIOCGIFNAME:
       std::memcpy(entry.ifr_name, it.name.c_str(), it.name.size() + 1);
@@ -57,9 +55,9 @@ bool describe_interface(const Interface& it, int request, ifreq& entry) {
     case SIOCGIFDSTADDR:
     case SIOCGIFNETMASK:
     case SIOCGIFBRDADDR:
-      entry.ifr_addr = sockaddr_of(request == SIOCGIFNETMASK   ? mask
+      entry.ifr_addr = sockaddr_of(request == SIOCGIFNETMASK   ? it.mask()
                                    : request != SIOCGIFBRDADDR ? it.address
-                                   : it.index == kEthernet     ? it.filled(255)
+                                   : it.index == kEthernet     ? it.broadcast()
                                                                : Interface::Ip{});
       return true;
     case SIOCGIFHWADDR:
@@ -82,9 +80,9 @@ std::array<Interface, 2> interfaces_of(const net::Stack& stack) {
         IFF_UP | IFF_RUNNING | IFF_BROADCAST | IFF_MULTICAST,
         kMtuOfEthernet,
         ARPHRD_ETHER,
-        {2, 0, 127, 0, 1, own.ip[15]},
-        {127, own.ip[13], own.ip[14], own.ip[15]},
-        16}}};
+        {2, 0, 127, 0, 1, static_cast<std::uint8_t>(stack.machine() + 1)},
+        Interface::ip_of(own.number()),
+        static_cast<std::uint8_t>(stack.directory().prefix())}}};
 }
 
 Answer ask_about_interfaces(Call& call) {

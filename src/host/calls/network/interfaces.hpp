@@ -2,7 +2,6 @@
 
 // The interfaces of a virtual machine: lo, and eth0 with its address. Programs cannot change them.
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -32,13 +31,14 @@ struct Interface {
   unsigned short type;
   std::array<std::uint8_t, 6> hardware;
   Ip address;
-  std::uint8_t prefix;  ///< its bits, a multiple of 8
+  std::uint8_t prefix;  ///< its bits
 
-  /// The address, with `rest` in the bytes after the prefix.
-  Ip filled(std::uint8_t rest) const {
-    Ip ip = address;
-    std::fill(ip.begin() + prefix / 8, ip.end(), rest);
-    return ip;
+  Ip mask() const { return ip_of(~(~0U >> prefix)); }
+  Ip broadcast() const { return ip_of(net::Address::v4(address).number() | ~0U >> prefix); }
+
+  static Ip ip_of(std::uint32_t number) {
+    const net::Address whole = net::Address::of_number(number);
+    return {whole.ip[12], whole.ip[13], whole.ip[14], whole.ip[15]};
   }
 };
 

@@ -38,13 +38,14 @@ Answer on_getrusage(Call& call) {
   return Answer::give(0);
 }
 
+/// As in a container, it has no other machine.
 std::string hosts_of(const net::Stack& stack) {
   std::string text =
       stack.shares_host() ? "127.0.0.1 localhost\n" : "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
-  for (std::size_t machine = 0; machine < stack.directory().size(); ++machine)
-    text += fmt::format("{} {}\n", stack.shown(stack.directory().address(machine)).ip_text(),
-                        stack.directory().name(machine));
-  return text;
+  const std::string& name = stack.directory().name(stack.machine());
+  text += fmt::format("{} {}", stack.shown(stack.directory().address(stack.machine())).ip_text(), name);
+  if (const std::size_t dot = name.find('.'); dot != std::string::npos) text += ' ' + name.substr(0, dot);
+  return text + '\n';
 }
 
 /// /proc/self/stat of a process that has used no time, and always the same memory.
@@ -58,10 +59,12 @@ std::string stat_of(const Call& call) {
 
 }  // namespace
 
-/// Nobody answers at the name server's address. So a query fails at once, and the stack notes its name.
+/// Without "search", resolvers would try each name in the domain of the host, too.
 std::optional<std::string> text_of_machine(const Call& call, const std::string& path) {
   if (path == "/etc/hosts") return hosts_of(*call.machine.network);
-  if (path == "/etc/resolv.conf") return "nameserver 127.0.0.53\n";
+  if (path == "/etc/resolv.conf")
+    return fmt::format("nameserver {}\noptions ndots:0\n{}", net::NameServer::address().ip_text(),
+                       name_of_machine(call).find('.') == std::string::npos ? "" : "search .\n");
   if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: files dns\n";
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";

@@ -79,7 +79,7 @@ std::string address_message(const Interface& it) {
                                   static_cast<std::uint32_t>(it.index)}) +
          NetlinkReply::attribute(IFA_ADDRESS, bytes_of_value(it.address)) +
          NetlinkReply::attribute(IFA_LOCAL, bytes_of_value(it.address)) +
-         (is_host ? "" : NetlinkReply::attribute(IFA_BROADCAST, bytes_of_value(it.filled(255)))) +
+         (is_host ? "" : NetlinkReply::attribute(IFA_BROADCAST, bytes_of_value(it.broadcast()))) +
          NetlinkReply::attribute(IFA_LABEL, it.name + '\0');
 }
 

@@ -1,0 +1,62 @@
+#pragma once
+
+// Says when servers start without a fault: in the order that "after" gives, and again by their restart
+// policy. All times are those of the machines.
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "history/history.hpp"
+#include "programs/cluster.hpp"
+
+namespace hearsay::programs {
+
+class Orchestrator {
+ public:
+  /// All must outlive it.
+  Orchestrator(const scenario::Programs& programs, const Cluster& cluster, const history::History& history)
+      : programs_(programs), cluster_(cluster), history_(history) {}
+
+  /// Returns false if the node waits for no group. Else it starts `delay` after they are ready.
+  bool holds_back(NodeId node, Duration delay);
+
+  /// Whether a policy covers this end of a program, so that it is no crash.
+  bool supervises(NodeId node, const std::string& how) const;
+
+  /// The program has had such an end. Returns whether it starts again.
+  bool plan_restart(NodeId node, const std::string& how);
+
+  bool has_restarts() const { return !restarts_.empty(); }
+  bool will_restart(NodeId node) const { return restarts_.contains(node); }
+  /// Returns whether it would have.
+  bool cancel_restart(NodeId node) { return restarts_.erase(node) > 0; }
+
+  /// When a restart is next due; kNever: none is.
+  Tick next() const;
+
+  struct Start {
+    NodeId node;
+    Duration delay;
+    bool is_restart;
+  };
+
+  /// A start that is due now.
+  std::optional<Start> take();
+
+ private:
+  bool may_start(NodeId node) const;
+
+  const scenario::Programs& programs_;
+  const Cluster& cluster_;
+  const history::History& history_;
+  std::map<NodeId, Duration> held_;
+  std::map<NodeId, Tick> restarts_;
+  struct Backoff {
+    Duration pause = 0;
+    Tick started = 0;
+  };
+  std::map<NodeId, Backoff> backoffs_;
+};
+
+}  // namespace hearsay::programs

@@ -1,0 +1,202 @@
+#include "scenario/deployment_reader.hpp"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+constexpr std::string_view kADomainName =
+    R"(a name that DNS allows, such as "db-1.local": letters, digits, - and _, at most 63 between two dots)";
+
+/// Resolvers take digits for an address, and answer for localhost themselves.
+bool is_domain_name(std::string_view name) {
+  constexpr std::size_t kMostBytes = 253;
+  static const Pattern labels(R"(^(?:\w(?:[\w-]{0,61}\w)?\.)*\w(?:[\w-]{0,61}\w)?$)");
+  return name.size() <= kMostBytes && labels.is_in(name) && lower_case(name) != "localhost" &&
+         name.find_first_not_of("0123456789.") != std::string_view::npos;
+}
+
+ValueType<std::string> private_path() {
+  const std::string allowed = R"(an absolute path without "." and "..", such as "/data")";
+  return {
+      allowed, [allowed](const Node& node) -> Reading<std::string> {
+        constexpr std::size_t kMostBytes = 1'000;
+        static const Pattern form(R"(^(?:/[^/\x00-\x1f]{1,255})*/?$)");
+        static const Pattern dots(R"(/\.\.?(?:/|$))");
+        const Text* const text = node.as<Text>();
+        if (text == nullptr || !text->text.starts_with('/') || text->text.size() > kMostBytes ||
+            !form.is_in(text->text) || dots.is_in(text->text))
+          return {{}, mismatch(allowed, node)};
+        const std::string path = text->text.substr(0, text->text.find_last_not_of('/') + 1);
+        constexpr std::array<std::string_view, 9> kOfPrograms = {
+            "", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib"};
+        if (std::ranges::count(kOfPrograms, path) > 0)
+          return {{},
+                  fmt::format("cannot have {}: a private path begins empty, and programs need that one. "
+                              "Name a folder below it",
+                              quote(text->text))};
+        for (const std::string_view kernels : {"/dev", "/proc", "/sys"})
+          if (is_at_or_below(path, kernels) && !is_at_or_below(path, "/dev/shm"))
+            return {{}, fmt::format("cannot have {}: {} belongs to the kernel", quote(text->text), kernels)};
+        return {path, {}};
+      }};
+}
+
+ValueType<Subnet> private_subnet() {
+  const std::string allowed =
+      R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24")";
+  return {allowed, [allowed](const Node& node) -> Reading<Subnet> {
+            static const Pattern form(R"(^([\d.]+)/([89]|[12]\d|30)$)");
+            const Text* const text = node.as<Text>();
+            in_addr address = {};
+            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
+            const std::vector<std::string_view> parts = form.groups_in(text->text).front();
+            if (inet_pton(AF_INET, std::string(parts[0]).c_str(), &address) != 1)
+              return {{}, mismatch(allowed, node)};
+            const int prefix = std::stoi(std::string(parts[1]));
+            const Subnet subnet = {ntohl(address.s_addr) & ~(~0U >> prefix), prefix};
+            for (const Subnet range :
+                 {Subnet{0x0A000000, 8}, {0xAC100000, 12}, {0xC0A80000, 16}, {0x64400000, 10}})
+              if (subnet.first >= range.first && subnet.broadcast() <= range.broadcast()) return {subnet, {}};
+            return {
+                {},
+                fmt::format("must lie in 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 or 100.64.0.0/10, not {}",
+                            describe(node))};
+          }};
+}
+
+void read_subnet(Fields& fields, NodeId nodes, Programs& programs) {
+  Subnet subnet = {};
+  if (!fields.read("subnet", private_subnet(), subnet)) return;
+  const Server& server = programs.server.value();
+  if (server.one_host || server.one_process)
+    fields.refuse(*fields.find("subnet"),
+                  fmt::format("cannot be combined with \"{}\": all nodes have the address 127.0.0.1",
+                              server.one_host ? "one_host" : "one_process"));
+  else if (subnet.capacity() < nodes)
+    fields.refuse(*fields.find("subnet"),
+                  fmt::format("is too small: it has {} addresses for {} nodes", subnet.capacity(), nodes));
+  programs.subnet = subnet;
+}
+
+void read_names(Fields& fields, const Members& members, Programs& programs, std::vector<Problem>& problems) {
+  constexpr std::size_t kMostNames = 1'000;
+  Member* const names = fields.find("names");
+  if (names == nullptr) return;
+  Table* const table = std::get_if<Table>(&names->node.value);
+  if (table == nullptr || table->members.size() > kMostNames)
+    return fields.refuse(*names,
+                         R"(must be a table of at most 1000 names, such as { "gossip.local" = "*" })");
+  for (Member& each : table->members) {
+    const auto refuse = [&](const std::string& why) {
+      problems.push_back({each.where, fmt::format("name {} in [nodes.names] {}", quote(each.key), why)});
+    };
+    const Reading<std::string> name = domain_name().read({{}, Text{each.key, {}}});
+    const Table* const inner = each.node.as<Table>();
+    const Reading<Selector> nodes = read_as_meant(selector(Selects::nodes, members), each.node);
+    if (!name.value)
+      refuse(fmt::format("must be {}", kADomainName));
+    else if (inner != nullptr || (nodes.value && nodes.value->random()))
+      refuse(
+          R"(must stand for fixed nodes, such as "*", 3, "0..2" or a group; write a name with dots in quotes)");
+    else if (!nodes.value)
+      refuse(nodes.why);
+    else if (!programs.names.emplace(*name.value, *nodes.value).second)
+      refuse("is there twice, or is the name of a group");
+  }
+}
+
+/// A name may be that of a host and of its group, but it must not stand for two things.
+void check_hostnames(Fields& fields, NodeId nodes, const Programs& programs, std::vector<Problem>& problems) {
+  constexpr std::size_t kMostBytes = 64;  // in Linux
+  std::map<std::string, NodeId> hosts;
+  for (NodeId node = 0; node < nodes; ++node) hosts[name_of_node(node)] = node;
+  for (NodeId node = 0; node < nodes; ++node) {
+    const std::string name = hostname_of(programs, node);
+    const auto refuse = [&](const std::string& why) {
+      problems.push_back({server_of(programs, node).where_hostname,
+                          fmt::format("\"hostname\" gives node {} the name {}, {}", node, quote(name), why)});
+    };
+    if (!is_domain_name(name) || name.size() > kMostBytes)
+      return refuse(fmt::format("but it must be {}, and 64 in all", kADomainName));
+    if (const NodeId other = hosts.try_emplace(lower_case(name), node).first->second; other != node)
+      return refuse(
+          fmt::format("which node {} has, too; a placeholder such as {{id}} makes them differ", other));
+  }
+  for (const auto& [name, selected] : programs.names)
+    if (const auto host = hosts.find(name);
+        host != hosts.end() && selected.ranges != std::vector<NodeRange>{{host->second, host->second}})
+      problems.push_back(
+          {fields.where(), fmt::format("{} is the name of node {}, so it cannot stand for others",
+                                       quote(name), host->second)});
+}
+
+}  // namespace
+
+ValueType<std::string> domain_name() {
+  return {std::string(kADomainName), [](const Node& node) -> Reading<std::string> {
+            std::string_view name = node.as<Text>() == nullptr ? std::string_view() : node.as<Text>()->text;
+            if (name.ends_with('.')) name.remove_suffix(1);
+            if (!is_domain_name(name)) return {{}, mismatch(kADomainName, node)};
+            return {lower_case(name), {}};
+          }};
+}
+
+ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type) {
+  const std::string allowed = type.allowed + "; or a list of at most 100";
+  return {allowed, [type, allowed](const Node& node) -> Reading<std::vector<std::string>> {
+            constexpr std::size_t kMost = 100;
+            const Array all = node.as<Array>() != nullptr ? *node.as<Array>() : Array{node};
+            if (all.empty() || all.size() > kMost) return {{}, mismatch(allowed, node)};
+            std::vector<std::string> texts;
+            for (const Node& each : all) {
+              Reading<std::string> one = type.read(each);
+              if (!one.value) return {{}, std::move(one.why)};
+              texts.push_back(*std::move(one.value));
+            }
+            return {std::move(texts), {}};
+          }};
+}
+
+void read_deployment(Fields& fields, Server& server) {
+  if (fields.read("hostname", plain_text("redis-{id+1}"), server.hostname))
+    server.where_hostname = fields.find("hostname")->node.where;
+  fields.read("member", yes_or_no(), server.is_member);
+  fields.read("after", one_or_more(domain_name()), server.after);
+  std::string restart = "no";
+  fields.read("restart", choice({"no", "on-failure", "always", "unless-stopped"}), restart);
+  server.restart = restart == "no"           ? Restart::never
+                   : restart == "on-failure" ? Restart::on_failure
+                                             : Restart::always;
+  std::vector<std::string> paths;
+  fields.read("private", one_or_more(private_path()), paths);
+  std::ranges::sort(paths);
+  for (const std::string& path : paths)
+    if (!is_private(server, path)) server.private_paths.push_back(path);
+  for (const std::string_view key : {"hostname", "member", "after", "restart", "names"})
+    if (const Member* const member = server.one_process ? fields.find(key) : nullptr)
+      fields.refuse(*member, "cannot be combined with \"one_process\": all nodes share one machine");
+}
+
+void read_addresses(Fields& nodes, const Members& members, Programs& programs,
+                    std::vector<Problem>& problems) {
+  constexpr NodeId kMostChecked = 1'000;  // so many are refused anyway
+  const NodeId count = std::min(members.nodes.value_or(0), kMostChecked);
+  read_subnet(nodes, count, programs);
+  read_names(nodes, members, programs, problems);
+  if (problems.empty()) check_hostnames(nodes, count, programs, problems);
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,27 @@
+#pragma once
+
+// Reads the keys of [nodes] that say how servers are deployed: addresses, names, paths, and starts.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenario/fields.hpp"
+#include "scenario/programs.hpp"
+
+namespace hearsay::scenario {
+
+/// A name that DNS allows, in small letters and without a dot at its end.
+ValueType<std::string> domain_name();
+
+/// One value of a type, or a list of 1 to 100 of them.
+ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type);
+
+/// Reads the keys that may differ between groups.
+void read_deployment(Fields& fields, Server& server);
+
+/// Reads "subnet" and "names", and checks the host names. The groups must have been read.
+void read_addresses(Fields& nodes, const Members& members, Programs& programs,
+                    std::vector<Problem>& problems);
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,256 @@
+#include "scenario/group_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "scenario/deployment_reader.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/server_reader.hpp"
+#include "scenario/values_reader.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+/// The variables that `fields` set, each as NAME=value.
+void read_environment(Fields& fields, std::vector<std::string>& environment) {
+  const Member* member = fields.find("env");
+  if (member == nullptr) return;
+  const Table* table = member->node.as<Table>();
+  const auto is_right = [](const Member& variable) {
+    return variable.node.as<Text>() != nullptr && !variable.key.empty() &&
+           variable.key.find('=') == std::string::npos;
+  };
+  if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+    return fields.refuse(*member, "must be a table of strings, such as { LEVEL = \"debug\" }");
+  for (const Member& variable : table->members)
+    environment.push_back(variable.key + "=" + variable.node.as<Text>()->text);
+}
+
+bool is_false(const Member& member) { return member.node.as<bool>() != nullptr && !*member.node.as<bool>(); }
+
+/// Lays the keys of a group over those of [nodes]. False takes a key, or an entry of a table, away.
+Table laid_over(Table nodes, Table group) {
+  nodes.erase("group");
+  nodes.erase("after");
+  for (Member& member : group.members) {
+    const bool is_section = member.key == "actions" || is_merged_by_key(member.key);
+    Member* const inherited = nodes.find(member.key);
+    auto* const own = std::get_if<Table>(&member.node.value);
+    if (is_false(member) && inherited != nullptr && inherited->node.as<bool>() == nullptr) {
+      nodes.erase(member.key);
+    } else if (is_section && own != nullptr && inherited != nullptr &&
+               inherited->node.as<Table>() != nullptr) {
+      auto& entries = std::get<Table>(inherited->node.value);
+      for (Member& entry : own->members)
+        is_false(entry) && member.key != "values" ? entries.erase(entry.key) : entries.put(std::move(entry));
+    } else if (!is_false(member) || member.key == "member") {
+      nodes.put(std::move(member));
+    }
+  }
+  return nodes;
+}
+
+class GroupsReader {
+ public:
+  GroupsReader(Fields& nodes, const Table& table, Members& members, Programs& programs,
+               std::vector<Problem>& problems)
+      : nodes_(nodes), table_(table), members_(members), programs_(programs), problems_(problems) {}
+
+  void read() {
+    const std::span<Node> all = nodes_.tables("group", "nodes.group");
+    const Member* const member = nodes_.find("group");
+    if (all.size() > kMostProcesses)
+      return nodes_.refuse(*member,
+                           fmt::format("has {} groups; at most {} are possible", all.size(), kMostProcesses));
+    if (!all.empty() && programs_.server && programs_.server->one_process)
+      return nodes_.refuse(*member, "cannot be combined with \"one_process\": all nodes share one command");
+    programs_.groups_differ = std::ranges::any_of(all, [](const Node& group) {
+      return std::ranges::any_of(group.as<Table>()->members, [](const Member& each) {
+        return each.key != "nodes" && each.key != "command";
+      });
+    });
+    if (programs_.groups_differ && !problems_.empty()) return;  // each group would repeat them
+    for (Node& node : all) programs_.groups_differ ? read_group(node) : read_command(node);
+    if (!programs_.server) return;
+    if (programs_.groups_differ) programs_.ungrouped = programs_.server;
+    if (problems_.empty()) order(all);
+  }
+
+ private:
+  void read_command(Node& node) {
+    Fields fields(std::get<Table>(node.value), node.where, " in [[nodes.group]]", problems_);
+    Group& group = programs_.groups.emplace_back();
+    fields.require("nodes", selector(Selects::nodes, members_), group.nodes);
+    fields.require("command", plain_text("./my-old-node"), group.command);
+    fields.finish();
+  }
+
+  void read_group(Node& node) {
+    Table& own = std::get<Table>(node.value);
+    Table merged = laid_over(table_, own);
+    Fields fields(merged, node.where, " in [[nodes.group]]", problems_);
+    Group group = read_service(fields, problems_);
+    if (programs_.server) {
+      group.server = read_server(fields, true, problems_);
+      group.server->one_host = programs_.server->one_host;
+      if (const Member* read = own.find("read"); read != nullptr && is_false(*read))
+        holds_nothing(group, own);
+      if (const Member* write = own.find("write"); write != nullptr && is_false(*write))
+        group.server->refuses_writes = true;
+    }
+    if (!fields.require("nodes", selector(Selects::nodes, members_), group.nodes))
+      group.nodes = {Selector::Kind::ids};
+    else if (group.nodes.random())
+      fields.refuse(*fields.find("nodes"),
+                    "must be fixed nodes, since groups differ in more than \"command\"");
+    programs_.groups.push_back(std::move(group));
+    if (fields.read("name", domain_name(), programs_.groups.back().name)) add_name(fields);
+    for (const Member& each : own.members)
+      if (!fields.is_known(each.key) && nodes_.is_known(each.key))
+        fields.refuse(each, "cannot differ between nodes; write it in [nodes]");
+      else if (!fields.is_known(each.key))
+        merged.put(each);  // it may be false
+    for (const std::string_view key : nodes_.known()) fields.ignore(key);
+    fields.finish();
+  }
+
+  /// Clients do not write to such nodes, unless the group says how.
+  static void holds_nothing(Group& group, const Table& own) {
+    Server& server = group.server.value();
+    server.refuses_reads = true;
+    if (own.find("write") != nullptr) return;
+    server.refuses_writes = true;
+    server.write.reset();
+    server.erase.reset();
+  }
+
+  /// The name stands for those nodes of the last group that no earlier group has.
+  void add_name(Fields& fields) {
+    const Group& group = programs_.groups.back();
+    Selector own = {Selector::Kind::ids};
+    for (NodeId node = 0; node < std::min(members_.nodes.value_or(0), kMostProcesses); ++node) {
+      if (group_of(programs_, node) != &group) continue;
+      if (own.ranges.empty() || own.ranges.back().last + 1 != node) own.ranges.push_back({node, node});
+      own.ranges.back().last = node;
+    }
+    const Member& name = *fields.find("name");
+    const std::string& written = name.node.as<Text>()->text;
+    const auto is_same = [&](const auto& each) { return lower_case(each.first) == group.name; };
+    if (group.name == "initiator")
+      fields.refuse(name, "cannot be \"initiator\": the initiator belongs to no group");
+    else if (std::ranges::any_of(members_.groups, is_same))
+      fields.refuse(name, fmt::format("is {}, but another group has that name, here or in [cluster.groups]",
+                                      quote(written)));
+    else if (own.ranges.empty() && problems_.empty())
+      fields.refuse(name,
+                    "stands for no node: earlier groups have all its nodes, and the first group counts");
+    members_.groups.emplace(written, own);
+    programs_.names.emplace(group.name, own);
+  }
+
+  /// A group inherits "after" from [nodes], unless those nodes wait for it.
+  void order(std::span<const Node> tables) {
+    const std::vector<std::string>& of_others = programs_.server.value().after;
+    std::set<const Group*> awaited;
+    if (const Member* after = nodes_.find("after")) follow(of_others, *after, {}, awaited);
+    for (std::size_t i = 0; i < tables.size() && programs_.groups_differ; ++i) {
+      Group& group = programs_.groups[i];
+      std::set<const Group*> seen;
+      if (const Member* after = tables[i].as<Table>()->find("after"); after != nullptr && problems_.empty())
+        follow(group.server.value().after, *after, {group.name}, seen);
+      else if (!awaited.contains(&group))
+        group.server.value().after = of_others;
+    }
+  }
+
+  /// Adds all groups that these wait for. `chain` has the names of those that wait for these.
+  void follow(const std::vector<std::string>& names, const Member& after, std::vector<std::string> chain,
+              std::set<const Group*>& awaited) {
+    const auto refuse = [&](const std::string& why) {
+      if (problems_.empty()) problems_.push_back({after.node.where, "\"after\" " + why});
+    };
+    for (const std::string& name : names) {
+      const auto group = std::ranges::find(programs_.groups, name, &Group::name);
+      if (group == programs_.groups.end())
+        return refuse(fmt::format("leads to {}, but no [[nodes.group]] has that \"name\"", quote(name)));
+      if (std::ranges::count(chain, name) > 0)
+        return refuse(fmt::format("makes groups wait for each other: {} waits for {}",
+                                  fmt::join(std::ranges::find(chain, name), chain.end(), " waits for "),
+                                  name));
+      chain.push_back(name);
+      if (awaited.insert(&*group).second) follow(group->server.value().after, after, chain, awaited);
+      chain.pop_back();
+    }
+  }
+
+  Fields& nodes_;
+  const Table& table_;
+  Members& members_;
+  Programs& programs_;
+  std::vector<Problem>& problems_;
+};
+
+/// [nodes] as a whole has each request that some node has.
+void unite(Programs& programs, NodeId nodes) {
+  if (!programs.ungrouped) return;
+  Server all = {.port = programs.ungrouped->port, .one_host = programs.ungrouped->one_host};
+  for (NodeId node = 0; node < nodes; ++node) {
+    const Server& own = server_of(programs, node);
+    for (const auto& [key, ask] : kSingleAsks)
+      if (!(all.*ask)) all.*ask = own.*ask;
+    for (const auto asks : {&Server::actions, &Server::roles, &Server::invariants})
+      (all.*asks).insert((own.*asks).begin(), (own.*asks).end());
+  }
+  programs.server = std::move(all);
+}
+
+}  // namespace
+
+Group read_service(Fields& fields, std::vector<Problem>& problems) {
+  Group service;
+  fields.require("command", plain_text("./my-node"), service.command);
+  fields.read("dir", plain_text("build"), service.folder);
+  read_environment(fields, service.environment);
+  service.values = read_values(fields, problems);
+  return service;
+}
+
+void read_node_groups(Fields& nodes, const Table& table, Members& members, Programs& programs,
+                      std::vector<Problem>& problems) {
+  GroupsReader(nodes, table, members, programs, problems).read();
+}
+
+void complete_servers(Programs& programs, NodeId nodes, const Location& where,
+                      std::vector<Problem>& problems) {
+  nodes = std::min(nodes, kMostProcesses);
+  std::vector all = {programs.ungrouped ? &*programs.ungrouped : &programs.server.value()};
+  for (Group& group : programs.groups)
+    if (group.server) all.push_back(&*group.server);
+  unite(programs, nodes);
+  const Server before = programs.server.value();
+  for (Server* server : all) add_default_asks(*server, before, where);
+  unite(programs, nodes);
+  const bool is_map = has_key(programs.server.value().write, programs.values);
+  for (Server* server : all) read_map(*server, is_map, programs.values, problems);
+  unite(programs, nodes);
+  programs.workload = is_map ? kWorkloadOfMaps : kWorkloadOfServers;
+  if (const Server& whole = programs.server.value(); problems.empty() && nodes > 0) {
+    if (whole.write.has_value() != whole.read.has_value())
+      problems.push_back(
+          {where, fmt::format("some nodes have \"{}\", so some must have \"{}\"",
+                              whole.write ? "write" : "read", whole.write ? "read" : "write")});
+    else if (!whole.write && !has_other_checks(whole))
+      problems.push_back(
+          {where, R"(no node has "read", "members", "agree" or an invariant: nothing is judged)"});
+  }
+}
+
+}  // namespace hearsay::scenario

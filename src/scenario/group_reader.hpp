@@ -1,0 +1,24 @@
+#pragma once
+
+// Reads [[nodes.group]]. A group is laid over [nodes], and both are read by the same code.
+
+#include <vector>
+
+#include "scenario/fields.hpp"
+#include "scenario/programs.hpp"
+
+namespace hearsay::scenario {
+
+/// Reads the keys that may differ between nodes, but not those of servers.
+Group read_service(Fields& fields, std::vector<Problem>& problems);
+
+/// Reads the groups of [nodes], whose other keys `programs` has. Their names become names for their nodes,
+/// in `programs` and in `members`.
+void read_node_groups(Fields& nodes, const Table& table, Members& members, Programs& programs,
+                      std::vector<Problem>& problems);
+
+/// Gives the servers their default requests, and lets `programs.server` have each request of any node.
+void complete_servers(Programs& programs, NodeId nodes, const Location& where,
+                      std::vector<Problem>& problems);
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,78 @@
+#include "scenario/groups.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "scenario/placeholders.hpp"
+
+namespace hearsay::scenario {
+
+bool selects(const Selector& fixed, NodeId node) {
+  return fixed.kind == Selector::Kind::all || std::ranges::any_of(fixed.ranges, [node](NodeRange range) {
+           return range.first <= node && node <= range.last;
+         });
+}
+
+const Group* group_of(const Programs& programs, NodeId node) {
+  for (const Group& group : programs.groups)
+    if (programs.groups_differ && selects(group.nodes, node)) return &group;
+  return nullptr;
+}
+
+const Server& server_of(const Programs& programs, NodeId node) {
+  const Group* const group = group_of(programs, node);
+  return (group != nullptr     ? group->server
+          : programs.ungrouped ? programs.ungrouped
+                               : programs.server)
+      .value();
+}
+
+std::vector<const Server*> servers_in(const Programs& programs) {
+  if (!programs.server) return {};
+  std::vector all = {programs.ungrouped ? &*programs.ungrouped : &*programs.server};
+  for (const Group& group : programs.groups)
+    if (group.server) all.push_back(&*group.server);
+  return all;
+}
+
+const Values& values_of(const Programs& programs, NodeId node) {
+  const Group* const group = group_of(programs, node);
+  return group != nullptr ? group->values : programs.values;
+}
+
+/// An address or a folder makes no valid name.
+std::string hostname_of(const Programs& programs, NodeId node) {
+  if (!programs.server || server_of(programs, node).hostname.empty()) return name_of_node(node);
+  const Server& server = server_of(programs, node);
+  const auto unknown = [](NodeId) { return "?"; };
+  return filled(server.hostname, {values_of(programs, node), &server, node + 1, node, unknown, 0, unknown});
+}
+
+std::vector<std::string> own_names_of(const Programs& programs, NodeId node) {
+  std::vector<std::string> all = {hostname_of(programs, node)};
+  const auto add = [&](const std::string& name) {
+    if (std::ranges::count(all, name) == 0) all.push_back(name);
+  };
+  add(name_of_node(node));
+  for (const auto& [name, nodes] : programs.names)
+    if (nodes.ranges == std::vector<NodeRange>{{node, node}}) add(name);
+  return all;
+}
+
+Duties duties_of(const Programs& programs, NodeId node) {
+  if (!programs.server) return {};
+  const Server& server = server_of(programs, node);
+  const auto question = [&](NodeId each) {
+    const std::optional<Ask>& ask = server_of(programs, each).agree;
+    return ask ? std::optional(std::tuple(ask->text, ask->body, ask->match, ask->json)) : std::nullopt;
+  };
+  NodeId alike = 0;
+  while (question(alike) != question(node)) ++alike;
+  return {.is_member = server.is_member,
+          .tells_members = server.members.has_value(),
+          .holds_versions = server.read.has_value(),
+          .takes_writes = is_asked(programs, &Server::write, node, [](NodeId) { return true; }),
+          .agrees_with = server.agree ? alike : kInitiator};
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,55 @@
+#pragma once
+
+// What holds for one node, if groups of nodes differ.
+
+#include <string>
+#include <vector>
+
+#include "scenario/programs.hpp"
+
+namespace hearsay::scenario {
+
+/// Whether a selector that is not random has the node.
+bool selects(const Selector& fixed, NodeId node);
+
+/// Null if the node belongs to no group, or if groups differ only in their commands.
+const Group* group_of(const Programs& programs, NodeId node);
+
+/// The programs must be servers.
+const Server& server_of(const Programs& programs, NodeId node);
+
+/// The servers of all groups and of the other nodes. Empty if the programs are no servers.
+std::vector<const Server*> servers_in(const Programs& programs);
+
+const Values& values_of(const Programs& programs, NodeId node);
+
+/// The name of the node's machine: "n0", unless the description has "hostname".
+std::string hostname_of(const Programs& programs, NodeId node);
+
+/// The names that stand for this node and for no other one. The first is its host name.
+std::vector<std::string> own_names_of(const Programs& programs, NodeId node);
+
+/// Whether the node's server has this request, and is the first to have it where only the first is asked.
+/// Nodes for which `counts` is false are passed over.
+bool is_asked(const Programs& programs, std::optional<Ask> Server::*ask, NodeId node, auto counts) {
+  const std::optional<Ask>& own = server_of(programs, node).*ask;
+  for (NodeId earlier = 0; own && own->on_first && earlier < node; ++earlier)
+    if (const std::optional<Ask>& other = server_of(programs, earlier).*ask;
+        other && other->where == own->where && counts(earlier))
+      return false;
+  return own && counts(node);
+}
+
+/// What a run asks of one node.
+struct Duties {
+  bool is_member = true;  ///< others must see it
+  bool tells_members = true;
+  bool holds_versions = true;
+  bool takes_writes = true;
+  /// The first node that gets the same request for `agree`; kInitiator: it gets none.
+  NodeId agrees_with = 0;
+};
+
+Duties duties_of(const Programs& programs, NodeId node);
+
+}  // namespace hearsay::scenario
