@@ -41,7 +41,7 @@ class Beliefs {
         is_silent_(nodes) {}
 
   /// Time 0 has come. What nodes believed before does not count.
-  void begin() { has_begun_ = true; }
+  void begin() { has_begun_ = has_changed_ = true; }
 
   // ---- The truth.
 

@@ -269,7 +269,7 @@ void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
   if (table == nullptr)
     return nodes.refuse(*files, R"(must be a table of texts, such as { "node.conf" = "port {port}" })");
   static const Pattern plain_name(R"(^\w[\w.-]{0,99}$)");
-  static const Pattern plain_path(R"(^(?:/\.?\w[\w.-]{0,99}){2,20}$)");
+  static const Pattern plain_path(R"(^(?:/\.?\w[\w.-]{0,99})+$)");
   for (const Member& file : table->members) {
     const auto refuse = [&](std::string_view why) {
       problems.push_back({file.where, fmt::format("file {} in [nodes.files] {}", quote(file.key), why)});

@@ -70,6 +70,7 @@ void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
 }
 
 void mix_releases(Row& row, const Subject& subject) {
+  row.has_two_releases = true;
   search::TestCase& test = row.test;
   const faults::Draw draw(Key(test.seed, "releases"));
   if (draw.one_in(2, "stays") || row.has_late_nodes())

@@ -33,7 +33,8 @@ struct Row {
   std::string why_not = {};  ///< it does not apply to this description; empty: it may
   bool is_early = false;     ///< it comes before the first runs of the search, which learn from it
   bool is_extra = false;     ///< it costs as much as many others, so it comes last
-  bool only_warns = false;   ///< its cluster may be larger than the program allows
+  bool has_two_releases = false;
+  bool only_warns = false;     ///< its cluster may be larger than the program allows
   bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing
 
   Duration quiet() const { return test.time("clients", "quiet").value_or(kUsualQuiet); }

@@ -149,7 +149,7 @@ std::string waste_in(const Row& calm, const measure::Outcome& outcome) {
 std::string in_short(const Row& row) {
   constexpr std::size_t kMostNamed = 4;
   std::vector<std::string> parts = {report::plural(row.test.nodes, "node") +
-                                    (row.test.find("nodes", "group") == nullptr ? "" : " of two releases")};
+                                    (row.has_two_releases ? " of two releases" : "")};
   if (row.test.versions > 0) parts.push_back(report::plural(row.test.versions, "write"));
   if (row.test.steps.size() > kMostNamed)
     return fmt::format("{} and {} steps", fmt::join(parts, ", "), row.test.steps.size());

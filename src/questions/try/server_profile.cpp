@@ -41,6 +41,7 @@ class ServerRows {
     add("loss", "One in five datagrams, packets of TCP or requests of HTTP is dropped.", kHalfMinute,
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
+    if (!is_one && blank_.nodes > 1 && subject_.most_named) add_lost_name(*subject_.most_named);
     if (subject_.is_map()) add_rows_of_maps();
     for (Row& row : rows_) row.is_early = true;
     add("resets", "Connections break.", kMinute,
@@ -102,6 +103,19 @@ class ServerRows {
         {step_of("freeze", "pause", any_node_, kSecond, kHalfMinute)});
   }
 
+  void add_lost_name(NodeId named) {
+    constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // between two writes
+    const std::string names =
+        fmt::format("{}", fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \""));
+    Row& row = add("lost name", "A machine loses power for good, and lookups of its name are slow to fail.",
+                   kHalfMinute,
+                   {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kAt),
+                    step_of("lost name", "dns", fmt::format("names = [\"{}\"]", names), kAt)
+                        .set("how = \"missing\"\ndelay = \"4s\"\noptional = true")});
+    row.may_not_apply = true;
+    if (!subject_.crash) row.test.set("nodes", "durable", false);
+  }
+
   /// All nodes have the first values before the fault begins, and no later write hides what it did.
   void add_rows_of_maps() {
     const auto with_keys = [this](Row& row) {
@@ -142,15 +156,6 @@ class ServerRows {
            step_of("dead machine", "power-off", last, kAt));
     change("seed restart", "The first node is stopped, and starts again with its folder.",
            step_of("restart", "stop", "nodes = 0", kAt, 10 * kSecond));
-    if (!subject_.most_named) return;
-    const NodeId named = *subject_.most_named;
-    change("lost name", "A machine loses power for good, and lookups of its name are slow to fail.",
-           step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kAt))
-        .test.steps.push_back(
-            step_of("lost name", "dns",
-                    fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true",
-                                fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \"")),
-                    kAt));
   }
 
   bool can_join() const { return faults::Stage{subject_.file.programs, blank_.nodes, 0, 0}.can_join(); }
@@ -216,11 +221,11 @@ std::string title_of_server(const Subject& subject) {
   if (subject.has_members()) parts.emplace_back("members");
   if (subject.has_agree()) parts.emplace_back("a text to agree on");
   if (subject.has_invariants()) parts.emplace_back("invariants");
-  if (parts.size() > 3)
+  if (parts.size() > 2)
     return fmt::format("a server with {}, and {}, on a virtual network",
                        fmt::join(parts.begin(), parts.end() - 1, ", "), parts.back());
   return fmt::format("a server with {}, on a virtual network",
-                     fmt::join(parts, parts.size() > 2 || has_deletes ? ", and " : " and "));
+                     fmt::join(parts, has_deletes ? ", and " : " and "));
 }
 
 }  // namespace
