@@ -45,6 +45,8 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
     case ParameterType::pattern:
     case ParameterType::command:
       return std::string("./next");
+    case ParameterType::domains:
+      return std::vector<std::string>{"n0"};
     case ParameterType::choice:
       return std::string(parameter.choices.at(0));
   }

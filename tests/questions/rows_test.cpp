@@ -18,8 +18,9 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-std::vector<Row> drawn_rows(const Subject& subject, std::uint64_t count, const search::Ports& ports = {}) {
-  const search::Menu menu = menu_of(subject, ports);
+std::vector<Row> drawn_rows(const Subject& subject, std::uint64_t count,
+                            const search::Traffic& traffic = {}) {
+  const search::Menu menu = menu_of(subject, traffic);
   std::vector<Row> rows;
   rows.reserve(count);
   for (std::uint64_t number = 0; number < count; ++number)

@@ -84,6 +84,7 @@ inline std::vector<std::string> bad_values(ParameterType type) {
     case ParameterType::name:
     case ParameterType::pattern:
     case ParameterType::command:
+    case ParameterType::domains:
       return {"''", "1", "[]", "true"};
     case ParameterType::choice:
       return {"'nonsense'", "''", "1", "[]", "true"};

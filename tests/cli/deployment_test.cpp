@@ -1,0 +1,236 @@
+// Clusters as they are deployed: groups, names, private addresses and paths, an order of starts, restarts.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <string>
+#include <tuple>
+
+#include "host/private_paths.hpp"
+#include "tests/cli/servers.hpp"
+#include "tests/support/build.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::ContainsRegex;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class Deployment : public WithServers {
+ protected:
+  static constexpr const char* kService =
+      "[[nodes.group]]\nname = 'web'\nnodes = 3\ncommand = 'sleep infinity'\nport = false\nmember = false\n"
+      "read = false\n";
+
+  /// Three machines that run a script. `more` continues [nodes].
+  static std::string machines(const std::string& script, const std::string& more = "") {
+    return "cluster.nodes = 3\nclients.quiet = '2s'\n[nodes]\nport = 1\nready = { run = 'true' }\nsubnet = "
+           "'10.1.2.0/24'\n"
+           "invariants.up = { run = 'true' }\nlogs = 'logs'\ncommand = '''" +
+           script + "; exec sleep infinity'''\n" + more;
+  }
+
+  /// Three servers, and a fourth node that they do not know.
+  static std::string with_service(const std::string& more) {
+    return "cluster.nodes = 4\nclients.quiet = '10s'\npublish.versions = 3\n[nodes]\nport = 8000\ncommand = "
+           "'python3 -S " HEARSAY_SOURCE_DIR
+           "/tests/programs/server.py {address} 127.0.1.1,127.0.1.2,127.0.1.3'\n" +
+           std::string(kMembers) + kFromLog + more;
+  }
+
+  /// Runs a scenario that passes, and gives the log of a node.
+  std::string log_of(const std::string& scenario, int node = 0) const {
+    const Ended ended = command("run", scenario, {"--repeat=1"});
+    EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+    return log(node);
+  }
+
+  std::string log(int node) const { return text_of(folder_.path("logs/n" + std::to_string(node) + ".log")); }
+};
+
+TEST_F(Deployment, AServiceOwesNoVersionAndNobodyMissesIt) {
+  const std::string kill = fault("dead", "kill", "nodes = 'web'\nat = '1s'");
+  const nlohmann::json result = result_of(with_service(kService) + kill, {"--repeat=1"})["results"][0];
+  EXPECT_EQ(result["verdict"], "pass");
+  EXPECT_EQ(result["faults"][0]["hit"], 1);
+  EXPECT_EQ(result["programs"]["figures"]["missing"], 0);
+  EXPECT_EQ(result["programs"]["figures"]["mistaken"], 0);
+}
+
+TEST_F(Deployment, AnInvariantConcernsOnlyItsGroup) {
+  const Ended ended =
+      command("run", with_service(kService) + "invariants.ill = { run = 'false' }\n", {"--repeat=1"});
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("node 3"));
+  EXPECT_THAT(ended.out, Not(HasSubstr("node 0")));
+}
+
+TEST_F(Deployment, TheFirstGroupCountsAndFurtherNodesHaveNone) {
+  const std::string scenario = machines("echo I am $KIND at $(hostname)", R"(env.KIND = 'plain'
+[[nodes.group]]
+nodes = 0
+env.KIND = 'first'
+hostname = 'seed.example'
+[[nodes.group]]
+nodes = '0..1'
+env.KIND = 'second'
+)");
+  EXPECT_THAT(log_of(scenario), HasSubstr("I am first at seed.example"));
+  EXPECT_THAT(log(1), HasSubstr("I am second at n1"));
+  EXPECT_THAT(log(2), HasSubstr("I am plain at n2"));
+}
+
+TEST_F(Deployment, NamesResolveOverUdpAndTcpAndInReverse) {
+  const std::string script = R"sh(sleep 1; test {id} = 0 && {
+echo own {address}
+echo glibc $(getent hosts db-1.local)
+echo old $(getent hosts n1)
+echo udp $(dig +short DB-2.local)
+echo tcp $(dig +short +tcp all.local | sort)
+echo reverse $(dig +short -x 10.1.2.2)
+echo other $(dig db-1.local MX | grep -o 'status: [A-Z]*\|ANSWER: .')
+echo outside $(dig example.org | grep -o 'status: [A-Z]*')
+})sh";
+  const std::string said = log_of(
+      machines(script, "hostname = 'db-{id}.local'\nnames = { 'all.local' = '*' }\n[run]\nlength = '3s'\n"));
+  for (const char* line : {"own 10.1.2.1\n", "glibc 10.1.2.2 db-1.local", "old 10.1.2.2 ", "udp 10.1.2.3\n",
+                           "tcp 10.1.2.1 10.1.2.2 10.1.2.3\n", "reverse db-1.local.\n",
+                           "other status: NOERROR ANSWER: 0\n", "outside status: NXDOMAIN\n"})
+    EXPECT_THAT(said, HasSubstr(line));
+}
+
+TEST_F(Deployment, ANameForManyGivesThoseThatAreUp) {
+  const std::string said =
+      log_of(machines("sleep 12; echo all: $(dig +short all | sort) one: $(dig +short one).",
+                      "names = { all = '*', one = 2 }\n[run]\nlength = '15s'\n" +
+                          fault("dead", "kill", "nodes = 2\nat = '1s'")));
+  EXPECT_THAT(said, HasSubstr("all: 10.1.2.1 10.1.2.2 one: .\n"));
+}
+
+TEST_F(Deployment, LookupsFailAsTheFaultSays) {
+  const std::string script = R"sh(sleep 10; test {id} = 0 && for name in n1 n2; do
+echo $name: $(dig +tries=1 +timeout=4 $name | grep -o 'status: [A-Z]*\|timed out\|10\.1\.2\.[0-9]*$\|time: [0-9]*'); done)sh";
+  const auto lookups = [&](const std::string& how) {
+    return log_of(machines(
+        script, "[run]\nlength = '20s'\n" + fault("dns", "dns", "names = ['n1']\nfor = '19s'\n" + how) +
+                    fault("move", "stop", "nodes = 1\nat = '1s'\nrestart_after = '1s'\naddress = 'new'")));
+  };
+  EXPECT_THAT(lookups("how = 'missing'\ndelay = '3s'"), HasSubstr("n1: status: NXDOMAIN time: 3000\n"));
+  EXPECT_THAT(log(0), HasSubstr("n2: status: NOERROR 10.1.2.3 time: 0\n"));
+  EXPECT_THAT(lookups("how = 'timeout'"), HasSubstr("n1: timed out"));
+  EXPECT_THAT(lookups("how = 'stale'"), HasSubstr("n1: status: NOERROR 10.1.2.2 "));
+  EXPECT_THAT(lookups("delay = '1s'"), ContainsRegex("n1: status: NOERROR 10.1.2.5 time: 1000\n"));
+}
+
+TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {
+  const std::string path = "/hearsay-test-" + std::to_string(getpid());
+  const std::string scenario = machines(
+      "echo {id} >>" + path + "/data/lives; echo seen $(cat " + path + "/app.conf " + path + "/data/lives).",
+      "private = ['" + path + "']\nfiles.'" + path + "/app.conf' = 'of {name} '\nfiles.'" + path +
+          "/data/lives' = ''\n" + fault("kept", "stop", "nodes = 1\nat = '1s'\nrestart_after = '1s'") +
+          fault("wiped", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'"));
+  if (!host::PrivatePaths::are_allowed()) {
+    const Ended refused = command("run", scenario);
+    EXPECT_EQ(refused.exit_code, 69);
+    EXPECT_THAT(refused.err, HasSubstr("--security-opt seccomp=unconfined"));
+    return;
+  }
+  EXPECT_THAT(log_of(scenario), HasSubstr("seen of n0 0."));
+  EXPECT_THAT(log(1), HasSubstr("seen of n1 1 1."));
+  EXPECT_THAT(log(2), Not(HasSubstr("2 2")));
+  EXPECT_FALSE(std::filesystem::exists(path));
+}
+
+TEST_F(Deployment, AGroupStartsWhenTheOneBeforeIsReady) {
+  const std::string scenario = machines("test -e up || exit 3", R"(after = 'first'
+[[nodes.group]]
+name = 'first'
+nodes = 2
+command = 'sleep 5; touch up; exec sleep infinity'
+ready = { run = 'test -e up' }
+)");
+  EXPECT_EQ(command("run", scenario, {"--repeat=1"}).exit_code, 0);
+}
+
+TEST_F(Deployment, ASupervisorStartsANodeAgainThatExited) {
+  const std::string twice = "echo x >>{dir}/starts; test $(wc -l <{dir}/starts) -gt 2 || exit 3; echo stays";
+  EXPECT_THAT(log_of(machines(twice, "restart = 'on-failure'\n")), HasSubstr("stays"));
+}
+
+TEST_F(Deployment, ASupervisorHidesNoCrashAndNoLoop) {
+  const auto ends = [&](const std::string& how) {
+    return command("run", machines("sleep 3; " + how, "restart = 'always'\n[run]\nlength = '5s'\n"),
+                   {"--repeat=1", "--set=clients.quiet=1m"});
+  };
+  const Ended crash = ends("kill -SEGV $$");
+  EXPECT_EQ(crash.exit_code, 1);
+  EXPECT_THAT(crash.out, HasSubstr("SIGSEGV"));
+  const Ended loop = ends("exit 3");
+  EXPECT_EQ(loop.exit_code, 1);
+  EXPECT_THAT(loop.out, HasSubstr("exits again and again"));
+}
+
+TEST_F(Deployment, ASupervisorUndoesNoFault) {
+  const std::string said = log_of(machines("echo starts", "restart = 'always'\n[run]\nlength = '30s'\n" +
+                                                              fault("dead", "kill", "nodes = 0\nat = '1s'")));
+  EXPECT_EQ(said.find("starts\n"), said.rfind("starts\n"));
+}
+
+TEST_F(Deployment, AFileChangesOneActionOfTheOneThatItExtends) {
+  folder_.write("base.toml",
+                machines("true", "actions.a = { run = 'true' }\nactions.b = { run = 'true' }\n"));
+  const std::string act = fault("a", "action", "action = 'a'\nnodes = 0\nat = '1s'");
+  const std::string own = "extends = 'base.toml'\n[nodes.actions]\nb = { run = 'false' }\n";
+  EXPECT_EQ(command("run", own + act, {"--dry-run"}).exit_code, 64);
+  EXPECT_EQ(command("run", own + "inherit = true\n" + act, {"--dry-run"}).exit_code, 0);
+}
+
+TEST_F(Deployment, ErrorsSayWhatIsAllowed) {
+  const std::string group = "[[nodes.group]]\nnodes = 0\n";
+  for (const auto& [keys, said] : std::initializer_list<std::tuple<std::string, const char*>>{
+           {"hostname = 'db'", "a placeholder such as {id} makes them differ"},
+           {"hostname = 'a b{id}'", "a name that DNS allows"},
+           {"names = { n1 = 2 }", "is the name of node 1"},
+           {"names = { a.b = 2 }", "write a name with dots in quotes"},
+           {"private = ['data']", "an absolute path"},
+           {"private = ['/usr']", "Name a folder below it"},
+           {"private = ['/proc/x']", "belongs to the kernel"},
+           {"files.'/data/a' = ''", "private"},
+           {"restart = 'sometimes'", "on-failure"},
+           {"after = 'nobody'", "no [[nodes.group]] has that"},
+           {group + "name = 'a'\nafter = 'a'", "a waits for a"},
+           {group + "subnet = '10.0.0.0/8'", "cannot differ between nodes"},
+           {group + "name = 'a'\n" + group + "name = 'b'", "the first group counts"},
+           {fault("dns", "dns", "how = 'timeout'\ndelay = '1s'"), "no answer comes"}}) {
+    const Ended ended = command("run", machines("true", keys + '\n'), {"--dry-run"});
+    EXPECT_EQ(ended.exit_code, 64) << keys;
+    EXPECT_THAT(ended.err, HasSubstr(said));
+  }
+  EXPECT_THAT(command("run", machines("true"), {"--set=nodes.subnet=8.8.8.0/24"}).err,
+              HasSubstr("must lie in 10.0.0.0/8"));
+  EXPECT_THAT(command("run", machines("true"), {"--set=nodes.subnet=10.0.0.0/30"}).err,
+              HasSubstr("is too small"));
+}
+
+TEST_F(Deployment, AComposeFileIsSentToItsRecipe) {
+  const Ended ended =
+      hearsay({"try", folder_.write("docker-compose.yml", "services:\n  db:\n    image: redis\n")});
+  EXPECT_EQ(ended.exit_code, 64);
+  EXPECT_THAT(ended.err, HasSubstr("recipes.md"));
+}
+
+TEST_F(Deployment, SentinelMissesAFailoverWhileTheNameOfItsPrimaryIsSlowToFail) {
+  if (testing::kSanitized) GTEST_SKIP() << "the other tests cover the same code";
+  const auto run = [](const char* file) {
+    return hearsay({"run", file, "--repeat=1"}, {.folder = HEARSAY_SCENARIOS});
+  };
+  EXPECT_EQ(run("servers/redis-sentinel.toml").exit_code, 0);
+  EXPECT_EQ(run("known-bugs/sentinel-lost-name.toml").exit_code, 1);
+}
+
+}  // namespace
+
+}  // namespace hearsay::cli
