@@ -128,8 +128,15 @@ std::string too_short(const CLI::App& app) {
   const std::string name =
       app.get_subcommands().empty() ? "hearsay" : app.get_subcommands().back()->get_name();
   const auto example = std::ranges::find(kExamples, name, name_of);
-  if (example == kExamples.end()) return fmt::format("{} needs more arguments; --help lists them", name);
-  return fmt::format("{} needs more arguments, for example: hearsay {}", name, example->command);
+  std::string lacking = "more arguments";
+  if (const CLI::App* command = app.get_subcommands().empty() ? nullptr : app.get_subcommands().back();
+      command != nullptr && command->count_all() > 1)
+    for (const CLI::Option* option : command->get_options())
+      if (option->get_required() && option->empty() && option->nonpositional())
+        lacking = fmt::format("{} {}", option->get_name(),
+                              option->get_type_name().substr(0, option->get_type_name().find(':')));
+  if (example == kExamples.end()) return fmt::format("{} needs {}; --help lists all options", name, lacking);
+  return fmt::format("{} needs {}, for example: hearsay {}", name, lacking, example->command);
 }
 
 std::string fitted(const std::string& help) {

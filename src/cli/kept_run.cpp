@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <exception>
+#include <map>
 #include <optional>
+#include <utility>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
@@ -14,12 +16,14 @@
 #include "cli/arguments.hpp"
 #include "cli/environment.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/own_folder.hpp"
 #include "cli/program_version.hpp"
 #include "cli/variants.hpp"
 #include "measure/journal.hpp"
 #include "questions/bug_report.hpp"
 #include "report/journal.hpp"
 #include "runner/interrupt.hpp"
+#include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "verdict/failure.hpp"
 #include "verdict/verdict.hpp"
@@ -32,11 +36,12 @@ struct KeptRun {
   bool has_real_time;
 };
 
-void write_report(OwnFolder& folder, const report::Result& judged, const measure::Outcome& run,
-                  const std::string& signature) {
+/// Empty if the run shows no bug.
+std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
+                          const std::string& signature) {
   const scenario::Scenario& scenario = judged.scenario;
   const std::vector<verdict::Failure> bugs = verdict::bugs_among(verdict::failures_of(scenario, run), run);
-  if (bugs.empty()) return;
+  if (bugs.empty()) return "";
   const auto same = std::ranges::find(bugs, signature, &verdict::Failure::signature);
   const verdict::Failure& bug = same == bugs.end() ? bugs.front() : *same;
   runner::LocalRunner local;
@@ -48,13 +53,14 @@ void write_report(OwnFolder& folder, const report::Result& judged, const measure
       .judgement = {},
       .command = judged.command,
       .program = program_with_version(scenario.programs.command, scenario.programs.folder)};
-  folder.write("report.md", questions::report_on(result, bug, stack, own_release()));
+  return questions::report_on(result, bug, stack, own_release());
 }
 
-/// Returns nothing if interrupted.
-std::optional<KeptRun> run_and_keep(OwnFolder& folder, const std::string& file,
+/// Returns nothing if the run did not end.
+std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string& toml,
                                     const std::string& signature) {
-  const scenario::Scenario scenario = load({file}, Overrides()).at(0);
+  const std::string file = folder + "/scenario.toml";
+  const scenario::Scenario scenario = runner::load_text(toml, file, {});
   Recorded recorded;
   runner::LocalRunner local;
   runner::Watch watch;
@@ -64,11 +70,24 @@ std::optional<KeptRun> run_and_keep(OwnFolder& folder, const std::string& file,
                 watch);
   if (run.thrown) std::rethrow_exception(run.thrown);
   if (!run.outcome || run.outcome->interrupted) return {};
-  keep_run(folder,
+  keep_run(folder, toml,
            {scenario, *run.outcome, verdict::judge(scenario, *run.outcome),
             program_name() + " run " + shell_file(file)},
            recorded, signature);
   return KeptRun{verdict::failures_of(scenario, *run.outcome), run.outcome->lag.has_value()};
+}
+
+std::string in_format_of_trial(const report::Tried& tried, std::size_t format) {
+  return format == 0   ? report::to_json(tried)
+         : format == 1 ? report::junit_xml({report::test_suite(tried)})
+                       : report::to_markdown(tried);
+}
+
+void mind_interruption(report::Tried& tried) {
+  using End = report::Tried::Row::End;
+  if (!runner::interrupted()) return;
+  tried.rows.push_back({End::untested, "interrupted", "not all runs were made"});
+  if (tried.verdict == verdict::Verdict::pass) tried.verdict = verdict::Verdict::inconclusive;
 }
 
 }  // namespace
@@ -78,25 +97,29 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       ->type_name("DIR")
       ->group("Results")
       ->check([](const std::string& path) {
-        return path.empty() ? "needs the name of a folder" : OwnFolder::why_not(path);
+        return path.empty() ? "needs the name of a folder" : why_no_own_folder(path);
       });
 }
 
-void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded,
-              const std::string& signature) {
+void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+              const Recorded& recorded, const std::string& signature) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
+  std::map<std::string, std::string> files;
+  files["scenario.toml"] = toml;
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
-    folder.write(fmt::format("n{}.log", node), report::timed_log(journal, node));
-  folder.write("messages.jsonl", report::message_lines(journal, result.scenario));
-  folder.write("history.jsonl", journal.history);
-  if (!journal.pcap.empty()) folder.write("traffic.pcap", journal.pcap);
-  folder.write(kEnvironmentFile, digest_of_environment());
-  folder.write("result.json", report::to_json({result}));
-  folder.write("page.html", page_of(result, recorded));
-  write_report(folder, result, *recorded.outcome, signature);
+    files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
+  files["messages.jsonl"] = report::message_lines(journal, result.scenario);
+  files["history.jsonl"] = journal.history;
+  if (!journal.pcap.empty()) files["traffic.pcap"] = journal.pcap;
+  files[kEnvironmentFile] = digest_of_environment();
+  files["result.json"] = report::to_json({result});
+  files["page.html"] = page_of(result, recorded);
+  if (std::string report = report_of_run(result, *recorded.outcome, signature); !report.empty())
+    files["report.md"] = std::move(report);
+  fill_own_folder(folder, std::move(files));
   if (!journal.is_whole)
     tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
-                     folder.path(), measure::Journal::kMostBytes >> 20));
+                     folder, measure::Journal::kMostBytes >> 20));
 }
 
 void TrialOutputs::add_to(CLI::App& command) {
@@ -113,12 +136,10 @@ void TrialOutputs::keep_failure(report::Tried::Failure& failure, std::size_t num
   const std::string path = number == 1 ? folder_ : fmt::format("{}/{}", folder_, number);
   std::optional<KeptRun> kept;
   try {
-    OwnFolder folder(path);
+    const runner::Undisturbed undisturbed;
     std::string story;
     for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
-    const std::string file =
-        folder.write("scenario.toml", story + (story.empty() ? "" : "\n") + failure.scenario);
-    kept = run_and_keep(folder, file, failure.signature);
+    kept = run_and_keep(path, story + (story.empty() ? "" : "\n") + failure.scenario, failure.signature);
   } catch (const CannotRun& error) {
     complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
   }
@@ -135,15 +156,18 @@ void TrialOutputs::keep_failure(report::Tried::Failure& failure, std::size_t num
   if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");
 }
 
-int TrialOutputs::conclude(const report::Tried& tried) const {
-  if (runner::interrupted()) return kInterrupted;
-  const auto text = [&](std::size_t format) {
-    return format == 0   ? report::to_json(tried)
-           : format == 1 ? report::junit_xml({report::test_suite(tried)})
-                         : report::to_markdown(tried);
-  };
-  const int written = outputs_.write(text);
+void TrialOutputs::save(report::Tried tried) const {
+  mind_interruption(tried);
+  outputs_.write([&](std::size_t format) {
+    return outputs_.is_regular(format) ? in_format_of_trial(tried, format) : "";
+  });
+}
+
+int TrialOutputs::conclude(report::Tried tried) const {
+  mind_interruption(tried);
+  const int written = outputs_.write([&](std::size_t format) { return in_format_of_trial(tried, format); });
   outputs_.say(annotations_of({report::test_suite(tried)}));
+  if (runner::interrupted()) return kInterrupted;
   return worse(tried.verdict == verdict::Verdict::pass   ? kPass
                : tried.verdict == verdict::Verdict::fail ? kFailed
                                                          : kInconclusive,

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "cli/output.hpp"
-#include "cli/own_folder.hpp"
 #include "cli/recorded.hpp"
 #include "report/report.hpp"
 #include "report/tried.hpp"
@@ -18,10 +17,10 @@ namespace hearsay::cli {
 /// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
 
-/// Writes all but the scenario. The recorded run must have a journal. If it fails, its report is about the
-/// failure with this signature, or else about the gravest. Throws CannotRun.
-void keep_run(OwnFolder& folder, const report::Result& result, const Recorded& recorded,
-              const std::string& signature = "");
+/// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure with
+/// this signature, or else about the gravest. Throws CannotRun.
+void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+              const Recorded& recorded, const std::string& signature = "");
 
 /// What `try` and `test` write besides their text.
 class TrialOutputs {
@@ -38,8 +37,12 @@ class TrialOutputs {
   /// `number` 1, gets a subfolder.
   void keep_failure(report::Tried::Failure& failure, std::size_t number = 1) const;
 
-  /// Writes the formats that were asked for, and returns the exit code.
-  int conclude(const report::Tried& tried) const;
+  /// Writes the formats that were asked for, and returns the exit code. After an interruption, nothing
+  /// passes.
+  int conclude(report::Tried tried) const;
+
+  /// Writes only those that go to regular files, in case there is no time left to conclude.
+  void save(report::Tried tried) const;
 
  private:
   Outputs outputs_;

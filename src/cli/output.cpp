@@ -49,11 +49,15 @@ File open_to_write(const std::string& name) {
   return {fdopen(descriptor, "w"), &std::fclose};
 }
 
-/// Returns why the file could not be written; empty: it was. A regular file is replaced whole or not at all.
-std::string write_file(const std::string& name, const std::string& text) {
+bool is_or_gets_regular(const std::string& name) {
   std::error_code error;
   const fs::file_type type = fs::status(name, error).type();
-  if (type == fs::file_type::regular || type == fs::file_type::not_found) return replace_file(name, text);
+  return type == fs::file_type::regular || type == fs::file_type::not_found;
+}
+
+/// Returns why the file could not be written; empty: it was. A regular file is replaced whole or not at all.
+std::string write_file(const std::string& name, const std::string& text) {
+  if (is_or_gets_regular(name)) return replace_file(name, text);
   const File file = open_to_write(name);
   const bool written = file != nullptr &&
                        std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() &&
@@ -144,6 +148,10 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
 bool Outputs::to_stdout() const {
   const std::vector<std::string> names = asked_for();
   return std::find(names.begin(), names.end(), kStdout) != names.end();
+}
+
+bool Outputs::is_regular(std::size_t format) const {
+  return files_.at(format) != kStdout && is_or_gets_regular(files_.at(format));
 }
 
 std::string Outputs::trace_name() const { return destination(trace_); }

@@ -38,6 +38,9 @@ class Outputs {
   /// Whether a format was asked for. `format` is its index, in the order of `add_to`.
   bool wants(std::size_t format) const { return !files_[format].empty(); }
 
+  /// Whether it goes to a regular file, which can be written again.
+  bool is_regular(std::size_t format) const;
+
   /// Call this before anything starts. Throws InputError if a file cannot be written, is one of `inputs`, is
   /// named twice, or is any scenario, baseline or store. Does not change existing files.
   void check(const std::vector<std::string>& inputs) const;

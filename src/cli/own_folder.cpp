@@ -3,18 +3,21 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <xxhash.h>
 
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <system_error>
-#include <utility>
 
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "cli/print.hpp"
+#include "host/descriptor.hpp"
+#include "host/guard.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -46,9 +49,71 @@ void remove_own_files(const std::filesystem::path& folder) {
       std::filesystem::remove(folder / name, error);
 }
 
+/// Another Hearsay may put a stand-in at the path while this one waits.
+host::Descriptor locked(const std::string& path) {
+  for (;;) {
+    host::Descriptor lock(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    struct stat held = {};
+    struct stat named = {};
+    if (flock(lock.number(), LOCK_EX) != 0 || fstat(lock.number(), &held) != 0 ||
+        stat(path.c_str(), &named) != 0 || held.st_ino == named.st_ino)
+      return lock;
+  }
+}
+
+/// While this exists, a copy of a folder has its name, and the folder itself can change unseen. A shell may
+/// be in the folder, so it comes back in the end. If no copy can be made, as of a mount point, the folder
+/// stays.
+class StandIn {
+ public:
+  explicit StandIn(const std::filesystem::path& folder)
+      : folder_(folder), aside_(folder.parent_path() / (".hearsay-writes-" + folder.filename().string())) {
+    using Copy = std::filesystem::copy_options;
+    std::error_code error;
+    std::filesystem::remove_all(aside_, error);
+    trust_ = host::entrust_folder(aside_);
+    std::filesystem::copy(folder_, aside_, Copy::recursive | Copy::copy_symlinks | Copy::create_hard_links,
+                          error);
+    lock_ = locked(aside_);
+    stands_ = !error && exchange();
+  }
+  ~StandIn() {
+    std::error_code error;
+    if (stands_) exchange();
+    std::filesystem::remove_all(aside_, error);
+    unlink(trust_.c_str());
+  }
+  StandIn(const StandIn&) = delete;
+  StandIn& operator=(const StandIn&) = delete;
+
+  /// Where the folder itself is now.
+  const std::filesystem::path& place() const { return stands_ ? aside_ : folder_; }
+
+ private:
+  bool exchange() const {
+    return renameat2(AT_FDCWD, folder_.c_str(), AT_FDCWD, aside_.c_str(), RENAME_EXCHANGE) == 0;
+  }
+
+  std::filesystem::path folder_;
+  std::filesystem::path aside_;
+  std::string trust_;
+  host::Descriptor lock_;
+  bool stands_ = false;
+};
+
+/// Users know the folder as `path`.
+void move_aside(const std::filesystem::path& folder, const std::string& name, const std::string& path) {
+  std::string aside = name;
+  for (int number = 1; is_there(folder / aside); ++number) aside = fmt::format("{}.{}", name, number);
+  std::error_code error;
+  std::filesystem::rename(folder / name, folder / aside, error);
+  if (error) throw CannotRun(fmt::format("cannot rename {}/{}: {}", path, name, error.message()));
+  tell(fmt::format("your {0}/{1} is now {0}/{2}\n", path, name, aside));
+}
+
 }  // namespace
 
-std::string OwnFolder::why_not(const std::string& path) {
+std::string why_no_own_folder(const std::string& path) {
   std::error_code error;
   std::filesystem::path nearest = std::filesystem::absolute(path, error);
   while (!is_there(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
@@ -62,43 +127,31 @@ std::string OwnFolder::why_not(const std::string& path) {
   return "";
 }
 
-OwnFolder::OwnFolder(std::string path) : path_(std::move(path)) {
+void fill_own_folder(const std::string& path, std::map<std::string, std::string> files) {
   std::error_code error;
-  std::filesystem::create_directories(path_, error);
-  lock_ = host::Descriptor(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  flock(lock_.number(), LOCK_EX);
-  if (const std::string why = why_not(path_); !why.empty())
-    throw CannotRun(fmt::format("{}: {}", path_, why));
-  remove_own_files(path_);
-  for (const auto& entry : std::filesystem::directory_iterator(path_, error))
+  std::filesystem::create_directories(path, error);
+  const host::Descriptor lock = locked(path);
+  if (const std::string why = why_no_own_folder(path); !why.empty())
+    throw CannotRun(fmt::format("{}: {}", path, why));
+  const StandIn stand_in(std::filesystem::canonical(path));
+  const std::filesystem::path& folder = stand_in.place();
+  remove_own_files(folder);
+  for (const auto& entry : std::filesystem::directory_iterator(folder, error))
     if (!entry.is_symlink(error) && is_there(entry.path() / kListOfFiles)) {  // of a further failure
       remove_own_files(entry.path());
       std::filesystem::remove(entry.path() / kListOfFiles, error);
       std::filesystem::remove(entry.path(), error);
     }
-  replace(kListOfFiles, list_);
-  if (!is_there(path_ + "/.gitignore")) write(".gitignore", "*\n");
-}
-
-void OwnFolder::replace(const std::string& name, std::string_view text) const {
-  if (const std::string why = replace_file(path_ + "/" + name, text); !why.empty())
-    throw CannotRun(fmt::format("cannot write {}/{}: {}", path_, name, why));
-}
-
-std::string OwnFolder::write(const std::string& name, std::string_view text) {
-  std::string file = path_ + "/" + name;
-  if (is_there(file)) {
-    std::string aside = file;
-    for (int number = 1; is_there(aside); ++number) aside = fmt::format("{}.{}", file, number);
-    std::error_code error;
-    std::filesystem::rename(file, aside, error);
-    if (error) throw CannotRun(fmt::format("cannot rename {}: {}", file, error.message()));
-    tell(fmt::format("your {} is now {}\n", file, aside));
+  if (!is_there(folder / ".gitignore")) files[".gitignore"] = "*\n";
+  std::string list;
+  for (const auto& [name, text] : files) {
+    if (is_there(folder / name)) move_aside(folder, name, path);
+    list += fmt::format("{} {}\n", hash_of_text(text), name);
   }
-  list_ += fmt::format("{} {}\n", hash_of_text(text), name);
-  replace(kListOfFiles, list_);
-  replace(name, text);
-  return file;
+  files[kListOfFiles] = list;
+  for (const auto& [name, text] : files)
+    if (const std::string why = replace_file(folder / name, text); !why.empty())
+      throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, why));
 }
 
 }  // namespace hearsay::cli

@@ -125,10 +125,7 @@ class Suite {
   }
 
   void keep(const report::Result& result) const {
-    const std::string toml = scenario::to_toml(*result.scenario.written);
-    OwnFolder folder(options_.keep);
-    folder.write("scenario.toml", toml);
-    keep_run(folder, result, recorded_);
+    keep_run(options_.keep, scenario::to_toml(*result.scenario.written), result, recorded_);
     options_.outputs.say_line(
         fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", options_.keep));
   }

@@ -18,6 +18,7 @@
 #include "questions/try/profile.hpp"
 #include "questions/try/suite.hpp"
 #include "report/table.hpp"
+#include "runner/interrupt.hpp"
 #include "scenario/written.hpp"
 #include "search/generate.hpp"
 
@@ -184,18 +185,25 @@ void TryPrinter::examined(const questions::Counterexample& failure) {
                   scenario::toml_string(told.signature), told.repeat, options_.keeps_going ? "\n" : ""));
 }
 
-void TryPrinter::conclude(const questions::Trial& trial) {
-  const std::vector<report::Tried::Failure> examined = std::exchange(tried_.failures, {});
+report::Tried TryPrinter::report_so_far(const questions::Trial& trial) const {
+  report::Tried tried = tried_;
+  const std::vector<report::Tried::Failure> examined = std::exchange(tried.failures, {});
   for (const questions::Counterexample& failure : trial.failures) {
     const auto found = std::ranges::find(examined, failure.signature, &report::Tried::Failure::signature);
-    tried_.failures.emplace_back(found == examined.end() ? report_of(failure) : *found).count = failure.count;
+    tried.failures.emplace_back(found == examined.end() ? report_of(failure) : *found).count = failure.count;
   }
-  tried_.runs = trial.runs;
-  tried_.warnings = trial.warnings;
-  const bool fails = tried_.first_new() != nullptr;
-  tried_.verdict = fails                    ? verdict::Verdict::fail
-                   : trial.untested.empty() ? verdict::Verdict::pass
-                                            : verdict::Verdict::inconclusive;
+  tried.runs = trial.runs;
+  tried.warnings = trial.warnings;
+  tried.verdict = tried.first_new() != nullptr ? verdict::Verdict::fail
+                  : trial.untested.empty()     ? verdict::Verdict::pass
+                                               : verdict::Verdict::inconclusive;
+  return tried;
+}
+
+void TryPrinter::conclude(const questions::Trial& trial) {
+  tried_ = report_so_far(trial);
+  if (runner::interrupted()) return;
+  const bool fails = tried_.verdict == verdict::Verdict::fail;
   if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
   if ((options_.keeps_going || !fails) &&
       trial.failures.size() + (options_.keeps_going ? trial.warnings.size() : 0) > 0)

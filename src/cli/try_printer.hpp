@@ -27,7 +27,9 @@ class TryPrinter final : public questions::TryListener {
         tried_(tried),
         on_searched_(std::move(on_searched)) {}
 
-  /// Prints the end of a trial, and completes the report.
+  report::Tried report_so_far(const questions::Trial& trial) const;
+
+  /// Completes the report. Prints the end of a trial, unless it was interrupted.
   void conclude(const questions::Trial& trial);
 
  private:

@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <charconv>
 #include <chrono>
 #include <cstdio>
@@ -46,10 +47,9 @@ void remove_room() {
   std::filesystem::remove_all(room(), error);
 }
 
-/// Passes a signal on to the guarded process, unless it comes from the terminal: that sends ^C to both
-/// processes.
+/// Passes a signal on to the guarded process. A terminal sends ^C to both processes itself.
 void pass_on(int signal, siginfo_t* info, void*) {
-  if (info->si_code <= 0 && guarded != 0) kill(guarded, signal);
+  if (info->si_code != SI_KERNEL || signal == SIGHUP) sigqueue(guarded, signal, {});
 }
 
 /// Returns 0 if the process is gone.
@@ -94,12 +94,15 @@ std::vector<pid_t> descendants() {
   _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
 }
 
-[[noreturn]] void guard(pid_t child) {
+constexpr std::array kPassedOn = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
+
+[[noreturn]] void guard(pid_t child, const sigset_t& blocked) {
   guarded = child;
   struct sigaction action = {};
   action.sa_sigaction = pass_on;
   action.sa_flags = SA_SIGINFO | SA_RESTART;
-  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) sigaction(number, &action, nullptr);
+  for (const int number : kPassedOn) sigaction(number, &action, nullptr);
+  sigprocmask(SIG_SETMASK, &blocked, nullptr);
   int status = 0;
   while (waitpid(child, &status, 0) < 0) continue;
   end_descendants();
@@ -107,22 +110,39 @@ std::vector<pid_t> descendants() {
   end_as(status);
 }
 
+/// Returns 0 in the child, which gets SIGTERM if this process dies. Orphans become children of both.
+pid_t fork_child() {
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  const pid_t parent = getpid();
+  const pid_t child = fork();
+  if (child < 0) throw CannotRun("cannot start another process");
+  if (child > 0) return child;
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  prctl(PR_SET_PDEATHSIG, SIGTERM);
+  if (getppid() != parent) raise(SIGTERM);
+  return 0;
+}
+
 }  // namespace
 
 void be_guarded() {
   if (guarded != 0) return;
   std::fflush(nullptr);
+  sigset_t passed;
+  sigset_t before;
+  sigemptyset(&passed);
+  for (const int number : kPassedOn) sigaddset(&passed, number);
+  sigprocmask(SIG_BLOCK, &passed, &before);
   room() = make_folder();
-  prctl(PR_SET_CHILD_SUBREAPER, 1);  // orphans become children of the guard
-  const pid_t parent = getpid();
-  const pid_t child = fork();
-  if (child < 0) throw CannotRun("cannot start another process");
-  if (child > 0) guard(child);
+  if (const pid_t child = fork_child()) guard(child, before);
+  if (const pid_t child = fork_child()) {
+    setpgid(0, 0);
+    prctl(PR_SET_NAME, "guard");
+    guard(child, before);
+  }
   guarded = getpid();
-  std::atexit(remove_room);  // in case the guard is killed
-  prctl(PR_SET_CHILD_SUBREAPER, 1);
-  prctl(PR_SET_PDEATHSIG, SIGTERM);
-  if (getppid() != parent) _exit(1);
+  std::atexit(remove_room);  // in case the guards are killed
+  sigprocmask(SIG_SETMASK, &before, nullptr);
 }
 
 std::string make_folder() {

@@ -8,9 +8,10 @@
 
 namespace hearsay::host {
 
-/// Forks, and returns in the child. This process becomes the guard: it waits for the child, passes signals on
-/// to it, kills all processes that the child left behind, and ends as the child did. So nothing is left if
-/// either of the two is killed. Call it before there are threads. Later calls do nothing.
+/// Forks twice, and returns in the grandchild. The other two processes are guards: each waits for its child,
+/// passes signals on to it, kills all processes that the child left behind, and ends as the child did. The
+/// second guard has its own name and process group, so it outlives a SIGKILL to all of Hearsay's. Call this
+/// before there are threads. Later calls do nothing.
 void be_guarded();
 
 /// Makes a temporary folder. The guard removes it when this process has ended, however it ends. Without a

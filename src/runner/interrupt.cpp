@@ -2,30 +2,51 @@
 
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
 #include <csignal>
+#include <cstdint>
+#include <ctime>
 
 namespace hearsay::runner {
 namespace {
 
 std::atomic<bool> was_interrupted = false;
-std::atomic<bool> goes_on = false;
-static_assert(std::atomic<bool>::is_always_lock_free, "else a signal handler must not touch it");
+std::atomic<int> undisturbed = 0;
 
-void on_interrupt(int) {
-  if (was_interrupted.exchange(true)) _exit(128 + SIGINT);
+/// When the first signal came, in milliseconds; 0: none has. A signal to the process group comes twice:
+/// directly, and queued by the guard. So each way has its own time.
+std::array<std::atomic<std::int64_t>, 2> first_signals = {};
+static_assert(std::atomic<std::int64_t>::is_always_lock_free, "else a signal handler must not touch it");
+
+void on_interrupt(int signal, siginfo_t* info, void*) {
+  constexpr std::int64_t kAsOne = 250;
+  timespec time = {};
+  clock_gettime(CLOCK_MONOTONIC, &time);
+  const std::int64_t now = time.tv_sec * 1'000 + time.tv_nsec / 1'000'000 + 1;
+  const bool is_typed = signal == SIGINT && info->si_code == SI_KERNEL;
+  std::int64_t first = 0;
+  const bool is_first = first_signals[info->si_code == SI_QUEUE ? 1 : 0].compare_exchange_strong(first, now);
+  if (was_interrupted.exchange(true) && (is_typed || (!is_first && now - first > kAsOne)))
+    _exit(128 + SIGINT);
 }
 
 }  // namespace
 
 void catch_interrupts() {
-  std::signal(SIGINT, on_interrupt);
-  std::signal(SIGTERM, on_interrupt);
-  if (std::signal(SIGHUP, on_interrupt) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);  // for nohup
+  struct sigaction action = {};
+  action.sa_sigaction = on_interrupt;
+  action.sa_flags = SA_SIGINFO | SA_RESTART;
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
+    struct sigaction before = {};
+    sigaction(number, nullptr, &before);
+    if (number != SIGHUP || before.sa_handler != SIG_IGN) sigaction(number, &action, nullptr);  // for nohup
+  }
 }
 
-bool interrupted() { return was_interrupted && !goes_on; }
+bool interrupted() { return was_interrupted && undisturbed == 0; }
 
-void go_on_after_interrupt() { goes_on = was_interrupted.load(); }
+Undisturbed::Undisturbed() { ++undisturbed; }
+Undisturbed::~Undisturbed() { --undisturbed; }
 
 }  // namespace hearsay::runner

@@ -4,15 +4,22 @@
 
 namespace hearsay::runner {
 
-/// From now on the first ^C or SIGTERM only makes `interrupted` true. A second one ends the program at once,
-/// with exit code 130.
+/// From now on the first ^C, SIGTERM or SIGHUP only makes `interrupted` true. A second one ends the program
+/// at once, with exit code 130. Signals that a program sends within a quarter of a second count as one, since
+/// `timeout` signals both its child and the process group.
 void catch_interrupts();
 
-/// Whether ^C or SIGTERM has come. Safe to call from any thread.
+/// Whether such a signal has come. Safe to call from any thread.
 bool interrupted();
 
-/// Makes `interrupted` false again, for some last work. Another signal still ends the program at once.
-void go_on_after_interrupt();
+/// While this exists, `interrupted` is false, so that some last work can end. A second signal still ends the
+/// program at once.
+struct Undisturbed {
+  Undisturbed();
+  ~Undisturbed();
+  Undisturbed(const Undisturbed&) = delete;
+  Undisturbed& operator=(const Undisturbed&) = delete;
+};
 
 /// Thrown if the user interrupts before a run has begun.
 class Interrupted : public std::exception {};

@@ -5,8 +5,10 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
+#include <chrono>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <thread>
 
 #include "tests/cli/process.hpp"
 
@@ -64,6 +66,7 @@ TEST(Interrupted, ASecondInterruptEndsItAtOnce) {
   run.wait_for("seed 1");
   run.signal(SIGINT);
   run.wait_until_stdout_is_full();
+  std::this_thread::sleep_for(std::chrono::milliseconds(300));  // an earlier signal counts as the same
   run.signal(SIGINT);
   const Ended ended = run.wait_unread();
   EXPECT_EQ(ended.exit_code, 130);

@@ -59,6 +59,7 @@ std::vector<std::string> command_for(const std::vector<std::string>& arguments,
     words.insert(words.end(), {"prlimit", "--fsize=" + std::to_string(surroundings.most_bytes)});
   if (surroundings.most_memory != 0)
     words.insert(words.end(), {"prlimit", "--rss=" + std::to_string(surroundings.most_memory)});
+  if (surroundings.leads_group) words.emplace_back("setsid");
   words.emplace_back("env");
   if (!surroundings.folder.empty()) words.push_back("--chdir=" + surroundings.folder);
   for (const char* name :

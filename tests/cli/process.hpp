@@ -45,6 +45,7 @@ struct Surroundings {
   bool narrow = false;                        ///< its stdout is a pipe of only one page
   bool terminal = false;                      ///< its stdout and stderr are a terminal
   std::string out = {};                       ///< the file that its stdout goes to; empty: none
+  bool leads_group = false;                   ///< it has a session and a process group of its own
 };
 
 /// How a program ended, and what it printed.
@@ -65,6 +66,7 @@ class Process {
   Process& operator=(const Process&) = delete;
 
   void signal(int number) const { kill(pid_, number); }
+  void signal_group(int number) const { kill(-pid_, number); }
 
   /// Whether it has ended. `wait` must still be called.
   bool has_ended() const;

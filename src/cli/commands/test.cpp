@@ -154,7 +154,7 @@ class Tests {
     for (; tried_.runs < options_.count && tried_.verdict == Verdict::pass; ++tried_.runs) {
       test_.seed = tried_.seed + tried_.runs;
       if (tried_.runs > 0) outputs_.say("\n");
-      if (!run_seed()) return kInterrupted;
+      if (!run_seed()) return outputs_.conclude(tried_);
     }
     if (tried_.verdict == Verdict::fail) examine();
     const std::string nodes =
@@ -230,7 +230,7 @@ class Tests {
     const std::optional<questions::Smallest> smallest =
         can_shrink_ ? questions::shrink(local_, loaded(), progress_line(), {.most = kToShrink})
                     : std::nullopt;
-    if (runner::interrupted()) return;
+    if (runner::interrupted()) outputs_.save(tried_);
     report::Tried::Failure& failure = tried_.failures.front();
     if (smallest) {
       failure.story = smallest->story;

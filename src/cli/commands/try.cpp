@@ -33,18 +33,16 @@ int try_here(const questions::TryPlan& plan, const TryOptions& options, report::
   runner::LocalRunner local(options.jobs);
   TryPrinter printer(options, plan.subject, tried);
   questions::Trial trial = questions::try_program(local, plan, printer);
-  const bool was_interrupted = local.interrupted();
-  if (was_interrupted) {
-    questions::Counterexample* const failure = trial.first_new();
-    if (failure == nullptr) return kInterrupted;
+  questions::Counterexample* const failure = trial.first_new();
+  if (local.interrupted() && failure != nullptr && !failure->is_examined) {
+    options.outputs.save(printer.report_so_far(trial));
     tell("\ninterrupted; the failure still gets its story and its folder, unless you interrupt again\n");
-    runner::go_on_after_interrupt();
+    const runner::Undisturbed undisturbed;
     failure->can_shrink &= trial.has_virtual_time;
-    if (!failure->is_examined) questions::examine(local, plan.subject, *failure, printer, 0);
+    questions::examine(local, plan.subject, *failure, printer, 0);
   }
   printer.conclude(trial);
-  const int exit_code = options.outputs.conclude(tried);
-  return was_interrupted ? kInterrupted : exit_code;
+  return options.outputs.conclude(tried);
 }
 
 /// Saves how far it has come, so that the same command goes on from there.
@@ -75,8 +73,8 @@ int try_shard(questions::TryPlan plan, const TryOptions& options, report::Search
   });
   runner::LocalRunner local(options.jobs);
   const questions::Trial trial = questions::try_program(local, plan, printer);
+  printer.conclude(trial);
   if (!local.interrupted()) {
-    printer.conclude(trial);
     tried.runs += before.survived;
     part.tried = tried;
     part.is_finished = true;
