@@ -9,9 +9,11 @@
 #include <optional>
 #include <utility>
 
+#include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/quoting.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -21,6 +23,8 @@ constexpr std::size_t kNowhere = std::string_view::npos;
 
 constexpr std::string_view kOfNumbers = "0123456789";
 constexpr std::string_view kBytes = "bytes";
+constexpr int kMostNesting = 32;
+constexpr std::size_t kMostFilled = 16 << 20;
 
 /// {word}, {word+1}, or a word with a text: {peers:each}, {nodes( ):each}, {version:06}.
 struct Braces {
@@ -51,10 +55,15 @@ std::optional<std::string> bytes_in_hex(std::string_view text) {
   return bytes;
 }
 
+bool may_have_text(std::string_view word) {
+  return is_list(word) || word == kTarget || word == "first" || word == "version" || word == kKey ||
+         word == kBytes;
+}
+
 bool takes_text(std::string_view word, std::string_view text) {
   if (word == "version" || word == kKey)
     return text.size() <= 3 && text.starts_with('0') && small_number(text);
-  return is_list(word) || word == kTarget || word == "first" || (word == kBytes && bytes_in_hex(text));
+  return word != kBytes || bytes_in_hex(text);
 }
 
 /// The braces that open at `at`, if they may be a placeholder.
@@ -65,7 +74,8 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
   Braces braces = {text.substr(at + 1, after - at - 1)};
   const bool has_plus = text[after] == '+' && (braces.word == "id" || braces.word == "port");
   if (has_plus || (text[after] == '(' && is_list(braces.word))) {
-    const std::size_t close = text.find(has_plus ? '}' : ')', after);
+    constexpr std::size_t kMostInside = 1'000;
+    const std::size_t close = text.substr(0, after + kMostInside).find(has_plus ? '}' : ')', after);
     if (close == kNowhere) return {};
     const std::string_view inside = braces.separator = text.substr(after + 1, close - after - 1);
     braces.plus = small_number(inside).value_or(0);
@@ -74,49 +84,17 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
   }
   braces.end = after + 1;
   if (text[after] == '}') return braces;
-  if (text[after] != ':') return {};
+  if (text[after] != ':' || !may_have_text(braces.word)) return {};
   for (int open = 1; open > 0; ++braces.end) {
     if (braces.end == text.size()) return {};
+    if (open > kMostNesting)
+      throw InputError(fmt::format("the placeholder {{{}:…}} has braces that are nested more than {} deep",
+                                   braces.word, kMostNesting));
     open += (text[braces.end] == '{' ? 1 : 0) - (text[braces.end] == '}' ? 1 : 0);
   }
   braces.text = text.substr(after + 1, braces.end - after - 2);
   return takes_text(braces.word, *braces.text) ? std::optional(braces) : std::nullopt;
 }
-
-/// Follows the quotes of a shell command, so that a value can be added at any place.
-class Quoting {
- public:
-  void pass(char letter) {
-    const char before = std::exchange(last_, letter);
-    const char open = open_.back();
-    const bool begins_command = letter == '`' || (letter == '(' && (before == '$' || open != '"'));
-    const bool begins_quote = open != '"' && (letter == '\'' || letter == '"');
-    if (open != '\'' && before == '\\')
-      last_ = 0;
-    else if (letter == (open == '(' ? ')' : open))
-      open_.pop_back();
-    else if (open != '\'' && (begins_command || begins_quote))
-      open_ += letter;
-    if (open == '\'') last_ = 0;
-    if (open_.empty()) open_ = "\n";
-  }
-
-  std::string as_text(const std::string& value) const {
-    const char open = open_.back();
-    const bool is_quoted = open == '\'' || open == '"';
-    std::string word = is_quoted && value.empty() ? "" : shell_word(value);
-    if (is_quoted && word != value) word = open + word + open;
-    // Between backquotes, the shell takes away one level of backslashes.
-    if (open_.find('`') == std::string::npos) return word;
-    std::string escaped;
-    for (const char letter : word) (escaped += letter == '`' || letter == '\\' ? "\\" : "") += letter;
-    return escaped;
-  }
-
- private:
-  std::string open_ = "\n";  // the quotes and parentheses that are open, the innermost last
-  char last_ = 0;
-};
 
 class Filler {
  public:
@@ -164,12 +142,15 @@ class Filler {
   void add(std::string_view text, NodeId node) {
     NodeId of_port = node;
     for (std::size_t at = 0; at < text.size();) {
+      if (text_.size() > kMostFilled)
+        throw InputError(fmt::format(
+            "a text of [nodes] has more than {} MiB once its placeholders are filled", kMostFilled >> 20));
       const std::optional<Braces> braces = braces_at(text, at, is_command_);
       if (braces && add_placeholder(*braces, braces->word == "port" ? of_port : node)) {
         at = braces->end;
         of_port = text.substr(at).starts_with(":{port") ? node_named_by(braces->word).value_or(node) : node;
       } else {
-        quoting_.pass(text[at]);
+        if (is_command_) quoting_.pass(text[at]);
         text_ += text[at++];
       }
     }

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/errors.hpp"
 #include "base/text.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
@@ -27,7 +28,7 @@ class PlaceholderCheck {
       for (const auto& [name, value] : group.values) names_.push_back(name);
   }
 
-  void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) {
+  void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) try {
     for (const std::string_view word : words_in_braces(text, is_command)) {
       const auto refuse = [&](const std::string& why) {
         if (told_.emplace(where, word).second)  // groups inherit texts
@@ -44,6 +45,8 @@ class PlaceholderCheck {
         refuse(fmt::format(", which is no placeholder; did you mean {{{}}}?", meant));
       }
     }
+  } catch (const InputError& error) {
+    fail(where, fmt::format("in {} of [nodes], {}", quote(key), error.what()));
   }
 
   void look_at(const std::optional<Ask>& ask, std::string_view key) {

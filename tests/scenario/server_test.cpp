@@ -153,10 +153,16 @@ TEST(Placeholders, ListPeersAndNodes) {
 }
 
 TEST(Placeholders, AShellTakesAValueForText) {
-  const std::string text = R"(a  b; echo $(echo no) `echo no` "c" 'd' \ * {v})";
+  const std::string text = R"(a  b; echo $(echo no) `echo no` "c" 'd' \ * {v} }
+END_ #)";
   const Values values = {{"v", text}};
   for (const std::string word :
-       {"{v}", "'{v}'", "\"{v}\"", "\"$(printf %s {v})\"", "\"$(printf %s \"{v}\")\"", "''\"\"{v}"}) {
+       {"{v}", "'{v}'", "\"{v}\"", "\"$(printf %s {v})\"", "\"$(printf %s \"{v}\")\"", "''\"\"{v}",
+        "${NONE:-{v}}", "\"${NONE:-{v}}\"", "\"${NONE:-\"{v}\"}\"", "\"${NONE:-${NONE:-{v}}}\"",
+        "\"`printf %s {v}`\"", "\"$(case a in a) printf %s {v};; esac)\"",
+        "\"$(: $((1 << 2)); printf %s {v})\"", "\"$(: # it's {v}\nprintf %s {v})\"",
+        "\"$(cat <<END\n{v}\nEND\n)\"", "\"$(cat <<-'END'\n{v}\n\tEND\n)\"",
+        "\"$(: <<END\nit's\nEND\nprintf %s {v})\""}) {
     const std::string command = filled_command("printf %s " + word, {values});
     // NOLINTNEXTLINE(bugprone-command-processor): the shell is what this tests
     const std::unique_ptr<FILE, int (*)(FILE*)> shell(popen(command.c_str(), "r"), pclose);
