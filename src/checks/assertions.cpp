@@ -12,14 +12,33 @@
 #include <variant>
 #include <vector>
 
+#include "base/json_text.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "checks/signature.hpp"
+#include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
 namespace {
+
+constexpr std::size_t kMostDepthOfAssertion = 100;
+
+/// Returns the details of an assertion, and leaves null in their place. They need not be JSON: Python writes
+/// NaN, and C++ writes inf.
+std::string cut_details(std::string& line) {
+  static const scenario::Pattern key(R"(("details"\s*:\s*))");
+  const auto found = key.groups_in(line);
+  if (found.empty()) return "";
+  const auto begin = static_cast<std::size_t>(found.front()[0].end() - std::string_view(line).begin());
+  std::string details = line.substr(begin, extent_of_json(std::string_view(line).substr(begin)).size);
+  line.replace(begin, details.size(), "null");
+  const auto parsed = nlohmann::json::parse(
+      extent_of_json(details).depth > kMostDepthOfAssertion ? "" : details, nullptr, false);
+  return parsed.is_discarded() ? details : parsed.empty() ? "" : parsed.dump();
+}
 
 class Assertions final : public Check {
  public:
@@ -28,13 +47,16 @@ class Assertions final : public Check {
   void observe(const history::Record& record) override {
     const auto* line = std::get_if<history::Assertion>(&record);
     if (line == nullptr || trimmed(line->line).empty()) return;
-    constexpr int kMostDepth = 8;
-    const Json all = Json::parse(
-        line->line, [](int depth, Json::parse_event_t, const Json&) { return depth <= kMostDepth; }, false);
+    std::string text(line->line);
+    const std::string details = cut_details(text);
+    const Json all = extent_of_json(text).depth > kMostDepthOfAssertion
+                         ? Json()
+                         : Json::parse(printable(text, "\t\r"), nullptr, false);
+
     if (all.is_object() && !all.contains("antithesis_assert"))
       return;  // the libraries also tell other things
     try {
-      take(all.at("antithesis_assert"), *line);
+      take(all.at("antithesis_assert"), details, *line);
     } catch (const Json::exception&) {
       doubt(*line, "that is none: " + shown(line->line));
     }
@@ -49,11 +71,11 @@ class Assertions final : public Check {
   using Json = nlohmann::json;
 
   /// A line without a hit only declares its assertion.
-  void take(const Json& assertion, const history::Assertion& line) {
+  void take(const Json& assertion, const std::string& details, const history::Assertion& line) {
     constexpr std::size_t kMost = 10'000;
     constexpr std::size_t kKeptOfMessage = 400;
     const std::string message = assertion.at("message").get<std::string>().substr(0, kKeptOfMessage);
-    const std::string type = assertion.value("assert_type", "always");
+    const std::string type = lower_case(assertion.value("assert_type", "always"));
     const bool is_hit = assertion.value("hit", true);
     const bool is_place = type == "reachability";
     has_any_ = true;
@@ -65,18 +87,15 @@ class Assertions final : public Check {
         return doubt(line, "beyond the limit of 10,000 different ones");
       sometimes_[message] |= holds;
     } else if (is_hit && holds == is_place && messages_.size() < kMost && messages_.insert(message).second) {
-      found_.add(kViolations, finding_of(assertion, message, is_place, line));
+      found_.add(kViolations, finding_of(assertion, details, message, is_place, line));
     }
   }
 
-  measure::Finding finding_of(const Json& assertion, const std::string& message, bool is_place,
-                              const history::Assertion& line) const {
+  measure::Finding finding_of(const Json& assertion, const std::string& details, const std::string& message,
+                              bool is_place, const history::Assertion& line) const {
     const auto field = [](const Json& object, const char* key) {
       const auto found = object.is_object() ? object.find(key) : object.end();
       return found == object.end() ? Json() : *found;
-    };
-    const auto text_of = [](const Json& value) {
-      return value.dump(-1, ' ', false, Json::error_handler_t::replace);
     };
     std::string text = fmt::format(
         "node {} {} {} {}", line.node, is_place ? "reached what must be unreachable" : "broke the assertion",
@@ -87,8 +106,7 @@ class Assertions final : public Check {
       text += ", in " + shown(std::filesystem::path(file.get<std::string>()).filename().string() +
                               (number.is_number() ? ":" + number.dump() : ""));
     }
-    if (const Json details = field(assertion, "details"); !details.empty())
-      text += ", with " + shown(text_of(details));
+    if (!details.empty()) text += ", with " + shown(details);
     return {.text = text,
             .flaw = {"assertion", "a program should keep its own assertions"},
             .node = line.node,

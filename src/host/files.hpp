@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -35,7 +36,9 @@ struct File {
   } kind = Kind::plain;
   Descriptor ours = {};
   std::uint64_t signals = 0;
-  bool is_reopened = false;  ///< `ours` does not share the flags of the process's descriptor
+  bool is_reopened = false;            ///< `ours` does not share the flags of the process's descriptor
+  bool is_cancelled = false;           ///< of a timer
+  std::optional<bool> is_synced = {};  ///< by O_SYNC or O_DSYNC; nothing: not yet known
 
   // ---- A virtual socket, and the options that the program set, by level and name.
   using Options = std::map<std::pair<int, int>, std::string>;

@@ -93,11 +93,15 @@ Instructions make_filter(Filter::Traps traps) {
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) {
     using OnFiles = TrappedCall::OnFiles;
+    if (traps.files) return false;
     return call.is_write ? !traps.output && !traps.network
-                         : !traps.files && (call.files == OnFiles::looks || call.files == OnFiles::changes);
+                         : call.files == OnFiles::looks || call.files == OnFiles::changes ||
+                               (call.files == OnFiles::names && !traps.network);
   });
-  for (TrappedCall& call : calls)
+  for (TrappedCall& call : calls) {
     if (!traps.files && call.files == TrappedCall::OnFiles::syncs) call.handle = nullptr;
+    if (traps.files && (call.number == SYS_write || call.number == SYS_writev)) call.when = {};
+  }
   Instructions code = {load_word(offsetof(seccomp_data, arch)), jump_if(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
                        of_32_bits, load_word(offsetof(seccomp_data, nr))};
   const Instructions search = search_calls(calls);

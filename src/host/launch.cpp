@@ -67,17 +67,24 @@ struct Plan {
   const PrivatePaths* paths;
 };
 
-/// Even root cannot change the real network without these. Each call may fail if the process lacks them
-/// anyway.
-void give_up_network() {
+/// A program keeps only the capabilities that concern files, users and its own processes. So even root cannot
+/// change the real network, clock, host name or kernel by accident. Each call may fail if the process has
+/// none.
+void give_up_machine() {
+  std::uint64_t kept = 0;
+  for (const int capability :
+       {CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH, CAP_FOWNER, CAP_FSETID, CAP_KILL, CAP_SETGID,
+        CAP_SETUID, CAP_SETPCAP, CAP_NET_BIND_SERVICE, CAP_IPC_LOCK, CAP_SYS_CHROOT, CAP_SYS_PTRACE,
+        CAP_SYS_NICE, CAP_SYS_RESOURCE, CAP_AUDIT_WRITE, CAP_SETFCAP})
+    kept |= std::uint64_t{1} << capability;
+  for (unsigned capability = 0; capability < 64; ++capability)
+    if ((kept >> capability & 1) == 0 && syscall(SYS_prctl, PR_CAPBSET_DROP, capability, 0, 0, 0) != 0) break;
   __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
   std::array<__user_cap_data_struct, 2> sets = {};
   syscall(SYS_capget, &header, sets.data());
-  for (const unsigned capability : {unsigned{CAP_NET_ADMIN}, unsigned{CAP_NET_RAW}}) {
-    syscall(SYS_prctl, PR_CAPBSET_DROP, capability, 0, 0, 0);
-    for (std::uint32_t* set : {&sets[0].effective, &sets[0].permitted, &sets[0].inheritable})
-      *set &= ~(1U << capability);
-  }
+  for (std::size_t half = 0; half < 2; ++half)
+    for (std::uint32_t* set : {&sets[half].effective, &sets[half].permitted, &sets[half].inheritable})
+      *set &= static_cast<std::uint32_t>(kept >> 32 * half);
   syscall(SYS_capset, &header, sets.data());
 }
 
@@ -87,9 +94,14 @@ void give_up_network() {
   constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
   const bool has_paths = plan.paths == nullptr || plan.paths->enter();
-  give_up_network();
+  give_up_machine();
+  syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
   const std::array<std::uint64_t, 4> by_default = {};  // the kernel's sigaction, which no sanitizer sees
+  const std::array<std::uint64_t, 4> to_ignore = {1};
+  for (const int number :
+       {SIGINT, SIGTERM, SIGHUP})  // drops those that were meant for Hearsay's process group
+    syscall(SYS_rt_sigaction, number, &to_ignore, nullptr, 8);
   for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
   for (int file = 0; file < 3; ++file) dup2(plan.files[static_cast<std::size_t>(file)], file);

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -35,10 +36,17 @@ struct Timer {
   Nanos every = 0;
   bool shows_date = false;
   bool is_set_to_date = false;  ///< so a step of the wall clock moves it
+  bool cancels = false;         ///< such a step cancels it: TFD_TIMER_CANCEL_ON_SET
   int signal = 0;               ///< 0: it sends none
   pid_t thread = 0;             ///< that gets the signal; 0: any
   std::uint64_t value = 0;      ///< that comes with the signal
   int overruns = 0;
+};
+
+struct SyncedWrite {
+  pid_t process;
+  int descriptor;
+  std::optional<off_t> end;  ///< nothing: the position of the descriptor
 };
 
 struct Machine {
@@ -62,7 +70,8 @@ struct Machine {
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls
   std::vector<pid_t> ended = {};                      ///< processes
   std::vector<Timer> timers = {};
-  std::set<std::string> own_sockets = {};  ///< local addresses that the node bound
+  std::set<std::string> own_sockets =
+      {};  ///< the abstract names and the files of the sockets that the node bound
 
   Nanos now = 0;    ///< polling moves it a little ahead of `began`
   Nanos began = 0;  ///< the time that the caller of the supervisor gave last
@@ -81,8 +90,13 @@ struct Machine {
 
   bool creates_files = false;  ///< since the node was last asked
 
-  /// This process has just opened a file whose writes are all synced; 0: none has.
-  pid_t opens_synced = 0;
+  /// What the last call did in the kernel. Only the next one can see what came of it.
+  std::optional<SyncedWrite> synced_write = {};
+  std::string bound = {};  ///< the path of a new socket
+
+  bool has_written = false;  ///< a call that still waits has written a part, so a reader may go on
+
+  int moved_assertions = 0;  ///< how many files of assertions were renamed
 
   /// Files on their way through a Unix socket, and a process that may just have got some of them.
   std::vector<std::shared_ptr<File>> passed = {};

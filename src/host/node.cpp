@@ -11,6 +11,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <map>
 #include <mutex>
 #include <utility>
@@ -175,8 +176,20 @@ void Node::step_clock(Duration step) {
 
 bool Node::has_stopped() const { return supervisor_ && supervisor_->machine().has_stopped; }
 
+/// Some of its processes may have a group of their own. In real time, only its descendants are known.
 void Node::signal(int number) const {
-  if (process_ > 0) ::kill(-process_, number);
+  if (process_ <= 0) return;
+  std::vector<pid_t> all;
+  if (supervisor_) {
+    for (const auto& process : supervisor_->machine().processes) all.push_back(process->id());
+  } else {
+    all = children_of(process_);
+    for (std::size_t i = 0; i < all.size(); ++i)
+      std::ranges::copy(children_of(all[i]), std::back_inserter(all));
+  }
+  std::erase_if(all, [this](pid_t process) { return getpgid(process) == process_; });
+  ::kill(-process_, number);
+  for (const pid_t process : all) ::kill(process, number);
 }
 
 void Node::pause() const { signal(SIGSTOP); }

@@ -112,11 +112,11 @@ class Node {
   /// Whether an ending is by a signal that only a bug raises.
   static bool is_crash(std::string_view ending);
 
-  /// Kills the program at once, with all processes in its process group. Drops what waits in `standard()`.
+  /// Kills the program at once, with all its processes. Drops what waits in `standard()`.
   void kill();
 
-  /// Sends it SIGTERM. In virtual time, it sees that in the next `run`. A server has then ended only when all
-  /// its processes have.
+  /// Sends SIGTERM to all its processes. In virtual time, it sees that in the next `run`. A server has then
+  /// ended only when all its processes have.
   void terminate();
 
   /// In virtual time: moves its wall clock. Other clocks and timers go on.

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "host/calls/disk.hpp"
+#include "host/calls/files.hpp"
 #include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
 #include "host/calls/timers.hpp"
@@ -68,8 +69,7 @@ void Supervisor::step_clock(Nanos step) {
   for (const auto& process : machine_.processes) process->set_date(machine_.date_of_boot);
   for (const auto& thread : machine_.threads)
     if (Wait& wait = thread->wait; wait.ends_at_date && wait.until != kForever) wait.until -= step;
-  for (Timer& timer : machine_.timers)
-    if (timer.is_set_to_date && timer.at != kForever) timer.at -= step;
+  step_timers(machine_, step);
   next_ = 0;
 }
 
@@ -85,9 +85,16 @@ void Supervisor::work() {
       hear_call();
     else if (machine_.has_new_signals)
       notice_signals();
-    else if (!give_turn())
+    else if (std::exchange(machine_.has_written, false))
+      count_work();
+    else if (!give_turn() && !machine_.has_written)
       return;
   }
+}
+
+void Supervisor::count_work() {
+  ++machine_.calls;
+  ++happenings_;
 }
 
 void Supervisor::rest() {
@@ -138,8 +145,7 @@ void Supervisor::hear_call() {
 /// have stopped.
 void Supervisor::hear(const seccomp_notif& call) {
   silence_.in_a_row = 0;
-  ++machine_.calls;
-  ++happenings_;
+  count_work();
   count_call(call.data.nr);
   mind_loops();
   const auto id = static_cast<pid_t>(call.pid);
@@ -151,6 +157,8 @@ void Supervisor::hear(const seccomp_notif& call) {
   if (spinner_ == &thread) spinner_ = nullptr;
   await_debugger();
   if (thread.process->may_be_new()) begin_program(thread);
+  // A process that this one has just killed must end first.
+  if (machine_.has_new_signals && machine_.processes.size() > 1 && !is_running(spinner_)) notice_signals();
   if (is_running(spinner_))
     overlapped_ = true;
   else if (!std::exchange(overlapped_, false) && !loses_turn(thread))
@@ -170,10 +178,12 @@ bool Supervisor::loses_turn(const Thread& thread) {
 void Supervisor::handle(Thread& thread) {
   Call call(machine_, thread);
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
-  note_synced_files(machine_);
+  note_synced_write(machine_);
+  note_bound_socket(machine_);
   take_passed_files(machine_);
   signal_owners(machine_);
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
+  if (!machine_.has_stopped) mind_synced_write(call);
   settle(thread, machine_.has_stopped ? Answer::wait({}) : row.handle(call));
 }
 

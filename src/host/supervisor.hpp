@@ -82,6 +82,7 @@ class Supervisor {
 
   // ---- Calls come and end (supervisor.cpp).
   void work();
+  void count_work();
   void rest();
   bool is_running(const Thread* except = nullptr) const;
   void hear_call();

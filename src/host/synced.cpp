@@ -1,17 +1,20 @@
-#include "host/disk.hpp"
+#include "host/synced.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/inotify.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <climits>
+#include <cstring>
 #include <functional>
-#include <limits>
 #include <system_error>
 
 #include "base/shown.hpp"
-#include "host/private_paths.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -39,78 +42,83 @@ void walk(const fs::path& folder, const std::function<void(const fs::path&)>& ea
   }
 }
 
+fs::path path_of_handle(const Descriptor& handle) { return fmt::format("/proc/self/fd/{}", handle.number()); }
+
+struct stat status_of_handle(const Descriptor& handle) {
+  struct stat is = {};
+  fstat(handle.number(), &is);
+  return is;
+}
+
+/// Leaves half of all descriptors to the rest of Hearsay.
+Descriptor handle_of(const fs::path& path) {
+  rlimit files = {};
+  getrlimit(RLIMIT_NOFILE, &files);
+  Descriptor handle(open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  if (!handle || static_cast<rlim_t>(handle.number()) < files.rlim_cur / 2) return handle;
+  errno = EMFILE;
+  return {};
+}
+
+Descriptor watch_names(const fs::path& folder) {
+  Descriptor changes(inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
+  return inotify_add_watch(changes.number(), folder.c_str(), IN_CREATE | IN_DELETE | IN_MOVE) < 0
+             ? Descriptor()
+             : std::move(changes);
+}
+
+/// The names that came or went since the last call. Nothing if these are not known.
+std::optional<std::set<std::string>> changed_names(const Descriptor& changes) {
+  if (!changes) return {};
+  std::optional<std::set<std::string>> names(std::in_place);
+  std::array<char, 4096> bytes = {};
+  for (ssize_t size = 0; (size = read(changes.number(), bytes.data(), bytes.size())) > 0;) {
+    inotify_event event = {};
+    for (const char* at = bytes.data(); at < bytes.data() + size; at += sizeof event + event.len) {
+      std::memcpy(&event, at, sizeof event);
+      if (event.len == 0) names.reset();
+      if (names) names->insert(at + sizeof event);
+    }
+  }
+  return names;
+}
+
 }  // namespace
 
-Disk::Disk(const fs::path& folder, const std::vector<std::string>& private_paths)
-    : folder_(fs::canonical(folder)), links_(folder_.string() + ".synced") {
-  std::error_code error;
-  for (const std::string& path : private_paths)
-    places_[fs::weakly_canonical(path, error)] = PrivatePaths::place_of(path, folder_);
-  begin();
-}
-
-Disk::~Disk() {
-  std::error_code error;
-  fs::remove_all(links_, error);
-}
-
-void Disk::begin() {
-  kept_.clear();
-  fs::remove_all(links_);
-  fs::create_directory(links_);
-  root_ = status_at(folder_).st_ino;
-  kept_[root_] = {.folder = Descriptor(open(folder_.c_str(), O_PATH | O_CLOEXEC))};
+Synced::Synced(fs::path folder) : folder_(std::move(folder)), root_(status_at(folder_).st_ino) {
+  kept_[root_] = {.handle = handle_of(folder_)};
   sync_all();
 }
 
 // ---- Programs sync.
 
-void Disk::sync(const fs::path& path) { sync(path, false); }
-void Disk::sync_always(const fs::path& path) { sync(path, true); }
-
-void Disk::sync_all() {
+void Synced::sync_all() {
   sync(folder_);
   walk(folder_, [this](const fs::path& path) {
     if (!S_ISLNK(status_at(path).st_mode)) sync(path);
   });
 }
 
-/// Where we find a file that a program has at or below a private path. Any other path stays.
-fs::path Disk::outer_path(const fs::path& path) const {
-  std::error_code error;
-  const std::string seen =
-      !places_.empty() && path.string().starts_with("/proc/") ? fs::read_symlink(path, error) : path;
-  for (const auto& [own, place] : places_)
-    if ((seen + '/').starts_with(own + '/') && !seen.starts_with(folder_.string()) &&
-        !seen.ends_with(" (deleted)"))
-      return place + seen.substr(own.size());
-  return path;
-}
-
-void Disk::sync(const fs::path& given, bool is_always) {
-  const fs::path path = outer_path(given);
-  constexpr off_t kAll = std::numeric_limits<off_t>::max();
+bool Synced::sync(const fs::path& path, std::optional<off_t> until) {
   struct stat is = {};
-  if (stat(path.c_str(), &is) != 0 || (!S_ISREG(is.st_mode) && !S_ISDIR(is.st_mode))) return;
+  if (stat(path.c_str(), &is) != 0 || (!S_ISREG(is.st_mode) && !S_ISDIR(is.st_mode))) return true;
   std::error_code is_deleted;
   const fs::path real = fs::canonical(path, is_deleted);
-  if (!is_deleted && !keep_path(real)) {
-    if (S_ISREG(is.st_mode)) of_outside_ = "it syncs files outside of its folder, and these keep everything";
-    return;
-  }
+  if (!is_deleted && !keep_path(real)) return !S_ISREG(is.st_mode);
   const auto known = kept_.find(is.st_ino);
   off_t& length = known == kept_.end() ? nameless_[is.st_ino] : known->second.length;
-  length = is_always || length == kAll ? kAll : is.st_size;
+  length = std::min(is.st_size, std::max(length, until.value_or(is.st_size)));
   if (S_ISDIR(is.st_mode) && !is_deleted) keep_names(is.st_ino, real);
   while (!dropped_.empty()) {
     const ino_t file = dropped_.back();
     dropped_.pop_back();
     forget(file);
   }
+  return true;
 }
 
 /// Returns false if the path is not in the folder.
-bool Disk::keep_path(const fs::path& path) {
+bool Synced::keep_path(const fs::path& path) {
   auto [outer, inner] = std::mismatch(folder_.begin(), folder_.end(), path.begin(), path.end());
   if (outer != folder_.end()) return false;
   ino_t folder = root_;
@@ -119,19 +127,18 @@ bool Disk::keep_path(const fs::path& path) {
 }
 
 /// A rename is atomic, so the file loses the names that it no longer has.
-ino_t Disk::keep_name(ino_t folder, const fs::path& path) {
+ino_t Synced::keep_name(ino_t folder, const fs::path& path) {
   const struct stat is = status_at(path);
   const Place place = {folder, path.filename()};
   const auto [found, is_new] = kept_.try_emplace(is.st_ino);
   Kept& file = found->second;
   file.mode = is.st_mode;
-  if (is_new && S_ISDIR(is.st_mode)) file.folder = Descriptor(open(path.c_str(), O_PATH | O_CLOEXEC));
-  if (is_new && (S_ISDIR(is.st_mode) ? !file.folder : link(path.c_str(), link_of(is.st_ino).c_str()) != 0))
-    keep_all(fmt::format("Hearsay cannot hold on to its files: {}", std::generic_category().message(errno)));
+  if (is_new) file.handle = handle_of(path);
+  if (is_new && !file.handle) error_ = std::generic_category().message(errno);
   if (const auto synced = nameless_.extract(is.st_ino)) file.length = synced.mapped();
   if (file.places.contains(place)) return is.st_ino;
   for (const Place& other : std::set(file.places))
-    if (status_at(other.second, kept_.at(other.first).folder.number()).st_ino != is.st_ino)
+    if (status_at(other.second, kept_.at(other.first).handle.number()).st_ino != is.st_ino)
       drop(other, is.st_ino);
   std::map<std::string, ino_t>& names = kept_.at(folder).names;
   if (const auto replaced = names.find(place.second); replaced != names.end()) drop(place, replaced->second);
@@ -140,37 +147,53 @@ ino_t Disk::keep_name(ino_t folder, const fs::path& path) {
   return is.st_ino;
 }
 
-void Disk::keep_names(ino_t folder, const fs::path& path) {
-  const std::set<fs::path> paths = paths_in(path);
-  for (const fs::path& each : paths) keep_name(folder, each);
-  for (const auto& [name, file] : std::map(kept_.at(folder).names))
-    if (!paths.contains(path / name)) drop({folder, name}, file);
+/// A large folder is not listed each time, since a program may sync it after each new file.
+void Synced::keep_names(ino_t folder, const fs::path& path) {
+  constexpr std::size_t kLarge = 100;
+  Kept& kept = kept_.at(folder);
+  std::optional<std::set<std::string>> names = changed_names(kept.changes);
+  if (!names) {
+    names.emplace();
+    if (!kept.changes && kept.names.size() > kLarge) kept.changes = watch_names(path);
+    for (const fs::path& each : paths_in(path)) names->insert(each.filename());
+    for (const auto& [name, file] : kept.names) names->insert(name);
+  }
+  std::vector<std::string> gone;
+  for (const std::string& name : *names)
+    status_at(path / name).st_ino == 0 ? gone.push_back(name)
+                                       : static_cast<void>(keep_name(folder, path / name));
+  for (const std::string& name : gone)
+    if (const auto found = kept.names.find(name); found != kept.names.end())
+      drop({folder, name}, found->second);
 }
 
-void Disk::drop(const Place& place, ino_t file) {
+void Synced::drop(const Place& place, ino_t file) {
   kept_.at(place.first).names.erase(place.second);
   kept_.at(file).places.erase(place);
   dropped_.push_back(file);
 }
 
 /// A file that has lost its last place may only have been renamed. It then keeps its new path.
-void Disk::forget(ino_t file) {
+void Synced::forget(ino_t file) {
   const auto found = kept_.find(file);
   if (found == kept_.end() || !found->second.places.empty()) return;
   const Kept& kept = found->second;
-  if (kept.folder || status_at(link_of(file)).st_nlink > 1)
+  std::error_code error;
+  const fs::path now = fs::read_symlink(path_of_handle(kept.handle), error);
+  if (status_at(now).st_ino == file)
+    keep_path(now);
+  else if (status_of_handle(kept.handle).st_nlink > 0)
     walk(folder_, [&](const fs::path& path) {
       if (status_at(path).st_ino == file) keep_path(path);
     });
   if (!kept.places.empty()) return;
   for (const auto& [name, inner] : std::map(kept.names)) drop({file, name}, inner);
-  unlink(link_of(file).c_str());
   kept_.erase(found);
 }
 
 // ---- The power goes.
 
-void Disk::compare(const Kept& folder, const fs::path& path, std::vector<std::string>& losses) const {
+void Synced::compare(const Kept& folder, const fs::path& path, std::vector<std::string>& losses) const {
   const auto shown_path = [this](const fs::path& each) {
     return shown(each.lexically_relative(folder_).string());
   };
@@ -192,33 +215,46 @@ void Disk::compare(const Kept& folder, const fs::path& path, std::vector<std::st
     if (!paths.contains(path / name)) losses.push_back("the removal of " + shown_path(path / name));
 }
 
-void Disk::restore(const Kept& folder, const fs::path& path) const {
+std::vector<std::string> Synced::losses() const {
+  std::vector<std::string> all;
+  compare(kept_.at(root_), folder_, all);
+  return all;
+}
+
+/// A file that has no name any more can only be copied. `made` has the first new name of each file.
+void Synced::rebuild(const Kept& folder, const fs::path& path, std::map<ino_t, fs::path>& made) const {
+  fs::create_directory(path);
   for (const auto& [name, number] : folder.names) {
     const Kept& file = kept_.at(number);
+    const fs::path target = path / name;
+    const auto [first, is_first] = made.try_emplace(number, target);
+    const fs::path source = is_first ? path_of_handle(file.handle) : first->second;
+    std::array<char, PATH_MAX> link = {};
+    std::error_code error;
     if (S_ISDIR(file.mode)) {
-      fs::create_directory(path / name);
-      restore(file, path / name);
-      chmod((path / name).c_str(), file.mode);
-      continue;
+      rebuild(file, target, made);
+      chmod(target.c_str(), file.mode);
+    } else if (S_ISLNK(file.mode)) {
+      if (readlinkat(file.handle.number(), "", link.data(), link.size() - 1) > 0)
+        fs::create_symlink(link.data(), target);
+    } else if (linkat(AT_FDCWD, source.c_str(), AT_FDCWD, target.c_str(), AT_SYMLINK_FOLLOW) != 0) {
+      if (S_ISREG(file.mode))
+        fs::copy_file(source, target, error);
+      else
+        mknod(target.c_str(), file.mode, 0);
     }
-    fs::create_hard_link(link_of(number), path / name);
-    std::error_code is_read_only;
-    if (S_ISREG(file.mode) && status_at(path / name).st_size > file.length)
-      fs::resize_file(path / name, static_cast<std::uintmax_t>(file.length), is_read_only);
+    if (S_ISREG(file.mode) && status_at(target).st_size > file.length)
+      fs::resize_file(target, static_cast<std::uintmax_t>(file.length), error);
   }
 }
 
-std::string Disk::lose_power() {
-  constexpr std::size_t kMostNamed = 3;
-  std::vector<std::string> losses;
-  if (why_all_is_kept_.empty()) compare(kept_.at(root_), folder_, losses);
-  if (losses.empty()) return "";
+void Synced::restore() const {
+  const fs::path anew = folder_.string() + ".synced";
+  std::map<ino_t, fs::path> made;
+  rebuild(kept_.at(root_), anew, made);
   for (const fs::path& path : paths_in(folder_)) fs::remove_all(path);
-  restore(kept_.at(root_), folder_);
-  begin();
-  const std::size_t more = losses.size() - std::min(losses.size(), kMostNamed);
-  losses.resize(losses.size() - more);
-  return fmt::format("{}{}", fmt::join(losses, ", "), more == 0 ? "" : fmt::format(", and {} more", more));
+  for (const fs::path& path : paths_in(anew)) fs::rename(path, folder_ / path.filename());
+  fs::remove(anew);
 }
 
 }  // namespace hearsay::host

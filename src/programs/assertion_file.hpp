@@ -1,12 +1,13 @@
 #pragma once
 
-// Follows the file to which a node writes its assertions. Most nodes never make it, and libraries empty it
-// when they start.
+// Follows the file to which a node writes its assertions. Most nodes never make it. If a process would empty
+// it, the host first renames it: PATH.1, PATH.2 and so on.
 
 #include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace hearsay::programs {
 
@@ -15,11 +16,15 @@ class AssertionFile {
   static constexpr std::size_t kMostLine = std::size_t{1} << 20;
   static constexpr std::size_t kMostBytes = std::size_t{64} << 20;  ///< in one run
 
+  static constexpr std::size_t kMostParts = 1'001;
+
+  using Each = std::function<void(std::string_view line)>;
+
   explicit AssertionFile(std::string path) : path_(std::move(path)) {}
 
-  /// Calls `each` with the new lines; if `is_over`, also with a last one that has no end. Returns the limit
-  /// that the file has just passed; empty: none.
-  std::string follow(bool is_over, const std::function<void(std::string_view line)>& each);
+  /// Calls `each` with the new lines; if `is_over`, also with a last one that has no end. Returns why some
+  /// cannot be read; empty: all can.
+  std::string follow(bool is_over, const Each& each);
 
   /// Call this for each line of standard output. The library for Python names the file there, and adds an
   /// empty line. It does so only because Hearsay gave it the file, so these lines are not the program's.
@@ -34,13 +39,20 @@ class AssertionFile {
   void remove();
 
  private:
+  struct Part {
+    std::size_t offset = 0;
+    std::string partial;
+    bool skips = false;  // the rest of a line that is too long
+  };
+
+  std::string numbered(std::size_t number) const { return path_ + '.' + std::to_string(number); }
+  std::string follow(const std::string& path, Part& part, bool is_over, const Each& each);
+
   std::string path_;
-  std::size_t offset_ = 0;
+  std::vector<Part> parts_ = std::vector<Part>(1);  // the last one has no number
   std::size_t bytes_ = 0;
-  std::string partial_;
   bool was_seen_ = false;
   bool was_named_ = false;
-  bool skips_ = false;  // the rest of a line that is too long
 };
 
 }  // namespace hearsay::programs

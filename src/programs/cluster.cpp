@@ -181,6 +181,7 @@ void Cluster::prepare_folder(NodeId node) {
       throw CannotRun(
           fmt::format("{}: the folder of node {} cannot be made: {}", folder, node, error.message()));
   };
+  if (machine.disk) machine.disk->pass_time(now());
   make(machine.folder);
   for (const std::string& path : own.private_paths) make(host::PrivatePaths::place_of(path, machine.folder));
   for (const auto& [name, pattern] : own.files) {
@@ -196,7 +197,7 @@ void Cluster::prepare_folder(NodeId node) {
     made.push_back(path);
   }
   if (options_.may_lose_power && is_virtual() && !machine.disk)
-    machine.disk = std::make_unique<host::Disk>(machine.folder, own.private_paths);
+    machine.disk = std::make_unique<host::Disk>(machine.folder, own.private_paths, now());
   for (const std::string& path : made)
     if (machine.disk) machine.disk->sync(path);
   if (!own.private_paths.empty())
@@ -250,6 +251,7 @@ std::string Cluster::power_off(NodeId node) {
   if (machine.stack) machine.stack->set_power(false);
   kill(node, false);
   if (machine.stack) machine.stack->forget_connections();
+  if (machine.disk) machine.disk->pass_time(now());
   return machine.disk ? machine.disk->lose_power() : "";
 }
 

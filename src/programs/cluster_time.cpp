@@ -17,6 +17,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "host/disk.hpp"
 #include "host/errors.hpp"
 #include "host/limits.hpp"
 #include "programs/cluster.hpp"
@@ -75,6 +76,7 @@ void Cluster::wait_for_files(Duration most) const {
 
 /// A program sees only its own clock. If that is skewed, rounding must not wake it just before it is due.
 void Cluster::let_work(NodeId node, host::Node& program) const {
+  if (const auto& disk = of(node).disk) disk->pass_time(now());
   program.run(is_virtual() ? std::max(clock_of(node), program.next()) : clock_of(node));
 }
 
@@ -85,6 +87,7 @@ std::string Cluster::let_work(NodeId node) try {
     program(node).trace();
   if (std::exchange(all_[node].starts, kNever) != kNever) {
     directory_.set_running(node, true);
+    if (const auto& disk = of(node).disk) disk->pass_time(now());
     program(node).start(clock_of(node));
   } else {
     let_work(node, program(node));
@@ -163,7 +166,7 @@ std::uint64_t Cluster::run(Listener& listener) {
 void Cluster::flush_logs(Listener& listener) {
   for (NodeId node = 0; node < all_.size(); ++node) {
     log(node).follow(true, [&](std::string_view line) { tell_log(node, line, false, listener); });
-    tell_assertions(node, false, listener);
+    tell_assertions(node, true, listener);
   }
 }
 

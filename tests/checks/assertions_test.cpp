@@ -30,6 +30,14 @@ TEST(Assertions, AFalseOneFailsWithItsPlaceOnce) {
             R"(node 1 broke the assertion "sums fit" at 3s, in "sum.go:12", with "{"sum":3}")");
 }
 
+TEST(Assertions, NoWayToWriteOneHidesIt) {
+  for (const std::string more :
+       {R"("details": {"a": [NaN, -Infinity, "}"]})", R"("details":{"a":-nan,"b":inf})",
+        R"("details": {"a": 1e999})", R"("details": {"a": "\udc80"})", "\"id\": \"\xff\"",
+        R"("details": null)", R"("assert_type": "Always")"})
+    EXPECT_EQ(failures_in(asserting({more + R"(, "message": "a", "condition": false)"})).size(), 1U) << more;
+}
+
 TEST(Assertions, OnlyAHitCounts) {
   const std::string place =
       R"("message": "no way", "assert_type": "reachability", "must_hit": false, "condition": false, )";

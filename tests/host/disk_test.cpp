@@ -107,6 +107,33 @@ TEST_F(PowerLoss, NeverLosesBothNamesOfARenamedFile) {
   EXPECT_EQ(left(), (Texts{{"done/a/state", "new"}, {"state.1", "old"}}));
 }
 
+TEST_F(PowerLoss, LeavesAnOldVersionOfAFileThatIsReplacedAllTheTime) {
+  for (int second = 0; second < 100; second += 10) {
+    disk_.value().pass_time(second * kSecond);
+    append("tmp", std::to_string(second));
+    rename("tmp", "state");
+  }
+  disk_.value().pass_time(100 * kSecond);
+  EXPECT_EQ(left(), (Texts{{"state", "50"}}));
+}
+
+TEST_F(PowerLoss, FollowsTheNamesOfALargeFolder) {
+  Texts synced = {{"state", "old"}};
+  for (int number = 0; number < 150; ++number) {
+    append(std::to_string(number), "");
+    synced[std::to_string(number)];
+    sync(".");
+  }
+  rename("7", "seven");
+  fs::remove(root_ / "8");
+  sync(".");
+  fs::remove(root_ / "9");
+  synced.erase("7");
+  synced.erase("8");
+  synced["seven"];
+  EXPECT_EQ(left(), synced);
+}
+
 TEST_F(PowerLoss, KeepsLinksAndAllIfItCannotTell) {
   fs::create_symlink("state", root_ / "link");
   sync(".");

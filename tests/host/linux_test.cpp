@@ -78,7 +78,7 @@ TEST(Confined, VirtualTimeWorksInDockerWithoutRoot) {
                     "All/"
                     "Cases.*:VirtualTime.GivesTheSameRun*:VirtualTime.RunsOtherLanguages:Turns.OfGo*:Sockets."
                     "*:OnANetwork.*",
-                    21);
+                    22);
 }
 
 TEST(Confined, VirtualTimeWorksOnAnOlderKernel) {

@@ -86,6 +86,31 @@ for text, to in (b"group", "239.1.2.3"), (b"all", "255.255.255.255"), (b"end", "
   EXPECT_EQ(machines.text(), "n1 b'group' 127.0.1.1\nn1 b'all' 127.0.1.1\nn2 b'all' 127.0.1.1\n");
 }
 
+TEST(OnANetwork, AMembershipBelongsToAnInterfaceAndASocket) {
+  Machines machines(1);
+  machines.start(0, R"sh(python3 -S -c '
+import select
+from socket import *
+def hears(joined_on, sent_on, group="239.0.0.1", to="239.0.0.1", hears_all=1):
+    ear, other, mouth = (socket(type=SOCK_DGRAM) for _ in range(3))
+    ear.bind(("", 0))
+    ear.setsockopt(IPPROTO_IP, 49, hears_all)
+    for each, its_group in (ear, group), (other, "239.0.0.2"):
+        each.setsockopt(IPPROTO_IP, IP_ADD_MEMBERSHIP, inet_aton(its_group) + inet_aton(joined_on))
+    mouth.setsockopt(IPPROTO_IP, IP_MULTICAST_IF, inet_aton(sent_on))
+    mouth.sendto(b"x", (to, ear.getsockname()[1]))
+    return len(select.select([ear], [], [], 0.1)[0])
+lo, eth0, any = "127.0.0.1", "127.0.1.1", "0.0.0.0"
+print(hears(eth0, any), hears(lo, any), hears(lo, lo), hears(any, lo), hears(any, any, to="224.0.0.1"),
+      hears(any, any, to="239.0.0.2"), hears(any, any, to="239.0.0.2", hears_all=0))
+try:
+    hears("10.9.9.9", any)
+except OSError as error:
+    print(error.strerror)')sh");
+  machines.run();
+  EXPECT_THAT(machines.text(), ::testing::StartsWith("1 0 1 0 1 1 0\nNo such device\n"));
+}
+
 TEST(OnANetwork, AMachineHasItsOwnInterfacesAndAbstractNames) {
   Machines machines(2);
   const std::string program = python(R"(import fcntl, socket as S, time

@@ -91,6 +91,8 @@ def answer(client, text):
             items = ", ".join(f'"v{each}"' for each in sorted(versions))
             body = b'{"time": 3,\n"all": {"items": [%s]}}' % items.encode()
             client.send(b"HTTP/1.0 200 OK\r\n\r\n" + body)
+        elif head.startswith("PUT /moved "):
+            client.send(b"HTTP/1.1 307 Moved\r\nLocation: /gossip\r\nContent-Length: 0\r\n\r\n")
         elif head.startswith("GET /zipped "):
             client.send(b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\n1")
         elif head.startswith("GET /versions "):

@@ -14,6 +14,13 @@ Nanos Call::now() const { return machine.now = std::max(machine.now, process.clo
 
 Nanos Call::time_left() const { return std::max<Nanos>(thread.wait.until - now(), 0); }
 
+std::string Call::reachable(std::string path) const {
+  constexpr std::string_view kSelf = "/proc/self/";
+  const std::string own = "/proc/" + std::to_string(process.id()) + '/';
+  return path.starts_with(kSelf) ? path.replace(0, kSelf.size(), own)
+                                 : own + (path.starts_with('/') ? "root" : "cwd/") + path;
+}
+
 std::uint64_t Call::pending_signals() const {
   return machine.has_had_signals ? status_of(thread.id).pending : 0;
 }

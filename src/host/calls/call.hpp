@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "host/machine.hpp"
 #include "host/system_calls.hpp"
@@ -41,6 +42,10 @@ class Call {
 
   /// The file that a descriptor refers to; null if it is not open.
   std::shared_ptr<File> file(int descriptor) const { return process.files.find(process.id(), descriptor); }
+
+  /// A path by which we reach the file that the process means by `path`, or by that of an argument.
+  std::string reachable(std::string path) const;
+  std::string path(int which) const { return reachable(process.text_at(argument(which))); }
 
   /// The signals that are pending for the thread.
   std::uint64_t pending_signals() const;

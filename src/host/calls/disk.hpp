@@ -7,9 +7,10 @@
 
 namespace hearsay::host {
 
-/// Call this before each handler. Tells the disk of a file that the last call opened with O_SYNC or O_DSYNC:
-/// only now is its descriptor known.
-void note_synced_files(Machine& machine);
+/// Call these before each handler. The first tells the disk of the last call, if that wrote to a file with
+/// O_SYNC or O_DSYNC: only now is it known how far. The second looks whether this call does.
+void note_synced_write(Machine& machine);
+void mind_synced_write(const Call& call);
 
 /// Whether the call sends or changes a file, and Machine::stops_before wants the node to stop there.
 bool is_stop_before(const Call& call, const TrappedCall& row);

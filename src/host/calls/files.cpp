@@ -11,6 +11,7 @@
 
 #include <array>
 #include <cerrno>
+#include <cstdio>
 #include <fstream>
 #include <string>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "host/calls/identity.hpp"
 #include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
+#include "host/command.hpp"
 #include "host/go_runtime.hpp"
 
 namespace hearsay::host {
@@ -49,12 +51,22 @@ const std::string& text_of_processors() {
   return text;
 }
 
+/// Most libraries empty the file of assertions when their program starts. So the file of an earlier process
+/// gets a number, and that process keeps it.
+void keep_assertions(Machine& machine, const std::string& path, int flags) {
+  const bool empties = (flags & O_TRUNC) != 0 || (flags & (O_ACCMODE | O_APPEND)) == O_RDWR;
+  if (empties && (flags & O_CREAT) != 0 && path.starts_with(machine.folder) &&
+      path == assertions_of(machine.folder) &&
+      rename(path.c_str(), fmt::format("{}.{}", path, machine.moved_assertions + 1).c_str()) == 0)
+    ++machine.moved_assertions;
+}
+
 Answer on_open(Call& call) {
-  const int first = call.number() == SYS_openat ? 1 : 0;
-  const std::string path = call.process.text_at(call.argument(first));
-  const int flags = call.integer(first + 1);
+  const Opening opening = opening_of(call).value();
+  const std::string path = call.process.text_at(opening.path);
+  const int flags = opening.flags;
   call.machine.creates_files |= (flags & O_CREAT) != 0;
-  if ((flags & O_DSYNC) != 0) call.machine.opens_synced = call.process.id();
+  keep_assertions(call.machine, path, flags);
   if (path == "/proc/uptime") {
     const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
     return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
@@ -62,7 +74,7 @@ Answer on_open(Call& call) {
   if (path == "/proc/cpuinfo") return open_text(call, text_of_processors(), flags);
   if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
   if (call.machine.network != nullptr) {
-    if (const std::optional<Answer> refusal = mind_opening(call, path, flags)) return *refusal;
+    if (const std::optional<Answer> refusal = mind_opening(call, path, opening)) return *refusal;
     if (const std::optional<std::string> text = text_of_machine(call, path))
       return open_text(call, *text, flags);
   }
@@ -149,6 +161,21 @@ Answer on_close_range(Call& call) {
 
 }  // namespace
 
+std::optional<Opening> opening_of(const Call& call) {
+  switch (call.number()) {
+    case SYS_open:
+      return Opening{AT_FDCWD, call.argument(0), call.integer(1)};
+    case SYS_creat:
+      return Opening{AT_FDCWD, call.argument(0), O_CREAT | O_WRONLY | O_TRUNC};
+    case SYS_openat:
+      return Opening{call.integer(0), call.argument(1), call.integer(2)};
+    case SYS_openat2:
+      return Opening{call.integer(0), call.argument(1), static_cast<int>(call.get<std::uint64_t>(2))};
+    default:
+      return {};
+  }
+}
+
 Answer give_file(Call& call, File::Kind kind, Descriptor ours, int flags) {
   if (!ours) return Answer::give(-errno);
   return Answer::give(call.add_file(std::make_shared<File>(File{kind, std::move(ours)}), flags));
@@ -168,7 +195,9 @@ Answer give_pair(Call& call, File::Kind kind, const std::array<int, 2>& ours, in
 
 Family file_calls() {
   return {{HEARSAY_CALL(open), on_open},
+          {HEARSAY_CALL(creat), on_open},
           {HEARSAY_CALL(openat), on_open},
+          {HEARSAY_CALL(openat2), on_open},
           {HEARSAY_CALL(pipe), on_pipe},
           {HEARSAY_CALL(pipe2), on_pipe},
           {HEARSAY_CALL(epoll_create), on_epoll_create},

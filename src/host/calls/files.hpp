@@ -35,6 +35,27 @@ short events_of(const Call& call, const File& file, short events);
 Answer wait_to_read(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&),
                     bool may_wait = true);
 
+/// For a call that writes to the descriptor in its first argument. It waits for room in a pipe or a Unix
+/// socket.
+Answer wait_to_write(Call& call);
+
+/// Of the descriptor in the first argument.
+bool is_non_blocking(const Call& call, const File& file);
+
+/// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set, or the file is no real socket.
+Nanos timeout_of_real(const File& file, int option);
+
+/// What a call that opens a file asks for; nothing: it is no such call.
+struct Opening {
+  int folder;  ///< a descriptor, or AT_FDCWD
+  std::uint64_t path;
+  int flags;
+};
+std::optional<Opening> opening_of(const Call& call);
+
+/// Call this before each handler. Notes the file of a socket that the last call bound.
+void note_bound_socket(Machine& machine);
+
 /// The usual `attempt`: the kernel executes the call once its file is readable.
 std::optional<Answer> go_on_if_readable(Call& call);
 

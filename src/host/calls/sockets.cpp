@@ -1,10 +1,12 @@
 // Real sockets within one node. The world outside has real time, so a node that reaches it cannot have
 // virtual time. On a virtual network, such a node is refused instead.
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -16,9 +18,10 @@
 #include <fstream>
 #include <set>
 #include <string>
-#include <string_view>
+#include <utility>
 
 #include "host/calls/files.hpp"
+#include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
 #include "host/errors.hpp"
 #include "host/filter.hpp"
@@ -42,20 +45,23 @@ Answer on_socketpair(Call& call) {
   return give_pair(call, File::Kind::socket, pair, call.integer(1), 3);
 }
 
-/// One spelling for each file, whichever folder the process is in.
-std::string resolved(const Call& call, std::string path) {
-  constexpr std::string_view kSelf = "/proc/self/";
-  const std::string own = fmt::format("/proc/{}/", call.process.id());
-  if (path.starts_with(kSelf)) path.replace(0, kSelf.size(), own);
-  if (!path.starts_with('/')) path.insert(0, own + "cwd/");
+/// One spelling for each path, whichever folder the process is in.
+std::string resolved(const Call& call, const std::string& path) {
   std::error_code error;
-  const std::filesystem::path found = std::filesystem::weakly_canonical(path, error);
+  const std::filesystem::path found = std::filesystem::weakly_canonical(call.reachable(path), error);
   return error ? path : found.string();
 }
 
-/// Whether some socket or file has this path or abstract name.
+/// What tells a file from all others, under any name. Empty if there is no such file.
+std::string identity_of(const std::string& path) {
+  struct statx is = {};
+  if (statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &is) != 0) return "";
+  return fmt::format("{}:{} {} {}.{}", is.stx_dev_major, is.stx_dev_minor, is.stx_ino, is.stx_btime.tv_sec,
+                     is.stx_btime.tv_nsec);
+}
+
+/// Whether some socket has this abstract name.
 bool is_taken(const std::string& local) {
-  if (local[0] != 0) return access(local.c_str(), F_OK) == 0;
   std::string ending = ' ' + local;
   std::ranges::replace(ending, '\0', '@');
   std::ifstream all("/proc/net/unix");
@@ -74,20 +80,24 @@ std::string local_address(const Call& call, std::uint64_t at, std::uint64_t give
   if (address.sun_family != AF_UNIX) return "";
   const bool is_abstract = address.sun_path[0] == 0;
   if (is_abstract) return {address.sun_path, size - kFamily};
-  return resolved(call, {address.sun_path, strnlen(address.sun_path, size - kFamily)});
+  return {address.sun_path, strnlen(address.sun_path, size - kFamily)};
 }
 
-std::set<std::string>& own_sockets(const Call& call) {
-  return call.machine.network != nullptr ? call.machine.network->paths() : call.machine.own_sockets;
+std::set<std::string>& own_sockets(Machine& machine) {
+  return machine.network != nullptr ? machine.network->own_sockets() : machine.own_sockets;
 }
 
 /// A name that is taken cannot be bound, so it stays that of another program. Replaces the port by 0, so that
 /// parallel runs each get a free port and do not conflict.
 Answer on_bind(Call& call) {
   const std::string local = local_address(call, call.argument(1), call.argument(2));
-  if (!local.empty() && !is_taken(local)) own_sockets(call).insert(local);
-  if (!local.empty() && call.machine.network != nullptr)
-    net::Remarks::add(call.machine.network->remarks.bound, local);
+  if (local.starts_with('\0')) {
+    if (!is_taken(local)) own_sockets(call.machine).insert(local);
+  } else if (!local.empty()) {
+    if (identity_of(call.reachable(local)).empty()) call.machine.bound = call.reachable(local);
+    if (call.machine.network != nullptr)
+      net::Remarks::add(call.machine.network->remarks.bound, resolved(call, local));
+  }
   const auto family = call.get<sa_family_t>(1);
   static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
   if (family == AF_INET || family == AF_INET6)
@@ -106,14 +116,16 @@ Answer reach(const Call& call, std::uint64_t address, std::uint64_t size, const 
   if (!is_elsewhere(call, address)) return Answer::go_on();
   const std::string path = local_address(call, address, size);
   net::Stack* const network = call.machine.network;
-  if (own_sockets(call).contains(path)) {
+  const bool is_file = !path.empty() && path[0] != 0;
+  const std::string identity = is_file ? identity_of(call.reachable(path)) : path;
+  if (own_sockets(call.machine).contains(identity)) {
     if (network != nullptr) network->hidden_work = network->hidden_work.value_or(0);
     return Answer::go_on();
   }
-  if (!path.empty() && path[0] != 0 && access(path.c_str(), F_OK) != 0) return Answer::go_on();
+  if (is_file && identity.empty()) return Answer::go_on();
   if (network == nullptr) throw NotVirtual(what);
   if (!path.empty() && !path.ends_with("/nscd/socket"))
-    network->note_outside(path[0] == 0 ? '@' + path.substr(1) : path);
+    network->note_outside(is_file ? resolved(call, path) : '@' + path.substr(1));
   return Answer::give(-ECONNREFUSED);
 }
 
@@ -123,9 +135,11 @@ Answer on_connect(Call& call) {
 
 Answer on_send(Call& call) {
   constexpr const char* kWhat = "it sends network packets";
-  if (call.number() == SYS_sendto) return reach(call, call.argument(4), call.argument(5), kWhat);
-  const auto header = call.get<msghdr>(1);
-  return reach(call, reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen, kWhat);
+  const bool has_header = call.number() != SYS_sendto;
+  const auto header = has_header ? call.get<msghdr>(1) : msghdr{};
+  const std::uint64_t name = has_header ? reinterpret_cast<std::uint64_t>(header.msg_name) : call.argument(4);
+  if (name == 0 && call.number() != SYS_sendmmsg) return wait_to_write(call);
+  return reach(call, name, has_header ? header.msg_namelen : call.argument(5), kWhat);
 }
 
 std::optional<Answer> accept_connection(Call& call) {
@@ -138,6 +152,7 @@ std::optional<Answer> accept_connection(Call& call) {
   Descriptor ours(
       accept4(listener->ours.number(), reinterpret_cast<sockaddr*>(&peer), &size, flags | SOCK_CLOEXEC));
   if (ours && call.argument(1) != 0) {
+    show_abstract_name(call, peer, size);
     call.process.write(call.argument(1), &peer, std::min(size, call.get<socklen_t>(2)));
     call.put(2, size);
   }
@@ -151,10 +166,16 @@ Answer on_receive(Call& call) {
   if (call.number() == SYS_accept || call.number() == SYS_accept4)
     return wait_to_read(call, *file, accept_connection);
   const int flags = call.integer(call.number() == SYS_recvmsg ? 2 : 3);
-  return wait_to_read(call, *file, go_on_if_readable, (flags & MSG_DONTWAIT) == 0);
+  return wait_to_read(call, *file, receive_from_abstract_name, (flags & MSG_DONTWAIT) == 0);
 }
 
 }  // namespace
+
+void note_bound_socket(Machine& machine) {
+  if (machine.bound.empty()) return;
+  if (const std::string identity = identity_of(std::exchange(machine.bound, {})); !identity.empty())
+    own_sockets(machine).insert(identity);
+}
 
 Family socket_calls() {
   return {{HEARSAY_CALL(socket), on_socket},

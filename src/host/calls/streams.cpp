@@ -14,6 +14,7 @@
 #include "host/calls/files.hpp"
 #include "host/calls/random.hpp"
 #include "host/calls/table.hpp"
+#include "host/calls/timers.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -51,22 +52,31 @@ Answer read_random(Call& call) {
   return Answer::give(count);
 }
 
+std::optional<Answer> read_timer(Call& call) {
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  return file && file->is_cancelled && take_expirations(*file) ? Answer::give(-ECANCELED)
+                                                               : go_on_if_readable(call);
+}
+
 Answer on_read(Call& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
     return Answer::go_on();
   if (file->kind == File::Kind::random) return read_random(call);
   const bool is_input = file->kind == File::Kind::input;
-  Answer answer = wait_to_read(call, *file, is_input ? read_input : go_on_if_readable);
+  Answer answer = wait_to_read(call, *file,
+                               is_input                          ? read_input
+                               : file->kind == File::Kind::timer ? read_timer
+                                                                 : go_on_if_readable);
   answer.waits.reads_input = is_input;
   return answer;
 }
 
-/// Without a network, only writes to the descriptors 1 and 2 are trapped.
+/// Without a network or a disk, only writes to the descriptors 1 and 2 are trapped.
 Answer on_write(Call& call) {
   constexpr std::uint64_t kMost = 64 << 20;  // bytes in one call; the program writes the rest again
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::output) return Answer::go_on();
+  if (!file || file->kind != File::Kind::output) return wait_to_write(call);
   Machine& machine = call.machine;
   if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
   std::string bytes;
@@ -83,21 +93,20 @@ Answer on_write(Call& call) {
   return machine.has_stopped ? Answer::wait({}) : Answer::give(static_cast<std::int64_t>(bytes.size()));
 }
 
+}  // namespace
+
 bool is_non_blocking(const Call& call, const File& file) {
   const long flags = file.is_reopened ? file_info(call.process.id(), call.integer(0), "flags:", 8)
                                       : fcntl(file.ours.number(), F_GETFL);
   return (flags & O_NONBLOCK) != 0;
 }
 
-Nanos receive_timeout(const File& file) {
+Nanos timeout_of_real(const File& file, int option) {
   timeval timeout = {};
   socklen_t size = sizeof timeout;
-  if (file.kind == File::Kind::socket)
-    getsockopt(file.ours.number(), SOL_SOCKET, SO_RCVTIMEO, &timeout, &size);
+  if (file.kind == File::Kind::socket) getsockopt(file.ours.number(), SOL_SOCKET, option, &timeout, &size);
   return nanos(timeout) == 0 ? kForever : nanos(timeout);
 }
-
-}  // namespace
 
 std::vector<Buffer> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count) {
   std::vector<Buffer> buffers(std::min<std::uint64_t>(count, IOV_MAX));
@@ -118,7 +127,7 @@ std::optional<Answer> go_on_if_readable(Call& call) {
 }
 
 Answer wait_to_read(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&), bool may_wait) {
-  const Nanos timeout = !may_wait || is_non_blocking(call, file) ? 0 : receive_timeout(file);
+  const Nanos timeout = !may_wait || is_non_blocking(call, file) ? 0 : timeout_of_real(file, SO_RCVTIMEO);
   return call.wait_for({.attempt = attempt, .on_timeout = [](Call&) { return Answer::give(-EAGAIN); }},
                        timeout);
 }

@@ -32,8 +32,9 @@ struct TrappedCall {
   std::vector<std::pair<std::size_t, std::uint32_t>> is_skipped_if = {};
 
   /// These calls are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
-  /// killed process loses nothing that it wrote.
-  enum class OnFiles : std::uint8_t { none, looks, changes, syncs } files = OnFiles::none;
+  /// killed process loses nothing that it wrote. A call that gives a file another name is also trapped on a
+  /// network, since the file may be a socket that was just bound.
+  enum class OnFiles : std::uint8_t { none, looks, changes, names, syncs } files = OnFiles::none;
 };
 
 /// The number and the name of a call, for its row.

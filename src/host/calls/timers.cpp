@@ -12,6 +12,7 @@
 #include <cerrno>
 #include <climits>
 #include <csignal>
+#include <utility>
 
 #include "host/calls/table.hpp"
 #include "host/proc.hpp"
@@ -169,12 +170,29 @@ Answer on_timerfd(Call& call) {
     call.put(1, setting_of(call, timer));
     return Answer::give(0);
   }
-  pollfd expired = {file->ours.number(), POLLIN, 0};
-  if (eventfd_t count = 0; poll(&expired, 1, 0) > 0) eventfd_read(expired.fd, &count);
-  return set_timer(call, timer, 2, (call.argument(1) & TFD_TIMER_ABSTIME) != 0);
+  const bool was_cancelled = take_expirations(*file);
+  const Answer answer = set_timer(call, timer, 2, (call.argument(1) & TFD_TIMER_ABSTIME) != 0);
+  timer.cancels = timer.is_set_to_date && (call.argument(1) & TFD_TIMER_CANCEL_ON_SET) != 0;
+  return was_cancelled && timer.cancels && timer.at != kForever ? Answer::give(-ECANCELED) : answer;
 }
 
 }  // namespace
+
+bool take_expirations(File& timer) {
+  pollfd expired = {timer.ours.number(), POLLIN, 0};
+  if (eventfd_t count = 0; poll(&expired, 1, 0) > 0) eventfd_read(expired.fd, &count);
+  return std::exchange(timer.is_cancelled, false);
+}
+
+void step_timers(Machine& machine, Nanos step) {
+  for (Timer& timer : machine.timers) {
+    if (timer.is_set_to_date && timer.at != kForever) timer.at -= step;
+    if (const std::shared_ptr<File> file = timer.file.lock(); file && timer.cancels) {
+      file->is_cancelled = true;
+      eventfd_write(file->ours.number(), 1);
+    }
+  }
+}
 
 void fire_timers(Machine& machine) {
   std::erase_if(machine.timers,

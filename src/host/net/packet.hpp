@@ -42,6 +42,8 @@ struct Packet {
   /// The address of a broadcast or a multicast. `to` is then one of the machines, each of which gets its own
   /// packet.
   std::optional<Address> group = {};
+  bool is_on_loopback = false;  ///< a multicast on that interface
+  std::uint8_t time_to_live = 64;
 };
 
 /// The RST that the receiver of a TCP packet answers if it has no such connection. Give the sender's machine

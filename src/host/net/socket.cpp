@@ -233,25 +233,35 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   const std::optional<Address> source = source_for(target);
   if (!source || target.port == 0) return -EINVAL;
   Packet packet = {.from = *source, .to = target, .bytes = std::string(bytes), .is_of_client = is_of_client_};
-  if (target.is_for_many())  // the other nodes of one host get a multicast only by the loop
-    stack_.send_to_all(std::move(packet), target.is_broadcast() || options_.loops_multicast,
-                       target.is_broadcast() ||
-                           (stack_.shares_host() ? options_.loops_multicast : !options_.keeps_multicast));
-  else
+  packet.time_to_live = target.is_multicast() ? options_.multicast_time_to_live : options_.time_to_live;
+  if (target.is_multicast()) {
+    packet.is_on_loopback = options_.multicasts_on_loopback.value_or(
+        local_.is_loopback() && !stack_.directory().is_for_machines(local_));
+    if (packet.is_on_loopback && !stack_.shares_host()) packet.from = Address::localhost(local_.port);
+    const bool loops = options_.loops_multicast || packet.is_on_loopback;
+    const bool leaves = packet.time_to_live > 0 && !packet.is_on_loopback;
+    stack_.send_to_all(std::move(packet), loops,
+                       stack_.shares_host() ? loops : leaves);  // on one host, only by the loop
+  } else if (target.is_broadcast()) {
+    stack_.send_to_all(std::move(packet), true, true);
+  } else {
     stack_.send(std::move(packet));
+  }
   stack_.loop_back();
   return stack_.lacks_route(target) ? -ENETUNREACH : std::ssize(bytes);
 }
 
-int Socket::set_member(const Address& group, bool is_member) {
-  if (!group.is_multicast()) return -EINVAL;
-  if (groups_.contains(group) == is_member) return is_member ? -EADDRINUSE : -EADDRNOTAVAIL;
+int Socket::set_member(const Membership& membership, bool is_member) {
+  constexpr std::size_t kMost = 20;
+  if (!membership.group.is_multicast()) return -EINVAL;
+  if (groups_.contains(membership) == is_member) return is_member ? -EADDRINUSE : -EADDRNOTAVAIL;
+  if (is_member && membership.group.is_v4() && groups_.size() >= kMost) return -ENOBUFS;
   if (is_member) {
-    stack_.groups_.insert(group);
-    groups_.insert(group);
+    stack_.groups_.insert(membership);
+    groups_.insert(membership);
   } else {
-    stack_.groups_.erase(stack_.groups_.find(group));
-    groups_.erase(groups_.find(group));
+    stack_.groups_.erase(stack_.groups_.find(membership));
+    groups_.erase(groups_.find(membership));
   }
   return 0;
 }
@@ -289,8 +299,13 @@ Socket::Received Socket::receive_datagram(std::size_t most, bool peeks) {
   if (const int error = take_error()) return {.error = -error};
   if (datagrams_.empty()) return {.error = reads_no_more_ ? 0 : -EAGAIN};
   const Packet& first = datagrams_.front();
-  Received received = {0, first.bytes.substr(0, most), first.from, first.bytes.size(),
-                       first.group.value_or(first.to)};
+  Received received = {0,
+                       first.bytes.substr(0, most),
+                       first.from,
+                       first.bytes.size(),
+                       first.group.value_or(first.to),
+                       first.time_to_live,
+                       first.is_on_loopback};
   if (peeks) return received;
   if (received.size > most && !stack_.is_own(first.from)) stack_.truncation_ = {received.size, most};
   buffered_ -= received.size + kCostOfDatagram;

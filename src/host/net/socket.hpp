@@ -20,6 +20,13 @@ namespace hearsay::host::net {
 class Stack;
 struct Connection;
 
+struct Membership {
+  Address group;
+  bool is_on_loopback = false;  ///< else on eth0
+
+  friend auto operator<=>(const Membership&, const Membership&) = default;
+};
+
 /// Stack::open makes it. The destructor closes it.
 class Socket {
  public:
@@ -35,8 +42,12 @@ class Socket {
     Tcp::Options tcp = {};
     bool may_broadcast = false;
     bool loops_multicast = true;
-    bool keeps_multicast = false;  ///< its time to live is 0
-    bool is_corked = false;        ///< UDP_CORK
+    std::optional<bool> multicasts_on_loopback =
+        {};                        ///< by IP_MULTICAST_IF; nothing: the bound address decides
+    bool hears_all_groups = true;  ///< that other sockets have joined: IP_MULTICAST_ALL
+    std::uint8_t time_to_live = 64;
+    std::uint8_t multicast_time_to_live = 1;
+    bool is_corked = false;  ///< UDP_CORK
   };
 
   Socket(Stack& stack, Protocol protocol, bool is_v6, bool is_of_client);
@@ -60,7 +71,7 @@ class Socket {
   std::int64_t send(std::string_view bytes, const std::optional<Address>& to = {}, bool more = false);
 
   /// Joins or leaves a group of multicast.
-  int set_member(const Address& group, bool is_member);
+  int set_member(const Membership& membership, bool is_member);
 
   /// How many bytes `send` would take now.
   std::size_t room() const;
@@ -71,6 +82,8 @@ class Socket {
     Address from = {};
     std::size_t size = 0;  ///< of the whole datagram
     Address to = {};       ///< as its sender wrote it
+    std::uint8_t time_to_live = 0;
+    bool is_on_loopback = false;  ///< of a multicast
   };
   Received receive(std::size_t most, bool peeks = false);
 
@@ -150,7 +163,7 @@ class Socket {
   bool reads_no_more_ = false;
   std::optional<std::pair<std::string, std::optional<Address>>>
       begun_;  // a datagram that goes on, and where to
-  std::set<Address> groups_;
+  std::set<Membership> groups_;
 };
 
 }  // namespace hearsay::host::net

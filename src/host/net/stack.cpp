@@ -290,13 +290,17 @@ void Stack::take_in(const Packet& packet) {
     send(reset_in_answer_to(packet));
 }
 
-/// As in Linux, all sockets of a port get a multicast once any socket of the machine has joined its group.
+/// As in Linux, all sockets of a port get a multicast once any socket has joined its group on that interface.
 void Stack::take_datagram(const Packet& packet) {
   if (const std::optional<Address>& group = packet.group) {
-    if (group->is_multicast() && !groups_.contains(group->with_port(0))) return;
+    const Membership membership = {group->with_port(0), packet.is_on_loopback};
+    const bool is_for_all = group->is_broadcast() || membership.group == Address::v4({224, 0, 0, 1});
+    if (!is_for_all && !groups_.contains(membership)) return;
     for (auto [each, end] = bound_.equal_range(packet.to.port); each != end; ++each)
       if (Socket& socket = *each->second;
-          socket.protocol() == Protocol::udp && !socket.peer_ && socket.takes(*group))
+          socket.protocol() == Protocol::udp && socket.peer_.value_or(packet.from) == packet.from &&
+          socket.takes(*group) &&
+          (group->is_broadcast() || socket.options().hears_all_groups || socket.groups_.contains(membership)))
         socket.take_datagram(packet);
     return;
   }

@@ -102,8 +102,11 @@ class Stack {
   const std::set<std::string>& outside() const { return outside_; }
   void note_outside(std::string what);
 
-  /// The paths of Unix sockets that programs of this machine have bound.
-  std::set<std::string>& paths() { return paths_; }
+  /// What tells the files of Unix sockets apart that programs of this machine have bound.
+  std::set<std::string>& own_sockets() { return own_sockets_; }
+
+  /// The abstract names that they wrote, by those that the real machine has for them.
+  std::map<std::string, std::string> abstract_names;
 
   /// Programs of this machine talk over such a socket. We do not see that traffic. So each of them counts
   /// here when it has worked, and the others then look at their sockets.
@@ -170,8 +173,8 @@ class Stack {
   bool is_looping_ = false;
   std::set<std::string> outside_;
   std::set<std::uint16_t> had_listener_;
-  std::set<std::string> paths_;
-  std::multiset<Address> groups_;        // that its sockets have joined
+  std::set<std::string> own_sockets_;
+  std::multiset<Membership> groups_;     // that its sockets have joined
   std::unique_ptr<NamePort> name_port_;  // since the first query
 };
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 
@@ -40,13 +41,15 @@ struct HttpAnswer::Parser {
   std::string body;
   std::string field;  // of the head, with its value after a colon
   std::string encoding;
+  std::string location;
 
   void end_field() {
-    constexpr std::string_view kEncoding = "content-encoding:";
-    const std::string lower = lower_case(std::exchange(field, {}));
-    if (lower.starts_with(kEncoding) &&
-        trimmed(std::string_view(lower).substr(kEncoding.size())) != "identity")
-      encoding = lower.substr(kEncoding.size());
+    const std::size_t colon = std::min(field.find(':'), field.size());
+    const std::string name = lower_case(field.substr(0, colon));
+    const std::string value(trimmed(std::string_view(field).substr(std::min(colon + 1, field.size()))));
+    if (name == "content-encoding" && lower_case(value) != "identity") encoding = lower_case(value);
+    if (name == "location") location = value;
+    field.clear();
   }
 
   static Parser& of(http_parser* state) { return *static_cast<Parser*>(state->data); }
@@ -94,6 +97,12 @@ bool HttpAnswer::is_whole() const { return parser_->is_whole; }
 unsigned HttpAnswer::status() const { return parser_->status; }
 
 const std::string& HttpAnswer::encoding() const { return parser_->encoding; }
+
+std::string HttpAnswer::refusal() const {
+  const bool redirects = status() / 100 == 3 && !parser_->location.empty();
+  return fmt::format("the answer has status {}{}", status(),
+                     redirects ? fmt::format(", and redirects to {}", shown(parser_->location)) : "");
+}
 
 std::string HttpAnswer::mistake() const {
   const auto error = static_cast<http_errno>(parser_->state.http_errno);

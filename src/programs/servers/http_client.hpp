@@ -33,6 +33,9 @@ class HttpAnswer {
   /// How the body is compressed; empty: it is not.
   const std::string& encoding() const;
 
+  /// The words for a status that is no success.
+  std::string refusal() const;
+
   /// Why the bytes are no answer of HTTP/1; empty: so far they are.
   std::string mistake() const;
 

@@ -3,18 +3,32 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "base/json_text.hpp"
 
 namespace hearsay::programs {
+namespace {
+
+/// Keeps the keys of an object in their order. The parser adds each with `[]`, which does not look for it
+/// first.
+template <class Key, class Value, class Less = std::less<Key>,
+          class Allocator = std::allocator<std::pair<const Key, Value>>>
+struct Appended : nlohmann::ordered_map<Key, Value, Less, Allocator> {
+  using nlohmann::ordered_map<Key, Value, Less, Allocator>::ordered_map;
+
+  Value& operator[](const Key& key) { return this->emplace_back(key, nullptr).second; }
+};
+
+}  // namespace
 
 std::optional<std::vector<std::string>> lines_at(std::string_view text, const std::string& pointer) {
-  using Document = nlohmann::ordered_json;
-  constexpr int kMostDepth = 100;
-  bool is_too_deep = false;
-  const auto keeps = [&](int depth, Document::parse_event_t, const Document&) {
-    return !(is_too_deep |= depth > kMostDepth);
-  };
-  const Document whole = Document::parse(text, keeps, false);
-  if (whole.is_discarded() || is_too_deep) return {};
+  using Document = nlohmann::basic_json<Appended>;
+  constexpr std::size_t kMostDepth = 100;
+  if (extent_of_json(text).depth > kMostDepth) return {};
+  const Document whole = Document::parse(text, nullptr, false);
+  if (whole.is_discarded()) return {};
   std::vector<std::string> lines;
   const auto add = [&](const Document& value) {
     lines.push_back(value.is_string() ? value.get<std::string>() : value.dump());

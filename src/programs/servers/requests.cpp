@@ -200,7 +200,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
   take(request, body);
   if (request.is_over) return;
   if (http.is_whole())
-    end(request, is_refused ? fmt::format("the answer has status {}", http.status()) : "");
+    end(request, is_refused ? http.refusal() : "");
   else if (bytes.empty())
     end(request, "the server closed the connection before its answer was whole");
   else if (!http.mistake().empty())

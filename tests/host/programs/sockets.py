@@ -365,6 +365,58 @@ def passed_to_a_child():
     return a.recv(14, S.MSG_PEEK | S.MSG_WAITALL), os.waitpid(child, 0)[1]
 
 
+@case
+def time_to_live():
+    a, b = datagram_sockets()
+    ip_recvttl = 12
+    a.setsockopt(S.IPPROTO_IP, ip_recvttl, 1)
+    b.setsockopt(S.IPPROTO_IP, S.IP_TTL, 7)
+    b.send(b"x")
+    return a.recvmsg(9, 99)[1]
+
+
+@case
+def full_unix_socket():
+    ours, theirs = S.socketpair()
+    data = os.urandom(700_000)
+    threading.Thread(target=lambda: (theirs.sendall(data), theirs.close())).start()
+    time.sleep(0.05)
+    is_whole = ours.makefile("rb").read() == data
+    deaf, writer = S.socketpair()
+    writer.setsockopt(S.SOL_SOCKET, S.SO_SNDTIMEO, struct.pack("2q", 0, 20_000))
+    return is_whole, 0 < writer.send(data) < len(data), result(writer.send, b"x"), deaf.close()
+
+
+@case
+def full_pipe_without_a_reader():
+    reader, writer = os.pipe()
+    threading.Timer(0.05, os.close, [reader]).start()
+    return result(os.write, writer, bytes(1_000_000)) in (65_536, 1 << 20, "EPIPE"), result(os.write, writer, b"x")
+
+
+@case
+def names_of_unix_sockets():
+    long = b"\0" + b"n" * 90 + b"%d" % os.getpid()
+    a, b, door, guest = (S.socket(S.AF_UNIX, kind) for kind in [S.SOCK_DGRAM] * 2 + [S.SOCK_STREAM] * 2)
+    for each, end in (a, b"a"), (b, b"b"), (door, b"c"), (guest, b"d"):
+        each.bind(long + end)
+    for _ in range(2):
+        b.sendto(b"hello", long + b"a")
+    door.listen()
+    guest.connect(long + b"c")
+    return (a.recvfrom(9) == (b"hello", long + b"b"), a.recvmsg(2) == (b"he", [], S.MSG_TRUNC, long + b"b"),
+            door.accept()[1] == long + b"d", guest.getpeername() == long + b"c")
+
+
+@case
+def renamed_unix_socket():
+    with tempfile.TemporaryDirectory() as folder, S.socket(S.AF_UNIX) as door:
+        door.bind(folder + "/new")
+        os.rename(folder + "/new", folder + "/door")
+        door.listen()
+        return result(S.socket(S.AF_UNIX).connect, folder + "/door")
+
+
 def datagram_for_nobody():
     address, holder = silent_port(S.SOCK_DGRAM)
     sender = S.socket(S.AF_INET, S.SOCK_DGRAM)

@@ -107,7 +107,7 @@ std::int64_t receive_part(Call& call, File& file, const Transfer& transfer, std:
   else if (transfer.name != 0)
     call.process.put(transfer.name_size, socklen_t{0});
   if (transfer.header != 0) {
-    std::string control = is_datagram ? control_messages(call, file, received.to) : "";
+    std::string control = is_datagram ? control_messages(call, file, received) : "";
     const auto header = control.empty() ? msghdr{} : call.process.at<msghdr>(transfer.header);
     const bool is_cut = control.size() > header.msg_controllen;
     if (is_cut) control.clear();

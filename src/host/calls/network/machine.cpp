@@ -76,9 +76,8 @@ std::optional<std::string> text_of_machine(const Call& call, const std::string& 
                      call.machine.date_of_boot / kNanosInSecond);
 }
 
-std::optional<Answer> mind_opening(const Call& call, const std::string& path, int flags) {
-  if ((flags & O_ACCMODE) == O_RDONLY ||
-      (call.number() == SYS_openat && call.integer(0) != AT_FDCWD && !path.starts_with('/')))
+std::optional<Answer> mind_opening(const Call& call, const std::string& path, const Opening& opening) {
+  if ((opening.flags & O_ACCMODE) == O_RDONLY || (opening.folder != AT_FDCWD && !path.starts_with('/')))
     return {};
   net::Stack& stack = *call.machine.network;
   std::error_code error;
@@ -91,7 +90,7 @@ std::optional<Answer> mind_opening(const Call& call, const std::string& path, in
     stack.lacks("TUN and TAP devices");
     return Answer::give(-EPERM);
   }
-  if (whole.starts_with("/proc/sys/") || whole.starts_with("/sys/")) return Answer::give(-EROFS);
+  if (whole.starts_with("/proc/sys") || whole.starts_with("/sys/")) return Answer::give(-EROFS);
   const bool is_cache =
       whole.find("/__pycache__/") != std::string::npos || whole.find("/.cache/") != std::string::npos;
   if (!is_cache && !whole.starts_with("/dev/") && !whole.starts_with("/proc/") &&

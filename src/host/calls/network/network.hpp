@@ -3,6 +3,8 @@
 // What the handlers share for a node on a virtual network. Its sockets of UDP and TCP are those of host/net.
 // The process holds an unconnected Unix socket in the place of each, which only keeps the flags.
 
+#include <sys/socket.h>
+
 #include <cerrno>
 #include <cstdint>
 #include <memory>
@@ -10,6 +12,7 @@
 #include <string>
 
 #include "host/calls/call.hpp"
+#include "host/calls/files.hpp"
 #include "host/calls/table.hpp"
 #include "host/net/socket.hpp"
 
@@ -21,6 +24,13 @@ std::shared_ptr<File> virtual_socket(const Call& call, int descriptor);
 /// Handles a call whose first argument is no virtual socket. It may be one of netlink, or have an abstract
 /// name.
 Answer handle_other_file(Call& call);
+
+/// Changes a real abstract name to the one that a program of this machine wrote. Returns whether it was such
+/// a name.
+bool show_abstract_name(const Call& call, sockaddr_storage& address, socklen_t& size);
+
+/// An `attempt` for a call that receives on a real socket. It hides the real name of the sender.
+std::optional<Answer> receive_from_abstract_name(Call& call);
 
 /// A handler for calls whose first argument is a virtual socket.
 template <Answer (*kHandle)(Call&, File&)>
@@ -46,8 +56,8 @@ bool is_blocking(const File& file);
 /// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set.
 Nanos timeout_of(const File& file, int option);
 
-/// The control messages that the options of a socket ask for, for a datagram that was sent to this address.
-std::string control_messages(const Call& call, const File& file, const net::Address& to);
+/// The control messages that the options of a socket ask for.
+std::string control_messages(const Call& call, const File& file, const net::Socket::Received& datagram);
 
 /// Reads a sockaddr. Returns 0 or a negative errno.
 int read_address(const Call& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
@@ -69,7 +79,7 @@ void signal_owners(Machine& machine);
 
 /// Refuses to open a file through which a program could change the real machine, and notes others that it
 /// writes.
-std::optional<Answer> mind_opening(const Call& call, const std::string& path, int flags);
+std::optional<Answer> mind_opening(const Call& call, const std::string& path, const Opening& opening);
 
 /// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
 std::optional<std::string> text_of_machine(const Call& call, const std::string& path);

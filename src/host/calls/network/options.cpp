@@ -41,7 +41,27 @@ int buffer_of(const File& file, int name) {
   return 2 * std::clamp(option_of(file, {SOL_SOCKET, name}, kUsualBuffer / 2), kLeast, kUsualBuffer);
 }
 
-net::Socket::Options effects_of(const File& file) {
+/// The interface that has this index, or else this address. 0 if both are 0, and -1 if there is none.
+int interface_named(const net::Stack& stack, int index, in_addr address) {
+  const net::Address named = net::Address::of_number(ntohl(address.s_addr));
+  if (index != 0) return index == kLoopback || index == kEthernet ? index : -1;
+  if (address.s_addr == 0) return 0;
+  if (named.ip == stack.directory().address(stack.machine()).ip) return kEthernet;
+  return named.is_loopback() && !stack.directory().is_for_machines(named) ? kLoopback : -1;
+}
+
+/// The value of IP_MULTICAST_IF is an in_addr, an ip_mreq or an ip_mreqn.
+int interface_to_send(const net::Stack& stack, const std::string& value) {
+  ip_mreqn request = {};
+  std::memcpy(value.size() < sizeof(ip_mreq) ? static_cast<void*>(&request.imr_address) : &request,
+              value.data(),
+              std::min(value.size(), value.size() < sizeof(ip_mreq) ? sizeof(in_addr) : sizeof request));
+  return interface_named(stack, request.imr_ifindex, request.imr_address);
+}
+
+net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
+  const auto chosen = file.options.find({SOL_IP, IP_MULTICAST_IF});
+  const int interface = chosen == file.options.end() ? 0 : interface_to_send(stack, chosen->second);
   const auto is_set = [&](int level, int name) { return option_of<int>(file, {level, name}) != 0; };
   const auto seconds = [&](int name, Duration usual) {
     return std::max(option_of(file, {SOL_TCP, name}, static_cast<int>(usual / kSecond)), 1) * kSecond;
@@ -60,7 +80,11 @@ net::Socket::Options effects_of(const File& file) {
                   .user_timeout = option_of<int>(file, {SOL_TCP, TCP_USER_TIMEOUT}) * kMillisecond},
           .may_broadcast = is_set(SOL_SOCKET, SO_BROADCAST),
           .loops_multicast = option_of<char>(file, {SOL_IP, IP_MULTICAST_LOOP}, 1) != 0,
-          .keeps_multicast = option_of<char>(file, {SOL_IP, IP_MULTICAST_TTL}, 1) == 0,
+          .multicasts_on_loopback = interface == 0 ? std::nullopt : std::optional(interface == kLoopback),
+          .hears_all_groups = option_of<char>(file, {SOL_IP, IP_MULTICAST_ALL}, 1) != 0,
+          .time_to_live = option_of<std::uint8_t>(file, {SOL_IP, IP_TTL}, 64),
+          .multicast_time_to_live = option_of<std::uint8_t>(file, {SOL_IP, IP_MULTICAST_TTL}, 1),
+
           .is_corked = is_set(SOL_UDP, UDP_CORK)};
 }
 
@@ -98,12 +122,29 @@ std::optional<net::Address> group_in(Option option, std::string value) {
   return group;
 }
 
+/// The interface in the same three, or in an ip_mreqn.
+int interface_to_join(const net::Stack& stack, Option option, std::string value) {
+  value.resize(sizeof(group_req));
+  ip_mreqn request = {};
+  if (option.second == MCAST_JOIN_GROUP || option.second == MCAST_LEAVE_GROUP)
+    std::memcpy(&request.imr_ifindex, &value[offsetof(group_req, gr_interface)], sizeof(int));
+  else if (option.first == SOL_IPV6)
+    std::memcpy(&request.imr_ifindex, &value[offsetof(ipv6_mreq, ipv6mr_interface)], sizeof(int));
+  else
+    std::memcpy(&request, value.data(), sizeof request);
+  return interface_named(stack, request.imr_ifindex, request.imr_address);
+}
+
 /// Options that read back, but lack their effect.
 void note_lacking(const Call& call, const File& file, Option option) {
   const std::map<Option, const char*> lacking = {
       {{SOL_SOCKET, SO_RCVLOWAT}, "SO_RCVLOWAT"},
       {{SOL_SOCKET, SO_TIMESTAMPING}, "SO_TIMESTAMPING"},
       {{SOL_SOCKET, SO_ATTACH_FILTER}, "filters on sockets"},
+      {{SOL_IP, IP_RECVTOS}, "IP_RECVTOS"},
+      {{SOL_IP, IP_RECVORIGDSTADDR}, "IP_RECVORIGDSTADDR"},
+      {{SOL_IP, IP_BLOCK_SOURCE}, "multicast from chosen sources"},
+      {{SOL_IP, MCAST_BLOCK_SOURCE}, "multicast from chosen sources"},
       {{SOL_IP, IP_ADD_SOURCE_MEMBERSHIP}, "multicast from chosen sources"},
       {{SOL_IP, MCAST_JOIN_SOURCE_GROUP}, "multicast from chosen sources"}};
   const auto found = lacking.find(option);
@@ -118,13 +159,20 @@ Answer set_option(Call& call, File& file) {
   if (file.options.size() >= kMostOptions) return Answer::give(-ENOMEM);
   std::string value(std::min(static_cast<socklen_t>(call.argument(4)), kMostOption), '\0');
   if (!call.process.read(call.argument(3), value.data(), value.size())) return Answer::give(-EFAULT);
-  if (const std::optional<net::Address> group = group_in(option, value))
-    return Answer::give(file.socket->set_member(*group, option.second == IP_ADD_MEMBERSHIP ||
-                                                            option.second == IPV6_JOIN_GROUP ||
-                                                            option.second == MCAST_JOIN_GROUP));
+  const net::Stack& stack = *call.machine.network;
+  if (const std::optional<net::Address> group = group_in(option, value)) {
+    const bool joins = option.second == IP_ADD_MEMBERSHIP || option.second == IPV6_JOIN_GROUP ||
+                       option.second == MCAST_JOIN_GROUP;
+    const int interface = interface_to_join(stack, option, value);
+    if (interface < 0) return Answer::give(joins ? -ENODEV : -EADDRNOTAVAIL);
+    return Answer::give(file.socket->set_member({*group, interface == kLoopback}, joins));
+  }
+  if (option == Option{SOL_IP, IP_MULTICAST_IF} && interface_to_send(stack, value) < 0)
+    return Answer::give(-EADDRNOTAVAIL);
+
   file.options[option] = std::move(value);
   note_lacking(call, file, option);
-  file.socket->set(effects_of(file));
+  file.socket->set(effects_of(stack, file));
   return Answer::give(0);
 }
 
@@ -211,7 +259,8 @@ Answer on_ioctl(Call& call) {
 
 }  // namespace
 
-std::string control_messages(const Call& call, const File& file, const net::Address& to) {
+std::string control_messages(const Call& call, const File& file, const net::Socket::Received& datagram) {
+  const net::Address& to = datagram.to;
   std::string all;
   const auto add = [&](Option asked, int type, const auto& value) {
     if (option_of<int>(file, asked) == 0) return;
@@ -221,8 +270,11 @@ std::string control_messages(const Call& call, const File& file, const net::Addr
   const net::Stack& stack = *call.machine.network;
   const net::Address seen = stack.shown(to);
   const net::Address own = to.is_for_many() ? stack.shown(stack.directory().address(stack.machine())) : seen;
-  in_pktinfo four = {
-      to.is_for_many() || stack.directory().is_for_machines(seen) ? kEthernet : kLoopback, {}, {}};
+  in_pktinfo four = {(to.is_for_many() && !datagram.is_on_loopback) || stack.directory().is_for_machines(seen)
+                         ? kEthernet
+                         : kLoopback,
+                     {},
+                     {}};
   in6_pktinfo six = {{}, static_cast<unsigned>(four.ipi_ifindex)};
   std::memcpy(&four.ipi_spec_dst, &own.ip[12], sizeof four.ipi_spec_dst);
   std::memcpy(&four.ipi_addr, &seen.ip[12], sizeof four.ipi_addr);
@@ -232,6 +284,7 @@ std::string control_messages(const Call& call, const File& file, const net::Addr
       timespec_of(call.machine.date_of_boot + call.machine.now));
   add({SOL_IPV6, IPV6_RECVPKTINFO}, IPV6_PKTINFO, six);
   if (to.is_v4()) add({SOL_IP, IP_PKTINFO}, IP_PKTINFO, four);
+  if (to.is_v4()) add({SOL_IP, IP_RECVTTL}, IP_TTL, int{datagram.time_to_live});
   return all;
 }
 

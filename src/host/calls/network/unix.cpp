@@ -32,11 +32,13 @@ namespace {
 
 constexpr std::size_t kBeforeName = offsetof(sockaddr_un, sun_path);
 
-/// All abstract names of the real machine share one space. So those of a virtual one get this in front.
-std::string prefix_of_names(const Call& call) {
+/// All abstract names of the real machine share one space. So each of a virtual machine has another, real
+/// one.
+std::string real_name(const Call& call, const std::string& name) {
   static const std::uint32_t of_process = std::random_device()();
   const auto of_machine = reinterpret_cast<std::uintptr_t>(call.machine.network);
-  return '\0' + fmt::format("{:08x}{:012x}", of_process, of_machine);
+  return '\0' +
+         fmt::format("{:08x}{:012x}{:016x}", of_process, of_machine, XXH3_64bits(name.data(), name.size()));
 }
 
 /// The abstract name in a sockaddr, with its first zero. Nothing if there is none.
@@ -69,15 +71,13 @@ long send_in_place(const Call& call, const File& file, sockaddr_un& address, soc
 /// We bind, connect or send in place of the process, and never wait. An empty name asks for any one.
 Answer use_abstract_name(Call& call, const File& file, std::string name) {
   net::Stack& stack = *call.machine.network;
-  const std::string prefix = prefix_of_names(call);
   sockaddr_un address = {AF_UNIX, {}};
   if (name.empty()) name = '\0' + fmt::format("{:05x}", call.process.draw()[0] >> 12);
-  if (!name.starts_with(prefix))
-    name = prefix + (prefix.size() + name.size() > sizeof address.sun_path
-                         ? fmt::to_string(XXH3_64bits(name.data(), name.size()))
-                         : name);
+  const std::string real = real_name(call, name);
   const auto size =
-      static_cast<socklen_t>(kBeforeName + name.copy(address.sun_path, sizeof address.sun_path));
+      static_cast<socklen_t>(kBeforeName + real.copy(address.sun_path, sizeof address.sun_path));
+  if (call.number() == SYS_bind) stack.abstract_names[real] = name;
+
   if (call.number() == SYS_bind)
     return answer_of(bind(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size));
   const int flags = fcntl(file.ours.number(), F_GETFL);
@@ -92,15 +92,12 @@ Answer use_abstract_name(Call& call, const File& file, std::string name) {
 
 /// A socket shows its own name, and that of its peer, as the program wrote it.
 Answer name_unix_socket(Call& call, const File& file) {
-  sockaddr_un address = {};
+  sockaddr_storage address = {};
   socklen_t size = sizeof address;
-  const std::string prefix = prefix_of_names(call);
   if ((call.number() == SYS_getsockname ? getsockname : getpeername)(
           file.ours.number(), reinterpret_cast<sockaddr*>(&address), &size) != 0 ||
-      !std::string_view(address.sun_path, sizeof address.sun_path).starts_with(prefix))
+      !show_abstract_name(call, address, size))
     return Answer::go_on();
-  size -= static_cast<socklen_t>(prefix.size());
-  std::memmove(address.sun_path, address.sun_path + prefix.size(), size - kBeforeName);
   call.process.write(call.argument(1), &address, std::min(size, call.get<socklen_t>(2)));
   call.put(2, size);
   return Answer::give(0);
@@ -129,6 +126,65 @@ void note_passed_files(Call& call, const msghdr& header) {
 }
 
 }  // namespace
+
+bool show_abstract_name(const Call& call, sockaddr_storage& address, socklen_t& size) {
+  if (call.machine.network == nullptr || address.ss_family != AF_UNIX || size <= kBeforeName) return false;
+  char* const name = reinterpret_cast<char*>(&address) + kBeforeName;
+  const auto& names = call.machine.network->abstract_names;
+  const auto found = names.find({name, size - kBeforeName});
+  if (found == names.end()) return false;
+  size = static_cast<socklen_t>(kBeforeName + found->second.copy(name, sizeof address - kBeforeName));
+  return true;
+}
+
+/// Only the kernel can give descriptors or credentials to the process. It then sees the real name.
+std::optional<Answer> receive_from_abstract_name(Call& call) {
+  constexpr std::uint64_t kMost = 1 << 20;
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  if (!file || call.machine.network == nullptr || call.machine.network->abstract_names.empty())
+    return go_on_if_readable(call);
+  const bool has_header = call.number() == SYS_recvmsg;
+  const auto theirs = has_header ? call.get<msghdr>(1) : msghdr{};
+  const std::uint64_t name = has_header ? reinterpret_cast<std::uint64_t>(theirs.msg_name) : call.argument(4);
+  sockaddr_storage sender = {};
+  char first = 0;
+  iovec part = {&first, 1};
+  msghdr ours = {&sender, sizeof sender, &part, 1, nullptr, 0, 0};
+  if (name == 0 || recvmsg(file->ours.number(), &ours, MSG_PEEK | MSG_DONTWAIT) < 0 ||
+      !show_abstract_name(call, sender, ours.msg_namelen))
+    return go_on_if_readable(call);
+  if ((ours.msg_flags & MSG_CTRUNC) != 0 && theirs.msg_controllen > 0) {
+    call.machine.network->lacks("control messages from an abstract name");
+    return go_on_if_readable(call);
+  }
+  const std::vector<Buffer> buffers =
+      has_header ? buffers_at(call, reinterpret_cast<std::uint64_t>(theirs.msg_iov), theirs.msg_iovlen)
+                 : std::vector<Buffer>{{call.argument(1), call.argument(2)}};
+  std::uint64_t room = 0;
+  for (const Buffer& buffer : buffers) room += std::min(buffer.size, kMost - room);
+  std::string bytes(room, '\0');
+  part = {bytes.data(), bytes.size()};
+  const socklen_t size = ours.msg_namelen;
+  ours = {nullptr, 0, &part, 1, nullptr, 0, 0};
+  const Answer answer =
+      answer_of(recvmsg(file->ours.number(), &ours, call.integer(has_header ? 2 : 3) | MSG_DONTWAIT));
+  std::string_view rest =
+      std::string_view(bytes).substr(0, static_cast<std::size_t>(std::max<std::int64_t>(answer.result, 0)));
+  for (const Buffer& buffer : buffers) {
+    const std::string_view piece = rest.substr(0, buffer.size);
+    call.process.write(buffer.address, piece.data(), piece.size());
+    rest.remove_prefix(piece.size());
+  }
+  const std::uint64_t size_at =
+      has_header ? call.argument(1) + offsetof(msghdr, msg_namelen) : call.argument(5);
+  call.process.write(name, &sender, std::min(size, call.process.at<socklen_t>(size_at)));
+  call.process.put(size_at, size);
+  if (has_header) {
+    call.process.put(call.argument(1) + offsetof(msghdr, msg_controllen), std::size_t{0});
+    call.process.put(call.argument(1) + offsetof(msghdr, msg_flags), ours.msg_flags);
+  }
+  return answer;
+}
 
 Answer handle_other_file(Call& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
