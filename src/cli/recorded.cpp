@@ -23,7 +23,8 @@ std::vector<page::Remedy> remedies_for(const scenario::Scenario& scenario, const
   constexpr std::uint64_t kMostToRepeat = 5'000'000;  // since the run is repeated for each remedy
   if (questions::lost_in(run).empty() || run.interrupted || run.messages.sent > kMostToRepeat) return {};
   const bool is_program = !scenario.programs.command.empty();
-  if (is_program && run.lag) return {};
+  constexpr std::uint64_t kMostWork = 200'000;  // of all repeats of a program; `explain` has no such limit
+  if (is_program && (run.lag || run.programs.value().work * scenario.faults.size() > kMostWork)) return {};
   runner::LocalRunner local;
   if (is_program || run.world == "sim") return questions::remedies(local, scenario, run);
   const measure::Outcome simulated = questions::run_again(local, scenario);

@@ -121,8 +121,10 @@ class BugReport {
            ""});
     for (const faults::Instruction& step : steps_)
       text += report::markdown_line({shown_time(step.at), step.text, step.name});
-    return text + report::markdown_line(
-                      {shown_time(finding_.at == kNever ? end_ : finding_.at), "The failure shows.", ""});
+    // A finding may name the moment at which its cause began.
+    const Tick at = finding_.at == kNever ? end_ : finding_.at;
+    if (!steps_.empty() && at < steps_.back().at) return text;
+    return text + report::markdown_line({shown_time(at), "The failure shows.", ""});
   }
 
   /// The node of the finding comes first. Of the others, those that steps act on matter most.
