@@ -1,11 +1,9 @@
 #include "scenario/quoting.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
-#include "base/errors.hpp"
 #include "base/text.hpp"
 
 namespace hearsay::scenario {
@@ -30,22 +28,11 @@ void Quoting::pass(char letter) {
     last_ = 0;
     return true;
   };
-  if (reads_delimiter_) {
-    pass_in_delimiter(letter);
-    last_ = 0;
-    if (!reads_delimiter_) pass_in_command(letter, 0);
-    return;
-  }
-  if (now == Within::document || now == Within::raw_document) pass_in_document(letter);
   if (now == Within::single_quotes) close_at('\'');
-  if (now == Within::comment && close_at('\n')) pass_in_command(letter, before);
-  if (now == Within::single_quotes || now == Within::comment || now == Within::raw_document ||
-      before == '\\') {
+  if (now == Within::single_quotes || now == Within::comment || before == '\\') {
     last_ = 0;
   } else if ((now == Within::backquotes && close_at('`')) || opens_expansion(letter, before)) {
     word_ = "$";
-  } else if (now == Within::document) {
-    return;
   } else if (now == Within::double_quotes) {
     close_at('"');
   } else if (now == Within::arithmetic) {
@@ -69,8 +56,7 @@ bool Quoting::opens_expansion(char letter, char before) {
   } else if (letter == '(' && before == '(' && now == Within::parentheses && word_ == "$") {
     open_.push_back(Within::arithmetic);
   } else if (letter == '{' && before == '$') {
-    const bool is_quoted =
-        now == Within::double_quotes || now == Within::quoted_braces || now == Within::document;
+    const bool is_quoted = now == Within::double_quotes || now == Within::quoted_braces;
     open_.push_back(is_quoted ? Within::quoted_braces : Within::braces);
   } else {
     return false;
@@ -89,12 +75,6 @@ void Quoting::pass_in_command(char letter, char before) {
     open_.pop_back();
     word_ = "$";  // a word may go on
   }
-  if (letter == '<' && before == '<') {
-    documents_.emplace_back();
-    reads_delimiter_ = true;
-  }
-  if (letter == '\n' && !documents_.empty())
-    open_.push_back(documents_.front().is_raw ? Within::raw_document : Within::document);
 }
 
 void Quoting::end_word() {
@@ -105,34 +85,6 @@ void Quoting::end_word() {
   const std::initializer_list<std::string_view> leading = {"if",    "then", "elif", "else", "while",
                                                            "until", "do",   "!",    "{"};
   begins_command_ &= std::ranges::count(leading, word) > 0;
-}
-
-/// A third "<" makes a string of bash.
-void Quoting::pass_in_delimiter(char letter) {
-  Document& document = documents_.back();
-  if (letter == '-' && document.end.empty() && !document.is_raw) {
-    document.strips_tabs = true;
-  } else if (is_one_of(letter, "'\"\\")) {
-    document.is_raw = true;
-  } else if (!is_one_of(letter, " \t\n;&|<>()")) {
-    document.end += letter;
-  } else if (!document.end.empty() || !is_one_of(letter, " \t")) {
-    reads_delimiter_ = false;
-    if (document.end.empty()) documents_.pop_back();
-  }
-}
-
-bool Quoting::ends_document(std::string_view line) const {
-  while (documents_.front().strips_tabs && line.starts_with('\t')) line.remove_prefix(1);
-  return line == documents_.front().end;
-}
-
-void Quoting::pass_in_document(char letter) {
-  if (letter != '\n') return line_.push_back(letter);
-  if (!ends_document(std::exchange(line_, {}))) return;
-  documents_.erase(documents_.begin());
-  open_.pop_back();
-  pass_in_command(letter, 0);
 }
 
 std::string Quoting::quoted(const std::string& value) const {
@@ -148,10 +100,6 @@ std::string Quoting::quoted(const std::string& value) const {
     case Within::braces:
     case Within::quoted_braces:
       return '"' + with_backslashes(value, kInQuotes) + '"';
-    case Within::document:
-      return with_backslashes(value, "$`\\");
-    case Within::raw_document:
-      return value;
     case Within::comment:
       return "";
     default:
@@ -160,21 +108,10 @@ std::string Quoting::quoted(const std::string& value) const {
 }
 
 std::string Quoting::as_text(const std::string& value) {
-  const Within now = within();
   std::string text = quoted(value);
-  if (reads_delimiter_) documents_.back().end += value;
-  if (now == Within::document || now == Within::raw_document) {
-    for (const char letter : value) {
-      if (letter == '\n' && ends_document(line_)) break;
-      letter == '\n' ? line_.clear() : line_.push_back(letter);
-    }
-    if (ends_document(line_))
-      throw InputError(fmt::format(
-          "a value has the line {}, which would end the here-document of its command", quote(line_)));
-  }
   // A backslash before the value must not escape its first character.
   if (std::exchange(last_, 0) == '\\' && text != value)
-    text.insert(0, now == Within::double_quotes || now == Within::document ? "\\" : "\n");
+    text.insert(0, within() == Within::double_quotes ? "\\" : "\n");
   word_ += '$';
   // Between backquotes, the shell takes away one level of backslashes.
   for (const Within each : open_)

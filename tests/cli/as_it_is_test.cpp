@@ -168,7 +168,7 @@ TEST_F(AsItIs, InitSaysWhyAServerDoesNotStart) {
   const Ended ended = hearsay({"init", "--node", "echo Error: no module at {address} >&2; exit 3", "-"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, AllOf(HasSubstr("listened on no port"), HasSubstr("status 3"),
-                               HasSubstr("no module at 127.0.1.1")));
+                               HasSubstr("no module at 10.0.0.1")));
 }
 
 }  // namespace

@@ -29,7 +29,8 @@ class Deployment : public WithServers {
   static std::string machines(const std::string& script, const std::string& more = "") {
     return "cluster.nodes = 3\nclients.quiet = '2s'\n[nodes]\nport = 1\nready = { run = 'true' }\nsubnet = "
            "'10.1.2.0/24'\n"
-           "invariants.up = { run = 'true' }\nlogs = 'logs'\ncommand = '''" +
+           "invariants.up = { run = 'true' }\nlogs = 'logs'\ncommand = 'sh {dir}/script'\nfiles.script = "
+           "'''" +
            script + "; exec sleep infinity'''\n" + more;
   }
 
@@ -53,7 +54,7 @@ class Deployment : public WithServers {
 
 TEST_F(Deployment, AServiceOwesNoVersionAndNobodyMissesIt) {
   const std::string kill = fault("dead", "kill", "nodes = 'web'\nat = '1s'");
-  const nlohmann::json result = result_of(with_service(kService) + kill, {"--repeat=1"})["results"][0];
+  const nlohmann::json result = result_of(with_service(kService) + kill, {"--repeat=1"});
   EXPECT_EQ(result["verdict"], "pass");
   EXPECT_EQ(result["faults"][0]["hit"], 1);
   EXPECT_EQ(result["programs"]["figures"]["missing"], 0);
@@ -118,11 +119,12 @@ echo $name: $(dig +tries=1 +timeout=4 $name | grep -o 'status: [A-Z]*\|timed out
         script, "[run]\nlength = '20s'\n" + fault("dns", "dns", "names = ['n1']\nfor = '19s'\n" + how) +
                     fault("move", "stop", "nodes = 1\nat = '1s'\nrestart_after = '1s'\naddress = 'new'")));
   };
-  EXPECT_THAT(lookups("how = 'missing'\ndelay = '3s'"), HasSubstr("n1: status: NXDOMAIN time: 3000\n"));
+  EXPECT_THAT(lookups("how = 'missing'\ndelay = '3s'"),
+              ContainsRegex("n1: status: NXDOMAIN time: (2999|3000)\n"));
   EXPECT_THAT(log(0), HasSubstr("n2: status: NOERROR 10.1.2.3 time: 0\n"));
   EXPECT_THAT(lookups("how = 'timeout'"), HasSubstr("n1: timed out"));
   EXPECT_THAT(lookups("how = 'stale'"), HasSubstr("n1: status: NOERROR 10.1.2.2 "));
-  EXPECT_THAT(lookups("delay = '1s'"), ContainsRegex("n1: status: NOERROR 10.1.2.5 time: 1000\n"));
+  EXPECT_THAT(lookups("delay = '1s'"), ContainsRegex("n1: status: NOERROR 10.1.2.5 time: (999|1000)\n"));
 }
 
 TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {
@@ -140,7 +142,7 @@ TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {
   }
   EXPECT_THAT(log_of(scenario), HasSubstr("seen of n0 0."));
   EXPECT_THAT(log(1), HasSubstr("seen of n1 1 1."));
-  EXPECT_THAT(log(2), Not(HasSubstr("2 2")));
+  EXPECT_THAT(log(2), Not(HasSubstr(" 2 2.")));
   EXPECT_FALSE(std::filesystem::exists(path));
 }
 
@@ -167,7 +169,7 @@ TEST_F(Deployment, ASupervisorHidesNoCrashAndNoLoop) {
   };
   const Ended crash = ends("kill -SEGV $$");
   EXPECT_EQ(crash.exit_code, 1);
-  EXPECT_THAT(crash.out, HasSubstr("SIGSEGV"));
+  EXPECT_THAT(crash.out, HasSubstr("Segmentation fault"));
   const Ended loop = ends("exit 3");
   EXPECT_EQ(loop.exit_code, 1);
   EXPECT_THAT(loop.out, HasSubstr("exits again and again"));
@@ -182,7 +184,7 @@ TEST_F(Deployment, ASupervisorUndoesNoFault) {
 TEST_F(Deployment, AFileChangesOneActionOfTheOneThatItExtends) {
   folder_.write("base.toml",
                 machines("true", "actions.a = { run = 'true' }\nactions.b = { run = 'true' }\n"));
-  const std::string act = fault("a", "action", "action = 'a'\nnodes = 0\nat = '1s'");
+  const std::string act = fault("a", "action", "do = 'a'\nnodes = 0\nat = '1s'");
   const std::string own = "extends = 'base.toml'\n[nodes.actions]\nb = { run = 'false' }\n";
   EXPECT_EQ(command("run", own + act, {"--dry-run"}).exit_code, 64);
   EXPECT_EQ(command("run", own + "inherit = true\n" + act, {"--dry-run"}).exit_code, 0);

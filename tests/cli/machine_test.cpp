@@ -22,7 +22,8 @@ class OneMachine : public WithServers {
     return command(
         "run",
         "cluster.nodes = 1\nclients.quiet = '2s'\nrun.length = '10s'\n[nodes]\nport = 1\nlogs = 'logs'\n"
-        "ready = { run = 'true' }\ninvariants.up = { run = 'true' }\ncommand = '''cd {dir}; " +
+        "ready = { run = 'true' }\ninvariants.up = { run = 'true' }\ncommand = 'sh "
+        "{dir}/script'\nfiles.'script' = '''mkdir -p {dir}/own; cd {dir}/own; " +
             script + "\nsleep infinity'''\n" + more,
         {"--repeat=1"});
   }

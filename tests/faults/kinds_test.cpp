@@ -99,6 +99,7 @@ const std::map<std::string, std::function<bool(const Nodes&)>, std::less<>> kNod
      [](const Nodes& nodes) {
        return nodes.slowness.size() == kNodes && nodes.slowness.at(3)->takes(3, 0) == kSecond;
      }},
+    {"dns", [](const Nodes& nodes) { return nodes.misled.size() == kNodes; }},
     {"upgrade", [](const Nodes& nodes) { return nodes.down.size() == 1; }},
 };
 
@@ -144,6 +145,7 @@ TEST(Kinds, OnNodesHealAltogether) {
     EXPECT_THAT(nodes.pauses, IsEmpty());
     EXPECT_THAT(nodes.slowness, IsEmpty());
     EXPECT_THAT(nodes.factors, IsEmpty());
+    EXPECT_THAT(nodes.misled, IsEmpty());
   }
 }
 

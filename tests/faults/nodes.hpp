@@ -64,6 +64,11 @@ class Nodes final : public NodeControl {
     did("unslow", node);
   }
 
+  void mislead(NodeId node, const NameFault&, bool begins) override {
+    begins ? static_cast<void>(misled.insert(node)) : static_cast<void>(misled.erase(node));
+    did("mislead", node);
+  }
+
   void skew(NodeId node, double factor) override {
     factors[node] = factor;
     did("skew", node);
@@ -79,6 +84,7 @@ class Nodes final : public NodeControl {
   std::map<NodeId, std::uint32_t> kills;
   std::map<NodeId, Slowness*> slowness;
   std::map<NodeId, double> factors;
+  std::set<NodeId> misled;
   std::map<NodeId, int> pauses;
   std::vector<std::string> done;
 

@@ -13,6 +13,7 @@ Machines::Machines(std::size_t count, bool loops_out)
       }()) {
   for (std::size_t i = 0; i < count; ++i)
     stacks_.push_back(std::make_unique<net::Stack>(i, directory_, loops_out));
+  for (const auto& stack : stacks_) stack->name_server = &name_server_;
 }
 
 Node& Machines::start(std::size_t machine, const std::string& command, std::uint64_t seed) {

@@ -43,6 +43,7 @@ class Machines {
 
   Folder folder_;
   net::Directory directory_;
+  net::NameServer name_server_{directory_};
   std::vector<std::unique_ptr<net::Stack>> stacks_;
   std::vector<std::unique_ptr<Node>> nodes_;
   std::deque<std::pair<Tick, net::Packet>> under_way_;

@@ -92,7 +92,7 @@ TEST(DrawnRows, TakeTheGreatestSeed) {
 TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
   Subject subject = described("write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n");
   subject.crash = true;
-  const std::string all = all_steps_of(drawn_rows(subject, 60, {{7946}, {80, 7946}}));
+  const std::string all = all_steps_of(drawn_rows(subject, 60, {{7946}, {80, 7946}, 0}));
   for (const faults::Kind& kind : faults::kinds())
     if (!kind.drawings.empty()) {
       EXPECT_THAT(all, HasSubstr(fmt::format("kind = \"{}\"", kind.known.declaration.name)));

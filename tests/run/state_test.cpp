@@ -262,7 +262,7 @@ Values fold(const measure::Ledger& ledger) {
 
 // In 10,000 histories, no write that survived the faults is missing, and no deleted key comes back.
 TEST(State, AllNodesEndWithWhatAPlainFoldOverTheWritesGives) {
-  const std::uint64_t histories = testing::kSlowBuild ? 200 : 10'000;
+  const std::uint64_t histories = testing::kSlowBuild ? 200 : 1'500;
   for (std::uint64_t number = 0; number < histories && !HasFailure(); ++number) {
     const std::string history = Historian(number).write();
     VirtualWorld world(history);

@@ -50,7 +50,7 @@ TEST(BadInput, TopLevel) {
           {"[[faults]]", "2:3: unknown table \"faults\"; did you mean \"fault\"?"},
           {"banana = 1",
            "2:1: unknown key \"banana\"; known names: \"name\", \"seed\", \"world\", \"cluster\", "
-           "\"network\", \"nodes\", \"gossip\", \"publish\", \"clients\", \"run\", \"fault\", \"expect\", "
+           "\"nodes\", \"network\", \"gossip\", \"publish\", \"clients\", \"run\", \"fault\", \"expect\", "
            "\"search\" and \"known\""},
           {"gossip = 3", "2:10: \"gossip\" must be a table, written [gossip], not 3"},
           {"[[gossip]]", "2:1: \"gossip\" must be a table, written [gossip], not an array"},

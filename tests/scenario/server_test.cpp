@@ -160,9 +160,7 @@ END_ #)";
        {"{v}", "'{v}'", "\"{v}\"", "\"$(printf %s {v})\"", "\"$(printf %s \"{v}\")\"", "''\"\"{v}",
         "${NONE:-{v}}", "\"${NONE:-{v}}\"", "\"${NONE:-\"{v}\"}\"", "\"${NONE:-${NONE:-{v}}}\"",
         "\"`printf %s {v}`\"", "\"$(case a in a) printf %s {v};; esac)\"",
-        "\"$(: $((1 << 2)); printf %s {v})\"", "\"$(: # it's {v}\nprintf %s {v})\"",
-        "\"$(cat <<END\n{v}\nEND\n)\"", "\"$(cat <<-'END'\n{v}\n\tEND\n)\"",
-        "\"$(: <<END\nit's\nEND\nprintf %s {v})\""}) {
+        "\"$(: $((1 << 2)); printf %s {v})\"", "{v} # it's {v}"}) {
     const std::string command = filled_command("printf %s " + word, {values});
     // NOLINTNEXTLINE(bugprone-command-processor): the shell is what this tests
     const std::unique_ptr<FILE, int (*)(FILE*)> shell(popen(command.c_str(), "r"), pclose);

@@ -36,6 +36,7 @@ inline const std::map<std::string_view, Lines>& needed_lines() {
       {"throttle", {{"rate", "10"}}},
       {"upgrade", {}},
       {"settle", {}},
+      {"dns", {}},
       {"action", {{"do", "'poke'"}}},
       {"join", {{"nodes", "1"}}},
       {"power-off", {{"nodes", "1"}}},

@@ -72,6 +72,7 @@ std::optional<Answer> write_what_fits(Call& call) {
   if ((size <= PIPE_BUF || has_control) && call.thread.moved == 0 && events_of(call, *file, POLLOUT) != 0)
     return Answer::go_on();
   if (has_control) return {};
+  if ((events_of(call, *file, 0) & POLLERR) != 0) return give_written(call);
   for (bool has_drained = false; call.thread.moved < size;) {
     const std::string piece = next_piece(call, buffers);
     const long count = piece.empty() ? -EFAULT : write_at_once(*file, piece);
