@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(hearsay VERSION 0.4.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
+project(hearsay VERSION 0.5.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
 
 include(cmake/rooms.cmake)
 
@@ -60,6 +60,8 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 include(CPack)
+add_executable(hearsay-launcher EXCLUDE_FROM_ALL tools/packaging/launcher.cpp)
+target_link_options(hearsay-launcher PRIVATE -static)
 
 if(BUILD_TESTING)
   add_subdirectory(tests)

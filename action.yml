@@ -22,8 +22,10 @@ runs:
       with:
         path: .hearsay
         key: ${{ steps.state.outputs.key }}
-    - name: Build Hearsay, unless it is cached
+    - name: Fetch or build Hearsay, unless it is cached
       shell: bash
+      env:
+        HEARSAY_RELEASE: ${{ github.server_url }}/${{ github.action_repository }}/releases/download/${{ github.action_ref }}
       run: '"$GITHUB_ACTION_PATH/tools/ci" .hearsay --version'
     - if: steps.cache.outputs.cache-hit != 'true'
       uses: actions/cache/save@v4

@@ -7,6 +7,11 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O3 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
+find_program(CCACHE ccache)
+if(CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 ${CCACHE})
+endif()
+
 include(CTest)
 include(GNUInstallDirs)
 find_package(PkgConfig REQUIRED)
@@ -32,12 +37,15 @@ set(HEARSAY_UNUSED_ROOMS "" CACHE STRING "Rooms that no test of this preset need
 set(HEARSAY_SANITIZE "" CACHE STRING "Sanitizers to build with, as -fsanitize= takes them")
 
 # Everything that we compile: warnings are errors, and no compiler may fuse floating-point steps, since
-# a fused one rounds differently.
+# a fused one rounds differently. A char has a sign on every processor.
 add_library(hearsay_options INTERFACE)
 target_compile_options(hearsay_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
-                       -Wnon-virtual-dtor -Wold-style-cast -Woverloaded-virtual -Werror -ffp-contract=off)
+                       -Wnon-virtual-dtor -Wold-style-cast -Woverloaded-virtual -Werror -ffp-contract=off -fsigned-char)
+target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
 # g++ 12 sees overlapping copies in string concatenations where there are none (GCC bug 105651).
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+# With this, g++ collects its garbage less often, and takes a tenth less time.
+target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 # With clang, -Wconversion also turns on -Wsign-conversion. With g++ it does not.
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>)
 target_include_directories(hearsay_options INTERFACE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR})
@@ -53,13 +61,14 @@ elseif(HEARSAY_SANITIZE STREQUAL "thread")
   target_compile_definitions(hearsay_options INTERFACE HEARSAY_THREAD_SANITIZER)
 endif()
 
-# For code that calls fast rooms but need not be fast itself. It is hardly optimised, so it compiles sooner.
-add_library(hearsay_unhurried INTERFACE)
-target_compile_options(hearsay_unhurried INTERFACE $<$<CONFIG:Release>:-O1>)
+# optimise(TARGET LEVEL): a release build optimises this target less than -O3, so that it compiles sooner.
+function(optimise target level)
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:${level}>)
+endfunction()
 
 # All presets but `debug` compile the rooms as a few files, since most of the time goes into the headers of
 # libraries. `engine`, `worlds` and `calls` handle every message. `front` reads the input and writes the results.
-# `asking` and `commands` change most often.
+# `asking` and `commands` change most often, and only call the others.
 if(CMAKE_UNITY_BUILD)
   foreach(group engine calls worlds front asking commands)
     add_library(hearsay_${group} STATIC)
@@ -71,10 +80,15 @@ if(CMAKE_UNITY_BUILD)
   target_link_libraries(hearsay_engine PUBLIC hearsay_worlds)
   target_link_libraries(hearsay_calls PUBLIC hearsay_engine)
   target_link_libraries(hearsay_worlds PUBLIC hearsay_front hearsay_calls)
-  target_link_libraries(hearsay_asking PUBLIC hearsay_front PRIVATE hearsay_unhurried)
-  target_link_libraries(hearsay_commands PUBLIC hearsay_asking PRIVATE hearsay_unhurried)
+  target_link_libraries(hearsay_asking PUBLIC hearsay_front)
+  target_link_libraries(hearsay_commands PUBLIC hearsay_asking)
   set_property(TARGET hearsay_engine PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
-  target_link_libraries(hearsay_front PUBLIC hearsay_engine PRIVATE hearsay_unhurried)
+  target_link_libraries(hearsay_front PUBLIC hearsay_engine)
+  optimise(hearsay_calls -O2)
+  optimise(hearsay_worlds -O2)
+  optimise(hearsay_front -O1)
+  optimise(hearsay_asking -Og)
+  optimise(hearsay_commands -Og)
   # Without this, tests under the address sanitizer take twice as long.
   if(HEARSAY_SANITIZE MATCHES address)
     set_property(TARGET hearsay_engine hearsay_calls hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)

@@ -4,10 +4,11 @@ hearsay:
   timeout: 30 minutes
   variables:
     HEARSAY_SOURCE: $CI_SERVER_URL/OWNER/hearsay.git
-    HEARSAY_VERSION: main
+    HEARSAY_VERSION: v0.5.0
+    HEARSAY_RELEASE: $CI_SERVER_URL/OWNER/hearsay/-/releases/$HEARSAY_VERSION/downloads
     HEARSAY_ARGUMENTS: check gossip --baseline gossip/baseline.json
   cache:
-    key: hearsay-debian12
+    key: hearsay
     paths: [.hearsay]
     when: always
   script:

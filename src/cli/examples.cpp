@@ -8,6 +8,7 @@
 #include <set>
 #include <system_error>
 
+#include "base/own_path.hpp"
 #include "cli/print.hpp"
 
 namespace hearsay::cli {
@@ -19,9 +20,8 @@ std::string own_or_example(const std::string& path) {
   std::error_code error;
   if ((folder != "scenarios" && folder != "examples") || fs::exists(fs::symlink_status(folder, error)))
     return path;
-  const fs::path share =
-      fs::read_symlink("/proc/self/exe", error).parent_path().parent_path() / "share/hearsay";
-  if (error || !fs::exists(share / plain, error)) return path;
+  const fs::path share = own_path().parent_path().parent_path() / "share/hearsay";
+  if (!fs::exists(share / plain, error)) return path;
   static std::mutex mutex;
   static std::set<std::string> told;
   if (const std::scoped_lock lock(mutex); told.insert(folder).second)

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sched.h>
@@ -20,8 +19,11 @@
 #include <span>
 #include <vector>
 
+#include "base/text.hpp"
+#include "host/arch/processor.hpp"
 #include "host/calls/table.hpp"
 #include "host/errors.hpp"
+#include "host/proc.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -102,8 +104,9 @@ Instructions make_filter(Filter::Traps traps) {
     if (!traps.files && call.files == TrappedCall::OnFiles::syncs) call.handle = nullptr;
     if (traps.files && (call.number == SYS_write || call.number == SYS_writev)) call.when = {};
   }
-  Instructions code = {load_word(offsetof(seccomp_data, arch)), jump_if(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
-                       of_32_bits, load_word(offsetof(seccomp_data, nr))};
+  Instructions code = {load_word(offsetof(seccomp_data, arch)),
+                       jump_if(BPF_JEQ, processor().audit_arch, 1, 0), of_32_bits,
+                       load_word(offsetof(seccomp_data, nr))};
   const Instructions search = search_calls(calls);
   code.insert(code.end(), search.begin(), search.end());
   return code;
@@ -133,6 +136,18 @@ void take_turns_on_one_processor(int listener) {
   sched_setaffinity(0, sizeof here, &here);
 }
 
+/// An emulator of single processes has no seccomp. It shows by the kernel's own architecture, which Linux
+/// tells since 6.1, or by a child of vfork that does not share our memory.
+void refuse_emulator(bool child_has_own_memory) {
+  std::string native(trimmed(read_small_file("/proc/sys/kernel/arch")));
+  if (!child_has_own_memory && (native.empty() || native == processor().name)) return;
+  if (native.empty()) native = processor().name == "x86_64" ? "aarch64" : "x86_64";
+  throw NotVirtual(fmt::format(
+      "Hearsay runs under an emulator, such as qemu-user or Rosetta, which cannot intercept system calls. "
+      "Use the native archive, hearsay-VERSION-linux-{0}.tar.gz, with programs and an image for {0}",
+      native));
+}
+
 /// A message of one byte with room for one descriptor.
 struct Parcel {
   char byte = 0;
@@ -144,9 +159,6 @@ struct Parcel {
 }  // namespace
 
 Filter::Filter(Traps traps) : code_(filter_code(traps)) {
-#if !defined(__x86_64__)
-  throw NotVirtual("virtual time needs x86-64");
-#endif
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair.data()) != 0)
     throw NotVirtual("too many files are open");
@@ -155,6 +167,7 @@ Filter::Filter(Traps traps) : code_(filter_code(traps)) {
 }
 
 bool Filter::install() {
+  was_tried_ = true;
   constexpr int kSocket = 3;
   constexpr unsigned kHoldSignals = 1U << 5;   // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
   dup3(theirs_.number(), kSocket, O_CLOEXEC);  // fails if both are the same descriptor
@@ -187,6 +200,7 @@ Descriptor Filter::listener() const {
   Parcel parcel;
   const bool has_come = error_ == 0 && recvmsg(ours_.number(), &parcel.message, MSG_CMSG_CLOEXEC) > 0;
   const cmsghdr* header = has_come ? CMSG_FIRSTHDR(&parcel.message) : nullptr;
+  if (header == nullptr) refuse_emulator(!was_tried_);
   if (header == nullptr)
     throw NotVirtual(fmt::format("this machine does not allow system calls to be intercepted ({})",
                                  std::strerror(error_ != 0 ? error_ : EMFILE)));

@@ -46,6 +46,7 @@ class Filter {
   Descriptor ours_;  // of a pair of sockets, which carries the listener
   Descriptor theirs_;
   bool admits_debuggers_ = false;
+  bool was_tried_ = false;
   int error_ = 0;  // the new process shares our memory, and sets these two
   bool holds_signals_ = true;
 };

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <cstring>
 #include <map>
 #include <mutex>
 #include <string>
@@ -16,6 +15,7 @@
 #include <tuple>
 #include <vector>
 
+#include "host/arch/processor.hpp"
 #include "host/machine.hpp"
 
 namespace hearsay::host {
@@ -26,9 +26,6 @@ struct GoProgram {
   bool is_go = false;
   std::int64_t cycles = 0;  // from its entry to the code that returns the cycle counter; 0: leave it alone
 };
-
-/// shl $32, %rdx; add %rdx, %rax. It follows rdtsc or rdtscp in runtime.cputicks.
-constexpr std::string_view kJoinCycles = "\x48\xC1\xE2\x20\x48\x01\xD0";
 
 std::string bytes_of_file(const Descriptor& file, std::uint64_t offset, std::uint64_t size) {
   constexpr std::uint64_t kMost = 1 << 20;  // the runtime comes first
@@ -63,11 +60,8 @@ GoProgram read_go_program(const Descriptor& file) {
   const std::size_t version = about.find("go1.");  // before 1.18 it stands elsewhere
   if (version != std::string::npos && std::strtol(about.c_str() + version + 4, nullptr, 10) >= 22)
     return {.is_go = true};
-  const std::string code = contents(*text);
-  for (const std::string read_cycles : {"\x0F\x01\xF9", "\x0F\x31"})
-    if (const std::size_t at = code.find(read_cycles + std::string(kJoinCycles)); at != std::string::npos)
-      return {true, static_cast<std::int64_t>(text->sh_addr + at + read_cycles.size() - header.e_entry)};
-  return {.is_go = true};
+  const std::optional<std::size_t> at = find_cycles_of_go(contents(*text));
+  return {true, at ? static_cast<std::int64_t>(text->sh_addr + *at - header.e_entry) : 0};
 }
 
 /// Reads each file once.
@@ -96,10 +90,8 @@ int processors_of_go(const Machine& machine) {
 bool prepare_go(Process& process, std::uint64_t entry) {
   const GoProgram program = go_program_of(process.id());
   if (program.cycles == 0) return program.is_go;
-  std::string code = "\x48\xC7\xC0    ";  // mov $number, %rax
-  const std::uint32_t number = process.draw()[0] >> 1;
-  std::memcpy(code.data() + 3, &number, sizeof number);
-  process.write(entry + static_cast<std::uint64_t>(program.cycles), code.data(), kJoinCycles.size());
+  const std::string code = code_in_place_of_cycles(process.draw()[0] >> 1);
+  process.write(entry + static_cast<std::uint64_t>(program.cycles), code.data(), code.size());
   return true;
 }
 

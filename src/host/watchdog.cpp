@@ -9,12 +9,12 @@
 #include <utility>
 
 #include "base/free_memory.hpp"
+#include "host/arch/system_calls.hpp"
 #include "host/errors.hpp"
 #include "host/go_runtime.hpp"
 #include "host/limits.hpp"
 #include "host/net/stack.hpp"
 #include "host/supervisor.hpp"
-#include "host/system_calls.hpp"
 
 namespace hearsay::host {
 namespace {

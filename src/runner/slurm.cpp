@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/own_path.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "runner/interrupt.hpp"
@@ -135,13 +136,12 @@ class JobArray {
       if (interrupted()) throw Interrupted();
       write("tasks", fmt::format("{}\n", shards_));
     }
-    write("job.sh",
-          fmt::format(kJobScript, fmt::arg("variable", kMakerVariable),
-                      fmt::arg("maker", shell_word(plan_.maker)),
-                      fmt::arg("here", shell_word(std::filesystem::current_path())),
-                      fmt::arg("hearsay", shell_word(std::filesystem::read_symlink("/proc/self/exe"))),
-                      fmt::arg("command", plan_.command), fmt::arg("shards", shards_),
-                      fmt::arg("folder", plan_.name), fmt::arg("last_words", plan_.last_words)));
+    write("job.sh", fmt::format(kJobScript, fmt::arg("variable", kMakerVariable),
+                                fmt::arg("maker", shell_word(plan_.maker)),
+                                fmt::arg("here", shell_word(std::filesystem::current_path())),
+                                fmt::arg("hearsay", shell_word(own_path())),
+                                fmt::arg("command", plan_.command), fmt::arg("shards", shards_),
+                                fmt::arg("folder", plan_.name), fmt::arg("last_words", plan_.last_words)));
   }
 
   /// Returns the tasks that must be submitted.

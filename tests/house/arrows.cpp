@@ -151,17 +151,18 @@ const Arrows& designed_arrows() {
       {"report", {"base", "scenario", "measure", "checks", "verdict"}},
       {"page", {"base", "scenario", "measure", "faults", "run", "report"}},
       {"runner", {"sim", "live", "programs", "verdict", "report"}},
-      {"search", {"base", "scenario", "faults"}},
+      {"search", {"base", "scenario", "measure", "faults"}},
       {"questions", {"runner", "baseline", "page", "search"}},
       {"cli", {"questions", "theory", "store"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},
+      {"packaging", {}},
   };
   return arrows;
 }
 
 std::string room_of(const std::string& path) {
-  static const std::regex folders(R"(^(?:src/|tools/(?=bench/|study/))?([^/]+)/.*)");
+  static const std::regex folders(R"(^(?:src/|tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
   std::smatch match;
   return std::regex_match(path, match, folders) ? match[1].str() : "";
 }

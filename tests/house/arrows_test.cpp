@@ -66,7 +66,7 @@ TEST(Arrows, EveryRoomIsRead) {
 
 TEST(Arrows, TheBuildSaysTheSame) {
   Arrows designed = designed_arrows();
-  for (const char* room : {"bench", "study"}) designed.erase(room);
+  for (const char* room : {"bench", "study", "packaging"}) designed.erase(room);
   EXPECT_EQ(arrows_of_cmake(text_of(std::filesystem::path(HEARSAY_SOURCE_DIR) / "CMakeLists.txt")), designed);
 }
 

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
+#include "host/arch/system_calls.hpp"
 #include "host/machine.hpp"
-#include "host/system_calls.hpp"
 #include "host/thread.hpp"
 
 namespace hearsay::host {

@@ -22,7 +22,7 @@ std::vector<TrappedCall> with_families(std::vector<TrappedCall> table, const std
   for (const Family& family : families)
     for (const TrappedCall& row : family) {
       std::erase_if(table, [&](const TrappedCall& other) { return other.number == row.number; });
-      table.push_back(row);
+      if (row.number >= 0) table.push_back(row);
     }
   std::ranges::sort(table, {}, &TrappedCall::number);
   return table;

@@ -87,7 +87,7 @@ Family thread_calls() {
           {HEARSAY_CALL(waitid), on_wait},
           {HEARSAY_CALL(sched_getaffinity), on_sched_getaffinity},
           // A new thread or program makes one of these calls first, so it stops before it does anything.
-          {HEARSAY_CALL(arch_prctl), on_first_call},
+          {HEARSAY_CALL(first_of_program), on_first_call},
           {HEARSAY_CALL(set_robust_list), on_first_call},
           {HEARSAY_CALL(sigaltstack), on_first_call}};
 }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 #include <sys/utsname.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -51,8 +52,9 @@ std::string hosts_of(const net::Stack& stack) {
 /// /proc/self/stat of a process that has used no time, and always the same memory.
 std::string stat_of(const Call& call) {
   constexpr std::uint64_t kBytes = 16 << 20;
-  std::string text = fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}",
-                                 call.process.shown_id, kBytes, kBytes / 4'096);
+  std::string text =
+      fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}", call.process.shown_id,
+                  kBytes, kBytes / static_cast<std::uint64_t>(getpagesize()));
   for (int field = 25; field <= 52; ++field) text += " 0";
   return text + '\n';
 }

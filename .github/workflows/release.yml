@@ -1,0 +1,21 @@
+# A tag makes a release. The action and the job for GitLab take its archives.
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: write
+jobs:
+  release:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+    steps:
+      - run: apt-get update && apt-get install --yes ca-certificates git gh
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/release
+      - run: cd build/packages && sha256sum -- * >../SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" build/packages/* build/SHA256SUMS --notes "See CHANGELOG.md."
+        env:
+          GH_TOKEN: ${{ github.token }}

@@ -1,0 +1,38 @@
+#pragma once
+
+// The numbers of system calls. A call that the processor lacks has a negative one, which no program uses.
+
+#include <sys/syscall.h>
+
+#if defined(__x86_64__)
+
+#define SYS_first_of_program SYS_arch_prctl
+
+#elif defined(__aarch64__)
+
+#define SYS_first_of_program SYS_set_tid_address
+#define SYS_alarm (-1)
+#define SYS_creat (-2)
+#define SYS_dup2 (-3)
+#define SYS_epoll_create (-4)
+#define SYS_epoll_wait (-5)
+#define SYS_eventfd (-6)
+#define SYS_fork (-7)
+#define SYS_inotify_init (-8)
+#define SYS_link (-9)
+#define SYS_mkdir (-10)
+#define SYS_open (-11)
+#define SYS_pause (-12)
+#define SYS_pipe (-13)
+#define SYS_poll (-14)
+#define SYS_rename (-15)
+#define SYS_rmdir (-16)
+#define SYS_select (-17)
+#define SYS_signalfd (-18)
+#define SYS_time (-19)
+#define SYS_unlink (-20)
+#define SYS_vfork (-21)
+
+#else
+#error "Hearsay needs x86-64 or arm64"
+#endif
