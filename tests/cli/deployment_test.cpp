@@ -205,7 +205,7 @@ TEST_F(Deployment, ErrorsSayWhatIsAllowed) {
            {"after = 'nobody'", "no [[nodes.group]] has that"},
            {group + "name = 'a'\nafter = 'a'", "a waits for a"},
            {group + "subnet = '10.0.0.0/8'", "cannot differ between nodes"},
-           {group + "name = 'a'\n" + group + "name = 'b'", "the first group counts"},
+           {group + "name = 'a'\n[[nodes.group]]\nnodes = 0\nname = 'b'", "the first group counts"},
            {fault("dns", "dns", "how = 'timeout'\ndelay = '1s'"), "no answer comes"}}) {
     const Ended ended = command("run", machines("true", keys + '\n'), {"--dry-run"});
     EXPECT_EQ(ended.exit_code, 64) << keys;

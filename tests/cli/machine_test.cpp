@@ -135,7 +135,7 @@ TEST_F(OneMachine, AnErrorNamesTheTargetOfARedirect) {
 
 TEST_F(OneMachine, PlaceholdersHaveLimits) {
   std::string nested = "{id}";
-  for (int depth = 0; depth < 40; ++depth) nested = "{first:" + nested + "}";
+  for (int depth = 0; depth < 40; ++depth) nested.insert(0, "{first:").push_back('}');
   const Ended ended = run("echo " + nested);
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("nested more than 32 deep"));
