@@ -55,7 +55,7 @@ host::Descriptor locked(const std::string& path) {
     host::Descriptor lock(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     struct stat held = {};
     struct stat named = {};
-    if (flock(lock.number(), LOCK_EX) != 0 || fstat(lock.number(), &held) != 0 ||
+    if (!lock || flock(lock.number(), LOCK_EX) != 0 || fstat(lock.number(), &held) != 0 ||
         stat(path.c_str(), &named) != 0 || held.st_ino == named.st_ino)
       return lock;
   }

@@ -77,7 +77,13 @@ bool Disk::is_with(const std::filesystem::path& path) const {
 std::string Disk::lose_power() {
   constexpr std::size_t kMostNamed = 3;
   if (!safe_.error().empty()) keep_all("Hearsay cannot hold on to its files: " + safe_.error());
-  std::vector<std::string> losses = why_all_is_kept_.empty() ? safe_.losses() : std::vector<std::string>();
+  const auto name = [this](const std::filesystem::path& path) {
+    for (const auto& [own, place] : places_)
+      if (path.string().starts_with(place + '/')) return own + path.string().substr(place.size());
+    return path.lexically_relative(folder_).string();
+  };
+  std::vector<std::string> losses =
+      why_all_is_kept_.empty() ? safe_.losses(name) : std::vector<std::string>();
   if (losses.empty()) return "";
   safe_.restore();
   ageing_.reset();

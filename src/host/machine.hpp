@@ -89,14 +89,12 @@ struct Machine {
   int fatal_signal = 0;  ///< that has ended one of its processes since the node was last asked; 0: none
 
   bool creates_files = false;  ///< since the node was last asked
+  bool has_written = false;    ///< a call that still waits has written a part, so a reader may go on
+  int moved_assertions = 0;    ///< how many files of assertions were renamed
 
   /// What the last call did in the kernel. Only the next one can see what came of it.
   std::optional<SyncedWrite> synced_write = {};
   std::string bound = {};  ///< the path of a new socket
-
-  bool has_written = false;  ///< a call that still waits has written a part, so a reader may go on
-
-  int moved_assertions = 0;  ///< how many files of assertions were renamed
 
   /// Files on their way through a Unix socket, and a process that may just have got some of them.
   std::vector<std::shared_ptr<File>> passed = {};

@@ -193,10 +193,10 @@ void Synced::forget(ino_t file) {
 
 // ---- The power goes.
 
-void Synced::compare(const Kept& folder, const fs::path& path, std::vector<std::string>& losses) const {
-  const auto shown_path = [this](const fs::path& each) {
-    return shown(each.lexically_relative(folder_).string());
-  };
+void Synced::compare(const Kept& folder, const fs::path& path, const Name& name_of,
+                     std::vector<std::string>& losses) const {
+  const auto shown_path = [&](const fs::path& each) { return shown(name_of(each)); };
+
   const std::set<fs::path> paths = paths_in(path);
   for (const fs::path& each : paths) {
     const struct stat is = status_at(each);
@@ -204,7 +204,7 @@ void Synced::compare(const Kept& folder, const fs::path& path, std::vector<std::
     if (name == folder.names.end() || name->second != is.st_ino) {
       losses.push_back((name == folder.names.end() ? "all of " : "the new ") + shown_path(each));
     } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
-      compare(file, each, losses);
+      compare(file, each, name_of, losses);
     } else if (S_ISREG(is.st_mode) && is.st_size > file.length) {
       losses.push_back(fmt::format("{} {} of {}", file.length == 0 ? "all" : "the last",
                                    shown_count(static_cast<std::uint64_t>(is.st_size - file.length), "byte"),
@@ -215,9 +215,9 @@ void Synced::compare(const Kept& folder, const fs::path& path, std::vector<std::
     if (!paths.contains(path / name)) losses.push_back("the removal of " + shown_path(path / name));
 }
 
-std::vector<std::string> Synced::losses() const {
+std::vector<std::string> Synced::losses(const Name& name) const {
   std::vector<std::string> all;
-  compare(kept_.at(root_), folder_, all);
+  compare(kept_.at(root_), folder_, name, all);
   return all;
 }
 

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -30,7 +31,9 @@ class Synced {
   void sync_all();
 
   /// What the folder has beyond that: `the last 9 bytes of "journal"`.
-  std::vector<std::string> losses() const;
+  /// `name` gives what users call a path.
+  using Name = std::function<std::string(const std::filesystem::path&)>;
+  std::vector<std::string> losses(const Name& name) const;
 
   /// Takes that from the folder. Afterwards this object is of no use.
   void restore() const;
@@ -57,7 +60,8 @@ class Synced {
   void keep_names(ino_t folder, const std::filesystem::path& path);
   void drop(const Place& place, ino_t file);
   void forget(ino_t file);
-  void compare(const Kept& folder, const std::filesystem::path& path, std::vector<std::string>& losses) const;
+  void compare(const Kept& folder, const std::filesystem::path& path, const Name& name_of,
+               std::vector<std::string>& losses) const;
   void rebuild(const Kept& folder, const std::filesystem::path& path,
                std::map<ino_t, std::filesystem::path>& made) const;
 
