@@ -324,8 +324,11 @@ class Phases {
   /// Of a cluster with as many nodes as are up now. Nothing if that does not run without the faults.
   std::optional<history::Calm> ask_calm(bool has_writes) try {
     scenario::Scenario sized = scenario_;
+    NodeId up = 0;
+    for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
+      up += world_.history().is_up(node) ? 1U : 0U;
     if (sized.programs.groups.empty() && sized.network.groups.empty())
-      sized.cluster.nodes = std::max<NodeId>(static_cast<NodeId>(world_.history().witnesses().size()), 1);
+      sized.cluster.nodes = std::max<NodeId>(up, 1);
     return calm_of(sized, has_writes, now(), [this](const scenario::Scenario& calm) {
       Unseen quiet(observer_);
       Transcript unused;

@@ -71,6 +71,11 @@ TEST_F(MoreChecks, NodesMustAgreeOnSomething) {
   EXPECT_THAT(agreeing("dead").err, HasSubstr("nodes have nothing to agree on"));
 }
 
+TEST_F(MoreChecks, AClusterWithoutVersionsIsHeldAgainstOneOfItsSize) {
+  const std::string scenario = server("", kMembers) + fault("loss", "drop", "probability = 0.2\nfor = '3s'");
+  EXPECT_EQ(command("run", scenario + expect("restless == 0"), {"--repeat=1"}).exit_code, 0);
+}
+
 TEST_F(MoreChecks, AStormAndALeakWarn) {
   const std::string few = "publish.versions = 2\n";
   EXPECT_THAT(command("run", few + server("storms") + split_).out,
