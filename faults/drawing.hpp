@@ -154,6 +154,9 @@ struct Drawing {
   bool may_last = false;  ///< some runs have only this fault, for far longer than anybody has planned
   bool maelstrom_has_it = false;
   bool is_narrow = false;  ///< it always aims at one protocol or port
+
+  /// Many programs crash at once under it, which would hide their other bugs. So the first runs leave it out.
+  bool is_blunt = false;
 };
 
 }  // namespace hearsay::faults

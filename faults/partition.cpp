@@ -153,7 +153,8 @@ std::vector<Drawing> drawings_of_partition() {
            [](const Draw& draw, const Stage& stage) {
              return drawn_sides(draw, stage, draw.one_in(2, "alone") ? 1 : stage.nodes / 2) +
                     "\nhow = \"unreachable\"";
-           }},
+           },
+       .is_blunt = true},
       {.name = "one way",
        .noun = "a one-way partition",
        .keys =

@@ -17,8 +17,14 @@ using Place = faults::Drawing::Place;
 
 constexpr std::uint64_t kRunsOfSeed = 1'000'000;
 constexpr std::uint64_t kRunsOfLap = 12;
+constexpr std::uint64_t kGentleRuns = 6;  // the first ones have no blunt step
 
 bool joins(const Way* way) { return way->kind->known.effect == scenario::Effect::joins; }
+
+bool is_blunt(const Step& step) {
+  const faults::Drawing* const drawing = drawing_of(step);
+  return drawing != nullptr && drawing->is_blunt;
+}
 
 /// Whether a run of the search is deep, and its number among those of its sort. The first runs are mostly
 /// broad.
@@ -54,6 +60,7 @@ class Generator {
     draw_knobs();
     is_deep_ ? draw_deep_rounds() : draw_broad_rounds();
     is_server() ? draw_steady_load() : draw_load();
+    if (number_of_run(test_.seed) < kGentleRuns) std::erase_if(test_.steps, is_blunt);
     std::ranges::stable_sort(test_.steps, {}, &Step::at);
     return std::move(test_);
   }
