@@ -45,6 +45,17 @@ function(tests room)
   set(${room}_tests ${program} PARENT_SCOPE)
 endfunction()
 
+# These tests cost most, and a quicker test of each kind exists. They get the label `slow`: the gate runs them, and
+# tools/test does not.
+set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/PushLiveStatistics.*
+         LimitTest.StatisticsOfCoverage* ShippedChanges.* *.MemberlistShowsItsKnownBugs *.SentinelMissesAFailover*
+         KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*)
+list(JOIN slow : slow)
+set(not_in_shards *Statistics*)
+if(NOT HEARSAY_SANITIZE)
+  string(APPEND not_in_shards :${slow})
+endif()
+
 # Makes a program, and tells CTest its tests. Most tests take less time than the start of their program, so they
 # run in 24 shards. Those with Statistics in their names run one by one, and take too long for the sanitizers.
 # The group `outer` waits for clocks and other programs, so it starts first. Nothing runs beside LatenciesAgree,
@@ -59,14 +70,15 @@ function(test_program program group)
     set(cost 1000)
   endif()
   foreach(shard RANGE 23)
-    add_test(NAME ${program}/${shard} COMMAND ${program} --gtest_filter=-*Statistics*)
+    add_test(NAME ${program}/${shard} COMMAND ${program} --gtest_filter=-${not_in_shards})
     set_tests_properties(${program}/${shard} PROPERTIES TIMEOUT 600 COST ${cost} ENVIRONMENT
                          "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=24;GTEST_SHARD_INDEX=${shard}")
   endforeach()
   if(NOT HEARSAY_SANITIZE)
-    set(usual DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120 COST ${cost} ENVIRONMENT RC_PARAMS=seed=1 LABELS statistics)
-    gtest_discover_tests(${program} TEST_FILTER "*Statistics*-*.LatenciesAgree" ${usual})
-    gtest_discover_tests(${program} TEST_FILTER "*.LatenciesAgree" ${usual} RUN_SERIAL TRUE)
+    set(usual DISCOVERY_MODE PRE_TEST PROPERTIES COST ${cost} ENVIRONMENT RC_PARAMS=seed=1)
+    gtest_discover_tests(${program} TEST_FILTER "*Statistics*-*.LatenciesAgree:${slow}" ${usual} TIMEOUT 120 LABELS statistics)
+    gtest_discover_tests(${program} TEST_FILTER "*.LatenciesAgree" ${usual} TIMEOUT 120 LABELS statistics RUN_SERIAL TRUE)
+    gtest_discover_tests(${program} TEST_FILTER "${slow}" ${usual} TIMEOUT 600 LABELS slow)
   endif()
 endfunction()
 
@@ -136,6 +148,7 @@ if(NOT HEARSAY_SANITIZE)
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
     set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000)
   endforeach()
+  set_tests_properties(docs/guide.md docs/maelstrom.md PROPERTIES LABELS slow)
   add_test(NAME docs/reference.md COMMAND bash -c
            "'${PROJECT_SOURCE_DIR}/tools/reference' '$<TARGET_FILE:hearsay>' | diff - '${PROJECT_SOURCE_DIR}/docs/reference.md'")
 endif()
@@ -154,3 +167,4 @@ add_test(NAME study/verdicts COMMAND hearsay-study verdicts --commands 300)
 add_test(NAME study/protocols COMMAND hearsay-study protocols --nodes 100)
 set_tests_properties(study/agreement study/check study/limit study/verdicts study/protocols bench/sim bench/live
                      bench/programs bench/shards PROPERTIES TIMEOUT 300 COST 100 LABELS statistics)
+set_property(TEST study/agreement study/check study/limit APPEND PROPERTY LABELS slow)
