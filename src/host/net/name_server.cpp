@@ -163,7 +163,8 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
     ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
   } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {
     values.erase(std::unique(values.begin(), values.end()), values.end());  // on one host
-    std::ranges::rotate(values, values.begin() + static_cast<std::ptrdiff_t>(answers_++ % values.size()));
+    const auto first = static_cast<std::ptrdiff_t>(answers_++ % values.size());
+    std::rotate(values.begin(), values.begin() + first, values.end());
     for (const std::string& value : values) add_answer(reply.get(), question, value);
   }
   return {is_datagram ? datagram_of(reply.get(), read) : bytes_of_message(reply.get()), fate.delay};
