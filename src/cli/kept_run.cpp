@@ -7,6 +7,7 @@
 #include <exception>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -30,6 +31,14 @@
 
 namespace hearsay::cli {
 namespace {
+
+constexpr const char* kScenarioFile = "scenario.toml";
+
+std::string scenario_with_story(const report::Tried::Failure& failure) {
+  std::string story;
+  for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
+  return story + (story.empty() ? "" : "\n") + failure.scenario;
+}
 
 struct KeptRun {
   std::vector<verdict::Failure> failures;
@@ -59,7 +68,7 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
 /// Returns nothing if the run did not end.
 std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string& toml,
                                     const std::string& signature) {
-  const std::string file = folder + "/scenario.toml";
+  const std::string file = folder + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
   Recorded recorded;
   runner::LocalRunner local;
@@ -71,9 +80,8 @@ std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string
   if (run.thrown) std::rethrow_exception(run.thrown);
   if (!run.outcome || run.outcome->interrupted) return {};
   keep_run(folder, toml,
-           {scenario, *run.outcome, verdict::judge(scenario, *run.outcome),
-            program_name() + " run " + shell_file(file)},
-           recorded, signature);
+           {scenario, *run.outcome, verdict::judge(scenario, *run.outcome), command_to_run(file)}, recorded,
+           signature);
   return KeptRun{verdict::failures_of(scenario, *run.outcome), run.outcome->lag.has_value()};
 }
 
@@ -92,6 +100,8 @@ void mind_interruption(report::Tried& tried) {
 
 }  // namespace
 
+std::string command_to_run(const std::string& file) { return program_name() + " run " + shell_file(file); }
+
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning) {
   command.add_option("--keep", folder, meaning)
       ->type_name("DIR")
@@ -105,7 +115,7 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
               const Recorded& recorded, const std::string& signature) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
   std::map<std::string, std::string> files;
-  files["scenario.toml"] = toml;
+  files[kScenarioFile] = toml;
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
   files["messages.jsonl"] = report::message_lines(journal, result.scenario);
@@ -132,17 +142,31 @@ void TrialOutputs::add_to(CLI::App& command) {
           folder_);
 }
 
-void TrialOutputs::keep_failure(report::Tried::Failure& failure, std::size_t number) const {
-  const std::string path = number == 1 ? folder_ : fmt::format("{}/{}", folder_, number);
+void TrialOutputs::keep_scenario(report::Tried::Failure& failure, const report::Tried& tried) const try {
+  std::set<std::string> taken;
+  for (const report::Tried::Failure& each : tried.failures) taken.insert(each.folder);
+  const bool is_first = !taken.contains(folder_);
+  const std::string path = is_first ? folder_ : free_subfolder(folder_, taken);
+  fill_own_folder(
+      path, {{kScenarioFile, scenario_with_story(failure)}, {kEnvironmentFile, digest_of_environment()}},
+      is_first ? Subfolders::replace : Subfolders::keep);
+  failure.folder = path;
+  failure.repeat = command_to_run(path + '/' + kScenarioFile);
+} catch (const CannotRun& error) {
+  complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
+}
+
+void TrialOutputs::keep_run_of(report::Tried::Failure& failure) const {
+  const std::string& path = failure.folder;
+  if (path.empty()) return;
   std::optional<KeptRun> kept;
   try {
     const runner::Undisturbed undisturbed;
-    std::string story;
-    for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
-    kept = run_and_keep(path, story + (story.empty() ? "" : "\n") + failure.scenario, failure.signature);
+    kept = run_and_keep(path, scenario_with_story(failure), failure.signature);
   } catch (const CannotRun& error) {
-    complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
+    complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
   }
+
   if (!kept) return;
   if (!kept->failures.empty()) {
     const measure::Finding& finding = kept->failures.front().finding;
@@ -150,7 +174,6 @@ void TrialOutputs::keep_failure(report::Tried::Failure& failure, std::size_t num
     failure.log = finding.log;
     say(report::end_of_log(finding));
   }
-  failure.folder = path;
   say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", path));
   if (!kept->failures.empty()) say(fmt::format("a report for its maintainers is in {}/report.md\n", path));
   if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");

@@ -14,6 +14,9 @@
 
 namespace hearsay::cli {
 
+/// "hearsay run FILE"
+std::string command_to_run(const std::string& file);
+
 /// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
 
@@ -32,10 +35,14 @@ class TrialOutputs {
 
   void say(const std::string& text) const { outputs_.say(text); }
 
-  /// Runs the scenario of a failure again, and keeps that run. Says where, and shows the log of a crash. Adds
-  /// both to `failure`. If the folder cannot be written, only says so. Each failure but the first, with
-  /// `number` 1, gets a subfolder.
-  void keep_failure(report::Tried::Failure& failure, std::size_t number = 1) const;
+  /// Gives a failure its folder, and writes its scenario there. That takes no run. The first failure of
+  /// `tried` gets the folder of --keep, in place of all that an earlier search left. Each further one gets a
+  /// subfolder. If the folder cannot be written, only says so.
+  void keep_scenario(report::Tried::Failure& failure, const report::Tried& tried) const;
+
+  /// Runs the scenario of a failure again, and replaces the files in its folder by those of that run. Says
+  /// where, and shows the log of a crash. Does nothing if the failure has no folder.
+  void keep_run_of(report::Tried::Failure& failure) const;
 
   /// Writes the formats that were asked for, and returns the exit code. After an interruption, nothing
   /// passes.

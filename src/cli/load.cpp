@@ -9,6 +9,7 @@
 
 #include "base/unicode.hpp"
 #include "cli/environment.hpp"
+#include "cli/search_parts.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
 
@@ -51,7 +52,9 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
   std::vector<Problem> problems;
   std::vector<scenario::Scenario> scenarios;
   const auto load_one = [&](const fs::path& file) {
-    scenarios.push_back(scenario::read(file, runner::known(), settings));
+    const std::optional<std::string> of_search = read_scenario_in_search(file);
+    scenarios.push_back(of_search ? runner::load_text(*of_search, file, settings)
+                                  : scenario::read(file, runner::known(), settings));
     runner::validate(scenarios.back());
     tell_of_other_environment(file);
     for (std::string* command : scenario::commands_in(scenarios.back()))

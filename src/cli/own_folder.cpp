@@ -12,6 +12,7 @@
 #include <fstream>
 #include <sstream>
 #include <system_error>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
@@ -47,6 +48,22 @@ void remove_own_files(const std::filesystem::path& folder) {
   for (std::string hash, name; list >> hash >> name;)
     if (name.find('/') == std::string::npos && has_hash(folder / name, hash))
       std::filesystem::remove(folder / name, error);
+}
+
+bool is_real_folder(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::is_directory(std::filesystem::symlink_status(path, error));
+}
+
+/// The subfolders with a number for a name, in which Hearsay has written.
+std::vector<std::filesystem::path> numbered_subfolders(const std::filesystem::path& folder) {
+  std::vector<std::filesystem::path> all;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, error))
+    if (entry.path().filename().string().find_first_not_of("0123456789") == std::string::npos &&
+        is_real_folder(entry.path()) && is_there(entry.path() / kListOfFiles))
+      all.push_back(entry.path());
+  return all;
 }
 
 /// Another Hearsay may put a stand-in at the path while this one waits.
@@ -101,6 +118,42 @@ class StandIn {
   bool stands_ = false;
 };
 
+/// New files that wait in a hidden subfolder until all are written. Moving them then needs no more room.
+class StagedFiles {
+ public:
+  explicit StagedFiles(const std::filesystem::path& folder)
+      : folder_(folder), stage_(folder / ".hearsay-stages") {
+    std::error_code error;
+    std::filesystem::remove_all(stage_, error);
+    trust_ = host::entrust_folder(stage_);
+    std::filesystem::create_directory(stage_, error);
+    if (error) why_not_ = error.message();
+  }
+  ~StagedFiles() {
+    std::error_code error;
+    std::filesystem::remove_all(stage_, error);
+    unlink(trust_.c_str());
+  }
+  StagedFiles(const StagedFiles&) = delete;
+  StagedFiles& operator=(const StagedFiles&) = delete;
+
+  // Both return why they failed; empty: they did not.
+  std::string write(const std::string& name, const std::string& text) const {
+    return why_not_.empty() ? replace_file(stage_ / name, text) : why_not_;
+  }
+  std::string move_in(const std::string& name) const {
+    std::error_code error;
+    std::filesystem::rename(stage_ / name, folder_ / name, error);
+    return error ? error.message() : "";
+  }
+
+ private:
+  std::filesystem::path folder_;
+  std::filesystem::path stage_;
+  std::string trust_;
+  std::string why_not_;
+};
+
 /// Users know the folder as `path`.
 void move_aside(const std::filesystem::path& folder, const std::string& name, const std::string& path) {
   std::string aside = name;
@@ -127,31 +180,55 @@ std::string why_no_own_folder(const std::string& path) {
   return "";
 }
 
-void fill_own_folder(const std::string& path, std::map<std::string, std::string> files) {
+std::string free_subfolder(const std::string& path, const std::set<std::string>& taken) {
+  for (int number = 2;; ++number)
+    if (std::string subfolder = fmt::format("{}/{}", path, number);
+        !taken.contains(subfolder) && (!is_there(subfolder) || is_real_folder(subfolder)))
+      return subfolder;
+}
+
+std::string folder_for_run_of(const std::string& file, const std::string& path) {
+  std::error_code error;
+  for (const std::filesystem::path& subfolder : numbered_subfolders(path))
+    if (std::filesystem::equivalent(subfolder, std::filesystem::absolute(file, error).parent_path(), error))
+      return subfolder;
+  return path;
+}
+
+void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
+                     Subfolders subfolders) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
+  if (error) throw CannotRun(fmt::format("cannot make the folder {}: {}", path, error.message()));
   const host::Descriptor lock = locked(path);
-  if (const std::string why = why_no_own_folder(path); !why.empty())
-    throw CannotRun(fmt::format("{}: {}", path, why));
   const StandIn stand_in(std::filesystem::canonical(path));
   const std::filesystem::path& folder = stand_in.place();
-  remove_own_files(folder);
-  for (const auto& entry : std::filesystem::directory_iterator(folder, error))
-    if (!entry.is_symlink(error) && is_there(entry.path() / kListOfFiles)) {  // of a further failure
-      remove_own_files(entry.path());
-      std::filesystem::remove(entry.path() / kListOfFiles, error);
-      std::filesystem::remove(entry.path(), error);
-    }
-  if (!is_there(folder / ".gitignore")) files[".gitignore"] = "*\n";
+
+  constexpr const char* kIgnoreFile = ".gitignore";
+  constexpr const char* kIgnoreAll = "*\n";
+  if (!is_there(folder / kIgnoreFile) || has_hash(folder / kIgnoreFile, hash_of_text(kIgnoreAll)))
+    files[kIgnoreFile] = kIgnoreAll;
   std::string list;
-  for (const auto& [name, text] : files) {
-    if (is_there(folder / name)) move_aside(folder, name, path);
-    list += fmt::format("{} {}\n", hash_of_text(text), name);
-  }
+  for (const auto& [name, text] : files) list += fmt::format("{} {}\n", hash_of_text(text), name);
   files[kListOfFiles] = list;
-  for (const auto& [name, text] : files)
-    if (const std::string why = replace_file(folder / name, text); !why.empty())
-      throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, why));
+  const auto check = [&](const std::string& name, const std::string& why_not) {
+    if (!why_not.empty()) throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, why_not));
+  };
+  const StagedFiles staged(folder);
+  for (const auto& [name, text] : files) check(name, staged.write(name, text));
+
+  if (subfolders == Subfolders::replace)
+    for (const std::filesystem::path& subfolder : numbered_subfolders(folder)) {
+      remove_own_files(subfolder);
+      std::filesystem::remove(subfolder / kListOfFiles, error);
+      std::filesystem::remove(subfolder, error);  // only if the user has nothing in it
+    }
+  remove_own_files(folder);
+  for (const auto& [name, text] : files) {
+    if (name != kListOfFiles && name != kIgnoreFile && is_there(folder / name))
+      move_aside(folder, name, path);
+    check(name, staged.move_in(name));
+  }
 }
 
 }  // namespace hearsay::cli

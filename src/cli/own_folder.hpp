@@ -4,6 +4,7 @@
 // So Hearsay never deletes what the user put there, or changed.
 
 #include <map>
+#include <set>
 #include <string>
 
 namespace hearsay::cli {
@@ -11,9 +12,21 @@ namespace hearsay::cli {
 /// Why there can be no such folder at `path`; empty: there can. Changes nothing.
 std::string why_no_own_folder(const std::string& path);
 
+/// What becomes of the numbered subfolders, which hold the further failures of a search.
+enum class Subfolders { keep, replace };
+
+/// The subfolder of `path` for a further failure: the first number from 2 on that is not among `taken`, and
+/// that is not the name of a file or a link.
+std::string free_subfolder(const std::string& path, const std::set<std::string>& taken);
+
+/// Where to keep a run of the scenario in `file`, if the user names the folder `path`. The scenario of a
+/// further failure keeps its own subfolder, since its run would replace the first failure.
+std::string folder_for_run_of(const std::string& file, const std::string& path);
+
 /// Makes the folder, waits until no other Hearsay writes there, and replaces what Hearsay wrote before by
-/// these files. If Hearsay is killed meanwhile, the folder stays as it was. A file of the user that has one
-/// of these names is renamed: NAME.1, NAME.2 and so on. Throws CannotRun.
-void fill_own_folder(const std::string& path, std::map<std::string, std::string> files);
+/// these files. If Hearsay is killed meanwhile, or the disk is full, the folder stays as it was. A file of
+/// the user that has one of these names is renamed: NAME.1, NAME.2 and so on. Throws CannotRun.
+void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
+                     Subfolders subfolders = Subfolders::keep);
 
 }  // namespace hearsay::cli

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <xxhash.h>
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -9,10 +10,12 @@
 #include <fstream>
 #include <sstream>
 #include <system_error>
+#include <utility>
 
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
+#include "cli/kept_run.hpp"
 #include "cli/print.hpp"
 #include "report/table.hpp"
 #include "runner/slurm.hpp"
@@ -36,6 +39,10 @@ class SearchTasks final : public runner::SlurmWork {
 
   report::Search& search_;
 };
+
+std::string id_of_signature(std::string_view signature) {
+  return fmt::format("{:08x}", XXH32(signature.data(), signature.size(), 0));
+}
 
 /// Whether there is no file, or an empty one.
 bool holds_nothing(const std::string& path) {
@@ -82,20 +89,65 @@ void save_search(report::Search& search, const std::string& path) {
     throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
 }
 
+ShardPart::ShardPart(report::Search search, Shard shard, std::string path)
+    : search_(std::move(search)),
+      number_(shard.number),
+      path_(std::move(path)),
+      earlier_(search_.parts[number_]) {}
+
+bool ShardPart::is_due() const { return stopwatch_.passed() >= next_save_; }
+
+void ShardPart::note(std::uint64_t rounds, std::uint64_t survived) {
+  search_.parts[number_].rounds = rounds;
+  search_.parts[number_].survived = earlier_.survived + survived;
+}
+
+void ShardPart::save(const report::Tried& tried, bool is_finished) {
+  constexpr Duration kBetweenSaves = 10 * kSecond;
+  next_save_ = stopwatch_.passed() + kBetweenSaves;
+  report::SearchPart& part = search_.parts[number_];
+  part.spent = earlier_.spent + stopwatch_.passed();
+  part.tried = tried;
+  part.is_finished = is_finished;
+  save_search(search_, path_);
+}
+
+std::string scenario_in(const std::string& path, std::string_view signature) {
+  return path + '#' + id_of_signature(signature);
+}
+
+std::optional<std::string> read_scenario_in_search(const std::string& name) {
+  const std::string path = name.substr(0, name.rfind('#'));
+  if (path == name || !looks_like_search(path)) return {};
+  std::string names;
+  const report::Tried merged = read_search(path).merged();
+  for (const report::Tried::Failure& failure : merged.failures) {
+    if (scenario_in(path, failure.signature) == name) return failure.scenario;
+    names += fmt::format("\n  {}  {}", scenario_in(path, failure.signature), failure.signature);
+  }
+  throw InputError(fmt::format("{}: this search has no such failure; it has{}", name,
+                               names.empty() ? " none" : ":" + names));
+}
+
+report::Tried merged_in(const report::Search& search, const std::string& path) {
+  report::Tried merged = search.merged();
+  for (report::Tried::Failure& failure : merged.failures)
+    if (!path.empty() && !failure.scenario.empty())
+      failure.repeat = command_to_run(scenario_in(path, failure.signature));
+  return merged;
+}
+
 std::string text_of_row(const report::Tried::Row& row) {
   constexpr std::array kSigns = {"✓", "✗", "–", "!"};
   return fmt::format("  {}  {:<17}{}\n", kSigns.at(static_cast<std::size_t>(row.end)), row.name,
                      report::wrapped(row.text, 22, columns_of(1)));
 }
 
-std::string text_of_search(const report::Search& search) {
-  const report::Tried all = search.merged();
+std::string text_of_search(const report::Search& search, const report::Tried& merged) {
   std::string text;
-  for (const report::Tried::Row& row : all.rows) text += text_of_row(row);
-  if (all.first_new() == nullptr)
-    return text + fmt::format("\nNo failure was found in {} runs{}.\n", all.runs,
-                              all.verdict == verdict::Verdict::pass ? "" : ", but not all was tested");
-  for (const report::Tried::Failure& failure : all.failures) {
+  for (const report::Tried::Row& row : merged.rows) text += text_of_row(row);
+
+  for (const report::Tried::Failure& failure : merged.failures) {
     if (!failure.is_new()) continue;
     const auto shards = std::ranges::count_if(search.parts, [&](const auto& part) {
       return std::ranges::count(part.second.tried.failures, failure.signature,

@@ -14,6 +14,7 @@
 #include "cli/annotate.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/kept_run.hpp"
+#include "cli/own_folder.hpp"
 #include "cli/print.hpp"
 #include "cli/recorded.hpp"
 #include "cli/spreading.hpp"
@@ -125,9 +126,10 @@ class Suite {
   }
 
   void keep(const report::Result& result) const {
-    keep_run(options_.keep, scenario::to_toml(*result.scenario.written), result, recorded_);
+    const std::string folder = folder_for_run_of(result.scenario.file, options_.keep);
+    keep_run(folder, scenario::to_toml(*result.scenario.written), result, recorded_);
     options_.outputs.say_line(
-        fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", options_.keep));
+        fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", folder));
   }
 
   /// Empty if the run threw.

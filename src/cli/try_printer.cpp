@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 #include <vector>
 
+#include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/arguments.hpp"
@@ -52,26 +54,43 @@ void print_loss(const questions::Counterexample& loss, const std::string& to_rep
   outputs.say("to repeat: " + to_repeat + '\n');
 }
 
-std::string without_failure(const questions::Trial& trial, const questions::Subject& subject) {
-  std::string text =
-      '\n' + report::wrapped(questions::what_was_covered(trial, subject), 0, columns_of(1)) + '\n';
-  const std::vector<questions::Gap> gaps = questions::gaps_of(trial, subject);
-  if (!gaps.empty()) text += "Not tested:\n";
-  for (const questions::Gap& gap : gaps)
-    text +=
-        "  " + report::wrapped(fmt::format("{}: needs {}", gap.what, gap.remedy), 4, columns_of(1)) + '\n';
-  const std::string runs = trial.has_virtual_time ? fmt::format(" in {} runs", trial.runs) : "";
-  const std::string untested =
-      trial.untested.empty() ? ""
-                             : fmt::format(", but not all was tested: {}", fmt::join(trial.untested, ", "));
-  return text +
-         fmt::format("\nNo {}failure was found{}{}.\n", trial.failures.empty() ? "" : "new ", runs, untested);
-}
-
 }  // namespace
 
-void TryPrinter::searched(std::uint64_t rounds, std::uint64_t survived) {
-  if (on_searched_) on_searched_(rounds, survived);
+TryPrinter::TryPrinter(const TryOptions& options, const questions::Subject& subject, report::Tried earlier,
+                       ShardPart* part)
+    : options_(options),
+      outputs_(options.outputs),
+      subject_(subject),
+      earlier_(std::move(earlier)),
+      tried_(earlier_),
+      part_(part) {
+  tried_.rows.clear();  // the fixed rows run again
+  for (const report::Tried::Failure& failure : earlier_.failures)
+    if (failure.is_new())
+      found({questions::TryLine::Kind::failed, failure.row, failure.text, failure.signature});
+}
+
+/// A disk that is full now may have room in the end, so the search goes on.
+void TryPrinter::save_part() const try {
+  if (part_ != nullptr) part_->save(tried_);
+} catch (const CannotRun& error) {
+  complain(fmt::format("{}\n", error.what()));
+}
+
+void TryPrinter::failed(const questions::Trial& trial) {
+  update(trial);
+  report::Tried::Failure& failure = *tried_.failure_with(trial.failures.back().signature);
+  heartbeat_.between([&] {
+    if (failure.is_new() && failure.folder.empty() && options_.keeps_failure)
+      outputs_.keep_scenario(failure, tried_);
+    save_part();
+  });
+}
+
+void TryPrinter::searched(const questions::Trial& trial) {
+  if (part_ == nullptr || !part_->is_due()) return;
+  update(trial);
+  heartbeat_.between([this] { save_part(); });
 }
 
 void TryPrinter::progress(const std::string& line) { heartbeat_.set(line); }
@@ -146,8 +165,11 @@ std::string TryPrinter::command_of_search(std::uint64_t rounds) const {
   options.time.reset();
   options.runs = rounds;
   std::string text = fmt::format("{} try{}", program_name(), options_of(options));
-  if (const std::optional<Shard>& shard = options.shards.shard)
-    text += fmt::format(" --shard {}/{}", shard->number, shard->count);
+  if (const std::optional<Shard>& shard =
+          options.shards.shard)  // the usual file has the part of other options
+    text += fmt::format(
+        " --shard {}/{} --store {}", shard->number, shard->count,
+        options.shards.part_file(fmt::format("hearsay-repeat.{}.{}", options.seed, rounds), ".json"));
   for (const std::string& word : options.command) text += ' ' + shell_word(word);
   return text;
 }
@@ -168,48 +190,58 @@ report::Tried::Failure TryPrinter::report_of(const questions::Counterexample& fa
   if (failure.waited) row.set_quiet(*failure.waited);
   if (failure.smallest) told.story = failure.smallest->story;
   told.scenario = failure.smallest ? failure.smallest->toml : questions::toml_of(row, subject_);
-  told.repeat = command_to_repeat(row);
+  told.repeat = part_ == nullptr ? command_to_repeat(row)
+                                 : command_to_run(scenario_in(options_.store, failure.signature));
   return told;
 }
 
 void TryPrinter::examined(const questions::Counterexample& failure) {
   progress("");
-  report::Tried::Failure& told = tried_.failures.emplace_back(report_of(failure));
+  report::Tried::Failure& told = *tried_.failure_with(failure.signature);
+  const report::Tried::Failure shrunk = report_of(failure);
+  told.row = shrunk.row;
+  told.text = shrunk.text;
+  told.thresholds = shrunk.thresholds;
+  told.story = shrunk.story;
+  told.scenario = shrunk.scenario;
+  save_part();
   outputs_.say(text_of_failure(told));
-  if (options_.keeps_failure && failure.has_run) outputs_.keep_failure(told, tried_.failures.size());
-  if (!told.folder.empty() && !options_.shards.shard)
-    told.repeat = fmt::format("{} run {}", program_name(), shell_file(told.folder + "/scenario.toml"));
+  if (failure.has_run) outputs_.keep_run_of(told);
+
   outputs_.say(
       fmt::format("\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
                   "\"…\"\n\nto repeat: {}\n{}",
                   scenario::toml_string(told.signature), told.repeat, options_.keeps_going ? "\n" : ""));
 }
 
-report::Tried TryPrinter::report_so_far(const questions::Trial& trial) const {
-  report::Tried tried = tried_;
-  const std::vector<report::Tried::Failure> examined = std::exchange(tried.failures, {});
+const report::Tried& TryPrinter::update(const questions::Trial& trial) {
+  report::Tried sum = earlier_;
+  report::Tried now = {.command = "", .program = "", .runs = trial.runs, .warnings = trial.warnings};
+  if (!trial.has_stopped) now.coverage = questions::coverage_of(trial, subject_);
   for (const questions::Counterexample& failure : trial.failures) {
-    const auto found = std::ranges::find(examined, failure.signature, &report::Tried::Failure::signature);
-    tried.failures.emplace_back(found == examined.end() ? report_of(failure) : *found).count = failure.count;
+    if (tried_.failure_with(failure.signature) == nullptr) tried_.failures.push_back(report_of(failure));
+    now.failures.push_back({.signature = failure.signature, .count = failure.count});
   }
-  tried.runs = trial.runs;
-  tried.warnings = trial.warnings;
-  tried.verdict = tried.first_new() != nullptr ? verdict::Verdict::fail
-                  : trial.untested.empty()     ? verdict::Verdict::pass
-                                               : verdict::Verdict::inconclusive;
-  return tried;
+  sum.add(now);
+  for (report::Tried::Failure& failure : tried_.failures)
+    failure.count = sum.failure_with(failure.signature)->count;
+  tried_.runs = sum.runs;
+  tried_.warnings = sum.warnings;
+  tried_.coverage = sum.coverage;
+  if (tried_.coverage) tried_.coverage->undecided = trial.untested;
+  tried_.unfinished = runner::interrupted() ? "the search was interrupted" : "";
+  tried_.verdict = tried_.first_new() != nullptr ? verdict::Verdict::fail
+                   : trial.untested.empty()      ? verdict::Verdict::pass
+                                                 : verdict::Verdict::inconclusive;
+  if (part_ != nullptr) part_->note(trial.rounds, trial.survived);
+  return tried_;
 }
 
-void TryPrinter::conclude(const questions::Trial& trial) {
-  tried_ = report_so_far(trial);
-  if (runner::interrupted()) return;
-  const bool fails = tried_.verdict == verdict::Verdict::fail;
-  if (trial.loss) print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
-  if ((options_.keeps_going || !fails) &&
-      trial.failures.size() + (options_.keeps_going ? trial.warnings.size() : 0) > 0)
-    outputs_.say('\n' + report::table_of_signatures(tried_, columns_of(1)));
-  if (!fails) outputs_.say(without_failure(trial, subject_));
-  if (options_.time && trial.has_virtual_time && (!fails || options_.keeps_going))
+void TryPrinter::conclude(const questions::Trial& trial) const {
+  if (trial.loss && !runner::interrupted())
+    print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
+  outputs_.say(report::summary_of(tried_, columns_of(1)));
+  if (options_.time && trial.has_virtual_time && !trial.has_stopped)
     outputs_.say("to repeat this search: " + command_of_search(trial.rounds) + '\n');
 }
 

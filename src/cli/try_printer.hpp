@@ -2,10 +2,10 @@
 
 // What `hearsay try` prints.
 
-#include <functional>
 #include <string>
 
 #include "cli/heartbeat.hpp"
+#include "cli/search_parts.hpp"
 #include "cli/subject.hpp"
 #include "cli/try_options.hpp"
 #include "questions/try/try.hpp"
@@ -13,32 +13,30 @@
 
 namespace hearsay::cli {
 
-/// Prints each result when it is known, keeps a folder for each new failure, and adds both to the report.
+/// Prints each result when it is known. A new failure is on disk before it is printed: in its folder, and in
+/// the part of a shard.
 class TryPrinter final : public questions::TryListener {
  public:
-  using Searched = std::function<void(std::uint64_t rounds, std::uint64_t survived)>;
+  /// The first two must outlive it, and so must `part`, which is null unless this is a shard. `earlier` names
+  /// the command, and has what a shard found before it was interrupted.
+  TryPrinter(const TryOptions& options, const questions::Subject& subject, report::Tried earlier,
+             ShardPart* part);
 
-  /// The first three must outlive it.
-  TryPrinter(const TryOptions& options, const questions::Subject& subject, report::Tried& tried,
-             Searched on_searched = {})
-      : options_(options),
-        outputs_(options.outputs),
-        subject_(subject),
-        tried_(tried),
-        on_searched_(std::move(on_searched)) {}
+  /// Brings the report and the part up to date with a trial.
+  const report::Tried& update(const questions::Trial& trial);
 
-  report::Tried report_so_far(const questions::Trial& trial) const;
-
-  /// Completes the report. Prints the end of a trial, unless it was interrupted.
-  void conclude(const questions::Trial& trial);
+  /// Prints the summary of the last update.
+  void conclude(const questions::Trial& trial) const;
 
  private:
-  void searched(std::uint64_t rounds, std::uint64_t survived) override;
+  void failed(const questions::Trial& trial) override;
+  void searched(const questions::Trial& trial) override;
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
   void found(const questions::TryLine& line) override;
   void examined(const questions::Counterexample& failure) override;
 
+  void save_part() const;
   report::Tried::Failure report_of(const questions::Counterexample& failure) const;
   std::string command_to_repeat(const questions::Row& row) const;
   std::string command_of_search(std::uint64_t rounds) const;
@@ -46,8 +44,9 @@ class TryPrinter final : public questions::TryListener {
   const TryOptions& options_;
   const TrialOutputs& outputs_;
   const questions::Subject& subject_;
-  report::Tried& tried_;
-  Searched on_searched_;
+  report::Tried earlier_;
+  report::Tried tried_;
+  ShardPart* part_;
   Heartbeat heartbeat_;
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "base/shard.hpp"
@@ -39,12 +40,16 @@ std::string Search::difference(const Search& other) const {
 }
 
 bool Search::take(const Search& other) {
+  const auto progress_of = [](const SearchPart& part) {
+    return std::tuple(part.is_finished, part.rounds, part.tried.failures.size());
+  };
   bool has_news = false;
   for (const auto& [shard, part] : other.parts) {
-    const std::uint64_t rounds = parts.contains(shard) ? parts.at(shard).rounds : 0;
-    if (has_finished(shard) || (!part.is_finished && part.rounds <= rounds)) continue;
-    parts[shard] = part;
-    has_news = true;
+    SearchPart& own = parts[shard];
+    if (own.is_finished || std::pair(progress_of(part), part.spent) <= std::pair(progress_of(own), own.spent))
+      continue;
+    has_news |= progress_of(part) > progress_of(own);
+    own = part;
   }
   return has_news;
 }
@@ -57,16 +62,9 @@ Tried Search::merged() const {
   bool has_passed = false;
   for (const auto& [shard, part] : parts) {
     survived += part.survived;
-    if (!part.is_finished) continue;
-    all.runs += part.tried.runs;
-    has_passed = has_passed || part.tried.verdict == verdict::Verdict::pass;
-    for (const Tried::Failure& failure : part.tried.failures)
-      if (const auto same = std::ranges::find(all.failures, failure.signature, &Tried::Failure::signature);
-          same != all.failures.end())
-        same->count += failure.count;
-      else
-        all.failures.push_back(failure);
-    for (const auto& [signature, count] : part.tried.warnings) all.warnings[signature] += count;
+    all.add(part.tried);
+    has_passed |= part.is_finished && part.tried.verdict == verdict::Verdict::pass;
+
     const auto seen_before = seen;
     for (const SearchRow& row : part.tried.rows) {
       if (row.end == SearchRow::End::failed || seen_before.contains({row.name + row.signature, row.end}))
@@ -79,10 +77,13 @@ Tried Search::merged() const {
   if (survived > 0)
     all.rows.push_back({SearchRow::End::passed, std::string(kRowOfSearch),
                         fmt::format("{} runs passed in {} of {} shards", survived, parts.size(), shards)});
-  if (!lacking.empty())
-    all.rows.push_back({SearchRow::End::untested, std::string(kRowOfSearch),
-                        fmt::format("missing or unfinished: part{} {} of {}", lacking.size() > 1 ? "s" : "",
-                                    as_ranges(lacking), shards)});
+  if (!lacking.empty()) {
+    const std::string which =
+        fmt::format("part{} {} of {}", lacking.size() > 1 ? "s" : "", as_ranges(lacking), shards);
+    all.rows.push_back(
+        {SearchRow::End::untested, std::string(kRowOfSearch), "missing or unfinished: " + which});
+    all.unfinished = which;
+  }
   for (const Tried::Failure& failure : all.failures)
     if (failure.is_new())
       all.rows.push_back({SearchRow::End::failed, failure.row, failure.text, failure.signature});

@@ -18,7 +18,7 @@ struct SearchPart {
   std::uint64_t rounds = 0;    ///< how many runs it has drawn; the next start goes on after them
   std::uint64_t survived = 0;  ///< how many of them passed
   Duration spent = 0;
-  Tried tried = {};  ///< only if it is finished
+  Tried tried = {};  ///< as far as it has come
 };
 
 struct Search {
@@ -37,10 +37,11 @@ struct Search {
   /// How `other` differs from this search; empty: it is the same search.
   std::string difference(const Search& other) const;
 
-  /// Takes the parts of the same search that have come further than ours. Returns whether there were any.
+  /// Takes the parts of the same search that were saved later than ours. Returns whether any has come
+  /// further.
   bool take(const Search& other);
 
-  /// All finished parts as one result. Each signature has one row; the details are those of its first part.
+  /// All parts as one result. Each signature has one row; the details are those of its first part.
   Tried merged() const;
 };
 

@@ -20,8 +20,8 @@ namespace {
 
 using SearchJson = nlohmann::ordered_json;
 
-constexpr std::string_view kSchemaOfSearch = "hearsay/search/2";
-constexpr std::string_view kFirstSchemaOfSearch = "hearsay/search/1";
+constexpr std::array<std::string_view, 3> kSchemasOfSearch = {"hearsay/search/1", "hearsay/search/2",
+                                                              "hearsay/search/3"};
 
 /// The place of a word in a list of words. Throws InputError.
 template <typename Words>
@@ -43,7 +43,18 @@ Tried::Failure failure_in(const SearchJson& json) {
   json.at("story").get_to(failure.story);
   json.at("log").get_to(failure.log);
   json.at("repeat").get_to(failure.repeat);
+  failure.folder = text_or_empty(json, "folder");
   return failure;
+}
+
+Tried::Coverage coverage_in(const SearchJson& json) {
+  Tried::Coverage coverage;
+  json.at("faults").get_to(coverage.faults);
+  json.at("checks").get_to(coverage.checks);
+  json.at("undecided").get_to(coverage.undecided);
+  for (const SearchJson& gap : json.at("not_tested"))
+    coverage.gaps.push_back({gap.at("what").get<std::string>(), gap.at("needs").get<std::string>()});
+  return coverage;
 }
 
 /// Reads what `to_json` writes for a Tried. The first schema has one failure, whose kind is its signature.
@@ -60,6 +71,7 @@ Tried tried_in(const SearchJson& json) {
     tried.rows.push_back({static_cast<Tried::Row::End>(place_in(kEnds, row.at("result"))),
                           row.at("name").get<std::string>(), row.at("text").get<std::string>(),
                           text_or_empty(row, "signature")});
+  if (!json.value("coverage", SearchJson()).is_null()) tried.coverage = coverage_in(json.at("coverage"));
   if (json.contains("failures")) {
     for (const SearchJson& failure : json.at("failures")) tried.failures.push_back(failure_in(failure));
     json.at("warnings").get_to(tried.warnings);
@@ -78,8 +90,8 @@ Tried tried_in(const SearchJson& json) {
 
 Search search_in(const SearchJson& json) {
   const auto schema = json.at("schema").get<std::string>();
-  if (schema != kSchemaOfSearch && schema != kFirstSchemaOfSearch)
-    throw InputError(fmt::format("its schema is not {}", kSchemaOfSearch));
+  if (std::ranges::count(kSchemasOfSearch, schema) == 0)
+    throw InputError(fmt::format("its schema is not {}", kSchemasOfSearch.back()));
   const auto shard_of = [&](const SearchJson& number) {
     const auto shard =
         parse_shard(fmt::format("{}/{}", number.get<std::int64_t>(), json.at("shards").get<std::int64_t>()));
@@ -96,9 +108,12 @@ Search search_in(const SearchJson& json) {
     part.spent = std::max<Duration>(0, each.at("spent_us").get<Duration>());
 
     part.is_finished = !each.at("result").is_null();
-    if (part.is_finished) part.tried = tried_in(each.at("result"));
+    if (part.is_finished || schema == kSchemasOfSearch.back())
+      part.tried = tried_in(each.at(part.is_finished ? "result" : "so_far"));
+    else
+      part.tried.runs = part.survived;
     for (std::size_t i = 0; i < part.tried.failures.size(); ++i)
-      (schema == kSchemaOfSearch ? each.at("scenarios").at(i) : each.at("scenario"))
+      (schema == kSchemasOfSearch.front() ? each.at("scenario") : each.at("scenarios").at(i))
           .get_to(part.tried.failures[i].scenario);
   }
   return search;
@@ -113,15 +128,17 @@ std::string to_json(const Search& search) {
     scenarios.reserve(part.tried.failures.size());
     for (const Tried::Failure& failure : part.tried.failures) scenarios.push_back(failure.scenario);
     const Tried::Failure* const first = part.tried.first_new();
+    const SearchJson result = SearchJson::parse(to_json(part.tried));
     parts.push_back({{"shard", shard},
                      {"rounds", part.rounds},
                      {"survived", part.survived},
                      {"spent_us", part.spent},
-                     {"result", part.is_finished ? SearchJson::parse(to_json(part.tried)) : SearchJson()},
+                     {"result", part.is_finished ? result : SearchJson()},
+                     {"so_far", part.is_finished ? SearchJson() : result},
                      {"scenario", first == nullptr ? "" : first->scenario},
                      {"scenarios", scenarios}});
   }
-  return json_text({{"schema", kSchemaOfSearch},
+  return json_text({{"schema", kSchemasOfSearch.back()},
                     {"program", search.program},
                     {"options", search.options},
                     {"seed", search.seed},

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "report/markdown.hpp"
 #include "report/result_object.hpp"
@@ -37,6 +38,59 @@ nlohmann::ordered_json text_or_null(const std::string& text) {
   return text.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(text);
 }
 
+nlohmann::ordered_json coverage_object(const Tried::Coverage& coverage) {
+  nlohmann::ordered_json gaps = nlohmann::ordered_json::array();
+  for (const Tried::Coverage::Gap& gap : coverage.gaps)
+    gaps.push_back({{"what", gap.what}, {"needs", gap.needs}});
+  return {{"faults", coverage.faults},
+          {"checks", coverage.checks},
+          {"not_tested", gaps},
+          {"undecided", coverage.undecided}};
+}
+
+std::string text_of_coverage(const Tried::Coverage& coverage, std::size_t width) {
+  const std::string faults =
+      coverage.faults.empty() ? "none hit" : fmt::format("{}", fmt::join(coverage.faults, ", "));
+  std::string text =
+      wrapped(fmt::format("Faults: {}. Checks: {}.", faults, fmt::join(coverage.checks, "; ")), 0, width) +
+      '\n';
+  if (!coverage.gaps.empty()) text += "Not tested:\n";
+  for (const Tried::Coverage::Gap& gap : coverage.gaps)
+    text += "  " + wrapped(fmt::format("{}: needs {}", gap.what, gap.needs), 4, width) + '\n';
+  return text;
+}
+
+/// A signature is never cut or wrapped, since users copy it.
+std::string table_of_signatures(const Tried& tried) {
+  const auto line = [](std::string_view what, const auto& runs, const std::string& signature) {
+    return fmt::format("  {:<5}  {:>4}  {}\n", what, runs, printable(signature));
+  };
+  std::string text = line("", "runs", "signature");
+  for (const Tried::Failure& each : tried.failures)
+    text += line(each.is_new() ? "fails" : "known", each.count,
+                 each.signature + (each.folder.empty() ? "" : fmt::format("  ({})", each.folder)));
+  for (const auto& [signature, count] : tried.warnings) text += line("warns", count, signature);
+  return text;
+}
+
+std::string sentence_of_verdict(const Tried& tried) {
+  const auto count =
+      static_cast<std::uint64_t>(std::ranges::count_if(tried.failures, &Tried::Failure::is_new));
+  const std::string_view noun = count == tried.failures.size() ? "failure" : "new failure";
+  const std::string found = count == 0 ? fmt::format("No {} was", noun)
+                                       : shown_count(count, noun) + (count == 1 ? " was" : " were");
+  std::vector<std::string> open = tried.coverage ? tried.coverage->undecided : std::vector<std::string>();
+  if (!tried.unfinished.empty()) open.push_back(tried.unfinished);
+  return fmt::format("{} found in {}{}{}.", found, shown_count(tried.runs, "run"),
+                     open.empty() ? "" : ", but not all was tested: ", fmt::join(open, ", "));
+}
+
+/// Leaves in `own` only what `other` has, too.
+template <typename Item>
+void intersect(std::vector<Item>& own, const std::vector<Item>& other) {
+  std::erase_if(own, [&](const Item& each) { return std::ranges::count(other, each) == 0; });
+}
+
 nlohmann::ordered_json failure_object(const Tried::Failure& failure) {
   return {{"kind", failure.kind},
           {"thresholds", failure.thresholds},
@@ -58,14 +112,30 @@ const Tried::Failure* Tried::first_new() const {
   return found == failures.end() ? nullptr : &*found;
 }
 
-std::string table_of_signatures(const Tried& tried, std::size_t width) {
-  Table table({{"", Align::left}, {"runs", Align::right}, {"signature", Align::left}});
-  for (const Tried::Failure& each : tried.failures)
-    table.add({each.is_new() ? "fails" : "known", std::to_string(each.count),
-               printable(each.signature) + (each.folder.empty() ? "" : fmt::format("  ({})", each.folder))});
-  for (const auto& [signature, count] : tried.warnings)
-    table.add({"warns", std::to_string(count), printable(signature)});
-  return table.text("  ", width);
+Tried::Failure* Tried::failure_with(std::string_view signature) {
+  const auto found = std::ranges::find(failures, signature, &Failure::signature);
+  return found == failures.end() ? nullptr : &*found;
+}
+
+void Tried::add(const Tried& other) {
+  runs += other.runs;
+  for (const Failure& failure : other.failures)
+    if (Failure* const same = failure_with(failure.signature))
+      same->count += failure.count;
+    else
+      failures.push_back(failure);
+  for (const auto& [signature, count] : other.warnings) warnings[signature] += count;
+  if (!coverage) coverage = other.coverage;
+  if (!coverage || !other.coverage) return;
+  coverage->faults.insert(other.coverage->faults.begin(), other.coverage->faults.end());
+  intersect(coverage->gaps, other.coverage->gaps);
+  intersect(coverage->undecided, other.coverage->undecided);
+}
+
+std::string summary_of(const Tried& tried, std::size_t width) {
+  std::string text = tried.coverage ? '\n' + text_of_coverage(*tried.coverage, width) : "";
+  if (!tried.failures.empty() || !tried.warnings.empty()) text += '\n' + table_of_signatures(tried);
+  return text + '\n' + wrapped(sentence_of_verdict(tried), 0, width) + '\n';
 }
 
 std::string to_json(const Tried& tried) {
@@ -89,7 +159,8 @@ std::string to_json(const Tried& tried) {
        {"maelstrom", tried.figures ? maelstrom_object(*tried.figures) : nlohmann::ordered_json()},
        {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
        {"failures", failures},
-       {"warnings", tried.warnings}});
+       {"warnings", tried.warnings},
+       {"coverage", tried.coverage ? coverage_object(*tried.coverage) : nlohmann::ordered_json()}});
 }
 
 std::string to_markdown(const Tried& tried) {

@@ -5,7 +5,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "measure/outcome.hpp"
@@ -51,12 +53,35 @@ struct Tried {
   std::vector<Failure> failures = {};                  ///< in the order in which they came
   std::map<std::string, std::uint64_t> warnings = {};  ///< how many runs showed each, by signature
 
+  /// What the runs have tested. A search that stops at its first failure has none.
+  struct Coverage {
+    struct Gap {
+      std::string what;
+      std::string needs;
+      bool operator==(const Gap&) const = default;
+    };
+    std::set<std::string> faults = {};  ///< the kinds that hit
+    std::vector<std::string> checks = {};
+    std::vector<Gap> gaps = {};
+    std::vector<std::string> undecided = {};  ///< the rows that have no verdict
+  };
+  std::optional<Coverage> coverage = {};
+  std::string unfinished = {};  ///< what has not come to its end, such as "part 2 of 4"; empty: all has
+
+  /// Adds the runs, failures and warnings of another search of the same program. A failure that both have
+  /// keeps its details. A gap stays only if both have it.
+  void add(const Tried& other);
+
+  /// Null if there is none.
+  Failure* failure_with(std::string_view signature);
+
   /// Null if all are known.
   const Failure* first_new() const;
 };
 
-/// A table of all signatures, and how often each came.
-std::string table_of_signatures(const Tried& tried, std::size_t width);
+/// The last lines of a search: what it tested, each signature with its folder, and the verdict with the
+/// number of runs.
+std::string summary_of(const Tried& tried, std::size_t width);
 
 std::string to_json(const Tried& tried);
 std::string to_markdown(const Tried& tried);

@@ -235,10 +235,24 @@ TEST_F(OldFiles, ASearchOfShardsKeepsItsFailure) {
         json_of({"merge", from, "--store", std::string(from) == "new.json" ? "newer.json" : "new.json"});
     EXPECT_EQ(merged["verdict"], "fail");
     EXPECT_EQ(merged["runs"], 16);
-    for (const char* key : {"kind", "thresholds", "story", "repeat"})
+    for (const char* key : {"kind", "thresholds", "story"})
       EXPECT_EQ(merged["failure"][key], old["result"]["failure"][key]) << key;
   }
   EXPECT_THAT(text("newer.json"), HasSubstr(old["scenario"].dump()));
+  EXPECT_THAT(text("newer.json"), HasSubstr(old["result"]["failure"]["repeat"].dump()));
+}
+
+TEST_F(OldFiles, ASearchOfRelease05KeepsItsFailuresAndItsUnfinishedPart) {
+  const Json old = Json::parse(text("search-2.json"))["parts"];
+  for (const char* from : {"search-2.json", "new.json"}) {
+    const Json merged =
+        json_of({"merge", from, "--store", std::string(from) == "new.json" ? "newer.json" : "new.json"});
+    EXPECT_EQ(merged["runs"], old[0]["result"]["runs"].get<int>() + old[1]["survived"].get<int>());
+    ASSERT_EQ(merged["failures"].size(), old[0]["result"]["failures"].size());
+    for (const char* key : {"signature", "thresholds", "story", "count"})
+      EXPECT_EQ(merged["failures"][0][key], old[0]["result"]["failures"][0][key]) << key;
+    EXPECT_THAT(merged["rows"].dump(), HasSubstr("missing or unfinished: part 2 of 2"));
+  }
 }
 
 TEST_F(OldFiles, ASweepKeepsWhatAProgramDidWrong) {

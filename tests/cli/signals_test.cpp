@@ -88,12 +88,16 @@ TEST_P(SignalledTry, LosesNothingAndLeavesNothing) {
     const Ended ended = trying.wait();
 
     EXPECT_FALSE(has_processes());
-    EXPECT_THAT(whole_failure(),
-                ::testing::IsSupersetOf({"scenario.toml", "result.json", "page.html", "report.md"}));
+    EXPECT_THAT(whole_failure(), ::testing::Contains("scenario.toml"));
     EXPECT_EQ(text_of(folder_.path("hearsay-failure/notes")), "mine");
     EXPECT_FALSE(std::filesystem::exists(folder_.path(".hearsay-writes-hearsay-failure")));
-    if (signal == SIGKILL) continue;
+    if (signal == SIGKILL) {  // the folder may have only the scenario, so the next moment needs a new one
+      ASSERT_EQ(hearsay(command, {.folder = folder_.path("")}).exit_code, 1);
+      continue;
+    }
+    EXPECT_THAT(whole_failure(), ::testing::IsSupersetOf({"result.json", "page.html", "report.md"}));
     EXPECT_THAT(ended.exit_code, ::testing::AnyOf(130, 1)) << ended.err;
+    EXPECT_THAT(ended.out, HasSubstr(" found in "));
     const bool has_failed = ended.out.find("✗") != std::string::npos;
     const nlohmann::json result = nlohmann::json::parse(text_of(folder_.path("out.json")));
     EXPECT_NE(result["verdict"], "pass");

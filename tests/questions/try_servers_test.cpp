@@ -189,12 +189,13 @@ TEST_F(TryServers, ARowThatSpendsItsBudgetIsNoPassAndGapsAreNamed) {
   });
   EXPECT_THAT(trial.untested, ::testing::ElementsAre("flapping"));
   std::vector<std::string> gaps;
-  for (const Gap& gap : gaps_of(trial, plan_.subject)) gaps.push_back(gap.what + ": " + gap.remedy);
+  const report::Tried::Coverage coverage = coverage_of(trial, plan_.subject);
+  for (const auto& gap : coverage.gaps) gaps.push_back(gap.what + ": " + gap.needs);
   EXPECT_THAT(gaps,
               ::testing::AllOf(Contains("a partition of 20 minutes: more --runs"),
                                Contains(HasSubstr("\"remove\"")), Not(Contains(HasSubstr("\"members\"")))));
-  EXPECT_THAT(what_was_covered(trial, plan_.subject),
-              ::testing::AllOf(HasSubstr("partition"), HasSubstr("who is believed alive")));
+  EXPECT_THAT(coverage.faults, Contains("partition"));
+  EXPECT_THAT(coverage.checks, Contains("who is believed alive"));
 }
 
 TEST_F(TryServers, MostRunsHaveRoundsAndSomeAreVeryLong) {

@@ -14,6 +14,7 @@
 #include "base/errors.hpp"
 #include "cli/annotate.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/print.hpp"
 #include "cli/rows.hpp"
 #include "cli/search_parts.hpp"
 #include "cli/stored.hpp"
@@ -47,9 +48,10 @@ int merge_search(const MergeOptions& options) {
   for (const std::string& part : options.parts) take_parts(search, part);
   open_search(search, options.store);
   save_search(search, options.store);
-  outputs.say(
-      fmt::format("{}: a search in {} shards\n\n{}", search.program, search.shards, text_of_search(search)));
-  const report::Tried tried = search.merged();
+  const report::Tried tried = merged_in(search, options.store);
+  outputs.say(fmt::format("{}: a search in {} shards\n\n{}{}", search.program, search.shards,
+                          text_of_search(search, tried), report::summary_of(tried, columns_of(1))));
+
   const int written =
       outputs.write([&](std::size_t format) { return in_format_of_search(tried, formats[format].name); });
   outputs.say(annotations_of({report::test_suite(tried)}));

@@ -204,19 +204,28 @@ class Tests {
         add_row(End::warning, warning.text);
       }
     const std::string more = objections.size() <= 1 ? "" : fmt::format("; {} more", objections.size() - 1);
+    const bool is_too_slow = found.busy && found.count_of(checks::kCrashes) == 0;
+    if (!objections.empty() && !is_too_slow) keep(objections.front(), more);
     if (!objections.empty()) say_marked("✗", objections.front().text + more);
-    if (found.busy && found.count_of(checks::kCrashes) == 0 && !objections.empty())
-      return give_up("the machine was too slow for the nodes");
+    if (!objections.empty() && is_too_slow) return give_up("the machine was too slow for the nodes");
     if (objections.empty() && outcome.versions.empty()) return give_up("no node acknowledged a write");
     outputs_.say(objections.empty() ? "valid\n" : "invalid\n");
     add_row(objections.empty() ? End::passed : End::failed,
             objections.empty() ? "valid" : objections.front().text + more);
     if (objections.empty()) return;
     tried_.verdict = Verdict::fail;
-    tried_.rows.back().signature = checks::signature_of(objections.front());
-    tried_.failures = {{tried_.rows.back().signature, objections.front().flaw.kind, tried_.rows.back().name,
-                        tried_.rows.back().text}};
+    tried_.rows.back().signature = tried_.failures.front().signature;
+
     can_shrink_ = !outcome.lag;
+  }
+
+  void keep(const measure::Finding& objection, const std::string& more) {
+    tried_.failures = {{.signature = checks::signature_of(objection),
+                        .kind = objection.flaw.kind,
+                        .row = name_of_row(),
+                        .text = objection.text + more,
+                        .scenario = questions::scenario_of(test_)}};
+    outputs_.keep_scenario(tried_.failures.front(), tried_);
   }
 
   void give_up(const std::string& why) {
@@ -234,16 +243,15 @@ class Tests {
     report::Tried::Failure& failure = tried_.failures.front();
     if (smallest) {
       failure.story = smallest->story;
+      failure.scenario = smallest->toml;
       outputs_.say(
           fmt::format("\nthe smallest run that fails like that:\n  {}\n", fmt::join(failure.story, "\n  ")));
     }
-    failure.scenario = smallest ? smallest->toml : questions::scenario_of(test_);
-    outputs_.keep_failure(failure);
+    outputs_.keep_run_of(failure);
   }
 
-  void add_row(End end, const std::string& text) {
-    tried_.rows.push_back({end, fmt::format("seed {}", test_.seed), text});
-  }
+  std::string name_of_row() const { return fmt::format("seed {}", test_.seed); }
+  void add_row(End end, const std::string& text) { tried_.rows.push_back({end, name_of_row(), text}); }
   void say_wrapped(const std::string& text) const {
     outputs_.say(report::wrapped(text, 2, columns_of(1)) + '\n');
   }

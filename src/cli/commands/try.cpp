@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,58 +28,45 @@
 namespace hearsay::cli {
 namespace {
 
-int try_here(const questions::TryPlan& plan, const TryOptions& options, report::Tried tried) {
+/// `part` is null unless this is a shard.
+int try_here(const questions::TryPlan& plan, const TryOptions& options, report::Tried earlier,
+             ShardPart* part) {
   runner::LocalRunner local(options.jobs);
-  TryPrinter printer(options, plan.subject, tried);
+  TryPrinter printer(options, plan.subject, std::move(earlier), part);
   questions::Trial trial = questions::try_program(local, plan, printer);
   questions::Counterexample* const failure = trial.first_new();
   if (local.interrupted() && failure != nullptr && !failure->is_examined) {
-    options.outputs.save(printer.report_so_far(trial));
-    tell("\ninterrupted; the failure still gets its story and its folder, unless you interrupt again\n");
+    options.outputs.save(printer.update(trial));
+    tell("\ninterrupted; the failure still gets its story and its logs, unless you interrupt again\n");
     const runner::Undisturbed undisturbed;
     failure->can_shrink &= trial.has_virtual_time;
     questions::examine(local, plan.subject, *failure, printer, 0);
   }
+  const report::Tried& tried = printer.update(trial);
   printer.conclude(trial);
-  return options.outputs.conclude(tried);
+  const int exit_code = options.outputs.conclude(tried);
+  if (part != nullptr) part->save(tried, trial.has_stopped || !local.interrupted());
+  return exit_code;
 }
 
-/// Saves how far it has come, so that the same command goes on from there.
-int try_shard(questions::TryPlan plan, const TryOptions& options, report::Search search) {
-  using Clock = std::chrono::steady_clock;
+int try_shard(questions::TryPlan plan, const TryOptions& options, const report::Search& search) {
   plan.shard = options.shards.shard;
-  report::SearchPart& part = search.parts[plan.shard.value().number];
-  if (part.is_finished) {
+  ShardPart part(search, plan.shard.value(), options.store);
+  report::Tried earlier = part.earlier().tried;
+  if (part.earlier().is_finished) {
     options.outputs.say(fmt::format("{} has this part already:\n", options.store));
-    for (const report::Tried::Row& row : part.tried.rows) options.outputs.say(text_of_row(row));
-    if (const auto* failure = part.tried.first_new())
+    for (const report::Tried::Row& row : earlier.rows) options.outputs.say(text_of_row(row));
+    if (const auto* failure = earlier.first_new())
       options.outputs.say("\nto repeat: " + failure->repeat + "\n");
-    return options.outputs.conclude(part.tried);
+    options.outputs.say(report::summary_of(earlier, columns_of(1)));
+    return options.outputs.conclude(earlier);
   }
-  const report::SearchPart before = part;
-  plan.rounds_before = before.rounds;
-  if (plan.time) plan.time = std::max<Duration>(0, *plan.time - before.spent);
-  const Clock::time_point begin = Clock::now();
-  Clock::time_point next_save = begin;
-  report::Tried tried = {"try", search.program, options.seed};
-  TryPrinter printer(options, plan.subject, tried, [&](std::uint64_t rounds, std::uint64_t survived) {
-    part.rounds = rounds;
-    part.survived = before.survived + survived;
-    part.spent = before.spent + (Clock::now() - begin) / std::chrono::microseconds(1);
-    if (Clock::now() < next_save) return;
-    save_search(search, options.store);
-    next_save = Clock::now() + std::chrono::seconds(10);
-  });
-  runner::LocalRunner local(options.jobs);
-  const questions::Trial trial = questions::try_program(local, plan, printer);
-  printer.conclude(trial);
-  if (!local.interrupted()) {
-    tried.runs += before.survived;
-    part.tried = tried;
-    part.is_finished = true;
-  }
-  save_search(search, options.store);
-  return options.outputs.conclude(tried);
+  plan.rounds_before = part.earlier().rounds;
+  if (plan.time) plan.time = std::max<Duration>(0, *plan.time - part.earlier().spent);
+  earlier.command = "try";
+  earlier.program = search.program;
+  earlier.seed = search.seed;
+  return try_here(plan, options, std::move(earlier), &part);
 }
 
 int try_on_slurm(const TryOptions& options, report::Search search) {
@@ -92,12 +78,15 @@ int try_on_slurm(const TryOptions& options, report::Search search) {
     complain(fmt::format("cannot run here: {}\n", error.what()));
     exit_code = kCannotRun;
   }
-  options.outputs.say(text_of_search(search));
   if (!options.store.empty()) save_search(search, options.store);
-  report::Tried tried = search.merged();
-  std::size_t kept = 0;
+  report::Tried tried = merged_in(search, options.store);
   for (report::Tried::Failure& failure : tried.failures)
-    if (failure.is_new() && !runner::interrupted()) options.outputs.keep_failure(failure, ++kept);
+    if (failure.is_new()) options.outputs.keep_scenario(failure, tried);
+  options.outputs.say(text_of_search(search, tried));
+  for (report::Tried::Failure& failure : tried.failures)
+    if (failure.is_new() && !runner::interrupted()) options.outputs.keep_run_of(failure);
+  options.outputs.say(report::summary_of(tried, columns_of(1)));
+
   return worse(exit_code, options.outputs.conclude(tried));
 }
 
@@ -109,13 +98,13 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const questions::Subject& subject = probed->subject;
   tell_heading(command, *probed, options);
   const questions::TryPlan plan = {subject, options.seed, options.time, options.runs, options.keeps_going};
-  if (!shards.shard && !shards.on_slurm) return try_here(plan, options, {"try", command, options.seed});
+  if (!shards.shard && !shards.on_slurm)
+    return try_here(plan, options, {"try", command, options.seed}, nullptr);
   report::Search search = {command, options_of(options), options.seed,
                            maker_of(hearsay, {command, subject.command, subject.from}),
                            shards.shard ? shards.shard->count : shards.tasks.value_or(kUsualTasksOfSearch)};
   if (!options.store.empty()) open_search(search, options.store);
-  return shards.shard ? try_shard(plan, options, std::move(search))
-                      : try_on_slurm(options, std::move(search));
+  return shards.shard ? try_shard(plan, options, search) : try_on_slurm(options, std::move(search));
 }
 
 }  // namespace

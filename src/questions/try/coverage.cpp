@@ -11,7 +11,11 @@
 
 namespace hearsay::questions {
 
-std::string what_was_covered(const Trial& trial, const Subject& subject) {
+namespace {
+
+using Gap = report::Tried::Coverage::Gap;
+
+std::vector<std::string> checks_of(const Subject& subject) {
   const std::array<std::pair<bool, std::string_view>, 9> checks = {
       {{true, "crashes"},
        {subject.has_versions() && !subject.is_map(),
@@ -23,12 +27,10 @@ std::string what_was_covered(const Trial& trial, const Subject& subject) {
        {subject.server().has_value(), "storms"},
        {subject.keys.find("forbid") != nullptr, "forbidden lines"},
        {subject.keys.find("check") != nullptr, "your checker"}}};
-  std::vector<std::string_view> names;
+  std::vector<std::string> names;
   for (const auto& [applies, name] : checks)
-    if (applies) names.push_back(name);
-  return fmt::format("Faults: {}. Checks: {}.",
-                     trial.faults.empty() ? "none hit" : fmt::format("{}", fmt::join(trial.faults, ", ")),
-                     fmt::join(names, "; "));
+    if (applies) names.emplace_back(name);
+  return names;
 }
 
 std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
@@ -68,6 +70,12 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
   add(has_machines && scenario::has_one_host(subject.file), "a new address", R"(no "one_host")");
   add(trial.has_virtual_time && !trial.had_marathon, "a partition of 20 minutes", "more --runs");
   return gaps;
+}
+
+}  // namespace
+
+report::Tried::Coverage coverage_of(const Trial& trial, const Subject& subject) {
+  return {trial.faults, checks_of(subject), gaps_of(trial, subject), trial.untested};
 }
 
 }  // namespace hearsay::questions

@@ -188,6 +188,7 @@ class FixedRows {
                                  .text = fmt::format("{}; {}", why.substr(0, why.find('\n')), alone),
                                  .can_shrink = false,
                                  .has_run = false});
+      tester_.listener.failed(trial_);
       tester_.tell(Kind::failed, row.name, trial_.failures.back().text, "no-cluster");
     }
   }

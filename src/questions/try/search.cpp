@@ -45,7 +45,13 @@ void Search::run_until(std::uint64_t most) {
     run_some(most);
     if (half_) tester_.examine_new_failures();
   }
+}
+
+/// A run that an interruption has left without a verdict is made again when a shard goes on.
+void Search::tell_progress() {
+  if (tester_.runner.interrupted()) return;
   tester_.trial.rounds = rounds_done_;
+  tester_.listener.searched(tester_.trial);
 }
 
 /// A run need not wait long for a failure that has come before, and has a short bound for a hang.
@@ -94,12 +100,13 @@ void Search::run_some(std::uint64_t most) {
     line.say(fmt::format("searching: {} runs done", rounds_done_));
     if (std::optional<TestResult> result = note_unless_news(rows[i], std::move(run)))
       failed.emplace(rows[i], *std::move(result));
-    else if (!tester_.runner.interrupted() && tester_.trial.first_new() == nullptr)
-      tester_.listener.searched(rounds_done_, reach_.runs());
+    else
+      tell_progress();
     return !failed;
   };
   tester_.runner.run_each(scenarios_of(rows), take, *this);
   if (failed) judge_failed(failed->first, failed->second);
+  tell_progress();
 }
 
 /// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
@@ -151,6 +158,7 @@ std::optional<TestResult> Search::note_unless_news(const Row& row, runner::Runs 
 
 void Search::note_pass(const Row& row, const TestResult& result) {
   ++tester_.trial.runs;
+  ++tester_.trial.survived;
   tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
   reach_.add(row, result);
   tester_.note_pass(row, result);
@@ -158,8 +166,8 @@ void Search::note_pass(const Row& row, const TestResult& result) {
 }
 
 void Search::note_failure(const Row& row, const Waited& waited) {
+  ++tester_.trial.runs;
   tester_.note_failure(row, waited);
-  tester_.trial.runs += tester_.must_stop() ? 0 : 1;
 }
 
 void Search::judge_failed(const Row& row, const TestResult& result) {

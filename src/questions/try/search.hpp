@@ -28,6 +28,7 @@ class Search final : private runner::Watch {
   bool interrupted() override;
   void run_until(std::uint64_t most);
   void run_some(std::uint64_t most);
+  void tell_progress();
   Row row_of(std::uint64_t round) const;
   std::vector<scenario::Scenario> scenarios_of(const std::vector<Row>& rows) const;
   bool is_affordable(const Row& row, std::uint64_t round) const;

@@ -126,16 +126,18 @@ void Tester::note_failure(const Row& row, const Waited& waited) {
     if (earlier != trial.failures.end() && !std::exchange(must_tell, false)) continue;
     if (!subject.from.empty() && trial.failures.empty())
       failure.text += "; " + how_each_does_alone(runner, subject, row);
+    if (earlier == trial.failures.end()) {
+      if (waited.runs > 0 && (waited.has_progress || quiet > kUsualQuiet || !may_mend))
+        failure.row.set_quiet(waited.quiet);
+      if (waited.runs > 0 && may_mend) failure.waited = waited.quiet;
+      failure.row.test.erase("clients", "budget");
+      failure.work = waited.result.found().work;
+      trial.failures.push_back(failure);
+      listener.failed(trial);
+    }
     tell(failure.is_new() ? TryLine::Kind::failed : TryLine::Kind::warning, row.name,
          failure.is_new() ? failure.text : fmt::format("known ({}): {}", failure.why_known, failure.text),
          failure.signature);
-    if (earlier != trial.failures.end()) continue;
-    if (waited.runs > 0 && (waited.has_progress || quiet > kUsualQuiet || !may_mend))
-      failure.row.set_quiet(waited.quiet);
-    if (waited.runs > 0 && may_mend) failure.waited = waited.quiet;
-    failure.row.test.erase("clients", "budget");
-    failure.work = waited.result.found().work;
-    trial.failures.push_back(std::move(failure));
   }
 }
 

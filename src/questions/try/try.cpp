@@ -31,9 +31,11 @@ Counterexample* Trial::first_new() {
 Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener) {
   Tester tester = {runner, plan, listener};
   Trial& trial = tester.trial;
+  trial.rounds = plan.rounds_before;
   Search search(tester);
   if (run_fixed_rows(tester, [&search] { search.begin(); })) search.finish();
-  if (!tester.must_stop()) tester.tell_what_never_came();
+  trial.has_stopped = tester.must_stop();
+  if (!trial.has_stopped) tester.tell_what_never_came();
   if (trial.first_new() != nullptr) trial.loss.reset();
   tester.examine_new_failures();
   if (trial.loss && trial.has_virtual_time && !runner.interrupted()) examine_loss(tester, *trial.loss);

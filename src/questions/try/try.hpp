@@ -63,6 +63,8 @@ struct Counterexample {
   bool is_new() const { return why_known.empty(); }
 };
 
+struct Trial;
+
 /// Hears each result as soon as it is known.
 class TryListener : public runner::Listener {
  public:
@@ -74,8 +76,11 @@ class TryListener : public runner::Listener {
   /// The program is slow. A sentence says what the other runs will cost.
   virtual void takes_long(const std::string& /*sentence*/) {}
 
-  /// The search has come so far without a new failure. `rounds` includes those before; `survived` does not.
-  virtual void searched(std::uint64_t /*rounds*/, std::uint64_t /*survived*/) {}
+  /// The last failure of the trial has a signature that no earlier one has. `found` tells of it next.
+  virtual void failed(const Trial& /*trial*/) {}
+
+  /// The search has judged one more run.
+  virtual void searched(const Trial& /*trial*/) {}
 };
 
 struct Trial {
@@ -83,7 +88,9 @@ struct Trial {
   bool has_virtual_time = false;  ///< else each run takes seconds, and there is no search
   std::vector<std::string> untested =
       {};                             ///< rows without a verdict, whose faults the search did not test either
-  std::uint64_t rounds = 0;           ///< how many runs the search has made
+  std::uint64_t rounds = 0;           ///< how many runs the search has made, with those before
+  std::uint64_t survived = 0;         ///< how many of its own passed
+  bool has_stopped = false;           ///< at a failure, so the other runs were not made
   bool had_marathon = false;          ///< one of them had a very long fault
   std::set<std::string> faults = {};  ///< the kinds that hit in some run
 
