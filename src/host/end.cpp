@@ -49,6 +49,11 @@ void End::flush() {
   if (is_closed_ && unsent().empty() && input_) input_ = {};
 }
 
+void End::receive(std::string_view bytes) {
+  written_ += bytes.size();
+  if (!is_full()) received_ += bytes;
+}
+
 /// Stops after a megabyte, since a node may write for ever.
 void End::drain(bool to_the_end) {
   constexpr int kMostReads = 16;
@@ -57,7 +62,7 @@ void End::drain(bool to_the_end) {
     const ssize_t count = read(output_.number(), bytes.data(), bytes.size());
     has_ended_ = count == 0;
     if (count <= 0) return;
-    received_.append(bytes.data(), static_cast<std::size_t>(count));
+    receive({bytes.data(), static_cast<std::size_t>(count)});
     if (count < std::ssize(bytes) && !to_the_end) return;
   }
 }

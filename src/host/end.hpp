@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -65,7 +66,12 @@ class End {
   bool is_closed() const { return is_closed_; }
   std::string_view unsent() const { return std::string_view(unsent_).substr(sent_); }
   void sent(std::size_t bytes);
-  void receive(std::string_view bytes) { received_ += bytes; }
+
+  /// Keeps what the node wrote, unless this is full. `written` counts all bytes.
+  void receive(std::string_view bytes);
+  std::uint64_t written() const { return written_; }
+  bool is_full() const { return untaken().size() > kMostUntaken; }
+  static constexpr std::size_t kMostUntaken = std::size_t{128} << 20;
 
  private:
   Descriptor input_;
@@ -75,6 +81,7 @@ class End {
   std::string received_;
   std::size_t taken_ = 0;     // of `received_`
   std::size_t searched_ = 0;  // `received_` has no line end between `taken_` and here
+  std::uint64_t written_ = 0;
   bool may_be_in_pipe_ = false;
   bool is_closed_ = false;
   bool refuses_ = false;

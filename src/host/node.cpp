@@ -235,10 +235,10 @@ void Node::trace() {
 
 std::vector<std::string> Node::take_stack(bool hangs) {
   if (!tracer_) return std::exchange(stack_, {});
-  pid_t spinning = 0;
-  for (const auto& thread : supervisor_->machine().threads)
-    if (hangs && status_of(thread->id).state == 'R') spinning = thread->id;
-  return std::exchange(tracer_, nullptr)->finish(spinning);
+  const std::unique_ptr<Tracer> tracer = std::move(tracer_);
+  const Thread* const looping = hangs ? supervisor_->looping_thread() : nullptr;
+  if (looping == nullptr) return tracer->finish();
+  return tracer->finish(looping->id, [&] { supervisor_->release(*looping); });
 }
 
 bool Node::is_crash(std::string_view ending) {

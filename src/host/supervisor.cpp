@@ -2,6 +2,7 @@
 
 #include "host/supervisor.hpp"
 
+#include <fmt/format.h>
 #include <linux/sched.h>
 #include <sys/ioctl.h>
 #include <sys/wait.h>
@@ -16,6 +17,7 @@
 #include "host/calls/network/network.hpp"
 #include "host/calls/table.hpp"
 #include "host/calls/timers.hpp"
+#include "host/errors.hpp"
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
 #include "host/next_call.hpp"
@@ -48,6 +50,8 @@ void Supervisor::run(Tick now) {
   ++happenings_;
   first_call_ = machine_.calls;
   silence_ = {};
+  instant_ = {.first_byte = standard.written()};
+  for (const auto& thread : machine_.threads) thread->calls = 0;
   Process* const late = has_news() ? nullptr : overslept(machine_);
   const std::size_t written = standard.untaken().size();
   const auto reads_input = [](const auto& thread) {
@@ -59,6 +63,8 @@ void Supervisor::run(Tick now) {
   signal_owners(machine_);
   work();
   rest();
+  if (standard.is_full())
+    throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", End::kMostUntaken >> 20));
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
@@ -147,14 +153,15 @@ void Supervisor::hear(const seccomp_notif& call) {
   silence_.in_a_row = 0;
   count_work();
   count_call(call.data.nr);
-  mind_loops();
   const auto id = static_cast<pid_t>(call.pid);
   const auto known = std::ranges::find(machine_.threads, id, &Thread::id);
   Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
   thread.call = call;
   thread.state = Thread::State::unhandled;
   thread.has_signal = false;
+  ++thread.calls;
   if (spinner_ == &thread) spinner_ = nullptr;
+  mind_loops();
   await_debugger();
   if (thread.process->may_be_new()) begin_program(thread);
   // A process that this one has just killed must end first.

@@ -63,6 +63,14 @@ class Supervisor {
   /// for them.
   bool serve_debugger(int milliseconds);
 
+  /// Call this after NeverPauses. The thread that computes, or else the one that made most calls; null if the
+  /// node has no thread.
+  const Thread* looping_thread() const;
+
+  /// Ends the call of a thread if it is trapped, so that a tracer can stop the thread. The node can then only
+  /// be killed.
+  void release(const Thread& thread) const;
+
   Machine& machine() { return machine_; }
   const Machine& machine() const { return machine_; }
 
@@ -78,6 +86,14 @@ class Supervisor {
     int in_a_row = 0;
     int asleep = 0;      ///< in this `run`, with a thread asleep in a call that is not trapped
     Nanos computed = 0;  ///< the node's processor time when the row began
+  };
+
+  /// What the node has done in this `run`.
+  struct Instant {
+    std::uint64_t calls = 0;
+    std::uint64_t first_byte = 0;        ///< of its output
+    std::optional<Nanos> computed = {};  ///< its processor time when we first looked
+    Nanos computed_in_calls = 0;         ///< the same after 10,000 calls
   };
 
   // ---- Calls come and end (supervisor.cpp).
@@ -110,6 +126,7 @@ class Supervisor {
   void bear_silence();
   bool lets_time_pass();
   void mind_loops();
+  void mind_work();
   void mind_memory() const;
   void mind_caller() const;
   Nanos computed() const;
@@ -132,9 +149,9 @@ class Supervisor {
   bool overlapped_ = false;                   // a call came while another thread still ran
   std::uint64_t happenings_ = 0;              // counts whatever may end a wait
   std::uint64_t first_call_ = 0;              // of this `run`
-  Nanos computed_in_calls_ = 0;               // processor time after the first 10,000 of them
   std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
   Silence silence_;
+  Instant instant_;
   std::vector<seccomp_notif> early_calls_;  // that came while we waited for a debugger
   std::vector<pollfd> watched_;
   std::vector<Thread*> candidates_;

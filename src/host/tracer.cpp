@@ -72,14 +72,15 @@ Tracer::Tracer(const std::vector<pid_t>& threads, pid_t child)
   attached_.get_future().wait();
 }
 
-std::vector<std::string> Tracer::finish(pid_t spinning) {
+std::vector<std::string> Tracer::finish(pid_t spinning, std::function<void()> release) {
+  release_ = std::move(release);
   spinning_ = spinning;
   is_over_ = true;
   if (tracer_.joinable()) tracer_.join();
   return stack_;
 }
 
-/// A thread whose call is trapped does not stop when it is interrupted. So the wait for it has an end.
+/// A thread that sleeps deeply in the kernel does not stop when it is interrupted. So the wait has an end.
 void Tracer::follow() {
   constexpr useconds_t kPause = 200;
   constexpr int kPausesForStop = 5'000;
@@ -89,9 +90,10 @@ void Tracer::follow() {
   });
   attached_.set_value();
   for (int pauses = 0; pauses < kPausesForStop; pauses += has_interrupted_ ? 1 : 0, usleep(kPause)) {
-    if (is_over_ && !std::exchange(has_interrupted_, true) &&
-        (spinning_ == 0 || ptrace(PTRACE_INTERRUPT, spinning_.load(), 0, 0) != 0))
-      return;
+    if (is_over_ && !std::exchange(has_interrupted_, true)) {
+      if (spinning_ == 0 || ptrace(PTRACE_INTERRUPT, spinning_.load(), 0, 0) != 0) return;
+      release_();
+    }
     for (const pid_t thread : std::set(threads_))
       if (serve(thread)) return;
   }

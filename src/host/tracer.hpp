@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <atomic>
+#include <functional>
 #include <future>
 #include <set>
 #include <string>
@@ -24,8 +25,9 @@ class Tracer {
   Tracer& operator=(const Tracer&) = delete;
 
   /// Returns the frames of the first thread that got a fatal signal, the innermost first. Without one, those
-  /// of the thread `spinning`, unless that is 0.
-  std::vector<std::string> finish(pid_t spinning = 0);
+  /// of the thread `spinning`, unless that is 0. A thread cannot stop while its call is trapped, so `release`
+  /// must end that call.
+  std::vector<std::string> finish(pid_t spinning = 0, std::function<void()> release = {});
 
  private:
   void follow();
@@ -35,6 +37,7 @@ class Tracer {
   std::set<pid_t> threads_;
   std::vector<std::string> stack_;
   std::atomic<pid_t> spinning_ = 0;
+  std::function<void()> release_;
   std::atomic<bool> is_over_ = false;
   bool has_interrupted_ = false;
   std::promise<void> attached_;

@@ -1,11 +1,14 @@
 // What the supervisor does if a node does not come to rest.
 
 #include <fmt/format.h>
+#include <sys/ioctl.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <iterator>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "base/free_memory.hpp"
@@ -29,12 +32,13 @@ constexpr int kForNothing = 6000;
 /// After this much computing we assume that the thread waits for another one in a loop.
 constexpr Nanos kSpins = kNanosInSecond / 2;
 
-/// A program that reads a file until it changes, and does nothing else, makes calls without end. We assume
-/// that after so many calls in one instant, or after the computing that means a hang.
-constexpr std::uint64_t kMostCalls = 1'000'000;
+/// A node that makes so many calls in one instant, or writes so many bytes of output, is in a loop. These
+/// limits count work, so they are the same on each machine. They grow with a `hangs_after` above kUsualHang.
+constexpr double kMostCalls = 1'000'000;
+constexpr double kMostOutput = std::uint64_t{2} << 30;
+constexpr Nanos kUsualHang = 20 * kNanosInSecond;
 
 constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
-constexpr std::size_t kMostInOneInstant = std::size_t{128} << 20;  // bytes of output
 
 std::string where_asleep(const Thread& thread) {
   constexpr std::pair<int, std::string_view> kNames[] = {
@@ -68,20 +72,47 @@ void Supervisor::mind_memory() const {
                     most_memory_of_node() / (1 << 20)));
 }
 
-/// Looks once in many calls how long the node has computed since the first time that it looked.
+/// A loop that computes much in each turn would need hours for kMostCalls. So the processor time of the whole
+/// instant has a limit, too. It is well above `hangs_after`, since a correct program may work in steps.
+void Supervisor::mind_work() {
+  const double scale = std::max(1.0, static_cast<double>(machine_.hangs_after) / kUsualHang);
+  const Nanos now = computed();
+  if (!instant_.computed) instant_.computed = now;
+  if (static_cast<double>(instant_.calls) >= scale * kMostCalls ||
+      static_cast<double>(machine_.standard.written() - instant_.first_byte) > scale * kMostOutput ||
+      now - *instant_.computed - kUsualHang > machine_.hangs_after)
+    throw NeverPauses();
+}
+
+/// Call this at each call. After many calls, the node may compute only for `hangs_after` more.
 void Supervisor::mind_loops() {
   constexpr std::uint64_t kSome = 100;
   constexpr std::uint64_t kForMemory = 256;
   constexpr std::uint64_t kMany = 10'000;
-  if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");
   if (machine_.network != nullptr && machine_.network->is_flooded()) throw Floods();
   if (machine_.calls % kForMemory == 0) mind_memory();
-  const std::uint64_t calls = machine_.calls - first_call_;
-  if (calls % kSome == 0) mind_caller();
+  const std::uint64_t calls = ++instant_.calls;
+  if (calls % kSome != 0) return;
+  mind_caller();
+  mind_work();
   if (calls % kMany != 0) return;
-  if (calls >= kMostCalls) throw NeverPauses();
-  if (calls == kMany) computed_in_calls_ = computed();
-  if (computed() - computed_in_calls_ > machine_.hangs_after) throw NeverPauses();
+  if (calls == kMany) instant_.computed_in_calls = computed();
+  if (computed() - instant_.computed_in_calls > machine_.hangs_after) throw NeverPauses();
+}
+
+/// A thread cannot stop while it waits for its child of vfork.
+const Thread* Supervisor::looping_thread() const {
+  const auto rank = [](const auto& thread) {
+    const bool computes = thread->state == Thread::State::running && status_of(thread->id).state == 'R';
+    return std::tuple(computes, thread->state != Thread::State::vforked, thread->calls);
+  };
+  const auto first = std::ranges::max_element(machine_.threads, {}, rank);
+  return first == machine_.threads.end() ? nullptr : first->get();
+}
+
+void Supervisor::release(const Thread& thread) const {
+  seccomp_notif_resp response = {.id = thread.call.id, .val = 0, .error = -EINTR, .flags = 0};
+  ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 
 /// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall
@@ -104,10 +135,10 @@ bool Supervisor::lets_time_pass() {
 void Supervisor::bear_silence() {
   mind_caller();
   mind_memory();
-  const std::size_t written = machine_.standard.untaken().size();
+  const std::uint64_t written = machine_.standard.written();
   machine_.standard.drain();
-  if (machine_.standard.untaken().size() > kMostInOneInstant) throw NotVirtual("it writes without a pause");
-  if (machine_.standard.untaken().size() >= written + kFullPipe) return machine_.standard.widen();
+  mind_work();
+  if (machine_.standard.written() >= written + kFullPipe) return machine_.standard.widen();
   const auto is_traced = [](const auto& thread) { return status_of(thread->id).is_traced; };
   if (machine_.has_debugger && (serve_debugger(0) || std::ranges::any_of(machine_.threads, is_traced)))
     return;
