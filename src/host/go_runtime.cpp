@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -93,6 +94,10 @@ bool prepare_go(Process& process, std::uint64_t entry) {
   const std::string code = code_in_place_of_cycles(process.draw()[0] >> 1);
   process.write(entry + static_cast<std::uint64_t>(program.cycles), code.data(), code.size());
   return true;
+}
+
+bool is_panic_of_go(pid_t thread, int status) {
+  return WIFEXITED(status) && WEXITSTATUS(status) == 2 && go_program_of(thread).is_go;
 }
 
 void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Wait& wait) {

@@ -29,6 +29,9 @@ inline constexpr int kEventsOfGo = 128;
 /// gets a number from the seed instead.
 bool prepare_go(Process& process, std::uint64_t entry);
 
+/// Whether a thread that exits with this status of `wait` ends a Go program by a panic.
+bool is_panic_of_go(pid_t thread, int status);
+
 /// Call this when a thread is about to sleep for `span`. Lets it sleep longer if it is sysmon.
 void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Wait& wait);
 

@@ -105,8 +105,8 @@ class Node {
   /// change the order of its threads.
   void trace();
 
-  /// Ends that. Returns the stack of the thread that got a fatal signal, or of the one that `hangs`. Empty if
-  /// there is none.
+  /// Ends that. Returns the stack at the signal that ended a process, or that of the thread that `hangs`.
+  /// Empty if there is none.
   std::vector<std::string> take_stack(bool hangs);
 
   /// Whether an ending is by a signal that only a bug raises.

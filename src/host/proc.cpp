@@ -44,6 +44,7 @@ Status status_of(pid_t thread) {
           .name = value_in(text, "Name:"),
           .pending = number("SigPnd:", 16) | number("ShdPnd:", 16),
           .blocked = number("SigBlk:", 16),
+          .handled = number("SigCgt:", 16) | number("SigIgn:", 16),
           .process = static_cast<pid_t>(number("Tgid:", 10)),
           .is_traced = number("TracerPid:", 10) != 0};
 }

@@ -29,6 +29,7 @@ struct Status {
   std::string name = {};
   std::uint64_t pending = 0;  ///< signals for the thread or its process
   std::uint64_t blocked = 0;
+  std::uint64_t handled = 0;  ///< signals that its process catches or ignores
   pid_t process = 0;
   bool is_traced = false;  ///< by a debugger
 

@@ -1,68 +1,34 @@
 #include "host/tracer.hpp"
 
-#include <cxxabi.h>
-#include <elfutils/libdwfl.h>
-#include <fmt/format.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <filesystem>
-#include <memory>
-#include <string_view>
+#include <csignal>
 #include <utility>
 
+#include "host/go_runtime.hpp"
 #include "host/proc.hpp"
 
 namespace hearsay::host {
 namespace {
 
-std::string demangled(const char* name) {
-  const std::unique_ptr<char, void (*)(void*)> plain(abi::__cxa_demangle(name, nullptr, nullptr, nullptr),
-                                                     std::free);
-  return plain && std::string_view(name).starts_with("_Z") ? plain.get() : name;
+/// Whether a thread has not yet left the place where it got a signal: it is there, or in the handler. A deep
+/// stack lacks its outer frames.
+bool leads_to(const Backtrace& now, const Backtrace& at_signal) {
+  for (auto from = now.begin(); from != now.end(); ++from)
+    if (const auto [ours, theirs] = std::mismatch(from, now.end(), at_signal.begin(), at_signal.end());
+        ours == now.end() && (theirs == at_signal.end() || now.size() == kMostFrames))
+      return true;
+  return false;
 }
 
-/// "clusterCron at cluster.c:4711 (redis-server)". Without a symbol, it has the offset in the file.
-std::string frame_at(Dwfl* session, Dwarf_Addr address) {
-  Dwfl_Module* const module = dwfl_addrmodule(session, address);
-  if (module == nullptr) return fmt::format("{:#x}", address);
-  Dwarf_Addr base = 0;
-  const std::filesystem::path file =
-      dwfl_module_info(module, nullptr, &base, nullptr, nullptr, nullptr, nullptr, nullptr);
-  const char* const name = dwfl_module_addrname(module, address);
-  std::string text = name == nullptr ? fmt::format("+{:#x}", address - base) : demangled(name);
-  int number = 0;
-  if (Dwfl_Line* const line = dwfl_module_getsrc(module, address))
-    if (const char* const source = dwfl_lineinfo(line, nullptr, &number, nullptr, nullptr, nullptr))
-      text += fmt::format(" at {}:{}", std::filesystem::path(source).filename().string(), number);
-  return fmt::format("{} ({})", text, file.filename().string());
-}
-
-/// The thread must be stopped. Symbols come only from files of this machine.
-std::vector<std::string> stack_of(pid_t thread) {
-  static const Dwfl_Callbacks callbacks = {dwfl_linux_proc_find_elf, dwfl_build_id_find_debuginfo, nullptr,
-                                           nullptr};
-  const std::unique_ptr<Dwfl, void (*)(Dwfl*)> session(dwfl_begin(&callbacks), dwfl_end);
-  const pid_t process = status_of(thread).process;
-  std::vector<std::string> frames;
-  if (!session || dwfl_linux_proc_report(session.get(), process) != 0 ||
-      dwfl_report_end(session.get(), nullptr, nullptr) != 0 ||
-      dwfl_linux_proc_attach(session.get(), process, true) != 0)
-    return frames;
-  const auto add = [](Dwfl_Frame* frame, void* to) -> int {
-    constexpr std::size_t kMostFrames = 64;
-    auto& all = *static_cast<std::vector<std::string>*>(to);
-    Dwarf_Addr address = 0;
-    bool is_exact = false;  // else it is a return address, which may lie in the next line
-    if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
-    all.push_back(frame_at(dwfl_thread_dwfl(dwfl_frame_thread(frame)), address - (is_exact ? 0 : 1)));
-    return all.size() < kMostFrames ? DWARF_CB_OK : DWARF_CB_ABORT;
-  };
-  dwfl_getthread_frames(session.get(), thread, add, &frames);
-  return frames;
+/// Whether the signal that stopped a thread was sent to its whole process. The kernel then chose the thread.
+bool is_for_any_thread(pid_t thread) {
+  siginfo_t signal = {};
+  return ptrace(PTRACE_GETSIGINFO, thread, 0, &signal) == 0 &&
+         (signal.si_code == SI_USER || signal.si_code == SI_QUEUE);
 }
 
 }  // namespace
@@ -84,10 +50,9 @@ std::vector<std::string> Tracer::finish(pid_t spinning, std::function<void()> re
 void Tracer::follow() {
   constexpr useconds_t kPause = 200;
   constexpr int kPausesForStop = 5'000;
-  std::erase_if(threads_, [](pid_t thread) {
-    return ptrace(PTRACE_SEIZE, thread, 0, PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK) !=
-           0;
-  });
+  constexpr long kEvents =
+      PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXIT;
+  std::erase_if(threads_, [](pid_t thread) { return ptrace(PTRACE_SEIZE, thread, 0, kEvents) != 0; });
   attached_.set_value();
   for (int pauses = 0; pauses < kPausesForStop; pauses += has_interrupted_ ? 1 : 0, usleep(kPause)) {
     if (is_over_ && !std::exchange(has_interrupted_, true)) {
@@ -99,7 +64,7 @@ void Tracer::follow() {
   }
 }
 
-/// Returns true when it has taken the stack.
+/// Returns true when it has taken the stack of a fatal signal or of the loop.
 bool Tracer::serve(pid_t thread) {
   siginfo_t news = {};
   if (waitid(P_PID, static_cast<id_t>(thread), &news, WSTOPPED | WEXITED | WNOHANG | WNOWAIT | __WALL) != 0)
@@ -111,15 +76,45 @@ bool Tracer::serve(pid_t thread) {
     return false;
   }
   const int event = news.si_status >> 8;
-  const long signal = event == 0 ? news.si_status : 0;
-  if (unsigned long born = 0;
-      event != 0 && event != PTRACE_EVENT_STOP && ptrace(PTRACE_GETEVENTMSG, thread, 0, &born) == 0)
-    threads_.insert(static_cast<pid_t>(born));
-  const bool is_wanted =
-      std::ranges::count(kFatalSignals, signal) > 0 || (has_interrupted_ && thread == spinning_);
-  if (is_wanted) stack_ = stack_of(thread);
-  ptrace(is_wanted ? PTRACE_DETACH : PTRACE_CONT, thread, 0, signal);
-  return is_wanted;
+  const int signal = event == 0 ? news.si_status : 0;
+  if (unsigned long message = 0;
+      event != 0 && event != PTRACE_EVENT_STOP && ptrace(PTRACE_GETEVENTMSG, thread, 0, &message) == 0) {
+    if (event == PTRACE_EVENT_EXIT)
+      note_exit(thread, static_cast<int>(message));
+    else
+      threads_.insert(static_cast<pid_t>(message));
+  }
+  const bool is_looping = has_interrupted_ && thread == spinning_;
+  if (is_looping) stack_ = frames_of(thread, backtrace_of(thread));
+  const bool is_done =
+      is_looping || (std::ranges::count(kFatalSignals, signal) > 0 && note_signal(thread, signal));
+  ptrace(is_done ? PTRACE_DETACH : PTRACE_CONT, thread, 0, long{signal});
+  return is_done;
+}
+
+/// Returns whether the signal ends the process, and then takes the stack. If a handler has raised the signal,
+/// the stack is that of the fault which the handler got.
+bool Tracer::note_signal(pid_t thread, int signal) {
+  const Status status = status_of(thread);
+  Backtrace backtrace = backtrace_of(thread);
+  if ((status.handled & signal_bit(signal)) != 0) {
+    handled_[status.process] = {thread, signal, std::move(backtrace)};
+    return false;
+  }
+  const Handled& last = handled_[status.process];
+  const bool is_from_handler = thread == last.thread ? leads_to(backtrace, last.backtrace)
+                                                     : signal == last.signal && is_for_any_thread(thread);
+  stack_ = frames_of(thread, is_from_handler ? last.backtrace : backtrace);
+  return true;
+}
+
+/// Takes the stack of a fault if its handler exits. Go leaves the handler first, and then panics.
+void Tracer::note_exit(pid_t thread, int status) {
+  const auto found = handled_.find(status_of(thread).process);
+  if (found == handled_.end() || found->second.thread != thread) return;
+  const Backtrace& fault = found->second.backtrace;
+  if (is_panic_of_go(thread, status) || leads_to(backtrace_of(thread), fault))
+    stack_ = frames_of(thread, fault);
 }
 
 }  // namespace hearsay::host

@@ -7,10 +7,13 @@
 #include <atomic>
 #include <functional>
 #include <future>
+#include <map>
 #include <set>
 #include <string>
 #include <thread>
 #include <vector>
+
+#include "host/backtrace.hpp"
 
 namespace hearsay::host {
 
@@ -24,17 +27,27 @@ class Tracer {
   Tracer(const Tracer&) = delete;
   Tracer& operator=(const Tracer&) = delete;
 
-  /// Returns the frames of the first thread that got a fatal signal, the innermost first. Without one, those
-  /// of the thread `spinning`, unless that is 0. A thread cannot stop while its call is trapped, so `release`
-  /// must end that call.
+  /// Returns the frames at the signal that ended a process, the innermost first. A signal that the process
+  /// survived does not count. Without one, those of the thread `spinning`, unless that is 0. A thread cannot
+  /// stop while its call is trapped, so `release` must end that call.
   std::vector<std::string> finish(pid_t spinning = 0, std::function<void()> release = {});
 
  private:
+  /// A signal of kFatalSignals that a process has caught or ignored.
+  struct Handled {
+    pid_t thread = 0;
+    int signal = 0;
+    Backtrace backtrace = {};
+  };
+
   void follow();
   bool serve(pid_t thread);
+  bool note_signal(pid_t thread, int signal);
+  void note_exit(pid_t thread, int status);
 
   pid_t child_;
   std::set<pid_t> threads_;
+  std::map<pid_t, Handled> handled_;  // the last one of each process
   std::vector<std::string> stack_;
   std::atomic<pid_t> spinning_ = 0;
   std::function<void()> release_;

@@ -1,0 +1,24 @@
+#pragma once
+
+// Reads the stack of a thread that the calling thread traces, and that is stopped.
+
+#include <sys/types.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace hearsay::host {
+
+inline constexpr std::size_t kMostFrames = 64;
+
+/// An address in the code of each frame, the innermost first. Empty if the stack cannot be read.
+using Backtrace = std::vector<std::uint64_t>;
+Backtrace backtrace_of(pid_t thread);
+
+/// A line for each frame. The thread may be any of that process. Symbols come only from files of this
+/// machine.
+std::vector<std::string> frames_of(pid_t thread, const Backtrace& backtrace);
+
+}  // namespace hearsay::host
