@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
@@ -129,8 +130,41 @@ Answer reach(const Call& call, std::uint64_t address, std::uint64_t size, const 
   return Answer::give(-ECONNREFUSED);
 }
 
+/// Whether the listener that a connect names has a full queue. We try to connect a socket that is connected
+/// already. That changes nothing, and Linux fails with EAGAIN for a full queue before it fails with EISCONN.
+bool finds_full_queue(const Call& call, const File& file) {
+  std::string name = local_address(call, call.argument(1), call.argument(2));
+  int type = 0;
+  socklen_t size = sizeof type;
+  getsockopt(file.ours.number(), SOL_SOCKET, SO_TYPE, &type, &size);
+  if (name.empty() || (type != SOCK_STREAM && type != SOCK_SEQPACKET)) return false;
+  Descriptor place;  // our path to it may be too long for a sockaddr
+  if (!name.starts_with('\0')) {
+    place = Descriptor(open(call.reachable(name).c_str(), O_PATH | O_CLOEXEC));
+    if (!place) return false;
+    name = fmt::format("/proc/self/fd/{}", place.number());
+  }
+  std::array<int, 2> pair = {};
+  if (socketpair(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, pair.data()) != 0) return false;
+  const std::array ends = {Descriptor(pair[0]), Descriptor(pair[1])};
+  sockaddr_un address = {AF_UNIX, {}};
+  size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) +
+                                name.copy(address.sun_path, sizeof address.sun_path));
+  return connect(ends[0].number(), reinterpret_cast<sockaddr*>(&address), size) != 0 && errno == EAGAIN;
+}
+
+/// The process connects by itself, so that the listener sees its credentials.
+std::optional<Answer> connect_if_room(Call& call) {
+  const Answer answer = reach(call, call.argument(1), call.argument(2), "it connects to a server");
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (answer.kind == Answer::Kind::go_on && file && finds_full_queue(call, *file)) return {};
+  return answer;
+}
+
 Answer on_connect(Call& call) {
-  return reach(call, call.argument(1), call.argument(2), "it connects to a server");
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  return file ? wait_to_connect(call, *file, connect_if_room)
+              : connect_if_room(call).value_or(Answer::go_on());
 }
 
 Answer on_send(Call& call) {
@@ -170,6 +204,14 @@ Answer on_receive(Call& call) {
 }
 
 }  // namespace
+
+Answer wait_to_connect(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&)) {
+  return call.wait_for(
+      {.attempt = attempt,
+       .on_timeout = [](Call&) { return Answer::give(-EAGAIN); },
+       .on_signal = [](Call& woken) { return std::optional(Answer::give(-error_at_signal(woken))); }},
+      is_non_blocking(call, file) ? 0 : timeout_of_real(file, SO_SNDTIMEO));
+}
 
 void note_bound_socket(Machine& machine) {
   if (machine.bound.empty()) return;

@@ -53,6 +53,12 @@ Answer wait_on_socket(Call& call, const File& file, int timeout, std::optional<A
                       bool may_wait = true);
 bool is_blocking(const File& file);
 
+/// The errno of a call that waits on a socket when a signal comes.
+int error_at_signal(const Call& call);
+
+/// For a connect of a real socket. `attempt` returns nothing while the queue of the listener is full.
+Answer wait_to_connect(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&));
+
 /// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set.
 Nanos timeout_of(const File& file, int option);
 

@@ -123,16 +123,20 @@ std::shared_ptr<File> virtual_socket(const Call& call, int descriptor) {
 bool is_blocking(const File& file) { return (fcntl(file.ours.number(), F_GETFL) & O_NONBLOCK) == 0; }
 
 /// The kernel turns ERESTARTSYS into EINTR, or makes the call again, as the handler of the signal wants it.
+int error_at_signal(const Call& call) {
+  constexpr int kRestart = 512;
+  return call.thread.wait.until == kForever ? kRestart : EINTR;
+}
+
 Answer wait_on_socket(Call& call, const File& file, int timeout, std::optional<Answer> (*attempt)(Call&),
                       bool may_wait) {
-  constexpr int kRestart = 512;
   if (const std::optional<Answer> answer = attempt(call)) return *answer;
   may_wait = may_wait && is_blocking(file);
   if (!may_wait && call.thread.moved > 0) return end_early(call, EAGAIN);
   return call.wait_for({.attempt = attempt,
                         .on_timeout = [](Call& late) { return end_early(late, EAGAIN); },
                         .on_signal = [](Call& woken) -> std::optional<Answer> {
-                          return end_early(woken, woken.thread.wait.until == kForever ? kRestart : EINTR);
+                          return end_early(woken, error_at_signal(woken));
                         }},
                        may_wait ? timeout_of(file, timeout) : 0);
 }

@@ -10,6 +10,7 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
 #include <cstring>
 #include <filesystem>
@@ -88,6 +89,14 @@ Answer use_abstract_name(Call& call, const File& file, std::string name) {
   fcntl(file.ours.number(), F_SETFL, flags);
   if (answer.result >= 0) stack.hidden_work = stack.hidden_work.value_or(0);
   return answer;
+}
+
+std::optional<Answer> connect_to_abstract_name(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  const std::optional<std::string> name = abstract_name(call, call.argument(1), call.argument(2));
+  if (!file || !name) return Answer::give(file ? -EFAULT : -EBADF);  // another thread has changed them
+  const Answer answer = use_abstract_name(call, *file, *name);
+  return answer.result == -EAGAIN ? std::nullopt : std::optional(answer);
 }
 
 /// A socket shows its own name, and that of its peer, as the program wrote it.
@@ -199,7 +208,8 @@ Answer handle_other_file(Call& call) {
           : number == SYS_sendto
               ? abstract_name(call, call.argument(4), call.argument(5))
               : abstract_name(call, reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen))
-    return use_abstract_name(call, *file, *name);
+    return number == SYS_connect ? wait_to_connect(call, *file, connect_to_abstract_name)
+                                 : use_abstract_name(call, *file, *name);
   note_passed_files(call, header);
   return handle_without_network(call);
 }
