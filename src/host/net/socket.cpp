@@ -126,14 +126,17 @@ void Socket::drop_backlog() {
 
 std::shared_ptr<Socket> Socket::accept() {
   std::shared_ptr<Socket> socket = waiting_.empty() ? nullptr : stack_.open(protocol_, is_v6_);
-  if (!socket) return nullptr;
-  socket->connection_ = std::move(waiting_.front());
-  waiting_.pop_front();
-  socket->connection_->socket = socket.get();
-  socket->local_ = socket->connection_->local;
-  socket->options_ = options_;
-  socket->told_connected_ = true;
+  if (socket) accept_into(*socket);
   return socket;
+}
+
+void Socket::accept_into(Socket& socket) {
+  socket.connection_ = std::move(waiting_.front());
+  waiting_.pop_front();
+  socket.connection_->socket = &socket;
+  socket.local_ = socket.connection_->local;
+  socket.options_ = options_;
+  socket.told_connected_ = true;
 }
 
 /// A UDP socket may connect to any address, since programs do that to learn their own.

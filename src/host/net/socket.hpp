@@ -66,6 +66,10 @@ class Socket {
   /// Null if no connection waits.
   std::shared_ptr<Socket> accept();
 
+  /// The same into a new socket. Call this only if it `has_waiting`.
+  void accept_into(Socket& socket);
+  bool has_waiting() const { return !waiting_.empty(); }
+
   /// Returns how many bytes it took, or -EAGAIN. Only UDP looks at `to`, and at `more`: the datagram goes on
   /// in the next call.
   std::int64_t send(std::string_view bytes, const std::optional<Address>& to = {}, bool more = false);

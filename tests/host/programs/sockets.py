@@ -8,6 +8,7 @@ import errno
 import fcntl
 import hashlib
 import os
+import resource
 import select
 import signal
 import socket as S
@@ -363,6 +364,18 @@ def passed_to_a_child():
     S.send_fds(ours, [b"x"], [b.fileno()])
     b.close()
     return a.recv(14, S.MSG_PEEK | S.MSG_WAITALL), os.waitpid(child, 0)[1]
+
+
+@case
+def accept_without_a_free_descriptor():
+    with listener() as door, S.create_connection(door.getsockname()) as guest:
+        guest.send(b"kept")
+        events(door)
+        limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (3, limits[1]))
+        errors = result(door.accept), result(door.accept)
+        resource.setrlimit(resource.RLIMIT_NOFILE, limits)
+        return errors, door.accept()[0].recv(9)
 
 
 @case

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
-#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -82,14 +81,18 @@ Answer connect_socket(Call& call, File& file) {
   return answer;
 }
 
+/// As in Linux, the connection stays in the queue if the process has no free descriptor.
 std::optional<Answer> take_connection(Call& call, File& listener) {
   if (!listener.socket->is_listening())
     return Answer::give(listener.socket->protocol() == net::Protocol::tcp ? -EINVAL : -EOPNOTSUPP);
-  if ((listener.socket->events() & POLLIN) == 0) return {};
-  std::shared_ptr<net::Socket> socket = listener.socket->accept();
-  if (socket) write_address(call, *socket, socket->remote(), call.argument(1), call.argument(2));
-  return give_socket(call, std::move(socket), call.number() == SYS_accept4 ? call.integer(3) : 0,
-                     listener.options);
+  if (!listener.socket->has_waiting()) return {};
+  const auto socket = call.machine.network->open(net::Protocol::tcp, listener.socket->is_v6());
+  const Answer answer =
+      give_socket(call, socket, call.number() == SYS_accept4 ? call.integer(3) : 0, listener.options);
+  if (answer.result < 0) return answer;
+  listener.socket->accept_into(*socket);
+  write_address(call, *socket, socket->remote(), call.argument(1), call.argument(2));
+  return answer;
 }
 
 Answer accept_on_socket(Call& call, File& file) {
