@@ -234,6 +234,7 @@ void Node::trace() {
 }
 
 std::vector<std::string> Node::take_stack(bool hangs) {
+  is_traced_ = false;
   if (!tracer_) return std::exchange(stack_, {});
   const std::unique_ptr<Tracer> tracer = std::move(tracer_);
   const Thread* const looping = hangs ? supervisor_->looping_thread() : nullptr;

@@ -80,10 +80,13 @@ void Cluster::let_work(NodeId node, host::Node& program) const {
   program.run(is_virtual() ? std::max(clock_of(node), program.next()) : clock_of(node));
 }
 
-/// Returns what a program did that hangs; else nothing.
+/// Returns what a program did that hangs; else nothing. The tracer begins early, since the handler of a fault
+/// may sleep before the program ends, and a loop may let time crawl.
 std::string Cluster::let_work(NodeId node) try {
+  constexpr Duration kEarly = 2 * kSecond;
   if (const auto& traced = programs_.traced;
-      traced && traced->node == node && (traced->at == 0 || (began_ > 0 && run_time() >= traced->at)))
+      traced && traced->node == node &&
+      (traced->at == 0 || (began_ > 0 && run_time() + kEarly >= traced->at)))
     program(node).trace();
   if (std::exchange(all_[node].starts, kNever) != kNever) {
     directory_.set_running(node, true);
@@ -143,7 +146,10 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
                                                                                 : "");
   const std::string crash = program.take_crash();
   std::string how = hang.empty() ? program.ending() : hang;
-  if (traced_stack_.empty() && !(how + crash).empty()) traced_stack_ = program.take_stack(!hang.empty());
+  if (const auto& traced = programs_.traced;
+      traced && traced->node == node && !(how + crash).empty() &&
+      (traced_stack_.empty() || (began_ > 0 && run_time() <= traced->at)))
+    traced_stack_ = program.take_stack(!hang.empty());
   if (how.empty() && !crash.empty()) listener.crashed_inside(node, crash);
   if (how.empty()) return steps;
   if (!crash.empty() && !host::Node::is_crash(how)) how = crash;  // a script only passes on a status
