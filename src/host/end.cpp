@@ -27,6 +27,14 @@ std::optional<std::string> End::take_line() {
   return received_.substr(begin, end - begin);
 }
 
+void End::drop_middle() {
+  constexpr std::size_t kKept = 1 << 20;
+  if (untaken().size() <= 2 * kKept) return;
+  const std::size_t from = received_.find('\n', taken_ + kKept);
+  const std::size_t to = received_.rfind('\n', received_.size() - kKept);
+  if (from < to && to != std::string::npos) received_.erase(from, to - from);
+}
+
 void End::connect(Descriptor input, Descriptor output) {
   input_ = std::move(input);
   output_ = std::move(output);

@@ -32,6 +32,9 @@ class End {
   /// What the node wrote, and nobody has taken.
   std::string_view untaken() const { return std::string_view(received_).substr(taken_); }
 
+  /// Drops the lines of `untaken` between its first and its last megabyte.
+  void drop_middle();
+
   /// The descriptors to poll in real time. `input` is -1 if no byte waits to be written.
   int output() const { return output_.number(); }
   int input() const { return unsent().empty() ? -1 : input_.number(); }

@@ -50,8 +50,6 @@ void Supervisor::run(Tick now) {
   ++happenings_;
   first_call_ = machine_.calls;
   silence_ = {};
-  instant_ = {.first_byte = standard.written()};
-  for (const auto& thread : machine_.threads) thread->calls = 0;
   Process* const late = has_news() ? nullptr : overslept(machine_);
   const std::size_t written = standard.untaken().size();
   const auto reads_input = [](const auto& thread) {
@@ -65,6 +63,7 @@ void Supervisor::run(Tick now) {
   rest();
   if (standard.is_full())
     throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", End::kMostUntaken >> 20));
+  end_instant();
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;

@@ -88,12 +88,14 @@ class Supervisor {
     Nanos computed = 0;  ///< the node's processor time when the row began
   };
 
-  /// What the node has done in this `run`.
+  /// What the node has done in this `run`, and in earlier ones if it crawls: see `end_instant`.
   struct Instant {
     std::uint64_t calls = 0;
     std::uint64_t first_byte = 0;        ///< of its output
     std::optional<Nanos> computed = {};  ///< its processor time when we first looked
     Nanos computed_in_calls = 0;         ///< the same after 10,000 calls
+    std::optional<Nanos> computed_at_rest = {};
+    Nanos crawls_until = 0;
   };
 
   // ---- Calls come and end (supervisor.cpp).
@@ -127,6 +129,7 @@ class Supervisor {
   bool lets_time_pass();
   void mind_loops();
   void mind_work();
+  void end_instant();
   void mind_memory() const;
   void mind_caller() const;
   Nanos computed() const;

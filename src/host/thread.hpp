@@ -73,7 +73,7 @@ struct Thread {
   std::uint64_t waits_since = 0;  ///< the number of the call in which it waits
   std::uint64_t attempted = 0;    ///< how much had happened when `wait.attempt` last failed
   std::uint64_t moved = 0;        ///< bytes that its call on a virtual socket has sent or received so far
-  std::uint64_t calls = 0;        ///< that it has made since the node last rested
+  std::uint64_t calls = 0;        ///< that it has made in this instant
   int polls = 0;                  ///< how often it had to wait because it polled, since its last real wait
   bool has_signal = false;        ///< a signal handler runs when its call ends
   bool is_set_aside = false;      ///< see debugger.cpp

@@ -38,6 +38,8 @@ constexpr double kMostCalls = 1'000'000;
 constexpr double kMostOutput = std::uint64_t{2} << 30;
 constexpr Nanos kUsualHang = 20 * kNanosInSecond;
 
+constexpr std::uint64_t kManyCalls = 10'000;
+
 constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
 
 std::string where_asleep(const Thread& thread) {
@@ -88,16 +90,34 @@ void Supervisor::mind_work() {
 void Supervisor::mind_loops() {
   constexpr std::uint64_t kSome = 100;
   constexpr std::uint64_t kForMemory = 256;
-  constexpr std::uint64_t kMany = 10'000;
   if (machine_.network != nullptr && machine_.network->is_flooded()) throw Floods();
   if (machine_.calls % kForMemory == 0) mind_memory();
   const std::uint64_t calls = ++instant_.calls;
   if (calls % kSome != 0) return;
   mind_caller();
   mind_work();
-  if (calls % kMany != 0) return;
-  if (calls == kMany) instant_.computed_in_calls = computed();
+  if (calls % kManyCalls != 0) return;
+  if (calls == kManyCalls) instant_.computed_in_calls = computed();
   if (computed() - instant_.computed_in_calls > machine_.hangs_after) throw NeverPauses();
+}
+
+/// Call this when the node rests. A thread has to wait a moment once it has read the clock often. A runtime
+/// such as Node.js reads it now and then, so a loop there lets time crawl, and its run would take days. If
+/// much work came before such a wait, the instant therefore goes on after it.
+void Supervisor::end_instant() {
+  Nanos polls_until = 0;
+  for (const auto& thread : machine_.threads)
+    if (thread->state == Thread::State::waiting && thread->polls > 0)
+      polls_until = std::max(polls_until, thread->wait.until);
+  if (polls_until > 0 && instant_.computed) {
+    const Nanos before = instant_.computed_at_rest.value_or(*instant_.computed);
+    const Nanos now = instant_.computed_at_rest.emplace(computed());
+    if (machine_.calls - first_call_ >= kManyCalls || now - before > kNanosInSecond)
+      instant_.crawls_until = polls_until;
+  }
+  if (machine_.now < instant_.crawls_until) return;
+  instant_ = {.first_byte = machine_.standard.written()};
+  for (const auto& thread : machine_.threads) thread->calls = 0;
 }
 
 /// A thread cannot stop while it waits for its child of vfork.

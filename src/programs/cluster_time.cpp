@@ -126,6 +126,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   Machine& machine = all_[node];
   host::Node& program = *machine.program;
   const std::string hang = let_work(node);
+  if (!hang.empty()) program.standard().drop_middle();  // a loop may have logged millions of lines
   std::optional<std::string> line = program.standard().take_line();
   std::uint64_t steps = is_virtual() || line ? 1 : 0;
   const auto tell = [&, is_about_reads = machine.lines > 0 && machine.reads == machine.lines](
