@@ -123,13 +123,14 @@ target_compile_definitions(${cli_tests} PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_F
 add_dependencies(${cli_tests} hearsay example_node)
 
 # Programs that the tests of the host run. No sanitizer may change their system calls.
-foreach(program cases confined)
+foreach(program cases confined ends)
   add_executable(host_${program} host/programs/${program}.cpp)
   target_link_libraries(host_${program} PRIVATE Threads::Threads)
   target_compile_options(host_${program} PRIVATE -O0)
   add_dependencies(${host_tests} host_${program})
 endforeach()
 target_compile_definitions(${host_tests} PRIVATE HEARSAY_HOST_CASES="$<TARGET_FILE:host_cases>"
+                                                 HEARSAY_HOST_ENDS="$<TARGET_FILE:host_ends>"
                                                  HEARSAY_HOST_SOCKETS="${CMAKE_CURRENT_SOURCE_DIR}/host/programs/sockets.py"
                                                  HEARSAY_HOST_CONFINED="$<TARGET_FILE:host_confined>")
 

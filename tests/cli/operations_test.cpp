@@ -113,7 +113,7 @@ TEST_F(Operations, TheReportHasAllThatAMaintainerNeeds) {
 }
 
 TEST_F(Operations, TheReportOfACrashOrAHangHasItsStack) {
-  for (const std::string verb : {"crash", "spin"}) {
+  for (const std::string verb : {"crash", "spin", "complain"}) {
     const Ended ran = play(leaders(R"({ name = "end", kind = "action", do = "end", nodes = 1, at = "1s" })",
                                    "hangs_after = \"1s\"\nactions.end = { send = \"" + verb + "\\n\" }"));
     EXPECT_EQ(ran.exit_code, 1) << ran.out << ran.err;

@@ -44,7 +44,7 @@ TEST_P(Cases, PrintTheSameAsOnLinux) {
 
 INSTANTIATE_TEST_SUITE_P(All, Cases,
                          ::testing::Values("clocks", "interrupted_waits", "signals", "timers", "futexes",
-                                           "files", "sockets", "processes"),
+                                           "files", "sockets", "full_queues", "processes"),
                          [](const auto& tested) { return tested.param; });
 
 TEST(Sockets, PrintTheSameAsOnLinux) {
@@ -64,6 +64,15 @@ TEST(Sockets, PrintTheSameAsOnLinux) {
   }
 }
 
+TEST(Sockets, WaitForAFullQueueAsOnLinux) {
+  const Folder folder;
+  const std::string command = HEARSAY_HOST_CASES " full_queues";
+  Machines machines(1);
+  machines.start(0, command);
+  machines.run();
+  EXPECT_EQ(machines.text(), printed_by("NODE_DIR=" + folder.path() + " " + command));
+}
+
 /// Runs other tests of this program again, under the limits of `confined`.
 void expect_to_pass_in(const std::string& place, const std::string& tests, int count) {
   const std::string self = std::filesystem::read_symlink("/proc/self/exe");
@@ -78,7 +87,7 @@ TEST(Confined, VirtualTimeWorksInDockerWithoutRoot) {
                     "All/"
                     "Cases.*:VirtualTime.GivesTheSameRun*:VirtualTime.RunsOtherLanguages:Turns.OfGo*:Sockets."
                     "*:OnANetwork.*",
-                    22);
+                    25);
 }
 
 TEST(Confined, VirtualTimeWorksOnAnOlderKernel) {

@@ -68,6 +68,19 @@ TEST(OnANetwork, AUnixSocketServesOnlyItsOwnMachine) {
   EXPECT_THAT(machines[1].outside(), ::testing::ElementsAre(::testing::EndsWith("/door")));
 }
 
+TEST(OnANetwork, ACommandWaitsForRoomInTheQueueOfAServer) {
+  Machines machines(1);
+  const std::string begin = "import os, socket as S, time\npath = os.environ['NODE_DIR'] + '/door'\n";
+  machines.start(0, python(begin + R"(it = S.socket(S.AF_UNIX)
+it.bind(path), it.listen(0), time.sleep(5), it.accept(), time.sleep(5))"));
+  machines.start(
+      0, python(begin + "for _ in range(3): print(S.socket(S.AF_UNIX).connect_ex(path), flush=True)"));
+  machines.run();
+  ASSERT_EQ(machines.text(), "0\n0\n111\n");
+  EXPECT_EQ(machines.lines[1].at / kSecond, 5);
+  EXPECT_EQ(machines.lines[2].at / kSecond, 10);
+}
+
 TEST(OnANetwork, BroadcastReachesAllMachinesAndMulticastItsGroup) {
   Machines machines(3);
   const std::string begin = "import socket as S\nit = S.socket(S.AF_INET, S.SOCK_DGRAM)\n";

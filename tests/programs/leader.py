@@ -32,6 +32,8 @@ def obey(verb, *words):
         os.abort()
     while verb == "spin":
         pass
+    while verb == "complain":
+        os.write(2, b"it failed again\n" * 1000)
     return "ok"
 
 

@@ -364,6 +364,53 @@ void sockets() {
   SHOW(read(accepted, bytes.data(), 1));
 }
 
+/// Connects to a Unix socket whose queue is full.
+void connect_to_full_queue(const std::string& name, int type) {
+  sockaddr_un address = {AF_UNIX, {}};
+  name.copy(address.sun_path, sizeof address.sun_path - 1);
+  const auto* const to = reinterpret_cast<const sockaddr*>(&address);
+  const auto join = [&](int own) { return connect(own, to, sizeof address); };
+  const int listener = made(socket(AF_UNIX, type, 0));
+  SHOW(bind(listener, to, sizeof address) + listen(listener, 0) + join(made(socket(AF_UNIX, type, 0))));
+  SHOW(join(made(socket(AF_UNIX, type | SOCK_NONBLOCK, 0))));
+  const int hasty = made(socket(AF_UNIX, type, 0));
+  const int patient = made(socket(AF_UNIX, type, 0));
+  timeval timeout = {0, 20'000};
+  setsockopt(hasty, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+  WAITS(join(hasty));
+
+  timeout = {kLong.tv_sec, 0};
+  setsockopt(hasty, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+  handle(SIGALRM);
+  ring(true);
+  SHOW(join(patient));
+  handle(SIGALRM, SA_RESTART);
+  SHOW(join(hasty));
+  std::thread acceptor([&] {
+    blocked(SIGALRM);
+    for (const int before = handled; handled < before + 2;) nap();
+    accept(listener, nullptr, nullptr);
+  });
+  SHOW(join(patient));
+  acceptor.join();
+  ring(false);
+
+  const std::jthread closer([&] {
+    nap();
+    close(listener);
+  });
+  SHOW(join(hasty));
+}
+
+void full_queues() {
+  const char* const given = std::getenv("NODE_DIR");
+  if (given == nullptr) std::abort();
+  const std::string folder = given;
+  connect_to_full_queue(folder + "/stream", SOCK_STREAM);
+  connect_to_full_queue(folder + "/packets", SOCK_SEQPACKET);
+  connect_to_full_queue('\0' + folder, SOCK_STREAM);
+}
+
 void processes() {
   SHOW(wait(nullptr));
   const pid_t parent = getpid();
@@ -407,7 +454,7 @@ int main(int count, char** words) {
       {"signals", signals}, {"timers", timers},
       {"futexes", futexes}, {"files", files},
       {"sockets", sockets}, {"processes", processes},
-      {"spins", spins}};
+      {"spins", spins},     {"full_queues", full_queues}};
   if (count != 2 || !families.contains(words[1])) return 64;
   families.find(words[1])->second();
   std::puts("the end");
