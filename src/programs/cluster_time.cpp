@@ -99,7 +99,9 @@ std::string Cluster::let_work(NodeId node) try {
 } catch (const host::OutOfMemory& why) {
   throw CannotRun(fmt::format("node {} {}", node, why.what()));
 } catch (const host::NotVirtual& why) {
-  if (const auto* hang = dynamic_cast<const host::NeverPauses*>(&why); hang != nullptr && options_.may_hang)
+  // Real time may help a program that starts slowly, or a thread that waits for another one in a loop.
+  if (const auto* hang = dynamic_cast<const host::NeverPauses*>(&why);
+      hang != nullptr && (options_.may_hang || (began_ > 0 && program(node).usage().threads == 1)))
     return hang->deed();
   throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
 }

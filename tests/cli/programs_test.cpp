@@ -286,6 +286,26 @@ runpy.run_path(')" + kExamples + R"(broadcast.py', run_name='__main__')
   EXPECT_THAT(unwrapped(ended.out), HasSubstr("computed for seconds without a pause"));
 }
 
+// Real time cannot end the loop of a single thread.
+TEST(Programs, ThatLoopInTheirOnlyThreadFailInTheirFirstRun) {
+  const Folder folder;
+  const std::string node = folder.write("loops.py", R"(import json, sys
+for line in sys.stdin:
+    asked = json.loads(line)
+    while asked["body"]["type"] == "broadcast":
+        pass
+    body = {"type": asked["body"]["type"] + "_ok", "in_reply_to": asked["body"]["msg_id"], "messages": []}
+    print(json.dumps({"src": asked["dest"], "dest": asked["src"], "body": body}), flush=True)
+)");
+  const std::string file = folder.write(
+      "it.toml",
+      "cluster.nodes = 1\npublish.versions = 1\nnodes.hangs_after = '1s'\nnodes.command = 'python3 " + node +
+          "'\n");
+  const Ended ended = Process({"run", file}).wait();
+  EXPECT_EQ(ended.exit_code, 1) << ended.err;
+  EXPECT_THAT(unwrapped(ended.out), HasSubstr("computed for seconds without a pause"));
+}
+
 // `shrink` reduces three nodes, five versions and two faults to two nodes, one version and one lost message.
 TEST(Programs, FailInTheSmallestScenario) {
   const Folder folder;
