@@ -35,7 +35,15 @@ ValueType<std::string> private_path() {
         constexpr std::size_t kMostBytes = 1'000;
         static const Pattern form(R"(^(?:/[^/\x00-\x1f]{1,255})*/?$)");
         static const Pattern dots(R"(/\.\.?(?:/|$))");
+        static const Pattern volume(R"(^[^:]+:(/[^:]*)(?::[a-zA-Z,]+)?$)");
         const Text* const text = node.as<Text>();
+        if (const auto targets = volume.all_in(text == nullptr ? std::string_view() : text->text);
+            !targets.empty())
+          return {
+              {},
+              fmt::format(
+                  "cannot have the volume {}. Write only the path that the program uses: {}. It begins empty",
+                  quote(text->text), quote(targets.front()))};
         if (text == nullptr || !text->text.starts_with('/') || text->text.size() > kMostBytes ||
             !form.is_in(text->text) || dots.is_in(text->text))
           return {{}, mismatch(allowed, node)};
