@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <mutex>
+#include <string>
 #include <utility>
 
 namespace hearsay::host {
@@ -33,6 +34,9 @@ class Descriptor {
   /// Negative if there is none.
   int number() const { return number_; }
   explicit operator bool() const { return number_ >= 0; }
+
+  /// Leads to the open file, whatever its name is now.
+  std::string path() const { return "/proc/self/fd/" + std::to_string(number_); }
 
  private:
   int number_ = -1;

@@ -6,8 +6,6 @@
 #include <system_error>
 #include <utility>
 
-#include "host/private_paths.hpp"
-
 namespace hearsay::host {
 namespace {
 
@@ -20,12 +18,7 @@ struct stat status_of_file(const std::filesystem::path& path) {
 
 }  // namespace
 
-Disk::Disk(const std::filesystem::path& folder, const std::vector<std::string>& private_paths, Tick now)
-    : folder_(std::filesystem::canonical(folder)), safe_(folder_), marked_(now) {
-  std::error_code error;
-  for (const std::string& path : private_paths)
-    places_[std::filesystem::weakly_canonical(path, error)] = PrivatePaths::place_of(path, folder_);
-}
+Disk::Disk(NodeFolder folder, Tick now) : folder_(std::move(folder)), safe_(folder_.path()), marked_(now) {}
 
 /// No program has worked since the last call, so the folder still is as it was at each mark in between.
 void Disk::pass_time(Tick now) {
@@ -34,21 +27,17 @@ void Disk::pass_time(Tick now) {
   marked_ += marks * kToExpire;
   for (std::int64_t left = std::min<std::int64_t>(marks, 2); left > 0; --left) {
     if (ageing_) safe_ = *std::move(ageing_);
-    ageing_.emplace(folder_);
+    ageing_.emplace(folder_.path());
   }
 }
 
 /// Where we find a file that a program has at or below a private path. Any other path stays.
 std::filesystem::path Disk::outer_path(const std::filesystem::path& path) const {
   std::error_code error;
-  const std::string seen = !places_.empty() && path.string().starts_with("/proc/")
+  const std::string seen = !folder_.private_paths().empty() && path.string().starts_with("/proc/")
                                ? std::filesystem::read_symlink(path, error)
                                : path;
-  for (const auto& [own, place] : places_)
-    if ((seen + '/').starts_with(own + '/') && !seen.starts_with(folder_.string()) &&
-        !seen.ends_with(" (deleted)"))
-      return place + seen.substr(own.size());
-  return path;
+  return seen.ends_with(" (deleted)") ? path : folder_.place_of(seen).value_or(path);
 }
 
 void Disk::sync(const std::filesystem::path& path, std::optional<off_t> until) {
@@ -67,28 +56,24 @@ void Disk::sync_all() {
 }
 
 void Disk::resize(const std::filesystem::path& path, off_t length) {
-  if (const ino_t file = status_of_file(path).st_ino) resized_[file] = length;
+  if (const ino_t file = status_of_file(outer_path(path)).st_ino) resized_[file] = length;
 }
 
 bool Disk::is_with(const std::filesystem::path& path) const {
-  return status_of_file(path).st_dev == status_of_file(folder_).st_dev;
+  return status_of_file(path).st_dev == status_of_file(folder_.path()).st_dev;
 }
 
 std::string Disk::lose_power() {
   constexpr std::size_t kMostNamed = 3;
   if (!safe_.error().empty()) keep_all("Hearsay cannot hold on to its files: " + safe_.error());
-  const auto name = [this](const std::filesystem::path& path) {
-    for (const auto& [own, place] : places_)
-      if (path.string().starts_with(place + '/')) return own + path.string().substr(place.size());
-    return path.lexically_relative(folder_).string();
-  };
+  const auto name = [this](const std::filesystem::path& path) { return folder_.name_of(path); };
   std::vector<std::string> losses =
       why_all_is_kept_.empty() ? safe_.losses(name) : std::vector<std::string>();
   if (losses.empty()) return "";
   safe_.restore();
   ageing_.reset();
   resized_.clear();
-  safe_ = Synced(folder_);
+  safe_ = Synced(folder_.path());
   const std::size_t more = losses.size() - std::min(losses.size(), kMostNamed);
   losses.resize(losses.size() - more);
   return fmt::format("{}{}", fmt::join(losses, ", "), more == 0 ? "" : fmt::format(", and {} more", more));

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "host/node_folder.hpp"
 #include "host/synced.hpp"
 
 namespace hearsay::host {
@@ -19,8 +20,7 @@ namespace hearsay::host {
 class Disk {
  public:
   /// All that the folder has now is synced. Programs also reach the folder by its private paths.
-  explicit Disk(const std::filesystem::path& folder, const std::vector<std::string>& private_paths = {},
-                Tick now = 0);
+  explicit Disk(NodeFolder folder, Tick now = 0);
 
   /// Call this before a program works, and before the power goes. As with the defaults of Linux, a change is
   /// written back when it is 30 to 60 s old.
@@ -49,10 +49,9 @@ class Disk {
  private:
   std::filesystem::path outer_path(const std::filesystem::path& path) const;
 
-  std::filesystem::path folder_;
-  std::map<std::string, std::string> places_;  // of the private paths
-  Synced safe_;                                // what a loss of power leaves
-  std::optional<Synced> ageing_;               // the same with all that the folder had at `marked_`
+  NodeFolder folder_;
+  Synced safe_;                   // what a loss of power leaves
+  std::optional<Synced> ageing_;  // the same with all that the folder had at `marked_`
   Tick marked_;
   std::map<ino_t, off_t> resized_;
   std::string why_all_is_kept_;

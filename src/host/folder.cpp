@@ -11,6 +11,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "host/own_files.hpp"
+
 namespace hearsay::host {
 namespace {
 
@@ -31,9 +33,9 @@ bool try_to_lock(const std::string& path, Descriptor& lock) {
 
 }  // namespace
 
-Folder::Folder(std::string_view identity, const std::function<bool()>& is_abandoned)
-    : path_(std::filesystem::temp_directory_path() /
-            fmt::format("hearsay-{:016x}", XXH3_64bits(identity.data(), identity.size()))) {
+Folder::Folder(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden)
+    : path_(temporary_folder() / fmt::format("{}hearsay-{:016x}", is_hidden ? "." : "",
+                                             XXH3_64bits(identity.data(), identity.size()))) {
   constexpr int kTriesInSilence = 3'000;
   for (int tries = 0; try_to_lock(path_, lock_) && !lock_; ++tries) {
     if (is_abandoned && is_abandoned()) break;
@@ -47,14 +49,12 @@ Folder::Folder(std::string_view identity, const std::function<bool()>& is_abando
   }
   trust_ = entrust_folder(path_);
   std::error_code error;
-  for (const auto& left : std::filesystem::directory_iterator(path_, error))
-    std::filesystem::remove_all(left, error);
+  for (const auto& left : std::filesystem::directory_iterator(path_, error)) remove_tree(left);
 }
 
 /// A child of another thread may hold a copy of the descriptor for a moment.
 Folder::~Folder() {
-  std::error_code error;
-  std::filesystem::remove_all(path_, error);
+  remove_tree(path_);
   if (!trust_.empty()) unlink(trust_.c_str());
   if (lock_) flock(lock_.number(), LOCK_UN);
 }

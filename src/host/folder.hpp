@@ -9,7 +9,7 @@
 
 namespace hearsay::host {
 
-/// A temporary folder for the files of nodes. The destructor removes it.
+/// A temporary folder for the files of nodes. Its path is canonical. The destructor removes it.
 class Folder {
  public:
   /// With a random name.
@@ -17,8 +17,8 @@ class Folder {
 
   /// With a name that depends only on `identity`, since a program may send the path of its folder to others.
   /// Waits while another run has that folder. If another user has it, or once `is_abandoned` returns true,
-  /// the name is random.
-  Folder(std::string_view identity, const std::function<bool()>& is_abandoned);
+  /// the name is random. If it `is_hidden`, the name begins with a dot.
+  Folder(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden = false);
 
   ~Folder();
   Folder(const Folder&) = delete;

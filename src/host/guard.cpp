@@ -2,11 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <signal.h>
 #include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 #include <array>
 #include <charconv>
@@ -23,6 +25,7 @@
 
 #include "base/errors.hpp"
 #include "host/descriptor.hpp"
+#include "host/own_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -35,16 +38,21 @@ std::string& room() {
   return path;
 }
 
+/// The name of the link by which the guard knows an entrusted folder. A link that a node leaves has another.
+std::string name_of_trust(const std::string& folder) {
+  return fmt::format("{:016x}", XXH3_64bits(folder.data(), folder.size()));
+}
+
 void remove_room() {
   std::error_code error;
   if (room().empty()) return;
   for (const auto& link : std::filesystem::directory_iterator(room(), error)) {
     const std::filesystem::path folder = std::filesystem::read_symlink(link, error);
     const Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    if (link.path().filename() == folder.filename() && flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
-      std::filesystem::remove_all(folder, error);
+    if (link.path().filename() == name_of_trust(folder) && flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
+      remove_tree(folder);
   }
-  std::filesystem::remove_all(room(), error);
+  remove_tree(room());
 }
 
 /// Passes a signal on to the guarded process. A terminal sends ^C to both processes itself.
@@ -145,17 +153,23 @@ void be_guarded() {
   sigprocmask(SIG_SETMASK, &before, nullptr);
 }
 
+std::filesystem::path temporary_folder() { return canonical(std::filesystem::temp_directory_path()); }
+
+/// A node may have removed the room.
 std::string make_folder() {
-  const std::string place = room().empty() ? std::filesystem::temp_directory_path().string() : room();
+  if (!room().empty()) make_folders(room(), room());
+  const std::string place = room().empty() ? temporary_folder().string() : room();
   std::string path = place + "/hearsay-XXXXXX";
   if (mkdtemp(path.data()) == nullptr) throw CannotRun(path + ": cannot make a folder there");
   return path;
 }
 
 std::string entrust_folder(const std::string& path) {
-  if (room().empty()) return "";
-  const std::string link = room() + path.substr(path.rfind('/'));
-  return symlink(path.c_str(), link.c_str()) == 0 ? link : "";
+  if (room().empty() || !open_folder(room())) return "";
+  std::error_code error;
+  const std::string folder = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
+  const std::string link = room() + '/' + name_of_trust(folder);
+  return symlink(folder.c_str(), link.c_str()) == 0 ? link : "";
 }
 
 /// Stops them first, so that none of them starts another process meanwhile. Processes of other users are left

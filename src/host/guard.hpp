@@ -14,6 +14,9 @@ namespace hearsay::host {
 /// before there are threads. Later calls do nothing.
 void be_guarded();
 
+/// The canonical path of the folder that TMPDIR names.
+std::filesystem::path temporary_folder();
+
 /// Makes a temporary folder. The guard removes it when this process has ended, however it ends. Without a
 /// guard the caller must remove it. Throws CannotRun.
 std::string make_folder();

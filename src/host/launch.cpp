@@ -65,18 +65,27 @@ struct Plan {
   rlimit open_files;
   Filter* filter;
   const PrivatePaths* paths;
+  std::uint64_t capabilities;
 };
 
 /// A program keeps only the capabilities that concern files, users and its own processes. So even root cannot
-/// change the real network, clock, host name or kernel by accident. Each call may fail if the process has
-/// none.
-void give_up_machine() {
-  std::uint64_t kept = 0;
-  for (const int capability :
-       {CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH, CAP_FOWNER, CAP_FSETID, CAP_KILL, CAP_SETGID,
-        CAP_SETUID, CAP_SETPCAP, CAP_NET_BIND_SERVICE, CAP_IPC_LOCK, CAP_SYS_CHROOT, CAP_SYS_PTRACE,
-        CAP_SYS_NICE, CAP_SYS_RESOURCE, CAP_AUDIT_WRITE, CAP_SETFCAP})
-    kept |= std::uint64_t{1} << capability;
+/// change the real network, clock, host name or kernel by accident. It also gets none that Hearsay lacks,
+/// although a user namespace gives all.
+std::uint64_t kept_capabilities() {
+  static const std::uint64_t all = [] {
+    std::uint64_t kept = 0;
+    for (const int capability :
+         {CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH, CAP_FOWNER, CAP_FSETID, CAP_KILL, CAP_SETGID,
+          CAP_SETUID, CAP_SETPCAP, CAP_NET_BIND_SERVICE, CAP_IPC_LOCK, CAP_SYS_CHROOT, CAP_SYS_PTRACE,
+          CAP_SYS_NICE, CAP_SYS_RESOURCE, CAP_AUDIT_WRITE, CAP_SETFCAP})
+      if (prctl(PR_CAPBSET_READ, capability) == 1) kept |= std::uint64_t{1} << capability;
+    return kept;
+  }();
+  return all;
+}
+
+/// Each call may fail if the process has no capabilities.
+void give_up_machine(std::uint64_t kept) {
   for (unsigned capability = 0; capability < 64; ++capability)
     if ((kept >> capability & 1) == 0 && syscall(SYS_prctl, PR_CAPBSET_DROP, capability, 0, 0, 0) != 0) break;
   __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
@@ -94,7 +103,7 @@ void give_up_machine() {
   constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
   const bool has_paths = plan.paths == nullptr || plan.paths->enter();
-  give_up_machine();
+  give_up_machine(plan.capabilities);
   syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
   const std::array<std::uint64_t, 4> by_default = {};  // the kernel's sigaction, which no sanitizer sees
@@ -148,7 +157,7 @@ std::vector<std::string> texts_in(const std::string& path) {
 
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
             const PrivatePaths* paths) {
-  Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter, paths};
+  Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter, paths, kept_capabilities()};
   for (const Launch& launch : launches)
     plan.programs.push_back(
         {launch.path.c_str(), pointers_to(launch.arguments), pointers_to(launch.environment)});

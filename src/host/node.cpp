@@ -22,6 +22,7 @@
 #include "base/free_memory.hpp"
 #include "host/last_words.hpp"
 #include "host/launch.hpp"
+#include "host/own_files.hpp"
 #include "host/proc.hpp"
 #include "host/supervisor.hpp"
 #include "host/tracer.hpp"
@@ -94,12 +95,12 @@ void Node::find_shortcut(Tick now) {
   if (!first) return;
   kill();
   const std::string own = std::exchange(setup_.folder, setup_.folder + "-again");
-  std::filesystem::create_directory(setup_.folder);
+  make_folders(setup_.folder, setup_.folder);
   launch(now);
   const bool is_same = launch_of(process_, setup_.folder) == with_folder(*first, setup_.folder);
   shortcuts().add(setup_.command, is_same ? first : std::nullopt);
   kill();
-  std::filesystem::remove_all(std::exchange(setup_.folder, own));
+  remove_tree(std::exchange(setup_.folder, own));
   setup_.life -= 2;  // this node starts in the same way as all others
   launch(now);
 }
@@ -107,8 +108,7 @@ void Node::find_shortcut(Tick now) {
 void Node::launch(Tick now) {
   const bool has_network = setup_.network != nullptr;
   HEARSAY_CHECK(!has_network || setup_.randomness, "a virtual network needs virtual time");
-  const Descriptor log(
-      has_network ? -1 : open(setup_.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+  const Descriptor log = has_network ? Descriptor() : open_to_write(setup_.log, O_APPEND);
   if (!log && !has_network)
     throw CannotRun(fmt::format("{}: cannot open the log of a node: {}", setup_.log, std::strerror(errno)));
   auto [their_input, our_input] = open_pipe();

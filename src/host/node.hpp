@@ -31,7 +31,7 @@ class Stack;
 struct Setup {
   Command command;
   std::string folder;  ///< belongs to the node; NODE_DIR tells the program its path
-  std::string log;     ///< the file for its standard error
+  std::string log;     ///< the file for its standard error. Both paths are canonical
 
   /// With this, the program runs in virtual time, and its random numbers come from here.
   std::optional<Key> randomness = {};

@@ -9,136 +9,144 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <map>
 #include <set>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
 #include "host/folder.hpp"
+#include "host/own_files.hpp"
+#include "host/user_namespace.hpp"
 
 namespace hearsay::host {
 namespace {
 
 namespace fs = std::filesystem;
 
-/// One step towards the new root.
+[[noreturn]] void refuse_mount(const std::string& path, const std::string& why) {
+  throw CannotRun(fmt::format("\"private\" in [nodes]: {} cannot be mounted: {}", printable(path), why));
+}
+
+/// The new root shows a folder or a file of the real machine at this path.
 struct Mounting {
-  enum class What : std::uint8_t { folder, file, link, empty_disk, bind, bind_all };
-  What what;
   std::string path;
-  std::string source = {};  // or the target of a link, or the options of a disk
-  bool may_vanish = false;  // its source belongs to the real machine, which may remove it meanwhile
+  std::string source;
+  bool may_vanish = false;  // its source belongs to the user, who may remove it meanwhile
 };
 
-/// The new root is built in a folder of its own, the stage. It begins as a copy of all mounts.
-class MountPlan {
- public:
-  explicit MountPlan(std::string stage) : stage_(std::move(stage)) { add(What::bind_all, "/", "/"); }
-
-  /// A mount needs a folder to cover. So the nearest real folder above a missing path becomes one in memory,
-  /// which shows each entry of the real one.
-  void make_room(const std::set<fs::path>& paths) {
-    std::set<fs::path> parents;
-    std::error_code error;
-    for (const fs::path& path : paths) {
-      fs::path parent = path;
-      while (!fs::is_directory(parent, error)) parent = parent.parent_path();
-      if (parent != path) parents.insert(parent);
-    }
-    for (const fs::path& parent : parents) {
-      add(What::empty_disk, parent,
-          fmt::format("mode={:o}", static_cast<unsigned>(fs::status(parent).permissions())));
-      for (const fs::directory_entry& entry : fs::directory_iterator(parent, error))
-        if (!paths.contains(entry.path())) show(entry);
-    }
+/// The missing private paths, by the nearest real folder above them.
+std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeFolder& folder) {
+  std::map<fs::path, std::vector<fs::path>> all;
+  std::error_code error;
+  for (const fs::path& path : folder.private_paths()) {
+    fs::path parent = path;
+    for (; !fs::is_directory(parent, error); parent = parent.parent_path())
+      if (parent != path && fs::exists(parent, error))
+        refuse_mount(path, printable(parent.string()) + " is no folder");
+    if (parent != path) all[parent].push_back(path);
   }
+  return all;
+}
 
-  void bind(const fs::path& path, const std::string& source) {
-    fs::path above;
-    for (const fs::path& name : path) add(What::folder, above /= name);
-    add(What::bind, path, source);
+/// Gives a stand-in the owner and the mode of the real folder. If it must stay ours, we may write to it only
+/// if we may write to the real one.
+void imitate(const fs::path& real, const fs::path& stand_in) {
+  struct stat is = {};
+  if (stat(real.c_str(), &is) != 0) return;
+  if (chown(stand_in.c_str(), is.st_uid, is.st_gid) != 0)
+    is.st_mode = (is.st_mode & ~mode_t{S_IWUSR}) | (access(real.c_str(), W_OK) == 0 ? S_IWUSR : 0);
+  chmod(stand_in.c_str(), is.st_mode & ALLPERMS);
+}
+
+/// Makes a copy of a link, or else an empty folder or file. Returns whether the entry can be mounted on that.
+bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
+  std::error_code error;
+  const bool is_folder = entry.is_directory(error);
+  if (entry.is_symlink(error)) {
+    fs::copy_symlink(entry, point, error);
+    return false;
   }
+  std::ignore = is_folder ? mkdir(point.c_str(), 0755) : mknod(point.c_str(), S_IFREG, 0);
+  return fs::symlink_status(point, error).type() ==
+         (is_folder ? fs::file_type::directory : fs::file_type::regular);
+}
 
-  const std::string& stage() const { return stage_; }
-  const std::vector<Mounting>& steps() const { return steps_; }
-
- private:
-  using What = Mounting::What;
-
-  void add(What what, const fs::path& path, std::string source = {}, bool may_vanish = false) {
-    steps_.push_back({what, stage_ + path.string(), std::move(source), may_vanish});
+/// A mount needs a folder to cover. So a stand-in covers the real parent of missing paths. It has these
+/// paths, and shows each entry of the real parent. It lies in the folder of the run, so all nodes share what
+/// they add to it, and no fault takes that.
+void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeFolder& folder,
+                  std::vector<Mounting>& plan) {
+  const fs::path stand_in =
+      folder.of_run() / fmt::format("parent-{:016x}", XXH3_64bits(parent.c_str(), parent.native().size()));
+  make_folders(folder.of_run(), stand_in);
+  plan.push_back({parent, stand_in});
+  std::error_code error;
+  const fs::directory_iterator entries(parent, error);
+  if (error && access(parent.c_str(), X_OK) == 0)
+    refuse_mount(missing.front(), fmt::format("the machine lacks it, and {} cannot be read: {}",
+                                              printable(parent.string()), error.message()));
+  for (const fs::path& path : missing) make_folders(stand_in, stand_in / path.lexically_relative(parent));
+  {
+    const Writable open(stand_in);
+    for (const fs::directory_entry& entry : entries)
+      if (make_mount_point(entry, stand_in / entry.path().filename()))
+        plan.push_back({entry.path(), entry.path(), true});
   }
+  imitate(parent, stand_in);
+}
 
-  void show(const fs::directory_entry& entry) {
-    std::error_code error;
-    if (entry.is_symlink(error)) return add(What::link, entry, fs::read_symlink(entry, error), true);
-    add(entry.is_directory(error) ? What::folder : What::file, entry);
-    add(What::bind_all, entry, entry.path(), true);
-  }
-
-  std::string stage_;
-  std::vector<Mounting> steps_;
-};
+/// If a private path hides the folder of the run, that is shown again.
+std::vector<Mounting> plan_mounts(const NodeFolder& folder) {
+  std::vector<Mounting> plan = {{"/", "/"}};
+  for (const auto& [parent, missing] : missing_paths(folder)) add_stand_in(parent, missing, folder, plan);
+  for (const fs::path& path : folder.private_paths())
+    plan.push_back({path, folder.place_of(path).value_or("")});
+  if (folder.private_above(folder.of_run())) plan.push_back({folder.of_run(), folder.of_run()});
+  return plan;
+}
 
 /// What the process that makes the namespace needs, and what it finds. It shares our memory and our files.
 struct Builder {
-  const MountPlan& plan;
-  bool needs_users;
-  std::array<std::pair<const char*, std::string>, 3> maps = {
-      {{"/proc/self/setgroups", "deny"},
-       {"/proc/self/uid_map", fmt::format("{0} {0} 1", geteuid())},
-       {"/proc/self/gid_map", fmt::format("{0} {0} 1", getegid())}}};
+  std::string stage;
+  std::string root;            // in the stage
+  std::vector<Mounting> plan;  // its paths begin with `root`
   int users = -1;
   int mounts = -1;
   int error = 0;
   const char* failed_at = nullptr;  // a path; null: the namespace itself is refused
 };
 
-bool carry_out(const Mounting& step) {
-  using What = Mounting::What;
-  const char* const path = step.path.c_str();
-  const char* const source = step.source.c_str();
-  if (step.what == What::folder) return mkdir(path, 0755) == 0 || errno == EEXIST;
-  if (step.what == What::file) return mknod(path, S_IFREG, 0) == 0;
-  if (step.what == What::link) return symlink(source, path) == 0;
-  if (step.what == What::empty_disk) return mount("tmpfs", path, "tmpfs", 0, source) == 0;
-  return mount(source, path, nullptr, step.what == What::bind_all ? MS_BIND | MS_REC : int{MS_BIND},
-               nullptr) == 0;
-}
-
-bool write_maps(const Builder& builder) {
-  return std::ranges::all_of(builder.maps, [](const auto& each) {
-    const long file = syscall(SYS_openat, AT_FDCWD, each.first, O_WRONLY | O_CLOEXEC);
-    const bool is_written = syscall(SYS_write, file, each.second.data(), each.second.size()) > 0;
-    syscall(SYS_close, file);
-    return is_written;
-  });
-}
-
-/// No mount reaches the real machine, since all become private first.
+/// No mount reaches the real machine, since all become private first. The new root grows on a stage that is
+/// unbindable. Else a mount of the temporary folder would bring it along, with all the real files in it.
 bool build_root(Builder& builder) {
-  if (unshare(CLONE_NEWNS | (builder.needs_users ? CLONE_NEWUSER : 0)) != 0 ||
-      (builder.needs_users && !write_maps(builder)) ||
-      mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
+  const char* const stage = builder.stage.c_str();
+  if ((builder.users >= 0 && setns(builder.users, CLONE_NEWUSER) != 0) || unshare(CLONE_NEWNS) != 0 ||
+      mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+      mount("tmpfs", stage, "tmpfs", 0, nullptr) != 0 ||
+      mount(nullptr, stage, nullptr, MS_UNBINDABLE, nullptr) != 0 || mkdir(builder.root.c_str(), 0700) != 0)
     return false;
-  for (const Mounting& step : builder.plan.steps())
-    if (builder.failed_at = step.path.c_str(); !carry_out(step) && !step.may_vanish) return false;
-  const auto open_own = [](const char* path) {
-    return static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC));
-  };
-  if (builder.needs_users) builder.users = open_own("/proc/self/ns/user");
-  builder.mounts = open_own("/proc/self/ns/mnt");
-  return builder.mounts >= 0 && chdir(builder.plan.stage().c_str()) == 0 &&
-         mount(".", "/", nullptr, MS_MOVE, nullptr) == 0;
+  for (const Mounting& step : builder.plan) {
+    builder.failed_at = step.path.c_str();
+    if (mount(step.source.c_str(), step.path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0 &&
+        !step.may_vanish)
+      return false;
+  }
+  builder.failed_at = nullptr;
+  if (chdir(builder.root.c_str()) != 0 || mount(".", "/", nullptr, MS_MOVE, nullptr) != 0) return false;
+  builder.mounts = static_cast<int>(syscall(SYS_openat, AT_FDCWD, "/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC));
+  return builder.mounts >= 0;
 }
 
-/// Hearsay has threads, so only a new process can get a user namespace.
+/// Hearsay has threads, so only a new process can enter a user namespace.
 void run_builder(Builder& builder) {
   constexpr std::size_t kStack = 256 << 10;
   std::vector<char> stack(kStack);
@@ -159,51 +167,43 @@ void run_builder(Builder& builder) {
 
 }  // namespace
 
-/// If a private path hides the folder of the run, that is shown again.
-PrivatePaths::PrivatePaths(const std::vector<std::string>& paths, const std::string& folder)
-    : start_(fs::current_path()) {
-  std::error_code error;
-  std::set<fs::path> real;
-  for (const std::string& path : paths) real.insert(fs::weakly_canonical(path, error));
-  fs::create_directory(folder + ".root", error);
-  MountPlan plan(folder + ".root");
-  plan.make_room(real);
-  for (const std::string& path : paths) plan.bind(fs::weakly_canonical(path, error), place_of(path, folder));
-  const fs::path of_run = fs::weakly_canonical(fs::path(folder).parent_path(), error);
-  for (const fs::path& path : real)
-    if (of_run.string().starts_with(path.string() + '/')) plan.bind(of_run, of_run);
-
-  for (const bool needs_users : {false, true}) {
-    Builder builder = {plan, needs_users};
-    run_builder(builder);
-    users_ = Descriptor(builder.users);
-    mounts_ = Descriptor(builder.mounts);
-    if (builder.error == 0) return;
-    if (builder.failed_at != nullptr && builder.error != EPERM && builder.error != EACCES)
-      throw CannotRun(fmt::format("\"private\" in [nodes]: {} cannot be mounted: {}",
-                                  printable(builder.failed_at + plan.stage().size()),
-                                  std::strerror(builder.error)));
-    if (needs_users)
-      throw CannotRun(fmt::format(
-          "\"private\" in [nodes] needs a mount namespace, which this machine refuses ({}). In Docker, add "
-          "--security-opt seccomp=unconfined --security-opt apparmor=unconfined. On Ubuntu, set "
-          "kernel.apparmor_restrict_unprivileged_userns=0. Or let the command use the folder {{dir}}",
-          std::strerror(builder.error)));
+PrivatePaths::PrivatePaths(const NodeFolder& folder)
+    : start_(fs::current_path()), above_start_(folder.private_above(start_).value_or("")) {
+  const fs::path stage = folder.of_run() / "stage";
+  make_folders(folder.of_run(), stage);
+  Builder builder = {stage, stage / "root", plan_mounts(folder)};
+  for (Mounting& step : builder.plan) step.path.insert(0, builder.root);
+  run_builder(builder);
+  if (builder.error != 0 && builder.failed_at == nullptr) {
+    users_ = make_user_namespace();
+    builder.error = errno;
+    builder.users = users_.number();
+    if (users_) run_builder(builder);
   }
+  mounts_ = Descriptor(builder.mounts);
+  if (mounts_) return;
+  if (builder.failed_at != nullptr && builder.error != EPERM)
+    refuse_mount(builder.failed_at + builder.root.size(), std::strerror(builder.error));
+  throw CannotRun(fmt::format(
+      "\"private\" in [nodes] needs a mount namespace, which this machine refuses ({}). In Docker, add "
+      "--security-opt seccomp=unconfined --security-opt apparmor=unconfined. On Ubuntu, set "
+      "kernel.apparmor_restrict_unprivileged_userns=0. Or let the command use the folder {{dir}}",
+      std::strerror(builder.error)));
 }
 
 bool PrivatePaths::are_allowed() try {
   const Folder folder;
-  const PrivatePaths none({}, folder.path() + "/node");
+  const PrivatePaths none(NodeFolder(folder.path() + "/node"));
   return true;
 } catch (const CannotRun&) {
   return false;
 }
 
+/// In any other folder, a relative path would lead to real files that the command does not mean.
 bool PrivatePaths::enter() const {
   if ((users_ && setns(users_.number(), CLONE_NEWUSER) != 0) || setns(mounts_.number(), CLONE_NEWNS) != 0)
     return false;
-  return chdir(start_.c_str()) == 0 || chdir("/") == 0;  // a private path may hide it
+  return chdir(start_.c_str()) == 0 || chdir(above_start_.c_str()) == 0;
 }
 
 }  // namespace hearsay::host

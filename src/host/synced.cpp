@@ -13,8 +13,10 @@
 #include <cstring>
 #include <functional>
 #include <system_error>
+#include <tuple>
 
 #include "base/shown.hpp"
+#include "host/own_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -28,8 +30,9 @@ struct stat status_at(const fs::path& path, int folder = AT_FDCWD) {
   return is;
 }
 
-/// Sorted, so that the same files give the same words.
+/// Sorted, so that the same files give the same words. A link has none.
 std::set<fs::path> paths_in(const fs::path& folder) {
+  if (!S_ISDIR(status_at(folder).st_mode)) return {};
   std::error_code error;
   return {fs::directory_iterator(folder, error), fs::directory_iterator()};
 }
@@ -41,8 +44,6 @@ void walk(const fs::path& folder, const std::function<void(const fs::path&)>& ea
     if (S_ISDIR(status_at(path).st_mode)) walk(path, each);
   }
 }
-
-fs::path path_of_handle(const Descriptor& handle) { return fmt::format("/proc/self/fd/{}", handle.number()); }
 
 struct stat status_of_handle(const Descriptor& handle) {
   struct stat is = {};
@@ -58,6 +59,12 @@ Descriptor handle_of(const fs::path& path) {
   if (!handle || static_cast<rlim_t>(handle.number()) < files.rlim_cur / 2) return handle;
   errno = EMFILE;
   return {};
+}
+
+/// It may be read-only.
+void cut_file(const fs::path& path, off_t length) {
+  const Writable file(path);
+  std::ignore = truncate(path.c_str(), length);
 }
 
 Descriptor watch_names(const fs::path& folder) {
@@ -86,7 +93,7 @@ std::optional<std::set<std::string>> changed_names(const Descriptor& changes) {
 }  // namespace
 
 Synced::Synced(fs::path folder) : folder_(std::move(folder)), root_(status_at(folder_).st_ino) {
-  kept_[root_] = {.handle = handle_of(folder_)};
+  kept_[root_] = {.handle = handle_of(folder_), .mode = status_at(folder_).st_mode};
   sync_all();
 }
 
@@ -179,7 +186,7 @@ void Synced::forget(ino_t file) {
   if (found == kept_.end() || !found->second.places.empty()) return;
   const Kept& kept = found->second;
   std::error_code error;
-  const fs::path now = fs::read_symlink(path_of_handle(kept.handle), error);
+  const fs::path now = fs::read_symlink(kept.handle.path(), error);
   if (status_at(now).st_ino == file)
     keep_path(now);
   else if (status_of_handle(kept.handle).st_nlink > 0)
@@ -221,40 +228,59 @@ std::vector<std::string> Synced::losses(const Name& name) const {
   return all;
 }
 
-/// A file that has no name any more can only be copied. `made` has the first new name of each file.
-void Synced::rebuild(const Kept& folder, const fs::path& path, std::map<ino_t, fs::path>& made) const {
+struct Synced::Rebuilt {
+  std::map<ino_t, nlink_t> names;  // how many each file has in the old folder
+  std::map<ino_t, fs::path> made;  // the first new name of each file
+  std::map<fs::path, off_t> cuts;
+};
+
+/// A file that has no name any more can only be copied. So is one that must be cut, and that has a name
+/// outside of the folder, too.
+void Synced::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt) const {
+  const auto give_owner_and_mode = [](const Kept& file, const fs::path& target) {
+    const struct stat is = status_of_handle(file.handle);
+    std::ignore = lchown(target.c_str(), is.st_uid, is.st_gid);
+    if (file.mode != 0) chmod(target.c_str(), file.mode);  // 0: the node has removed its folder
+  };
   fs::create_directory(path);
   for (const auto& [name, number] : folder.names) {
     const Kept& file = kept_.at(number);
     const fs::path target = path / name;
-    const auto [first, is_first] = made.try_emplace(number, target);
-    const fs::path source = is_first ? path_of_handle(file.handle) : first->second;
+    const auto [first, is_first] = rebuilt.made.try_emplace(number, target);
+    const fs::path source = is_first ? fs::path(file.handle.path()) : first->second;
+    const struct stat is = status_of_handle(file.handle);
+    const bool is_cut = is_first && S_ISREG(file.mode) && is.st_size > file.length;
     std::array<char, PATH_MAX> link = {};
     std::error_code error;
     if (S_ISDIR(file.mode)) {
-      rebuild(file, target, made);
-      chmod(target.c_str(), file.mode);
+      rebuild(file, target, rebuilt);
     } else if (S_ISLNK(file.mode)) {
       if (readlinkat(file.handle.number(), "", link.data(), link.size() - 1) > 0)
         fs::create_symlink(link.data(), target);
-    } else if (linkat(AT_FDCWD, source.c_str(), AT_FDCWD, target.c_str(), AT_SYMLINK_FOLLOW) != 0) {
+    } else if ((is_cut && is.st_nlink > rebuilt.names[number]) ||
+               linkat(AT_FDCWD, source.c_str(), AT_FDCWD, target.c_str(), AT_SYMLINK_FOLLOW) != 0) {
       if (S_ISREG(file.mode))
         fs::copy_file(source, target, error);
       else
         mknod(target.c_str(), file.mode, 0);
+      give_owner_and_mode(file, target);
     }
-    if (S_ISREG(file.mode) && status_at(target).st_size > file.length)
-      fs::resize_file(target, static_cast<std::uintmax_t>(file.length), error);
+    if (is_cut) rebuilt.cuts[target] = file.length;
   }
+  give_owner_and_mode(folder, path);
 }
 
 void Synced::restore() const {
   const fs::path anew = folder_.string() + ".synced";
-  std::map<ino_t, fs::path> made;
-  rebuild(kept_.at(root_), anew, made);
-  for (const fs::path& path : paths_in(folder_)) fs::remove_all(path);
-  for (const fs::path& path : paths_in(anew)) fs::rename(path, folder_ / path.filename());
-  fs::remove(anew);
+  make_folders(folder_.parent_path(), folder_.parent_path());
+  const Writable of_run(folder_.parent_path());
+  remove_tree(anew);
+  Rebuilt rebuilt;
+  walk(folder_, [&](const fs::path& path) { ++rebuilt.names[status_at(path).st_ino]; });
+  rebuild(kept_.at(root_), anew, rebuilt);
+  remove_tree(folder_);
+  for (const auto& [path, length] : rebuilt.cuts) cut_file(path, length);
+  fs::rename(anew, folder_);
 }
 
 }  // namespace hearsay::host

@@ -62,8 +62,8 @@ class Synced {
   void forget(ino_t file);
   void compare(const Kept& folder, const std::filesystem::path& path, const Name& name_of,
                std::vector<std::string>& losses) const;
-  void rebuild(const Kept& folder, const std::filesystem::path& path,
-               std::map<ino_t, std::filesystem::path>& made) const;
+  struct Rebuilt;
+  void rebuild(const Kept& folder, const std::filesystem::path& path, Rebuilt& rebuilt) const;
 
   std::filesystem::path folder_;
   ino_t root_ = 0;

@@ -4,10 +4,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
+#include <iterator>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "host/own_files.hpp"
 #include "host/virtual_clock.hpp"
 
 namespace hearsay::programs {
@@ -32,6 +33,24 @@ const std::vector<std::string>& variables_of(const scenario::Programs& programs,
   return group != nullptr ? group->environment : programs.environment;
 }
 
+/// Nodes find the folder of the run also below a private path. There its name begins with a dot, so that
+/// `rm -rf /tmp/*` leaves it.
+bool is_temporary_folder_private(const scenario::Programs& programs, NodeId nodes) {
+  const std::filesystem::path folder = host::temporary_folder();
+  for (NodeId node = 0; programs.server && node < nodes; ++node)
+    if (host::NodeFolder(folder / "run/node", scenario::server_of(programs, node).private_paths)
+            .private_above(folder))
+      return true;
+  return false;
+}
+
+/// A node may have left a link there. A device or a pipe stays, since it is no file that we could damage.
+void remove_old_log(const std::string& log) {
+  std::error_code error;
+  if (!std::filesystem::is_character_file(log, error) && !std::filesystem::is_fifo(log, error))
+    std::filesystem::remove(log, error);
+}
+
 constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
 
 }  // namespace
@@ -41,17 +60,20 @@ Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
       nodes_(nodes),
       options_(std::move(options)),
       folder_(options_.identity.empty() ? host::Folder()
-                                        : host::Folder(options_.identity, options_.is_abandoned)),
+                                        : host::Folder(options_.identity, options_.is_abandoned,
+                                                       is_temporary_folder_private(programs_, nodes))),
       faults_(nodes),
       directory_(directory_of(programs_, options_.shares_machine ? 1 : nodes)) {
   const bool keeps_logs = !programs_.logs.empty();
   std::error_code error;
   if (keeps_logs) std::filesystem::create_directories(programs_.logs, error);
+  std::string logs = keeps_logs ? std::filesystem::canonical(programs_.logs, error).string() : folder_.path();
+  if (error) logs = programs_.logs;  // opening a log then says what is wrong
   for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
     const auto node = static_cast<NodeId>(machine);
     const std::string name = scenario::name_of_node(node);
-    const std::string log = fmt::format("{}/{}.log", keeps_logs ? programs_.logs : folder_.path(), name);
-    if (keeps_logs && !options_.has_network) std::filesystem::remove(log, error);
+    const std::string log = fmt::format("{}/{}.log", logs, name);
+    if (keeps_logs) remove_old_log(log);
     all_.push_back(
         {.stack = options_.has_network
                       ? std::make_unique<host::net::Stack>(machine, directory_, options_.shares_machine)
@@ -173,35 +195,19 @@ void Cluster::prepare_folder(NodeId node) {
   static const scenario::Server kNone;
   Machine& machine = of(node);
   const scenario::Server& own = programs_.server ? server(node) : kNone;
-  std::vector<std::string> made;
-  const auto make = [&](const std::string& folder) {
-    std::error_code error;
-    if (std::filesystem::create_directories(folder, error)) made.push_back(folder);
-    if (error)
-      throw CannotRun(
-          fmt::format("{}: the folder of node {} cannot be made: {}", folder, node, error.message()));
-  };
+  const host::NodeFolder folder(machine.folder, own.private_paths);
   if (machine.disk) machine.disk->pass_time(now());
-  make(machine.folder);
-  for (const std::string& path : own.private_paths) make(host::PrivatePaths::place_of(path, machine.folder));
+  std::vector<std::filesystem::path> made = folder.make();
   for (const auto& [name, pattern] : own.files) {
-    const std::filesystem::path path = name.starts_with('/')
-                                           ? host::PrivatePaths::place_of(name, machine.folder)
-                                           : machine.folder + '/' + name;
     const std::string text = scenario::filled(pattern, filling(node, {}));
-    if (std::error_code error; std::exchange(machine.files[name], text) == text && exists(path, error))
-      continue;
-    make(path.parent_path());
-    if (!(std::ofstream(path, std::ios::binary) << text << std::flush))
-      throw CannotRun(fmt::format("the file {} of node {} cannot be written", quote(name), node));
-    made.push_back(path);
+    if (std::exchange(machine.files[name], text) != text || !folder.has(name))
+      std::ranges::copy(folder.write(name, text), std::back_inserter(made));
   }
   if (options_.may_lose_power && is_virtual() && !machine.disk)
-    machine.disk = std::make_unique<host::Disk>(machine.folder, own.private_paths, now());
-  for (const std::string& path : made)
+    machine.disk = std::make_unique<host::Disk>(folder, now());
+  for (const std::filesystem::path& path : made)
     if (machine.disk) machine.disk->sync(path);
-  if (!own.private_paths.empty())
-    machine.private_paths = std::make_shared<host::PrivatePaths>(own.private_paths, machine.folder);
+  if (!own.private_paths.empty()) machine.private_paths = std::make_shared<host::PrivatePaths>(folder);
 }
 
 void Cluster::start(NodeId node, Duration after) {
@@ -241,8 +247,8 @@ void Cluster::kill(NodeId node, bool wipe) {
   machine.starts = kNever;
   directory_.set_running(first_of(node), false);
   if (!wipe) return;
-  std::error_code error;
-  std::filesystem::remove_all(machine.folder, error);
+  const host::Writable of_run(folder_.path());
+  host::remove_tree(machine.folder);
   machine.disk.reset();
 }
 

@@ -21,6 +21,7 @@
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
+#include "host/node_folder.hpp"
 #include "measure/journal.hpp"
 #include "programs/assertion_file.hpp"
 #include "programs/colours.hpp"

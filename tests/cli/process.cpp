@@ -59,6 +59,8 @@ std::vector<std::string> command_for(const std::vector<std::string>& arguments,
     words.insert(words.end(), {"prlimit", "--fsize=" + std::to_string(surroundings.most_bytes)});
   if (surroundings.most_memory != 0)
     words.insert(words.end(), {"prlimit", "--rss=" + std::to_string(surroundings.most_memory)});
+  if (!surroundings.without_capabilities.empty())
+    words.insert(words.end(), {"setpriv", "--bounding-set", surroundings.without_capabilities});
   if (surroundings.leads_group) words.emplace_back("setsid");
   words.emplace_back("env");
   if (!surroundings.folder.empty()) words.push_back("--chdir=" + surroundings.folder);

@@ -46,6 +46,7 @@ struct Surroundings {
   bool terminal = false;                      ///< its stdout and stderr are a terminal
   std::string out = {};                       ///< the file that its stdout goes to; empty: none
   bool leads_group = false;                   ///< it has a session and a process group of its own
+  std::string without_capabilities = {};      ///< that root gives up, such as "-sys_admin"
 };
 
 /// How a program ended, and what it printed.

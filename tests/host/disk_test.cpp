@@ -22,7 +22,7 @@ class PowerLoss : public ::testing::Test {
   PowerLoss() {
     fs::create_directory(root_);
     append("state", "old");
-    disk_.emplace(root_);
+    disk_.emplace(NodeFolder(root_));
   }
 
   void append(const std::string& name, const std::string& text) const {

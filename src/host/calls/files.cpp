@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/close_range.h>
+#include <linux/openat2.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/inotify.h>
@@ -12,6 +13,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <string>
 #include <utility>
@@ -61,6 +63,22 @@ void keep_assertions(Machine& machine, const std::string& path, int flags) {
     ++machine.moved_assertions;
 }
 
+/// Opens /proc/ID/… for a program. Below the root or the current folder of a process, a link must lead where
+/// it does for that process. For us it would pass its private paths by.
+Descriptor open_in_proc(const std::string& path, int flags) {
+  const std::string process = path.substr(0, path.find('/', sizeof "/proc"));
+  for (const std::string& top : {process + "/root", process + "/cwd"}) {
+    if (!path.starts_with(top + '/')) continue;
+    std::error_code error;
+    const std::string seen = std::filesystem::read_symlink(top, error).string() + path.substr(top.size());
+    if (error) return {};
+    const Descriptor root(open((process + "/root").c_str(), O_PATH | O_CLOEXEC));
+    const open_how how = {static_cast<std::uint32_t>(flags | O_CLOEXEC), 0, RESOLVE_IN_ROOT};
+    return Descriptor(syscall(SYS_openat2, root.number(), seen.c_str(), &how, sizeof how));
+  }
+  return Descriptor(open(path.c_str(), flags | O_CLOEXEC, 0));
+}
+
 Answer on_open(Call& call) {
   const Opening opening = opening_of(call).value();
   const std::string path = call.process.text_at(opening.path);
@@ -82,7 +100,7 @@ Answer on_open(Call& call) {
   if (path.starts_with("/tmp/hsperfdata_")) return Answer::give(-EACCES);
   const std::string real = real_path(call.machine, path);
   if (real == path) return Answer::go_on();
-  return give_file(call, File::Kind::plain, Descriptor(open(real.c_str(), flags | O_CLOEXEC, 0)), flags);
+  return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);
 }
 
 // ---- Files that we make for the process. O_CLOEXEC has the same value in the flags of all these calls.

@@ -106,6 +106,19 @@ std::string Causes::no_private_address(const std::string& error) const {
              : "";
 }
 
+std::string Causes::busy_mount(const std::string& error) const {
+  static const scenario::Pattern words("(?i)resource busy|cross-device|EBUSY|EXDEV");
+  std::error_code failed;
+  for (NodeId node = 0; node < cluster_.nodes() && words.is_in(error); ++node)
+    for (const std::string& path : cluster_.server(node).private_paths)
+      if (!std::filesystem::is_directory(path, failed))
+        return fmt::format(
+            "this machine lacks the private path {}, so it and the real files beside it are mounts, which no "
+            "node can remove or rename. If you make that folder, only the path itself is one",
+            quote(path));
+  return "";
+}
+
 /// A port of the nodes, or one next to it, is probably that of a peer.
 std::string Causes::other_localhost() const {
   constexpr int kNear = 20;
@@ -131,7 +144,7 @@ std::string Causes::wrong_date(const std::string& error) const {
 std::string Causes::before(const std::string& error) const {
   std::string text;
   for (const std::string& cause : {lacking(), wrong_date(error), collision(), other_localhost(),
-                                   missing_name(), no_private_address(error)})
+                                   missing_name(), no_private_address(error), busy_mount(error)})
     if (!cause.empty()) text += cause + ".\n";
   return text.empty() ? error : text + "That may be why " + error;
 }

@@ -42,6 +42,7 @@ class Causes {
   std::vector<Shared> shared() const;
   std::string missing_name() const;
   std::string no_private_address(const std::string& error) const;
+  std::string busy_mount(const std::string& error) const;
   std::string other_localhost() const;
   std::string wrong_date(const std::string& error) const;
 
