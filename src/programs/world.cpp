@@ -25,6 +25,7 @@ Cluster::Options options_of(const scenario::Scenario& scenario, run::Observer& o
   for (const scenario::Fault& fault : scenario.faults) {
     const faults::Takedown way = faults::takedown_in(fault).value_or(faults::Takedown{});
     options.traps_all_writes |= way.is_busy;
+    options.traps_files |= way.moves || fault.effect == scenario::Effect::misleads;  // /etc/hosts changes
     options.may_lose_power |=
         way.how == faults::Takedown::How::power_off && !way.wipe && fault.has(faults::kRestart);
   }

@@ -89,6 +89,7 @@ TEST_F(Deployment, NamesResolveOverUdpAndTcpAndInReverse) {
 echo own {address}
 echo glibc $(getent hosts db-1.local)
 echo old $(getent hosts n1)
+echo brief $(dig +short db-0) $(dig +short localhost AAAA)
 echo udp $(dig +short DB-2.local)
 echo tcp $(dig +short +tcp all.local | sort)
 echo reverse $(dig +short -x 10.1.2.2)
@@ -97,9 +98,10 @@ echo outside $(dig example.org | grep -o 'status: [A-Z]*')
 })sh";
   const std::string said = log_of(
       machines(script, "hostname = 'db-{id}.local'\nnames = { 'all.local' = '*' }\n[run]\nlength = '3s'\n"));
-  for (const char* line : {"own 10.1.2.1\n", "glibc 10.1.2.2 db-1.local", "old 10.1.2.2 ", "udp 10.1.2.3\n",
-                           "tcp 10.1.2.1 10.1.2.2 10.1.2.3\n", "reverse db-1.local.\n",
-                           "other status: NOERROR ANSWER: 0\n", "outside status: NXDOMAIN\n"})
+  for (const char* line :
+       {"own 10.1.2.1\n", "glibc 10.1.2.2 db-1.local", "old 10.1.2.2 ", "brief 10.1.2.1 ::1\n",
+        "udp 10.1.2.3\n", "tcp 10.1.2.1 10.1.2.2 10.1.2.3\n", "reverse db-1.local.\n",
+        "other status: NOERROR ANSWER: 0\n", "outside status: NXDOMAIN\n"})
     EXPECT_THAT(said, HasSubstr(line));
 }
 
@@ -125,6 +127,27 @@ echo $name: $(dig +tries=1 +timeout=4 $name | grep -o 'status: [A-Z]*\|timed out
   EXPECT_THAT(lookups("how = 'timeout'"), HasSubstr("n1: timed out"));
   EXPECT_THAT(lookups("how = 'stale'"), HasSubstr("n1: status: NOERROR 10.1.2.2 "));
   EXPECT_THAT(lookups("delay = '1s'"), ContainsRegex("n1: status: NOERROR 10.1.2.5 time: (999|1000)\n"));
+}
+
+TEST_F(Deployment, TheFileOfHostsHasAllMachinesAlsoAfterAMove) {
+  const std::string said = log_of(machines(
+      "for each in 1 2; do stat -c 'time %Y' /etc/hosts; grep -v localhost /etc/hosts; sleep 3; done",
+      "hostname = 'db-{id}.local'\n[run]\nlength = '5s'\n" +
+          fault("move", "stop", "nodes = 1\nat = '1s'\nrestart_after = '1s'\naddress = 'new'")));
+  for (const char* line : {" 10.1.2.1 db-0.local db-0 n0\n", " 10.1.2.2 db-1.local n1\n",
+                           " 10.1.2.3 db-2.local n2\n", " 10.1.2.5 db-1.local n1\n"})
+    EXPECT_THAT(said, HasSubstr(line));
+  EXPECT_NE(said.substr(said.find("time "), 16), said.substr(said.rfind("time "), 16));
+}
+
+TEST_F(Deployment, TheFileOfHostsDoesNotGetRoundAFaultOnNames) {
+  const std::string script = R"sh(for each in during after; do sleep 2
+echo $each $(for name in n1 n0 localhost; do getent ahostsv4 $name | head -1 | cut -d' ' -f1; done) $(grep -c n1 /etc/hosts).
+done)sh";
+  const std::string said =
+      log_of(machines(script, "[run]\nlength = '5s'\n" + fault("dns", "dns", "for = '3s'")));
+  EXPECT_THAT(said, HasSubstr("during 10.1.2.1 127.0.0.1 0."));
+  EXPECT_THAT(said, HasSubstr("after 10.1.2.2 10.1.2.1 127.0.0.1 1."));
 }
 
 TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {

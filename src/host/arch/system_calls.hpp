@@ -32,6 +32,7 @@
 #define SYS_time (-19)
 #define SYS_unlink (-20)
 #define SYS_vfork (-21)
+#define SYS_stat (-22)
 
 #else
 #error "Hearsay needs x86-64 or arm64"

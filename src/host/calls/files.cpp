@@ -93,7 +93,7 @@ Answer on_open(Call& call) {
   if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
   if (call.machine.network != nullptr) {
     if (const std::optional<Answer> refusal = mind_opening(call, path, opening)) return *refusal;
-    if (const std::optional<std::string> text = text_of_machine(call, path))
+    if (const std::optional<std::string> text = text_of_machine(call, path, flags))
       return open_text(call, *text, flags);
   }
   // Java names a file there after its process id, and warns on standard output if two runs have the same.

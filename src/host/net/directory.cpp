@@ -61,6 +61,15 @@ const Directory::Entry* Directory::find(std::string_view name) const {
   return found == entries_.end() ? nullptr : &found->second;
 }
 
+std::vector<std::string> Directory::names_of(std::size_t machine) const {
+  std::vector<std::string> all = {name(machine)};
+  for (const auto& [other, entry] : entries_)
+    if (!entry.needs_program && entry.machines.size() == 1 && entry.machines.front() == machine &&
+        other != lower_case(name(machine)))
+      all.push_back(other);
+  return all;
+}
+
 std::optional<std::size_t> Directory::machine_in(std::string_view text) const {
   std::optional<std::size_t> best;
   std::size_t longest = 0;

@@ -58,6 +58,9 @@ class Directory {
   /// Null if there is no such name. It must be in small letters.
   const Entry* find(std::string_view name) const;
 
+  /// The host name of a machine, and the other names that always give this machine alone.
+  std::vector<std::string> names_of(std::size_t machine) const;
+
   void set_running(std::size_t machine, bool runs) { runs_[machine] = runs; }
   bool runs(std::size_t machine) const { return runs_[machine]; }
 

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <memory>
+#include <utility>
 
 #include "base/unicode.hpp"
 #include "host/net/stack.hpp"
@@ -56,9 +57,9 @@ void add_answer(ldns_pkt* reply, const ldns_rr* question, const std::string& val
   ldns_rr* const record = ldns_rr_clone(question);
   ldns_rr_set_question(record, false);
   ldns_rr_set_ttl(record, kSecondsToLive);
-  const bool is_address = ldns_rr_get_type(question) == LDNS_RR_TYPE_A;
-  ldns_rr_push_rdf(record,
-                   ldns_rdf_new_frm_str(is_address ? LDNS_RDF_TYPE_A : LDNS_RDF_TYPE_DNAME, value.c_str()));
+  const auto asked = static_cast<std::uint16_t>(ldns_rr_get_type(question));
+  const ldns_rdf_type type = ldns_rr_descriptor_field_type(ldns_rr_descript(asked), 0);
+  ldns_rr_push_rdf(record, ldns_rdf_new_frm_str(type, value.c_str()));
   ldns_pkt_push_rr(reply, LDNS_SECTION_ANSWER, record);
 }
 
@@ -93,7 +94,51 @@ std::vector<std::size_t> machines_of(const std::string& name, const Directory& d
   return all;
 }
 
+std::string without_domain(const std::string& name) { return name.substr(0, name.find('.')); }
+
+/// Whether the name is in the lines that /etc/hosts has for localhost and for the machine itself.
+bool is_own_name(const std::string& name, const Stack& stack) {
+  const Directory& directory = stack.directory();
+  if (const std::optional<Address> address = address_in_reverse(name))
+    return address->ip == Address::localhost().ip || address->ip == directory.address(stack.machine()).ip;
+  const std::string own = lower_case(directory.name(stack.machine()));
+  return name == own || name == without_domain(own) || name == "localhost" || name == "ip6-localhost" ||
+         name == "1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.ip6.arpa";
+}
+
+bool is_about(const NameFault& fault, const std::string& name) {
+  return fault.names.empty() || std::ranges::count(fault.names, name) > 0;
+}
+
 }  // namespace
+
+const NameServer::Hosts& NameServer::hosts_of(const Stack& stack) {
+  const auto line_of = [&](std::size_t machine, const std::vector<std::string>& names) {
+    return fmt::format("{} {}\n", stack.shown(directory_.address(machine)).ip_text(), fmt::join(names, " "));
+  };
+  const auto is_hit = [&](const std::string& given) {
+    return std::ranges::any_of(open_, [&, name = lower_case(given)](const Open& open) {
+      return is_open_for(open, stack.machine(), name) && is_about(open.fault, name);
+    });
+  };
+  std::string own =
+      stack.shares_host() ? "127.0.0.1 localhost\n" : "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
+  std::vector<std::string> others;
+  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
+    std::vector<std::string> names = directory_.names_of(machine);
+    if (machine != stack.machine()) {
+      if (std::ranges::none_of(names, is_hit)) others.push_back(line_of(machine, names));
+      continue;
+    }
+    if (const std::string brief = without_domain(names.front()); std::ranges::count(names, brief) == 0)
+      names.insert(names.begin() + 1, brief);
+    own += line_of(machine, names);
+  }
+  Hosts& hosts = hosts_[stack.machine()];
+  if (hosts.own != own || hosts.others != others)
+    hosts = {std::move(own), std::move(others), hosts.version + 1};
+  return hosts;
+}
 
 void NameServer::add(std::size_t machine, const NameFault& fault) {
   open_.push_back(
@@ -106,20 +151,25 @@ void NameServer::remove(std::size_t machine, const NameFault& fault) {
   std::erase_if(open_, [](const Open& open) { return open.is_over && !open.fault.lingers; });
 }
 
+/// A fault that is over lingers for a name whose machines are all down.
+bool NameServer::is_open_for(const Open& open, std::size_t machine, const std::string& name) const {
+  if (open.machine != machine) return false;
+  const Directory::Entry* const entry = directory_.find(name);
+  return !open.is_over ||
+         (entry != nullptr &&
+          std::ranges::none_of(entry->machines, [this](std::size_t each) { return directory_.runs(each); }));
+}
+
 NameServer::Fate NameServer::fate_of(std::size_t machine, const std::string& name) {
   const std::vector<std::size_t> owners =
       address_in_reverse(name) ? machines_of(name, directory_) : std::vector<std::size_t>();
   const std::string meant = owners.empty() ? name : lower_case(directory_.name(owners.front()));
-  const Directory::Entry* const entry = directory_.find(meant);
-  const bool is_dead = entry != nullptr && std::ranges::none_of(entry->machines, [this](std::size_t each) {
-                         return directory_.runs(each);
-                       });
   Fate fate = {&directory_};
   for (const Open& open : open_) {
     const NameFault& fault = open.fault;
-    if (open.machine != machine || (open.is_over && !is_dead)) continue;
+    if (!is_open_for(open, machine, meant)) continue;
     ++hits_[fault.id].eligible;
-    if (!fault.names.empty() && std::ranges::count(fault.names, meant) == 0) continue;
+    if (!is_about(fault, meant)) continue;
     ++hits_[fault.id].hit;
     fate.is_missing |= fault.how == NameFault::How::missing;
     fate.is_unanswered |= fault.how == NameFault::How::timeout;
@@ -144,13 +194,14 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
   }
   const ldns_rr* const question = ldns_rr_list_rr(ldns_pkt_question(read), 0);
   const std::string name = name_in(question);
+  const bool is_own = is_own_name(name, from);
   if (const Directory::Entry* const entry = directory_.find(name)) {
     for (const std::size_t machine : entry->machines)
       if (!is_of_client && machine != from.machine()) ++lookups_[machine];
-  } else if (!name.ends_with(".arpa") && name != "localhost") {
+  } else if (!name.ends_with(".arpa") && !is_own) {
     from.note_outside(name);
   }
-  const Fate fate = fate_of(from.machine(), name);
+  const Fate fate = is_own ? Fate{&directory_} : fate_of(from.machine(), name);
   if (fate.is_unanswered) return {};
 
   std::vector<std::string> values;
@@ -159,6 +210,8 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
     values.push_back(is_reverse ? directory_.name(machine)
                                 : from.shown(fate.directory->address(machine)).ip_text());
   if (name == "localhost") values = {Address::localhost().ip_text()};
+  if (values.empty() && name == without_domain(lower_case(directory_.name(from.machine()))))
+    values = {from.shown(directory_.address(from.machine())).ip_text()};
   if (values.empty() || fate.is_missing) {
     ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
   } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {
@@ -166,6 +219,8 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
     const auto first = static_cast<std::ptrdiff_t>(answers_++ % values.size());
     std::rotate(values.begin(), values.begin() + first, values.end());
     for (const std::string& value : values) add_answer(reply.get(), question, value);
+  } else if (ldns_rr_get_type(question) == LDNS_RR_TYPE_AAAA && name == "localhost" && !from.shares_host()) {
+    add_answer(reply.get(), question, "::1");
   }
   return {is_datagram ? datagram_of(reply.get(), read) : bytes_of_message(reply.get()), fate.delay};
 }

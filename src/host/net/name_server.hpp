@@ -32,7 +32,19 @@ class NameServer {
   };
 
   /// Answers A and PTR. Other types get an empty answer. The machine notes a name that nobody has.
+  /// No fault hits localhost or the host name of the machine that asks.
   Reply answer(Stack& from, std::string_view query, bool is_datagram, bool is_of_client);
+
+  /// The lines of /etc/hosts on one machine.
+  struct Hosts {
+    std::string own;  ///< of localhost and of the machine itself
+    std::vector<std::string> others;
+    int version = 0;  ///< it grows when they change
+  };
+
+  /// The file has all machines, except those whose names a fault hits now. So a resolver that reads the file
+  /// must ask for these, too.
+  const Hosts& hosts_of(const Stack& stack);
 
   /// A fault begins or ends to hit the lookups of a machine.
   void add(std::size_t machine, const NameFault& fault);
@@ -64,10 +76,12 @@ class NameServer {
     Duration delay = 0;
   };
 
+  bool is_open_for(const Open& open, std::size_t machine, const std::string& name) const;
   Fate fate_of(std::size_t machine, const std::string& name);
 
   const Directory& directory_;
   std::list<Open> open_;
+  std::map<std::size_t, Hosts> hosts_;
   std::map<std::string, Hits> hits_;
   std::map<std::size_t, std::uint64_t> lookups_;
   std::size_t answers_ = 0;  // the addresses of a name take turns at being the first

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -39,14 +40,42 @@ Answer on_getrusage(Call& call) {
   return Answer::give(0);
 }
 
-/// As in a container, it has no other machine.
-std::string hosts_of(const net::Stack& stack) {
-  std::string text =
-      stack.shares_host() ? "127.0.0.1 localhost\n" : "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
-  const std::string& name = stack.directory().name(stack.machine());
-  text += fmt::format("{} {}", stack.shown(stack.directory().address(stack.machine())).ip_text(), name);
-  if (const std::size_t dot = name.find('.'); dot != std::string::npos) text += ' ' + name.substr(0, dot);
-  return text + '\n';
+/// The resolver of musl knows no nsswitch.conf, and asks DNS only for names that it does not find here. It
+/// skips a line that begins with a space, and only musl passes O_LARGEFILE with O_CLOEXEC. So for musl the
+/// lines of other machines are indented.
+std::string text_of_hosts(const net::Stack& stack, int flags) {
+  constexpr int kLargeFile = (0100000 | 0400000) & ~O_NOFOLLOW;  // x86-64 and arm64 swap these two
+  const net::NameServer::Hosts& hosts = stack.name_server->hosts_of(stack);
+  std::string text = hosts.own;
+  for (const std::string& line : hosts.others) text += (flags == (O_CLOEXEC | kLargeFile) ? " " : "") + line;
+  return text;
+}
+
+/// Programs read /etc/hosts again only if its time or its size has changed.
+Answer on_stat(Call& call) {
+  const int path = call.number() == SYS_stat ? 0 : 1;
+  if (call.process.text_at(call.argument(path)) != "/etc/hosts") return Answer::go_on();
+  const net::Stack& stack = *call.machine.network;
+  const time_t changed = kDateOfBoot / kNanosInSecond + stack.name_server->hosts_of(stack).version;
+  const std::size_t size = text_of_hosts(stack, 0).size();
+  constexpr std::uint16_t kMode = S_IFREG | 0644;
+  if (call.number() == SYS_statx) {
+    struct statx about = {};
+    about.stx_mask = STATX_BASIC_STATS;
+    about.stx_mode = kMode;
+    about.stx_nlink = 1;
+    about.stx_size = size;
+    about.stx_mtime.tv_sec = about.stx_ctime.tv_sec = changed;
+    call.put(4, about);
+  } else {
+    struct stat about = {};
+    about.st_mode = kMode;
+    about.st_nlink = 1;
+    about.st_size = static_cast<off_t>(size);
+    about.st_mtime = about.st_ctime = changed;
+    call.put(path + 1, about);
+  }
+  return Answer::give(0);
 }
 
 /// /proc/self/stat of a process that has used no time, and always the same memory.
@@ -61,13 +90,14 @@ std::string stat_of(const Call& call) {
 
 }  // namespace
 
-/// Without "search", resolvers would try each name in the domain of the host, too.
-std::optional<std::string> text_of_machine(const Call& call, const std::string& path) {
-  if (path == "/etc/hosts") return hosts_of(*call.machine.network);
+/// Without "search", resolvers would try each name in the domain of the host, too. They ask DNS before
+/// /etc/hosts, so that the name server learns which names a program needs.
+std::optional<std::string> text_of_machine(const Call& call, const std::string& path, int flags) {
+  if (path == "/etc/hosts") return text_of_hosts(*call.machine.network, flags);
   if (path == "/etc/resolv.conf")
     return fmt::format("nameserver {}\noptions ndots:0\n{}", net::NameServer::address().ip_text(),
                        name_of_machine(call).find('.') == std::string::npos ? "" : "search .\n");
-  if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: files dns\n";
+  if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: dns files\n";
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
   if (path == "/proc/self/stat" ||
@@ -103,7 +133,14 @@ std::optional<Answer> mind_opening(const Call& call, const std::string& path, co
 
 Family network_machine_calls() {
   const auto refuse = [](Call&) { return Answer::give(-EPERM); };
-  return {{HEARSAY_CALL(sethostname), refuse},
+  const auto looks = [](int number, std::string_view name) {
+    return TrappedCall{
+        .number = number, .name = name, .handle = on_stat, .files = TrappedCall::OnFiles::looks};
+  };
+  return {looks(HEARSAY_CALL(stat)),
+          looks(HEARSAY_CALL(newfstatat)),
+          looks(HEARSAY_CALL(statx)),
+          {HEARSAY_CALL(sethostname), refuse},
           {HEARSAY_CALL(setdomainname), refuse},
           {HEARSAY_CALL(uname), on_uname},
           {HEARSAY_CALL(getrusage), on_getrusage}};

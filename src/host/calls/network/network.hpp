@@ -88,6 +88,7 @@ void signal_owners(Machine& machine);
 std::optional<Answer> mind_opening(const Call& call, const std::string& path, const Opening& opening);
 
 /// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
-std::optional<std::string> text_of_machine(const Call& call, const std::string& path);
+/// The program opens it with `flags`.
+std::optional<std::string> text_of_machine(const Call& call, const std::string& path, int flags);
 
 }  // namespace hearsay::host
