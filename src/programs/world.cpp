@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/shown.hpp"
 #include "checks/crashes.hpp"
 #include "checks/flaws.hpp"
 #include "faults/kinds.hpp"
