@@ -156,7 +156,7 @@ struct Drawing {
   bool is_narrow = false;  ///< it always aims at one protocol or port
 
   /// Many programs crash at once under it, which would hide their other bugs. So the first runs leave it out.
-  bool is_blunt = false;
+  bool crashes_many_programs = false;
 };
 
 }  // namespace hearsay::faults

@@ -141,8 +141,11 @@ struct Kind {
   std::vector<Drawing> drawings = {};
   /// The key of a time that makes the fault milder if it is shorter; empty: there is none.
   std::string_view length_key = "for";
-  /// Lines of TOML, each of which makes the fault milder or simpler. A minimizer tries them.
-  std::vector<std::string_view> milder = {};
+  /// Values of parameters, each of which makes the fault milder or simpler. A minimizer tries them.
+  std::vector<std::pair<std::string_view, scenario::Value>> milder = {};
+
+  /// For how long after that length a rule still acts, in a cluster of this size; null: not at all.
+  Duration (*outlasts)(const scenario::Fault& rule, NodeId nodes) = nullptr;
   /// How long a rule of this kind delays messages at most; null: it does not.
   Longest (*longest_delay)(const scenario::Fault& rule) = nullptr;
   /// The keys that set this delay. Errors are placed at the first of them that is written.

@@ -52,7 +52,7 @@ Kind kill() {
                     .changes_cluster = [](const scenario::Fault& rule) { return rule.is("address", "new"); }},
           .drawings = drawings_of_kill(),
           .length_key = kRestart,
-          .milder = {"state = \"keep\"", "address = \"same\"", "moment = \"exact\""},
+          .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
           .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
           .instruction = "Kill {nodes} with SIGKILL",
           .on_messages = nullptr,

@@ -154,7 +154,7 @@ std::vector<Drawing> drawings_of_partition() {
              return drawn_sides(draw, stage, draw.one_in(2, "alone") ? 1 : stage.nodes / 2) +
                     "\nhow = \"unreachable\"";
            },
-       .is_blunt = true},
+       .crashes_many_programs = true},
       {.name = "one way",
        .noun = "a one-way partition",
        .keys =
@@ -201,7 +201,7 @@ Kind partition() {
                 .check = check_partition,
                 .effect = Effect::separates},
       .drawings = drawings_of_partition(),
-      .milder = {"how = \"silent\""},
+      .milder = {{"how", "silent"}},
       .instruction = "Cut the network between {between}",
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Partition>(context);

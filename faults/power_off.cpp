@@ -43,7 +43,7 @@ Kind power_off() {
                     .changes_cluster = [](const scenario::Fault&) { return true; }},
           .drawings = drawings_of_power_off(),
           .length_key = kRestart,
-          .milder = {"state = \"keep\"", "address = \"same\"", "moment = \"exact\""},
+          .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
           .takes_down = [](const scenario::Fault&) { return Takedown::How::power_off; },
           .why_not_elsewhere = "the nodes of a model have no machine; use kind = \"kill\"",
           .instruction = "Cut the power of {nodes}",

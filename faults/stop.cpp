@@ -39,7 +39,7 @@ Kind stop() {
                 .changes_cluster = [](const scenario::Fault&) { return true; }},
       .drawings = drawings_of_stop(),
       .length_key = kRestart,
-      .milder = {"state = \"keep\"", "address = \"same\""},
+      .milder = {{"state", "keep"}, {"address", "same"}},
       .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
       .why_not_elsewhere = "the nodes of a model say no goodbye; use kind = \"kill\"",
       .instruction = "Shut down {nodes} gracefully",

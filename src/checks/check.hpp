@@ -8,10 +8,12 @@
 #include <vector>
 
 #include "base/parameter.hpp"
-#include "checks/figure.hpp"
+#include "scenario/figure.hpp"
 #include "history/history.hpp"
 
 namespace hearsay::checks {
+
+using scenario::Figure;
 
 class Check : public history::Observer {
  public:

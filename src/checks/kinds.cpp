@@ -58,12 +58,12 @@ std::string_view why_not(const Figure& figure, const scenario::Scenario& scenari
   return "";
 }
 
-std::vector<std::string_view> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario) {
-  std::vector<std::string_view> names;
+std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario) {
+  std::vector<const Figure*> all;
   for (const Kind& kind : kinds())
     for (const Figure& figure : kind.figures)
-      if (figure.zero == zero && applies(kind, scenario)) names.push_back(figure.name);
-  return names;
+      if (figure.zero == zero && applies(kind, scenario)) all.push_back(&figure);
+  return all;
 }
 
 std::vector<measure::Finding> failures_in(const measure::Programs& found) {
@@ -83,12 +83,5 @@ std::uint64_t losses_in(const measure::Programs& found) {
   return count;
 }
 
-const scenario::Expectation* expectation_on(std::string_view figure, const scenario::Scenario& scenario) {
-  const Figure* const known = figure_named(figure);
-  const auto found = std::ranges::find_if(scenario.expectations, [&](const scenario::Expectation& each) {
-    return known != nullptr && (trimmed(each.that).starts_with(figure) || trimmed(each.that) == known->word);
-  });
-  return found == scenario.expectations.end() ? nullptr : &*found;
-}
 
 }  // namespace hearsay::checks

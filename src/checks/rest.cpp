@@ -22,7 +22,7 @@ namespace hearsay::checks {
 namespace {
 
 constexpr std::string_view kTraffic = "traffic";
-constexpr std::string_view kRestless = "restless";
+
 
 class Rest final : public Check {
  public:

@@ -145,7 +145,7 @@ std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
   const auto set = [&](const std::string& key, std::optional<Duration> time, std::optional<Duration> usual) {
     if (time && time != usual) settings += " --set " + shell_word(key + '=' + format_duration(*time));
   };
-  set("publish.deadline", row.test.time("publish", "deadline"), written.test.time("publish", "deadline"));
+  set("publish.deadline", row.test.deadline, written.test.deadline);
   set("clients.quiet", row.quiet(), written.quiet());
   for (std::size_t i = 0; i < row.test.steps.size(); ++i) {
     const search::Step& step = row.test.steps[i];
@@ -187,7 +187,7 @@ report::Tried::Failure TryPrinter::report_of(const questions::Counterexample& fa
   if (!failure.also.empty() && failure.beyond && !failure.beyond->empty())
     lines.back() += fmt::format("; but Maelstrom can do \"{}\"", failure.also);
   questions::Row row = failure.row;
-  if (failure.waited) row.set_quiet(*failure.waited);
+  if (failure.waited) row.test.quiet = *failure.waited;
   if (failure.smallest) told.story = failure.smallest->story;
   told.scenario = failure.smallest ? failure.smallest->toml : questions::toml_of(row, subject_);
   told.repeat = part_ == nullptr ? command_to_repeat(row)

@@ -15,7 +15,7 @@ scenario::Scenario without_some(const scenario::Scenario& scenario, const std::s
   other.programs.checks = scenario.programs.checks;
   other.expectations = scenario.expectations;
   std::erase_if(other.expectations,
-                [](const scenario::Expectation& each) { return trimmed(each.that).starts_with("recovery"); });
+                [](const scenario::Expectation& each) { return each.condition.metric == scenario::Metric::recovery; });
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     if (!faults.contains(static_cast<Fate>(i + 1))) other.faults.push_back(scenario.faults[i]);
     if (scenario.programs.server) other.run.length = std::max(other.run.length, scenario.faults[i].window.at);

@@ -114,7 +114,8 @@ std::vector<verdict::Failure> failures_to_tell(const Scenario& scenario, const m
 }
 
 Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::Failure& failure) {
-  const search::TestCase test = search::TestCase::of(scenario).expect({failure.expectation});
+  search::TestCase test = search::TestCase::of(scenario);
+ test.expectations = {failure.expectation};
   Cause cause;
   std::vector<Scenario> fewer;
   std::vector<std::string> left_out;

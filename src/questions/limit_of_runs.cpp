@@ -10,6 +10,7 @@
 #include "base/errors.hpp"
 #include "report/comparison_cells.hpp"
 #include "verdict/stretches.hpp"
+#include "checks/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -89,7 +90,7 @@ class SearchOfRuns {
     runs_ += runs;
     tried.runs += runs;
     tried.held += count(verdict::Verdict::pass);
-    const checks::Figure* figure = verdict::conditions(scenario).front().figure;
+    const checks::Figure* figure = scenario.expectations.front().condition.figure;
     const auto per =
         figure != nullptr && outcome->programs ? outcome->programs->tally_of(figure->per) : std::nullopt;
     tried.watched += per ? per->sum : outcome->duration;
@@ -116,7 +117,7 @@ class SearchOfRuns {
 }  // namespace
 
 scenario::Scenario expecting_only(const std::string& until, scenario::Scenario scenario) {
-  scenario.expectations = {{.that = until, .where = {"--until", 1, 1}}};
+  scenario.expectations = {scenario::expectation_that(until, {"--until", 1, 1}, names(scenario.faults), checks::figures())};
   return scenario;
 }
 

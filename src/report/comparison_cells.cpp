@@ -60,7 +60,7 @@ bool any_never_entered(const Comparison& comparison) {
 std::string figure_cell(const checks::Figure& figure, const Row& row) {
   const std::optional<measure::Tally> tally = tally_of(figure, row);
   if (!tally) return "-";
-  const std::int64_t value = figure.value_of(*tally);
+  const std::int64_t value = checks::value_of(figure, *tally);
   if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
   if (tally->greatest_censored > value) return "> " + rounded_duration(tally->greatest_censored);
   if (tally->count == 0) return "-";

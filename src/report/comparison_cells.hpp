@@ -9,6 +9,7 @@
 
 #include "report/comparison.hpp"
 #include "report/table.hpp"
+#include "checks/kinds.hpp"
 
 namespace hearsay::report {
 

@@ -4,6 +4,7 @@
 #include "report/comparison_cells.hpp"
 #include "report/csv_field.hpp"
 #include "verdict/rates.hpp"
+#include "checks/kinds.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -53,7 +54,7 @@ void add_standing(const Comparison& comparison, const Row& row, std::vector<std:
 std::string figure_field(const checks::Figure& figure, const Row& row) {
   const std::optional<measure::Tally> tally = tally_of(figure, row);
   if (!tally || tally->count == 0) return "";
-  const std::int64_t value = figure.value_of(*tally);
+  const std::int64_t value = checks::value_of(figure, *tally);
   if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
   return value == kNever ? "inf" : in_ms(value);
 }

@@ -57,8 +57,8 @@ Json all_figures(const measure::Programs& programs, const scenario::Scenario& sc
     if (const std::optional<measure::Tally> tally = programs.tally_of(figure->name))
       all[std::string(figure->name)] = figure->unit == checks::Figure::Unit::time ? times_object(*tally)
                                        : figure->unit == checks::Figure::Unit::share
-                                           ? Json(checks::Figure::share_of(*tally))
-                                           : Json(figure->value_of(*tally));
+                                           ? Json(checks::share_of(*tally))
+                                           : Json(checks::value_of(*figure, *tally));
   return all;
 }
 

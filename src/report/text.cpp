@@ -205,7 +205,7 @@ void add_checks(const measure::Programs& programs, const scenario::Scenario& sce
     const std::optional<measure::Tally> tally = programs.tally_of(figure->name);
     if (!figure->is_compared() || !tally) continue;
     std::string text = figure->unit == checks::Figure::Unit::time ? times(*figure, *tally, scenario)
-                                                                  : fmt::to_string(figure->value_of(*tally));
+                                                                  : fmt::to_string(checks::value_of(*figure, *tally));
     if (const std::optional<measure::Tally> per = programs.tally_of(figure->per))
       text += " in " + rounded_duration(per->sum);
     if (!text.empty()) table.add({std::string(figure->label), text});

@@ -27,13 +27,11 @@ scenario::Known make_known() {
   for (const checks::Kind& kind : checks::kinds())
     known.keys_of_checks.insert(known.keys_of_checks.end(), kind.keys.begin(), kind.keys.end());
   known.zero_figures = [](const scenario::Scenario& scenario) {
-    std::vector<scenario::ZeroFigure> all;
-    for (const std::string_view name : checks::figures_that_are(checks::Figure::Zero::always, scenario))
-      all.push_back(
-          {name, checks::figure_named(name)->expectation(), checks::figure_named(name)->is_optional});
-    return all;
+    return checks::figures_that_are(checks::Figure::Zero::always, scenario);
   };
-  for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
+  known.figures = checks::figures();
+
+for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
   return known;
 }
 
@@ -51,8 +49,8 @@ std::optional<std::string> unseen_recovery(const scenario::Scenario& scenario) {
 }
 
 void check(const scenario::Scenario& scenario, const scenario::Expectation& expectation,
-           const std::vector<std::string>& faults, std::vector<Problem>& problems) {
-  const verdict::Condition condition = verdict::parse_condition(expectation.that, expectation.where, faults);
+           std::vector<Problem>& problems) {
+ const verdict::Condition& condition = expectation.condition;
   if (const auto why = verdict::not_of_a_phase(condition); why && expectation.during_at)
     problems.push_back({*expectation.during_at, *why});
   const bool is_of_values =
@@ -87,15 +85,9 @@ scenario::Scenario load_text(const std::string& text, const std::string& file,
 
 void validate(const scenario::Scenario& scenario) {
   std::vector<Problem> problems = faults::problems(scenario);
-  const std::vector<std::string> names = scenario::names(scenario.faults);
-  for (const scenario::Expectation& expectation : scenario.expectations) {
-    try {
-      check(scenario, expectation, names, problems);
-    } catch (const InputError& error) {
-      problems.insert(problems.end(), error.problems().begin(), error.problems().end());
-    }
-  }
-  if (!problems.empty()) throw InputError(std::move(problems));
+  for (const scenario::Expectation& expectation : scenario.expectations) check(scenario, expectation, problems);
+
+if (!problems.empty()) throw InputError(std::move(problems));
 }
 
 }  // namespace hearsay::runner

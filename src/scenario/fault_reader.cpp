@@ -13,6 +13,7 @@
 #include "scenario/phase.hpp"
 #include "scenario/ramp_reader.hpp"
 #include "scenario/window_reader.hpp"
+#include "scenario/pattern.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -206,6 +207,13 @@ void refuse_duplicates(std::span<const Node> tables, std::vector<Problem>& probl
 }
 
 }  // namespace
+
+std::map<std::string, bool, std::less<>> roles_of(const Programs& programs) {
+  std::map<std::string, bool, std::less<>> roles;
+  if (programs.server)
+    for (const auto& [name, role] : programs.server->roles) roles[name] = Pattern(role.match).groups() > 0;
+  return roles;
+}
 
 std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
                                std::vector<Problem>& problems) {

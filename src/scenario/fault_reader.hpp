@@ -19,6 +19,9 @@ struct FaultContext {
   Course course;
 };
 
+/// The roles of the programs, for Members.
+std::map<std::string, bool, std::less<>> roles_of(const Programs& programs);
+
 /// Reads the faults in `tables`. Adds what is wrong with them to `problems`.
 std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
                                std::vector<Problem>& problems);

@@ -22,9 +22,12 @@ bool is_written(const Parameter& declared, Fields& fields) {
   return !means_none(declared.fallback) || text == nullptr || lower_case(text->text) != declared.fallback;
 }
 
-/// A default that counts nodes is lowered to the number of nodes.
-Value default_of(const Parameter& declared, const Members& members) {
+
+}  // namespace
+
+std::optional<Value> default_of(const Parameter& declared, const Members& members) {
   static const Members kUnknown;
+  if (declared.fallback.empty() || means_none(declared.fallback)) return {};
   const std::optional<Node> node = parse_value(declared.fallback, {});
   Reading<Value> reading = node ? value_of(declared, kUnknown).read(*node) : Reading<Value>{};
   HEARSAY_CHECK(reading.value.has_value(), "bad default of parameter " + std::string(declared.name));
@@ -32,10 +35,8 @@ Value default_of(const Parameter& declared, const Members& members) {
     auto& count = std::get<std::uint64_t>(*reading.value);
     count = std::min<std::uint64_t>(count, *members.nodes);
   }
-  return *std::move(reading.value);
+  return std::move(reading.value);
 }
-
-}  // namespace
 
 void read_parameter(const Parameter& declared, const Members& members, Fields& fields,
                     Parameters& parameters) {
@@ -47,7 +48,7 @@ void read_parameter(const Parameter& declared, const Members& members, Fields& f
     if (!fields.read(declared.name, kind, value)) return;
   } else {
     if (means_none(declared.fallback)) return;
-    value = default_of(declared, members);
+    value = default_of(declared, members).value();
   }
   parameters.parameters.insert_or_assign(std::string(declared.name), std::move(value));
 }

@@ -9,6 +9,9 @@
 
 namespace hearsay::scenario {
 
+/// Nothing if the parameter has no default. One that counts nodes is lowered to the number of nodes.
+std::optional<Value> default_of(const Parameter& declared, const Members& members = {});
+
 /// Puts the written value of `declared` into `parameters`, or else the default. Reports what is wrong.
 void read_parameter(const Parameter& declared, const Members& members, Fields& fields,
                     Parameters& parameters);

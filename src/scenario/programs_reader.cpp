@@ -171,16 +171,12 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
 
 void expect_of_programs(Scenario& scenario, const Known& known, const Location& where) {
   if (known.zero_figures == nullptr) return;
-  for (const ZeroFigure& figure : known.zero_figures(scenario)) {
-    const auto is_of_it = [&](const Expectation& each) {
-      return trimmed(each.that).starts_with(figure.name) || trimmed(each.that) == figure.expectation;
-    };
-    if (std::ranges::none_of(scenario.expectations, is_of_it))
-      scenario.expectations.push_back(
-          {.that = figure.expectation,
-           .where = where,
-           .source = figure.is_optional ? Expectation::Source::optional : Expectation::Source::by_default});
-  }
+  for (const Figure* figure : known.zero_figures(scenario))
+    if (expectation_on(figure->name, scenario) == nullptr) {
+      Expectation& added = scenario.expectations.emplace_back(expectation_of_none(*figure));
+      added.where = where;
+      added.source = figure->is_optional ? Expectation::Source::optional : Expectation::Source::by_default;
+    }
 }
 
 }  // namespace hearsay::scenario

@@ -15,7 +15,6 @@
 #include "scenario/groups.hpp"
 #include "scenario/load.hpp"
 #include "scenario/network_reader.hpp"
-#include "scenario/pattern.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/programs_reader.hpp"
 #include "scenario/search_reader.hpp"
@@ -64,8 +63,7 @@ class ScenarioReader {
     scenario_.clients = read_clients(section("clients"), scenario_, top_, known_);
     read_run(section("run"));
     read_steps();
-    for (Node& node : top_.tables("expect", "expect"))
-      scenario_.expectations.push_back(read_expectation(node, names_of_phases(), problems_));
+    read_expectations();
     if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
     scenario_.search = read_search(section("search"), top_, known_, problems_);
     top_.finish();
@@ -92,7 +90,7 @@ class ScenarioReader {
   void read_steps() {
     const Server server = scenario_.programs.server.value_or(Server());
     Members members = members_;
-    for (const auto& [name, role] : server.roles) members.roles[name] = Pattern(role.match).groups() > 0;
+    members.roles = roles_of(scenario_.programs);
     scenario_.faults =
         read_faults(top_.tables("fault", "fault"), FaultContext{known_.faults, members, course()}, problems_);
     for (Fault& fault : scenario_.faults)
@@ -100,6 +98,15 @@ class ScenarioReader {
         if (const auto action = server.actions.find(fault.get<std::string>("do"));
             action != server.actions.end())
           fault.role = action->second.role;
+  }
+
+  void read_expectations() {
+    for (Node& node : top_.tables("expect", "expect")) try {
+        Expectation& read = scenario_.expectations.emplace_back(read_expectation(node, names_of_phases(), problems_));
+        if (!read.that.empty()) read.condition = parse_condition(read.that, read.where, names(scenario_.faults), known_.figures);
+      } catch (const InputError& error) {
+        problems_.insert(problems_.end(), error.problems().begin(), error.problems().end());
+      }
   }
 
   void take_defaults_of_servers() {

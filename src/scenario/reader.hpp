@@ -20,12 +20,6 @@ struct KnownWorkload {
   std::uint64_t most_distinct = 0;  ///< how many distinct deltas it has; 0: it has no deltas
 };
 
-/// A figure of programs, and the expectation that it is 0.
-struct ZeroFigure {
-  std::string_view name;
-  std::string expectation;
-  bool is_optional = false;
-};
 
 /// What a scenario may name.
 struct Known {
@@ -38,7 +32,8 @@ struct Known {
   std::vector<Parameter> keys_of_checks = {};  ///< in [nodes]
 
   /// The figures of programs that must be 0, unless the scenario expects something else of them.
-  std::vector<ZeroFigure> (*zero_figures)(const Scenario& scenario) = nullptr;
+  std::vector<const Figure*> (*zero_figures)(const Scenario& scenario) = nullptr;
+  std::vector<const Figure*> figures = {};  ///< of all checks
 };
 
 /// Reads the file at `path`, merged over the file that it `extends`, and applies `settings` on top

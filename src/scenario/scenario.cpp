@@ -11,12 +11,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Whether some expectation begins with a word.
-bool asks(const Scenario& scenario, std::string_view word) {
-  return std::ranges::any_of(scenario.expectations, [word](const Expectation& expectation) {
-    const std::size_t first = expectation.that.find_first_not_of(" \t\r\n");
-    return first != std::string::npos && expectation.that.compare(first, word.size(), word) == 0;
-  });
+bool asks(const Scenario& scenario, Metric metric) {
+  return std::ranges::any_of(scenario.expectations, [metric](const Expectation& each) { return each.condition.metric == metric; });
 }
 
 /// When the first window of a fault closes at the latest, or when it opens if it never closes. Then its nodes
@@ -68,9 +64,26 @@ std::optional<Duration> longest_downtime(const Fault& fault) {
   return model.high == kNever ? kHour : model.high;
 }
 
-bool asks_recovery(const Scenario& scenario) { return asks(scenario, "recovery"); }
+Expectation expectation_that(std::string that, const Location& where, const std::vector<std::string>& faults,
+                             std::span<const Figure* const> figures) {
+  Condition condition = parse_condition(that, where, faults, figures);
+  return {.that = std::move(that), .where = where, .condition = std::move(condition)};
+}
+
+Expectation expectation_of_none(const Figure& figure) {
+  return expectation_that(figure.expectation(), {}, {}, std::array{&figure});
+}
+
+const Expectation* expectation_on(std::string_view figure, const Scenario& scenario) {
+  const auto found = std::ranges::find_if(scenario.expectations, [figure](const Expectation& each) {
+    return each.condition.figure != nullptr && each.condition.figure->name == figure;
+  });
+  return found == scenario.expectations.end() ? nullptr : &*found;
+}
+
+bool asks_recovery(const Scenario& scenario) { return asks(scenario, Metric::recovery); }
 bool asks_convergence(const Scenario& scenario) {
-  return asks(scenario, "converged") || asks(scenario, "staleness");
+  return asks(scenario, Metric::converged) || asks(scenario, Metric::staleness);
 }
 
 void set_seed(Scenario& scenario, std::uint64_t seed) {

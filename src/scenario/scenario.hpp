@@ -23,6 +23,7 @@
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
 #include "scenario/tree.hpp"
+#include "scenario/condition.hpp"
 
 namespace hearsay::scenario {
 
@@ -196,6 +197,9 @@ std::set<std::string> roles_in(const Fault& fault);
 /// Whether only the run can tell when a fault opens, or whom it hits.
 inline bool is_cued(const Fault& fault) { return fault.when || !roles_in(fault).empty(); }
 
+/// The name of the request that a fault with the effect `asks` makes.
+inline const std::string& action_of(const Fault& fault) { return fault.get<std::string>("do"); }
+
 /// How long a fault keeps a node down at most. Nothing: it restarts no node.
 std::optional<Duration> longest_downtime(const Fault& fault);
 
@@ -210,9 +214,9 @@ enum class Severity {
   warn,  ///< a run that misses it only gets a warning
 };
 
-/// One [[expect]]: `that` as written, which src/verdict parses; `after_heal = "10s"` is `recovery <= 10s`.
+/// One [[expect]]. `after_heal = "10s"` is `recovery <= 10s`.
 struct Expectation {
-  std::string that;
+  std::string that;  ///< as written; it is only shown and saved
   Location where;                          ///< where the text of `that`, or the value of `after_heal`, begins
   std::string during = {};                 ///< the name of one of the phases; empty: all of the run
   std::optional<Location> during_at = {};  ///< where `during` is written, if it is
@@ -220,7 +224,15 @@ struct Expectation {
 
   /// Programs get some expectations by default. An optional one counts only in runs that can judge it.
   enum class Source : std::uint8_t { written, by_default, optional } source = Source::written;
+  Condition condition = {};
 };
+
+/// The expectation with this text. Throws as `parse_condition` does.
+Expectation expectation_that(std::string that, const Location& where = {}, const std::vector<std::string>& faults = {},
+                             std::span<const Figure* const> figures = {});
+
+/// The expectation that a figure is 0.
+Expectation expectation_of_none(const Figure& figure);
 
 /// [search] and [[known]]. Only `try` reads them.
 struct Search {
@@ -293,7 +305,10 @@ std::string_view form_of_read(const Scenario& scenario);
 /// The names of all faults, in their order.
 std::vector<std::string> names(const std::vector<Fault>& faults);
 
-/// Whether an expectation is about recovery: its text begins with that word. Then recovery must be measured.
+/// The first expectation on a figure; null: there is none.
+const Expectation* expectation_on(std::string_view figure, const Scenario& scenario);
+
+/// Whether an expectation is about recovery. Then recovery must be measured.
 bool asks_recovery(const Scenario& scenario);
 
 /// Whether an expectation is about what nodes serve.

@@ -6,8 +6,6 @@
 #include <map>
 #include <utility>
 
-#include "base/units.hpp"
-#include "scenario/written.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -15,13 +13,12 @@ namespace {
 using faults::Draw;
 using scenario::Effect;
 
-/// How often a burst has steps of an effect. Those that change what a node knows or is count most.
+/// 0 for the effects that share one weight.
 std::uint64_t weight_of(Effect effect, const Menu& menu) {
-  if (effect == Effect::asks) return 4 + 2 * menu.program.programs.server.value().actions.size();
-  if (effect == Effect::stops) return 8;
-  if (effect == Effect::separates) return 6;
-  if (effect == Effect::pauses) return 4;
-  return effect == Effect::delays ? 2 : effect == Effect::drops ? 4 : 0;
+  const std::uint64_t actions = effect == Effect::asks ? menu.program.programs.server.value().actions.size() : 0;
+  for (const auto& [each, weight] : odds().effects)
+    if (each == effect) return weight + odds().each_action * actions;
+  return 0;
 }
 
 /// A step before it has its keys. The same draw gives the same keys again.
@@ -47,14 +44,14 @@ class DeepDrawing {
       if (way.drawing->place == faults::Drawing::Place::prelude) preludes_.push_back(&way);
       if (way.drawing->place != faults::Drawing::Place::anywhere) continue;
       Ways& own = weight_of(effect, sketch.menu) > 0 ? by_effect_[effect] : others;
-      own.insert(own.end(), std::size_t{way.drawing->weight} * (way.drawing->is_narrow ? 5 : 1), &way);
+      own.insert(own.end(), std::size_t{way.drawing->weight} * (way.drawing->is_narrow ? odds().narrow_ways : 1), &way);
       if (effect == Effect::separates && way.drawing->may_last)
         cuts_.insert(cuts_.end(), way.drawing->weight, &way);
     }
     std::vector<Ways> all;
     for (const auto& [effect, ways] : by_effect_) all.insert(all.end(), weight_of(effect, sketch.menu), ways);
-    if (!others.empty()) all.insert(all.end(), 2, others);
-    if (!aftermaths_.empty() && by_effect_.contains(Effect::stops)) all.insert(all.end(), 2, aftermaths_);
+    if (!others.empty()) all.insert(all.end(), odds().other_effects, others);
+    if (!aftermaths_.empty() && by_effect_.contains(Effect::stops)) all.insert(all.end(), odds().aftermaths, aftermaths_);
     for (std::uint64_t i = 0; i < burst.variety && !all.empty(); ++i)
       kinds_.push_back(any_of(all, burst.kinds, fmt::format("kind {}", i)));
   }
@@ -62,17 +59,17 @@ class DeepDrawing {
   void run(const Draw& draw) {
     for (std::uint64_t i = 0; i < burst_.steps && !kinds_.empty(); ++i)
       draw_step(draw.of(fmt::format("step {}", i)));
-    if (by_effect_.contains(Effect::asks) && !burst_.kinds.one_in(4, "no work")) draw_work(draw.of("work"));
+    if (by_effect_.contains(Effect::asks) && !odds().no_work.comes(burst_.kinds, "no work")) draw_work(draw.of("work"));
   }
 
  private:
   Duration length(const Draw& draw) const {
-    return draw.one_in(2, "long") ? draw.time("length", burst_.longest / 2, burst_.longest)
+    return odds().long_step.comes(draw, "long") ? draw.time("length", burst_.longest / 2, burst_.longest)
                                   : draw.any_time("length", burst_.longest / 32, burst_.longest);
   }
   Duration soon(const Draw& draw) const { return draw.time("soon", kMillisecond, sketch_.exchange); }
   Duration gap(const Draw& draw) const {
-    return draw.one_in(3, "at once") ? soon(draw)
+    return odds().at_once.comes(draw, "at once") ? soon(draw)
                                      : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
   }
 
@@ -81,14 +78,14 @@ class DeepDrawing {
   }
   NodeId other_than(NodeId node) const { return node == burst_.focus ? burst_.peer : burst_.focus; }
   NodeId node(const Draw& draw) const {
-    const std::uint64_t which = draw.number("which node", 1, 5);
-    return which <= 3 ? burst_.focus : which == 4 ? burst_.peer : any_node(draw);
+    const std::uint64_t which = draw.number("which node", 1, odds().on_focus + odds().on_peer + odds().on_any);
+    return which <= odds().on_focus ? burst_.focus : which <= odds().on_focus + odds().on_peer ? burst_.peer : any_node(draw);
   }
 
   /// Just after the start of an earlier step, amid it, or after its end. Mostly that step is the last one.
   Duration moment(const Draw& draw) const {
     if (made_.empty()) return begin_ + soon(draw);
-    const Choice& earlier = draw.one_in(3, "any step") ? any_of(made_, draw, "step") : made_.back();
+    const Choice& earlier = odds().aims_at_any.comes(draw, "any step") ? any_of(made_, draw, "step") : made_.back();
     const std::uint64_t where = draw.number("where", 1, 4);
     if (where == 1) return earlier.at + soon(draw);
     if (where == 2 && earlier.length > kMillisecond)
@@ -119,14 +116,14 @@ class DeepDrawing {
     const Choice* const last =
         made_.empty() || made_.back().way->drawing->place != faults::Drawing::Place::anywhere ? nullptr
                                                                                               : &made_.back();
-    if (last != nullptr && last->way->kind->known.effect == Effect::asks && draw.one_in(4, "rival")) {
+    if (last != nullptr && last->way->kind->known.effect == Effect::asks && odds().rival.comes(draw, "rival")) {
       choice = {last->way, last->draw, other_than(last->node),
                 last->at + draw.any_time("rival at", sketch_.exchange), 0};
-    } else if (last != nullptr && draw.one_in(8, "waits") && wait_for_line(step_of(choice), *last, draw)) {
+    } else if (last != nullptr && odds().waits_for_line.comes(draw, "waits") && wait_for_line(step_of(choice), *last, draw)) {
       return;
     }
     add(choice);
-    if (burst_.kinds.one_in(2, "has preludes") && draw.one_in(2, "prelude")) draw_prelude(draw.of("prelude"));
+    if (odds().has_preludes.comes(burst_.kinds, "has preludes") && odds().prelude.comes(draw, "prelude")) draw_prelude(draw.of("prelude"));
   }
 
   /// A fault on what a node sends just before it goes down, and while it does. It takes effect after the
@@ -146,19 +143,17 @@ class DeepDrawing {
   bool wait_for_line(Step step, const Choice& last, const Draw& draw) {
     const auto lines = sketch_.menu.rare_lines.find(last.way->kind->known.effect);
     if (lines == sketch_.menu.rare_lines.end() || lines->second.empty()) return false;
-    sketch_.add(step.set("at", last.at)
-                    .set(fmt::format(R"(when = {{ log = {}, after = "{}", within = "{}" }})",
-                                     scenario::toml_string(any_of(lines->second, draw, "line")),
-                                     format_duration(draw.any_time("after", burst_.longest / 8)),
-                                     format_duration(last.length + kSecond))));
-    return true;
+    step.when = {.log = any_of(lines->second, draw, "line"), .after = draw.any_time("after", burst_.longest / 8), .within = last.length + kSecond};
+    sketch_.add(step.set_at(last.at));
+
+return true;
   }
 
   /// A node is down for long, and meanwhile the step is about it.
   void draw_aftermath(Choice choice) {
     const Duration down = choice.draw.time("down", burst_.longest / 2, burst_.longest);
     const Choice outage = {way_with(Effect::stops, choice.draw), choice.draw, choice.node, choice.at, down};
-    sketch_.add(step_of(outage).set(fmt::format("nodes = {}", choice.node)));
+    sketch_.add(step_of(outage).set("nodes", scenario::Selector::of_nodes({choice.node})));
     made_.push_back(outage);
     choice.at += choice.draw.time("meanwhile", down / 4, down - kMillisecond);
     add(choice);
@@ -169,10 +164,10 @@ class DeepDrawing {
     const Duration at =
         sketch_.test.steps_end() + draw.any_time("at", burst_.longest / 32, burst_.longest / 4);
     std::vector<NodeId> workers = draw.shuffled(sketch_.members);
-    workers.resize(draw.number("workers", 1, std::min<NodeId>(sketch_.members, 4)));
+    workers.resize(std::min<std::size_t>(odds().workers.drawn(draw, "workers"), workers.size()));
     for (const NodeId worker : workers) {
       const Draw own = draw.of(std::to_string(worker));
-      if (!cuts_.empty() && !draw.one_in(4, "is heard"))
+      if (!cuts_.empty() && !odds().work_is_heard.comes(draw, "is heard"))
         add({any_of(cuts_, own, "cut"), own.of("cut"), worker, at, kSecond});
       add({way_with(Effect::asks, own), own, worker, at + soon(own), 0});
     }

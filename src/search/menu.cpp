@@ -11,14 +11,14 @@ namespace {
 using faults::Drawing;
 
 /// A port from 32768 on was chosen by the machine, and is another one on each node.
-std::vector<std::string> kinds_of_traffic(const Traffic& traffic) {
+std::vector<Way::Part> kinds_of_traffic(const Traffic& traffic) {
   constexpr std::uint16_t kFirstChosen = 32'768;
-  std::vector<std::string> all;
-  if (!traffic.udp.empty()) all = {"protocol = \"udp\"", "protocol = \"tcp\""};
+  std::vector<Way::Part> all;
+if (!traffic.udp.empty()) all = {{"udp"}, {"tcp"}};
   std::set<std::uint16_t> numbers = traffic.udp;
   numbers.insert(traffic.tcp.begin(), traffic.tcp.end());
   for (const std::uint16_t port : numbers)
-    if (numbers.size() > 1 && port < kFirstChosen) all.push_back(fmt::format("port = {}", port));
+    if (numbers.size() > 1 && port < kFirstChosen) all.push_back({.port = port});
   return all;
 }
 
@@ -41,17 +41,12 @@ Way Way::named(std::string_view name) {
 }
 
 Step Way::step(const faults::Draw& draw, const faults::Stage& stage, Duration at) const {
-  return step_of(std::string(drawing->name), std::string(kind->known.declaration.name),
-                 drawing->keys(draw, stage), at,
-                 drawing->has_length ? std::optional(stage.length) : std::nullopt);
+  Step step = step_of(std::string(drawing->name), kind->known.declaration.name, drawing->keys(draw, stage), at,
+                 drawing->has_length ? std::optional(stage.length) : std::nullopt, stage.program);
+  step.drawing = drawing;
+  return step;
 }
 
-const Drawing* drawing_of(const Step& step) {
-  const std::vector<Drawing>& all = faults::kind_named(step.kind).drawings;
-  const auto found =
-      std::ranges::find_if(all, [&](const Drawing& each) { return step.name.starts_with(each.name); });
-  return found != all.end() ? &*found : all.empty() ? nullptr : &all.front();
-}
 
 void add_ways(Menu& menu, const Traffic& traffic, const std::function<bool(const TestCase&)>& is_valid) {
   const faults::Stage stage = {menu.program.programs, menu.nodes.value_or(3), 0, kSecond, menu.is_durable};
@@ -62,17 +57,20 @@ void add_ways(Menu& menu, const Traffic& traffic, const std::function<bool(const
       TestCase test = menu.blank;
       test.nodes = stage.nodes;
       const Step step = way.step(faults::Draw(Key(1, "menu")), stage, kSecond);
-      const auto takes = [&](const std::string& line) {
-        test.steps = {Step(step).set(line)};
+      const auto takes = [&](const auto& change) {
+        test.steps = {step};
+        change(test.steps.front());
         return is_valid(test);
       };
-      if (!takes("")) continue;
-      for (const char* end : {"from", "to"})
-        if (kind.known.on_messages && step.keys.find(end) == nullptr && takes(fmt::format("{} = 0", end)))
-          way.ends.emplace_back(end);
-      for (const std::string& line : kinds_of_traffic(traffic))
-        if (kind.known.on_messages && takes(line)) way.traffic.push_back(line);
-      if (!drawing.is_narrow || !way.traffic.empty()) menu.ways.push_back(std::move(way));
+      if (!takes([](Step&) {})) continue;
+      for (const auto end : {&scenario::Fault::from, &scenario::Fault::to})
+        if (kind.known.on_messages && step.*end == scenario::Selector() &&
+            takes([end](Step& own) { own.*end = scenario::Selector::of_nodes({0}); }))
+          way.ends.push_back(end);
+      for (const Way::Part& part : kinds_of_traffic(traffic))
+        if (kind.known.on_messages && takes([&](Step& own) { part.narrow(own); })) way.traffic.push_back(part);
+
+if (!drawing.is_narrow || !way.traffic.empty()) menu.ways.push_back(std::move(way));
     }
 }
 

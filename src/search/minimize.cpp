@@ -6,8 +6,9 @@
 #include <map>
 #include <utility>
 
-#include "base/units.hpp"
 #include "faults/kinds.hpp"
+#include "search/renumber.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -87,13 +88,17 @@ class Minimizer {
     return results;
   }
   Result take(const TestCase& smaller) { return take_first({smaller}).front(); }
-  TestCase copy() const { return test_; }
+  Result take_changed(const std::function<void(TestCase&)>& change) {
+    TestCase changed = test_;
+    change(changed);
+    return take(changed);
+  }
 
   // ---- Steps.
 
   /// A run ends with the round that fails, and the earlier rounds seldom matter.
   void keep_last_round() {
-    const auto is_settle = [](const Step& step) { return step.effect() == scenario::Effect::settles; };
+    const auto is_settle = [](const Step& step) { return step.effect == scenario::Effect::settles; };
     TestCase last = test_;
     while (!last.steps.empty() && is_settle(last.steps.back())) last.steps.pop_back();
     const auto settle = std::find_if(last.steps.rbegin(), last.steps.rend(), is_settle);
@@ -108,8 +113,7 @@ class Minimizer {
     constexpr std::ptrdiff_t kLeastSteps = 3;
     constexpr std::size_t kLeastKinds = 6;  // of fewer, most are needed
     const auto kind_of = [](const Step& step) {
-      const scenario::Text* const action = step.keys.find_text("do");
-      return action == nullptr ? step.kind : action->text;
+      return step.effect == scenario::Effect::asks ? scenario::action_of(step) : step.kind;
     };
     std::map<std::string, std::ptrdiff_t> counts;
     for (const Step& step : test_.steps) ++counts[kind_of(step)];
@@ -146,15 +150,15 @@ class Minimizer {
     Duration saved = 0;
     Duration busy = 0;
     for (Step& step : sooner.steps) {
-      if (!step.time("at") || step.keys.find("until") != nullptr) return test;
+      
       saved += std::max<Duration>((step.at() - busy) / kSecond - 2, 0) * kSecond;
       busy = std::max(busy, step.end(test.nodes));
-      step.set("at", step.at() - saved);
+      step.set_at(step.at() - saved);
     }
     if (sooner.interval > 0)
       sooner.versions = std::min(
           sooner.versions, static_cast<std::uint64_t>((busy - saved + 15 * kSecond) / sooner.interval + 1));
-    if (sooner.time("run", "length") > busy - saved) sooner.erase("run", "length");
+    if (sooner.length > busy - saved) sooner.length.reset();
     return saved > 0 || sooner.versions < test.versions ? sooner : test;
   }
 
@@ -165,7 +169,7 @@ class Minimizer {
     for (const scenario::Member& knob : test_.knobs().members) {
       const scenario::Node& usual = knob.node.as<scenario::Array>()->front();
       const scenario::Node* const pinned = test_.value_of(knob.key);
-      if (pinned != nullptr && take(copy().pin(knob.key, usual)) == Result::passes)
+      if (pinned != nullptr && take(TestCase(test_).pin(knob.key, usual)) == Result::passes)
         thresholds_.push_back({.of = Of::knob, .passes = 0, .step = knob.key});
     }
   }
@@ -174,35 +178,36 @@ class Minimizer {
   /// place of a part, and a fixed time in the place of a line of the log.
   void make_milder() {
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
-      for (const std::string_view line : faults::kind_named(test_.steps[i].kind).milder) {
-        TestCase milder = test_;
-        if (milder.steps[i].keys.find(line.substr(0, line.find(' '))) == nullptr) continue;
-        milder.steps[i].set(line);
-        take(milder);
-      }
-      TestCase wider = test_;
-      for (const std::string_view key : {"protocol", "port", "opened_by"}) wider.steps[i].keys.erase(key);
-      take(wider);
-      TestCase timed = test_;
-      timed.steps[i].keys.erase("when");
-      take(timed);
-      const scenario::Member* const nodes = test_.steps[i].keys.find("nodes");
-      std::vector<TestCase> fewer;
-      const scenario::Table* const drawn = nodes == nullptr ? nullptr : nodes->node.as<scenario::Table>();
-      const bool has_role = drawn != nullptr && drawn->find("role") != nullptr;
-      if (nodes != nullptr && nodes->node.as<std::int64_t>() == nullptr && (drawn == nullptr || has_role))
-        for (NodeId node = 0; node < std::min<NodeId>(test_.nodes, 5); ++node)
-          fewer.emplace_back(test_).steps[i].set("nodes = " +
-                                                 std::to_string(has_role ? test_.nodes - 1 - node : node));
-      take_first(fewer);
+      for (const auto& milder : test_.steps[i].declaration->milder)
+        if (test_.steps[i].has(milder.first)) take_changed([&](TestCase& test) { test.steps[i].set(milder.first, milder.second); });
+      if (test_.steps[i].limit > 1U) take_changed([i](TestCase& test) { test.steps[i].limit = 1; });
+      take_changed([i](TestCase& test) {
+        test.steps[i].protocol.clear();
+        test.steps[i].port = 0;
+        test.steps[i].opened_by = {};
+      });
+      take_changed([i](TestCase& test) { test.steps[i].when.reset(); });
+      if (test_.steps[i].has("nodes")) take_first(with_one_node(i));
     }
   }
 
-  /// A fault that is open before the first write that it hits would seem to need more time than it does.
+  /// Nodes with a role are mostly the later ones.
+  std::vector<TestCase> with_one_node(std::size_t step) const {
+    constexpr NodeId kMostTried = 5;
+    const auto& nodes = test_.steps[step].get<scenario::Selector>("nodes");
+    if (nodes.drawn_anew() || (nodes.ranges.size() == 1 && nodes.ranges[0].first == nodes.ranges[0].last)) return {};
+    std::vector<TestCase> fewer;
+    for (NodeId i = 0; i < test_.nodes && fewer.size() < kMostTried; ++i)
+      if (const NodeId node = nodes.role.empty() ? i : test_.nodes - 1 - i; nodes.ranges.empty() || scenario::selects(nodes, node))
+        fewer.emplace_back(test_).steps[step].set("nodes", scenario::Selector::of_nodes({node}));
+    return fewer;
+  }
+
+/// A fault that is open before the first write that it hits would seem to need more time than it does.
   void begin_at_once() {
-    if (test_.steps.size() != 1 || !test_.steps[0].time("for")) return;
+    if (test_.steps.size() != 1 || test_.steps[0].window.length == kNever) return;
     TestCase sooner = test_;
-    sooner.steps[0].set("at", 0);
+    sooner.steps[0].set_at(0);
     sooner.interval = std::min(sooner.interval, kMillisecond);
     take(sooner);
   }
@@ -210,17 +215,14 @@ class Minimizer {
   /// Makes each step begin at once, and hit with certainty but only a few times.
   void hit_less() {
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
+      take_changed([i](TestCase& test) { test.steps[i].set_at(test.warmup); });
       TestCase limited = test_;
-      limited.steps[i].keys.erase("at");
-      take(limited);
-      limited = test_;
-      const scenario::Member* const written = limited.steps[i].keys.find("limit");
-      const std::int64_t most = written == nullptr ? kNever : *written->node.as<std::int64_t>();
-      if (limited.steps[i].keys.find("probability") != nullptr) limited.steps[i].set("probability = 1.0");
+      if (limited.steps[i].has("probability")) limited.steps[i].set("probability", 1.0);
       std::vector<TestCase> smaller;
-      for (const std::int64_t limit : {1, 2, 3, 5, 10})
-        if (limit < most) smaller.emplace_back(limited).steps[i].set("limit = " + std::to_string(limit));
-      take_first(smaller);
+      for (const std::uint64_t limit : {1U, 2U, 3U, 5U, 10U})
+        if (limit < limited.steps[i].limit.value_or(kNever)) smaller.emplace_back(limited).steps[i].limit = limit;
+
+take_first(smaller);
     }
   }
 
@@ -252,22 +254,16 @@ class Minimizer {
   }
 
   void speed_up_links() {
-    const std::string latency = test_.text("network", "latency");
-    const std::size_t dots = latency.find("..");
-    const Duration slowest =
-        parse_duration(latency.substr(dots == std::string::npos ? 0 : dots + 2)).value_or(0);
-    if (slowest > 5 * kMillisecond &&
-        take(copy().set_text("network", "latency", "1ms..5ms")) == Result::passes)
-      thresholds_.push_back({.of = Of::latency, .fails = slowest, .passes = 5 * kMillisecond});
+    const Duration slowest = test_.latency.value_or(DurationModel()).high;
+    if (slowest > kFastLinks.high && take_changed([](TestCase& test) { test.latency = kFastLinks; }) == Result::passes)
+      thresholds_.push_back({.of = Of::latency, .fails = slowest, .passes = kFastLinks.high});
   }
 
   /// Clients stay as many for each node.
-  static void set_nodes(TestCase& test, std::int64_t nodes) {
-    const scenario::Node* const clients = test.find("clients", "count");
-    if (const std::int64_t each = clients == nullptr ? 0 : *clients->as<std::int64_t>() / test.nodes;
-        each > 0 && test.interval > 0)
-      test.set("clients", "count", each * nodes);
-    test.keep_nodes(static_cast<NodeId>(nodes));
+  void set_nodes(TestCase& test, std::int64_t nodes) const {
+    if (const std::uint32_t each = test.clients.value_or(0) / test.nodes; each > 0 && test.interval > 0)
+      test.clients = each * static_cast<NodeId>(nodes);
+    keep_nodes(test, static_cast<NodeId>(nodes), limits_.program);
   }
 
   /// Many servers refuse to form a cluster of two.
@@ -275,7 +271,7 @@ class Minimizer {
     std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
     if (limits_.is_expensive) values.erase(values.begin());
     if (!limits_.keeps_nodes && !limits_.needs_all_nodes)
-      find({Of::nodes, test_.nodes}, values, 1, set_nodes);
+      find({Of::nodes, test_.nodes}, values, 1, [this](TestCase& test, std::int64_t nodes) { set_nodes(test, nodes); });
   }
 
   void shorten_steps() {
@@ -306,16 +302,16 @@ class Minimizer {
   void find_quiet() {
     constexpr Duration kUsual = 10 * kSecond;
     const TestCase before = test_;
-    const Duration quiet = test_.time("clients", "quiet").value_or(0);
-    if (quiet > kUsual && take(copy().set_time("clients", "quiet", kUsual)) == Result::passes)
+    const Duration quiet = test_.quiet.value_or(0);
+    if (quiet > kUsual && take_changed([](TestCase& test) { test.quiet = Duration{kUsual}; }) == Result::passes)
       find({Of::quiet, quiet, kUsual}, {quiet}, kSecond,
-           [](TestCase& test, Duration less) { test.set_time("clients", "quiet", less); });
+           [](TestCase& test, Duration less) { test.quiet = less; });
     test_ = before;
   }
 
   /// With distinct deltas, a wrong sum shows which adds it lacks. Only a counter takes this key.
   void make_deltas_distinct() {
-    if (test_.versions <= 50 && take(copy().set_text("clients", "deltas", "distinct")) == Result::passes)
+    if (test_.versions <= 50 && take(TestCase(test_).set_text("clients", "deltas", "distinct")) == Result::passes)
       thresholds_.push_back({.of = Of::deltas, .passes = 0});
   }
 
@@ -367,8 +363,7 @@ class Minimizer {
     std::vector<TestCase> smaller;
     for (std::int64_t less = 1; less <= 3 && test_.versions > 3; ++less)
       for (Step& step : smaller.emplace_back(publishing(test_, less, kSlower * test_.writes_end())).steps)
-        for (const char* key : {"at", "every"})
-          if (const std::optional<Duration> time = step.time(key)) step.set(key, kSlower * *time);
+for (Duration* const time : {&step.window.at, &step.window.every}) *time *= kSlower;
     take_first(smaller);
   }
 
@@ -383,7 +378,7 @@ class Minimizer {
         smaller.back().seed += i;
         TestCase once = smaller.back();
         for (Step& step : once.steps)
-          if (step.keys.find("limit") != nullptr) step.set("limit = 1");
+          if (step.limit) step.limit = 1;
         if (once != smaller.back()) smaller.push_back(std::move(once));
       }
     take_first(smaller);

@@ -55,6 +55,7 @@ struct Limits {
   bool has_thresholds = true;
   bool only_thresholds = false;
   bool needs_all_nodes = false;  ///< they have different jobs, so fewer may fail for another reason
+  scenario::Programs program = {};  ///< for the names of nodes
 };
 
 /// Takes out steps, as delta debugging does. Then it makes one thing milder at a time, which gives the

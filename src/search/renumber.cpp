@@ -1,82 +1,88 @@
-// Takes nodes out of a test case.
+#include "search/renumber.hpp"
 
 #include <algorithm>
-#include <array>
+#include <functional>
 #include <set>
-#include <sstream>
 
-#include "search/test_case.hpp"
+#include "scenario/fault_writer.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::search {
 namespace {
 
-using scenario::Array;
-using scenario::Table;
-using scenario::Text;
+using Nodes = std::vector<NodeId>;
 
-template <typename Kind>
-Kind* value_in(Table& table, std::string_view key) {
-  scenario::Member* const member = table.find(key);
-  return member == nullptr ? nullptr : std::get_if<Kind>(&member->node.value);
+/// Gets the nodes that one value names, and returns those that it names from then on.
+using Visit = std::function<Nodes(const Nodes& named)>;
+
+void visit_selector(scenario::Selector& selector, const Visit& visit) {
+  if (selector.of) {
+    const Nodes owner = visit({*selector.of});
+    selector.of = owner.empty() ? kMaxNodes : owner.front();  // the reader refuses a node that is gone
+  }
+  Nodes before;
+  for (const auto [first, last] : selector.ranges)
+    for (NodeId node = first; node <= last; ++node) before.push_back(node);
+  if (before.empty()) return;
+  if (const Nodes after = visit(before); after != before) selector.ranges = scenario::Selector::of_nodes(after).ranges;
 }
 
-/// The nodes of a selector that names them by number. Empty for all others.
-std::vector<NodeId> numbers_in(const scenario::Node& selector) {
-  std::vector<NodeId> all;
-  if (const auto* number = selector.as<std::int64_t>()) all.push_back(static_cast<NodeId>(*number));
-  if (const auto* range = selector.as<Text>()) {
-    std::istringstream text(range->text);
-    NodeId first = 0;
-    NodeId last = 0;
-    std::array<char, 2> dots = {};
-    if (text >> first >> dots[0] >> dots[1] >> last)
-      for (NodeId node = first; node <= last; ++node) all.push_back(node);
-  }
-  if (const auto* parts = selector.as<Array>())
-    for (const scenario::Node& part : *parts) {
-      const std::vector<NodeId> some = numbers_in(part);
-      if (some.empty()) return {};
-      all.insert(all.end(), some.begin(), some.end());
+/// A name becomes the same sort of name of the new node. Names of no single node stay.
+void visit_names(std::vector<std::string>& names, NodeId nodes, const scenario::Programs& program, const Visit& visit) {
+  for (std::string& name : names)
+    for (NodeId node = 0; node < nodes; ++node) {
+      const std::vector<std::string> own = scenario::own_names_of(program, node);
+      const auto sort = static_cast<std::size_t>(std::ranges::find(own, name) - own.begin());
+      if (sort == own.size()) continue;
+      const Nodes after = visit({node});
+      const std::vector<std::string> others = scenario::own_names_of(program, after.empty() ? nodes : after.front());
+      if (sort < others.size()) name = others[sort];
+      break;
     }
-  return all;
 }
 
-/// The selectors of a fault, or of a group of nodes.
-std::vector<scenario::Node*> selectors_of(Table& table) {
-  std::vector<scenario::Node*> all;
-  if (Array* const sides = value_in<Array>(table, "between")) {
-    const bool has_pairs =
-        std::ranges::all_of(*sides, [](const scenario::Node& each) { return each.as<Array>() != nullptr; });
-    for (scenario::Node& side : *sides)
-      for (scenario::Node& each : has_pairs ? std::span(std::get<Array>(side.value)) : std::span(&side, 1))
-        all.push_back(&each);
+void visit_step(Step& step, NodeId nodes, const scenario::Programs& program, const Visit& visit) {
+  for (scenario::Selector* selector : scenario::selectors_in(step)) visit_selector(*selector, visit);
+  if (step.when) visit_selector(step.when->on, visit);
+  for (auto& [parameter, value] : step.parameters)
+    if (auto* const names = std::get_if<std::vector<std::string>>(&value)) visit_names(*names, nodes, program, visit);
+}
+
+/// The groups of nodes that run another release.
+void visit_groups(TestCase& test, const Visit& visit) {
+  const scenario::Node* const written = test.find("nodes", "group");
+  if (written == nullptr) return;
+  scenario::Array groups = *written->as<scenario::Array>();
+  const scenario::Members any;
+  for (scenario::Node& group : groups) {
+    scenario::Node& nodes = std::get<scenario::Table>(group.value).find("nodes")->node;
+    std::optional<scenario::Selector> selector = scenario::selector(scenario::Selects::nodes, any).read(nodes).value;
+    if (!selector) continue;  // it names a group of the cluster
+    visit_selector(*selector, visit);
+    nodes = scenario::node_of(*selector);
   }
-  for (const char* key : {"nodes", "from", "to", "target", "opened_by"})
-    if (scenario::Member* const member = table.find(key)) all.push_back(&member->node);
-  if (Table* const when = value_in<Table>(table, "when"); when != nullptr && when->find("on") != nullptr)
-    all.push_back(&when->find("on")->node);
-  for (scenario::Node* const selector : std::vector(all))
-    if (auto* const role = std::get_if<Table>(&selector->value);
-        role != nullptr && role->find("of") != nullptr)
-      all.push_back(&role->find("of")->node);
-  return all;
+  test.set("nodes", "group", std::move(groups));
 }
 
-/// The nodes that matter most come first: one of each selector, and one that a fault leaves alone.
-std::set<NodeId> nodes_to_keep(const std::vector<Table*>& tables, NodeId count, NodeId of) {
-  std::vector<NodeId> wanted;
-  std::vector<NodeId> others;
-  for (Table* const table : tables) {
-    std::set<NodeId> named;
-    for (const scenario::Node* selector : selectors_of(*table))
-      if (const std::vector<NodeId> nodes = numbers_in(*selector); !nodes.empty()) {
-        wanted.push_back(nodes.front());
-        named.insert(nodes.begin(), nodes.end());
-      }
+/// The nodes that matter most come first: the first that each value names, and one that each step leaves alone.
+std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Programs& program) {
+  Nodes wanted;
+  Nodes others;
+  std::set<NodeId> named;
+  const Visit note = [&](const Nodes& nodes) {
+    wanted.push_back(nodes.front());
+    named.insert(nodes.begin(), nodes.end());
+    return nodes;
+  };
+  const auto note_other = [&] {
     NodeId other = 0;
     while (named.contains(other)) ++other;
-    if (!named.empty() && other < of) others.push_back(other);
-  }
+    if (!named.empty() && other < test.nodes) others.push_back(other);
+    named.clear();
+  };
+  for (Step& step : test.steps) visit_step(step, test.nodes, program, note), note_other();
+  visit_groups(test, note), note_other();
   wanted.insert(wanted.end(), others.begin(), others.end());
   std::set<NodeId> kept;
   for (const NodeId node : wanted)
@@ -85,35 +91,20 @@ std::set<NodeId> nodes_to_keep(const std::vector<Table*>& tables, NodeId count, 
   return kept;
 }
 
-void renumber(scenario::Node& selector, const std::set<NodeId>& kept) {
-  const std::vector<NodeId> before = numbers_in(selector);
-  std::vector<NodeId> after;
-  for (const NodeId node : before)
-    if (const auto place = kept.find(node); place != kept.end())
-      after.push_back(static_cast<NodeId>(std::distance(kept.begin(), place)));
-  if (after == before) return;
-  Array numbers;
-  for (const NodeId node : after) numbers.push_back({{}, std::int64_t{node}});
-  if (numbers.size() == 1)
-    selector = numbers.front();
-  else
-    selector.value = std::move(numbers);
-}
-
 }  // namespace
 
-TestCase& TestCase::keep_nodes(NodeId count) {
-  std::vector<Table*> tables;
-  tables.reserve(steps.size());
-  for (Step& step : steps) tables.push_back(&step.keys);
-  if (Table* const programs = value_in<Table>(rest, "nodes"))
-    if (Array* const groups = value_in<Array>(*programs, "group"))
-      for (scenario::Node& group : *groups) tables.push_back(&std::get<Table>(group.value));
-  const std::set<NodeId> kept = nodes_to_keep(tables, count, nodes);
-  for (Table* const table : tables)
-    for (scenario::Node* selector : selectors_of(*table)) renumber(*selector, kept);
-  nodes = count;
-  return *this;
+void keep_nodes(TestCase& test, NodeId count, const scenario::Programs& program) {
+  const std::set<NodeId> kept = nodes_to_keep(test, count, program);
+  const Visit renumber = [&](const Nodes& before) {
+    Nodes after;
+    for (const NodeId node : before)
+      if (const auto place = kept.find(node); place != kept.end())
+        after.push_back(static_cast<NodeId>(std::distance(kept.begin(), place)));
+    return after;
+  };
+  for (Step& step : test.steps) visit_step(step, test.nodes, program, renumber);
+  visit_groups(test, renumber);
+  test.nodes = count;
 }
 
 }  // namespace hearsay::search

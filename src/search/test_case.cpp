@@ -4,9 +4,8 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "faults/kinds.hpp"
-#include "scenario/toml.hpp"
 #include "scenario/written.hpp"
+#include "scenario/fault_writer.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -17,6 +16,14 @@ void put_key(scenario::Table& table, const std::string& key, Value value) {
 
 Value as_text(std::string text) { return scenario::Text{std::move(text), {}}; }
 
+scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
+  scenario::Table table;
+  put_key(table, "that", as_text(expectation.that));
+  if (!expectation.during.empty()) put_key(table, "during", as_text(expectation.during));
+  if (expectation.severity == scenario::Severity::warn) put_key(table, "severity", as_text("warn"));
+  return table;
+}
+
 scenario::Table& section_of(scenario::Table& file, const std::string& name) {
   if (name.empty()) return file;
   if (file.find(name) == nullptr) put_key(file, name, scenario::Table());
@@ -25,77 +32,58 @@ scenario::Table& section_of(scenario::Table& file, const std::string& name) {
 
 }  // namespace
 
-Step& Step::set(std::string_view lines) {
-  for (scenario::Member& member : scenario::parse_toml(lines, name).members) keys.put(std::move(member));
-  return *this;
-}
-
-Step& Step::set(const std::string& key, Duration time) {
-  put_key(keys, key, as_text(format_duration(time)));
-  return *this;
-}
-
-std::optional<Duration> Step::time(std::string_view key) const {
-  const scenario::Text* const text = keys.find_text(key);
-  return text == nullptr ? std::nullopt : parse_duration(text->text);
-}
-
-std::optional<Duration> Step::length() const { return time(faults::kind_named(kind).length_key); }
-
-Step& Step::set_length(Duration length) {
-  const std::string key(faults::kind_named(kind).length_key);
-  return key.empty() ? *this : set(key, length);
-}
-
-Duration Step::end(NodeId nodes) const {
-  const scenario::Member* const limit = keys.find("limit");
-  const Duration repeats =
-      limit == nullptr ? 0 : (*limit->node.as<std::int64_t>() - 1) * time("every").value_or(0);
-  const Duration turns =
-      time("gap") ? nodes * (time("gap").value_or(0) + time("restart_after").value_or(kSecond)) : 0;
-  const scenario::Member* const when = keys.find("when");
-  const Step cue = {"", kind, when == nullptr ? scenario::Table() : *when->node.as<scenario::Table>()};
-  return at() + time("delay").value_or(0) + cue.time("within").value_or(0) + cue.time("after").value_or(0) +
-         repeats + turns + length().value_or(0);
-}
-
-scenario::Effect Step::effect() const { return faults::kind_named(kind).known.effect; }
-
-Step step_of(std::string name, std::string kind, std::string_view keys, Duration at,
-             std::optional<Duration> length) {
-  Step step = {std::move(name), std::move(kind)};
-  step.set(keys).set("at", at);
-  return length ? step.set_length(*length) : step;
-}
-
 TestCase TestCase::of(const scenario::Scenario& scenario) {
-  TestCase test = {
-      scenario.seed,    scenario.cluster.nodes, scenario.publish.versions, scenario.publish.interval, {},
-      *scenario.written};
-  for (const scenario::Fault& fault : scenario.faults) {
-    scenario::Table& keys = test.steps.emplace_back(Step{fault.name, fault.kind, fault.written}).keys;
-    for (const std::string_view key : {"name", "kind"}) keys.erase(key);
-  }
-  test.erase("", "fault")
-      .erase("", "seed")
-      .erase("cluster", "nodes")
-      .erase("publish", "versions")
-      .erase("publish", "interval");
+  TestCase test = {.seed = scenario.seed,
+                   .nodes = scenario.cluster.nodes,
+                   .versions = scenario.publish.versions,
+                   .interval = scenario.publish.interval,
+                   .quiet = scenario.clients.quiet,
+                   .budget = scenario.clients.budget,
+                   .clients = scenario.clients.count,
+                   .is_timed = scenario.clients.timed,
+                   .is_durable = scenario.programs.durable,
+                   .rest = *scenario.written,
+                   .warmup = scenario.run.warmup};
+  for (const scenario::Fault& fault : scenario.faults) test.steps.push_back(Step::of(fault));
+  for (const scenario::Expectation& each : scenario.expectations)
+    if (each.source == scenario::Expectation::Source::written) test.expectations.push_back(each);
+  if (test.find("network", "latency") != nullptr) test.latency = scenario.network.latency;
+  if (test.find("publish", "deadline") != nullptr) test.deadline = scenario.publish.deadline;
+  if (test.find("run", "length") != nullptr) test.length = scenario.run.length;
+  for (const auto& [section, key] : {std::pair("", "fault"), {"", "expect"}, {"", "seed"}, {"cluster", "nodes"},
+        {"publish", "versions"}, {"publish", "interval"}, {"publish", "deadline"}, {"network", "latency"}, {"run", "length"},
+        {"clients", "quiet"}, {"clients", "budget"}, {"clients", "count"}})
+    test.erase(section, key);
   return scenario.programs.command.empty() ? test.set_text("", "world", "sim") : test.erase("", "world");
 }
 
 std::string TestCase::toml() const {
   TestCase file = {.rest = rest};
-  file.set("", "seed", static_cast<std::int64_t>(seed)).set("cluster", "nodes", std::int64_t{nodes});
-  file.set("publish", "versions", static_cast<std::int64_t>(versions));
-  if (versions > 0) file.set_time("publish", "interval", interval);
+  const auto set_time = [&](const char* section, const char* key, std::optional<Duration> time) {
+    if (time) file.set_text(section, key, format_duration(*time));
+  };
+  const auto set_count = [&](const char* section, const char* key, std::optional<std::uint64_t> count) {
+    if (count) file.set(section, key, static_cast<std::int64_t>(*count));
+  };
+  set_count("", "seed", seed);
+  set_count("cluster", "nodes", nodes);
+  set_count("publish", "versions", versions);
+  if (versions > 0) set_time("publish", "interval", interval);
+  set_time("publish", "deadline", deadline);
+  set_time("run", "length", length);
+  set_time("clients", "quiet", quiet);
+  set_count("clients", "budget", budget);
+  set_count("clients", "count", clients);
+  if (latency) file.set("network", "latency", scenario::node_of(*latency).value);
+  if (!is_timed) file.set("clients", "timed", false);
+  if (!is_durable) file.set("nodes", "durable", false);
+
   scenario::Array faults;
-  for (Step step : steps) {
-    put_key(step.keys, "name", as_text(step.name));
-    put_key(step.keys, "kind", as_text(step.kind));
-    faults.push_back({{}, std::move(step.keys)});
-  }
+  for (const Step& step : steps) faults.push_back({{}, step.table(warmup)});
   if (!faults.empty()) file.set("", "fault", std::move(faults));
+  scenario::Array expected;
+  for (const scenario::Expectation& each : expectations) expected.push_back({{}, table_of_expectation(each)});
+  if (!expected.empty()) file.set("", "expect", std::move(expected));
   return scenario::to_toml(file.rest);
 }
 
@@ -108,9 +96,6 @@ TestCase& TestCase::set_text(const std::string& section, const std::string& key,
   return set(section, key, as_text(std::move(text)));
 }
 
-TestCase& TestCase::set_time(const std::string& section, const std::string& key, Duration time) {
-  return set_text(section, key, format_duration(time));
-}
 
 TestCase& TestCase::erase(const std::string& section, std::string_view key) {
   if (find(section, key) == nullptr) return *this;
@@ -128,14 +113,7 @@ const scenario::Node* TestCase::find(const std::string& section, std::string_vie
   return member == nullptr ? nullptr : &member->node;
 }
 
-std::string TestCase::text(const std::string& section, std::string_view key) const {
-  const scenario::Node* const node = find(section, key);
-  return node == nullptr || node->as<scenario::Text>() == nullptr ? "" : node->as<scenario::Text>()->text;
-}
 
-std::optional<Duration> TestCase::time(const std::string& section, std::string_view key) const {
-  return parse_duration(text(section, key));
-}
 
 scenario::Table TestCase::knobs() const {
   const scenario::Node* const all = find("nodes", "knobs");
@@ -153,17 +131,6 @@ TestCase& TestCase::pin(const std::string& knob, const scenario::Node& choice) {
   return *this;
 }
 
-TestCase& TestCase::expect(const std::vector<scenario::Expectation>& expectations) {
-  scenario::Array all;
-  for (const scenario::Expectation& each : expectations) {
-    scenario::Table table;
-    put_key(table, "that", as_text(each.that));
-    if (!each.during.empty()) put_key(table, "during", as_text(each.during));
-    if (each.severity == scenario::Severity::warn) put_key(table, "severity", as_text("warn"));
-    all.push_back({{}, std::move(table)});
-  }
-  return all.empty() ? erase("", "expect") : set("", "expect", std::move(all));
-}
 
 Duration TestCase::steps_end() const {
   Duration end = 0;

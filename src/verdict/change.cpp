@@ -31,7 +31,8 @@ constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90", 0.9}, 
 /// The times T of `commit_latency.pNN <= T` and `commit_rate(within = T) >= …`.
 std::vector<Duration> judged_bounds(const scenario::Scenario& scenario) {
   std::vector<Duration> bounds;
-  for (const Condition& condition : conditions(scenario)) {
+  for (const scenario::Expectation& expectation : scenario.expectations) {
+const Condition& condition = expectation.condition;
     if (condition.quantile > 0 && condition.comparison == Comparison::at_most)
       bounds.push_back(static_cast<Duration>(condition.bound));
     if (condition.within && condition.comparison == Comparison::at_least) bounds.push_back(*condition.within);
@@ -84,11 +85,11 @@ Row sent_by_run(const measure::Outcome& outcome) {
 void add_named(const scenario::Scenario& scenario, const measure::Programs& programs, Figures& figures) {
   for (const checks::Figure* figure : checks::figures()) {
     const bool is_expected =
-        figure->counts_findings() && checks::expectation_on(figure->name, scenario) != nullptr;
+        figure->counts_findings() && scenario::expectation_on(figure->name, scenario) != nullptr;
     if ((!figure->is_compared() && !is_expected) || !programs.tally_of(figure->name)) continue;
     Row row;
     for (const measure::Tallies& run : programs.figures)
-      row.push_back(static_cast<std::uint64_t>(figure->value_of(run.find(figure->name)->second)));
+      row.push_back(static_cast<std::uint64_t>(checks::value_of(*figure, run.find(figure->name)->second)));
     if (figure->unit == checks::Figure::Unit::count || std::ranges::max(row) > 0)
       figures.named.emplace(figure->name, std::move(row));
   }
@@ -369,12 +370,11 @@ std::vector<Change> changes(const Figures& before, const Figures& now, double er
 
 std::vector<Change> changes(const Figures& before, const scenario::Scenario& scenario,
                             const measure::Outcome& now, double error, bool judge_messages) {
-  const std::vector<Condition> expected = conditions(scenario);
   const auto compare = [&](const measure::Outcome& outcome, Verdict held) {
     Figures after = figures_after(before, scenario, outcome, held);
-    for (std::size_t i = 0; i < expected.size(); ++i)  // `no_longer_judged` tells of these
-      if (expected[i].figure != nullptr && expected[i].figure->counts_findings() &&
-          is_never_judged(*expected[i].figure, now))
+    for (std::size_t i = 0; i < scenario.expectations.size(); ++i)  // `no_longer_judged` tells of these
+      if (scenario.expectations[i].condition.figure != nullptr && scenario.expectations[i].condition.figure->counts_findings() &&
+          is_never_judged(*scenario.expectations[i].condition.figure, now))
         after.facts.erase(text_of(scenario.expectations[i].that, scenario.expectations[i].during));
     return changes(before, after, error, judge_messages && !scenario::never_rests(scenario));
   };
@@ -400,7 +400,7 @@ std::vector<Change> no_longer_judged(const Figures& before, const measure::Outco
 }
 
 bool held(const Figures& before, const scenario::Scenario& scenario, std::size_t expectation) {
-  const Condition condition = conditions(scenario).at(expectation);
+  const Condition& condition = scenario.expectations.at(expectation).condition;
   const std::string& during = scenario.expectations[expectation].during;
   if (!condition.is_rate()) {
     const auto row = before.facts.find(text_of(scenario.expectations[expectation].that, during));

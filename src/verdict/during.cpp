@@ -26,7 +26,7 @@ const Named& named(const std::vector<Named>& all, const std::string& name) {
 }  // namespace
 
 bool counts_messages(const Condition& condition) {
-  return condition.metric == Metric::messages && message_field(condition.field).whole;
+  return condition.metric == Metric::messages && !condition.is_ratio();
 }
 
 std::optional<std::string> not_of_a_phase(const Condition& condition) {

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/check.hpp"
+#include "checks/kinds.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -54,8 +55,8 @@ std::optional<double> observed_figure(const Condition& condition, const Outcome&
   const std::optional<measure::Tally> tally =
       outcome.programs ? outcome.programs->tally_of(condition.figure->name) : std::nullopt;
   if (!tally) return {};
-  if (condition.is_share()) return checks::Figure::share_of(*tally);
-  const double value = or_infinite(std::max(condition.figure->value_of(*tally), tally->greatest_censored));
+  if (condition.is_share()) return checks::share_of(*tally);
+  const double value = or_infinite(std::max(checks::value_of(*condition.figure, *tally), tally->greatest_censored));
   return tally->count > 0 || value > condition.bound ? std::optional(value) : std::nullopt;
 }
 
@@ -75,17 +76,17 @@ bool anything_learned(const Outcome& outcome) {
 
 const std::vector<MessageField>& message_fields() {
   static const std::vector<MessageField> fields = {
-      {"sent", true, Course::rising, true, count<&Messages::sent>},
-      {"delivered", true, Course::rising, false, count<&Messages::delivered>},
-      {"dropped", true, Course::rising, true, count<&Messages::dropped>},
-      {"failed", true, Course::rising, false, count<&Messages::failed>},
-      {"in_flight", true, Course::free, false, count<&Messages::in_flight>},
-      {"duplicated", true, Course::rising, true, count<&Messages::duplicated>},
-      {"delayed", true, Course::rising, true, count<&Messages::delayed>},
-      {"rejected", true, Course::rising, false, count<&Messages::rejected>},
-      {"foreign", true, Course::rising, false, count<&Messages::foreign>},
-      {"per_version", false, Course::free, true, per_version},
-      {"redundancy", false, Course::free, true, redundancy},
+      {"sent", Course::rising, true, count<&Messages::sent>},
+      {"delivered", Course::rising, false, count<&Messages::delivered>},
+      {"dropped", Course::rising, true, count<&Messages::dropped>},
+      {"failed", Course::rising, false, count<&Messages::failed>},
+      {"in_flight", Course::free, false, count<&Messages::in_flight>},
+      {"duplicated", Course::rising, true, count<&Messages::duplicated>},
+      {"delayed", Course::rising, true, count<&Messages::delayed>},
+      {"rejected", Course::rising, false, count<&Messages::rejected>},
+      {"foreign", Course::rising, false, count<&Messages::foreign>},
+      {"per_version", Course::free, true, per_version},
+      {"redundancy", Course::free, true, redundancy},
   };
   return fields;
 }
@@ -130,7 +131,7 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
     case Metric::lost:
       return settled ? std::optional(static_cast<double>(summary.lost)) : std::nullopt;
     case Metric::messages:
-      if (!message_field(condition.field).whole && !anything_learned(outcome)) return {};
+      if (condition.is_ratio() && !anything_learned(outcome)) return {};
       return message_field(condition.field).value(outcome.messages, summary);
     case Metric::fault:
       return static_cast<double>(

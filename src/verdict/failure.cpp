@@ -62,13 +62,12 @@ std::string Failure::text() const {
 
 std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Scenario& scenario,
                                  const measure::Outcome& outcome) {
-  const std::vector<Condition> expected = conditions(scenario);
   std::vector<Failure> all;
-  for (std::size_t i = 0; i < expected.size(); ++i)
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
     if (judgement.expectations[i].verdict == Verdict::fail)
-      all.push_back({scenario.expectations[i], outcome.programs ? expected[i].figure : nullptr,
-                     is_about_loss(expected[i]), judgement.expectations[i].why,
-                     finding_for(expected[i], outcome)});
+      all.push_back({scenario.expectations[i], outcome.programs ? scenario.expectations[i].condition.figure : nullptr,
+                     is_about_loss(scenario.expectations[i].condition), judgement.expectations[i].why,
+                     finding_for(scenario.expectations[i].condition, outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
     return std::tuple(each.warns(), each.figure == nullptr ? 0 : -each.figure->gravity, !each.is_loss);
   });

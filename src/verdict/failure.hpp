@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/figure.hpp"
+#include "checks/kinds.hpp"
 #include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 #include "verdict/verdict.hpp"

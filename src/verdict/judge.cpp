@@ -31,9 +31,10 @@ void judge_rate(const Condition& condition, const Outcome& outcome, double wrong
   judged.why = explain(demanded, wrong_fail, outcome, judged.verdict);
 }
 
-Judged judge_one(const Scenario& scenario, std::size_t index, const Condition& condition,
+Judged judge_one(const Scenario& scenario, std::size_t index,
                  const Outcome& outcome, std::size_t rates) {
   const Expectation& expectation = scenario.expectations[index];
+  const Condition& condition = expectation.condition;
   Judged judged{.that = expectation.that,
                 .observed = {},
                 .interval = {},
@@ -81,35 +82,23 @@ std::string_view to_string(Verdict verdict) {
   return "inconclusive";
 }
 
-std::vector<Condition> conditions(const Scenario& scenario) {
-  const std::vector<std::string> faults = names(scenario.faults);
-  std::vector<Condition> all;
-  all.reserve(scenario.expectations.size());
-  for (const Expectation& expectation : scenario.expectations) {
-    all.push_back(parse_condition(expectation.that, expectation.where, faults));
-  }
-  return all;
-}
 
 std::size_t count_rates(const Scenario& scenario) {
-  const std::vector<Condition> all = conditions(scenario);
-  return static_cast<std::size_t>(std::ranges::count_if(all, &Condition::is_rate));
+  return static_cast<std::size_t>(std::ranges::count_if(scenario.expectations, &Condition::is_rate, &Expectation::condition));
 }
 
 bool rates_decided(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
-  const std::vector<Condition> expected = conditions(scenario);
-  for (std::size_t i = 0; i < expected.size(); ++i)
-    if (expected[i].is_rate() &&
-        judge_one(scenario, i, expected[i], outcome, rates).verdict == Verdict::inconclusive)
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    if (scenario.expectations[i].condition.is_rate() &&
+        judge_one(scenario, i, outcome, rates).verdict == Verdict::inconclusive)
       return false;
   return true;
 }
 
 Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
-  const std::vector<Condition> expected = conditions(scenario);
   Judgement judgement;
-  for (std::size_t i = 0; i < expected.size(); ++i)
-    judgement.expectations.push_back(judge_one(scenario, i, expected[i], outcome, rates));
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    judgement.expectations.push_back(judge_one(scenario, i, outcome, rates));
   if (outcome.interrupted)
     judgement.reasons.push_back(interruption(measure::summarize(outcome)));
   else if (outcome.versions.empty() &&

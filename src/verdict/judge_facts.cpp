@@ -15,6 +15,7 @@
 #include "verdict/doubt.hpp"
 #include "verdict/during.hpp"
 #include "verdict/facts.hpp"
+#include "checks/kinds.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -25,22 +26,6 @@ using scenario::Expectation;
 using scenario::Scenario;
 
 constexpr double kNotSeen = std::numeric_limits<double>::quiet_NaN();
-
-bool holds(double observed, Comparison comparison, double bound) {
-  switch (comparison) {
-    case Comparison::at_least:
-      return observed >= bound;
-    case Comparison::at_most:
-      return observed <= bound;
-    case Comparison::above:
-      return observed > bound;
-    case Comparison::below:
-      return observed < bound;
-    case Comparison::equal:
-      break;
-  }
-  return observed == bound;
-}
 
 /// The observed figure in the unit of the JSON.
 std::optional<double> shown(const Condition& condition, double observed) {
@@ -108,8 +93,8 @@ std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
 /// The verdict on one run. If there is doubt, the true figure lies between `fact.least` and `fact.greatest`.
 Verdict judge(const Condition& condition, const Fact& fact) {
   if (std::isnan(fact.least) || std::isnan(fact.greatest)) return Verdict::inconclusive;
-  const bool least = holds(fact.least, condition.comparison, condition.bound);
-  const bool greatest = holds(fact.greatest, condition.comparison, condition.bound);
+  const bool least = condition.holds(fact.least);
+  const bool greatest = condition.holds(fact.greatest);
   const bool between = fact.least < condition.bound && condition.bound < fact.greatest;
   if (least != greatest || (between && condition.comparison == Comparison::equal))
     return Verdict::inconclusive;
@@ -235,12 +220,11 @@ std::string first_finding(const Condition& condition, const Outcome& outcome, st
 }  // namespace
 
 std::vector<Fact> facts_of(const Scenario& scenario, const Outcome& run) {
-  const std::vector<Condition> expected = conditions(scenario);
-  std::vector<Fact> facts(expected.size(), {kNotSeen, kNotSeen});
-  for (std::size_t i = 0; i < expected.size(); ++i) {
-    if (expected[i].is_rate()) continue;
+  std::vector<Fact> facts(scenario.expectations.size(), {kNotSeen, kNotSeen});
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    if (scenario.expectations[i].condition.is_rate()) continue;
     const auto value = [&](const Outcome& outcome) {
-      return observed(scenario, scenario.expectations[i], expected[i], outcome).value_or(kNotSeen);
+      return observed(scenario, scenario.expectations[i], scenario.expectations[i].condition, outcome).value_or(kNotSeen);
     };
     const double seen = value(run);
     facts[i] = {seen, seen};
@@ -253,7 +237,7 @@ std::vector<Fact> facts_of(const Scenario& scenario, const Outcome& run) {
 
 std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenario, std::size_t expectation,
                                                          const Outcome& outcome, Verdict least) {
-  const Condition condition = conditions(scenario).at(expectation);
+  const Condition& condition = scenario.expectations.at(expectation).condition;
   if (condition.is_rate() || !knows_each_run(outcome)) return {};
   std::vector<std::uint64_t> held;
   for (const Fact& fact : by_run(scenario, expectation, outcome))

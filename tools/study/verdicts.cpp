@@ -34,7 +34,7 @@ void add_run(measure::Outcome& outcome, double chance, bool shared, std::mt19937
 
 /// Adds runs until the verdict is sure, as `hearsay run` does.
 Verdict command(double chance, bool shared, std::mt19937_64& random) {
-  const verdict::Condition condition = verdict::parse_condition("commit_rate >= 95%", {}, {});
+  const verdict::Condition condition = scenario::parse_condition("commit_rate >= 95%", {}, {});
   measure::Outcome outcome;
   outcome.unit = shared ? measure::Unit::run : measure::Unit::version;
   outcome.sequential = true;

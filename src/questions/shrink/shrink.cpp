@@ -135,7 +135,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
     return shrink(runner, scenario, listener, whole);
   }
   if (!target) return {};
-  test.expect(expectations_for(*target, first));
+  test.expectations = expectations_for(*target, first);
   Runs runs(runner, listener, scenario, *target, plan);
   search::TestCase busy = test;  // without the steps that hit nothing, or that follow the failure
   std::erase_if(busy.steps, [&](const search::Step& step) {
@@ -145,11 +145,15 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   search::Minimal minimal =
       search::minimize(test, runs,
                        {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
-                        plan.only_thresholds, first.programs.groups_differ});
+                        plan.only_thresholds, first.programs.groups_differ, first.programs});
   Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
   if (plan.only_thresholds) return found;
 
-  if (plan.patience) minimal.test.set_time("clients", "quiet", *plan.patience).erase("clients", "budget");
+  const auto be_patient = [&](search::TestCase& patient) {
+    patient.quiet = plan.patience;
+    patient.budget.reset();
+  };
+  if (plan.patience) be_patient(minimal.test);
   scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
   if (is_of_hang(plan.signature))
     smallest = hurried(smallest, {.signature = plan.signature});  // the run that is kept has the full bound
@@ -160,7 +164,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (!failure && plan.patience) {  // what is left is only slow
     ShrinkPlan patient = plan;
     patient.patience.reset();
-    test.set_time("clients", "quiet", *plan.patience).erase("clients", "budget");
+    be_patient(test);
     return shrink(runner, variant_of(scenario, test).value(), listener, patient);
   }
   if (!failure) return {};

@@ -12,25 +12,21 @@ namespace {
 
 using scenario::Expectation;
 
-Expectation that_none(std::string_view figure) {
-  return {.that = fmt::format("{} == 0", figure), .where = {}};
-}
 
 /// Adds an expectation, or what stands for a rate in a single run.
-void add_as_facts(Expectation expectation, const scenario::Scenario& scenario,
-                  std::vector<Expectation>& all) {
-  const verdict::Condition condition =
-      verdict::parse_condition(expectation.that, expectation.where, scenario::names(scenario.faults));
-  expectation.severity = scenario::Severity::fail;
+void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
+  const verdict::Condition condition = expectation.condition;
+
+expectation.severity = scenario::Severity::fail;
   if (!condition.is_rate()) return all.push_back(expectation);
   const bool is_quantile = condition.quantile > 0;
   if (condition.comparison != (is_quantile ? verdict::Comparison::at_most : verdict::Comparison::at_least))
     return;
-  all.push_back(that_none("lost"));
+  all.push_back(scenario::expectation_that("lost == 0"));
   if (!is_quantile && !condition.within) return;
-  expectation.that = "commit_latency.max <= " +
-                     format_duration(condition.within.value_or(static_cast<Duration>(condition.bound)));
-  all.push_back(expectation);
+  all.push_back(scenario::expectation_that("commit_latency.max <= " +
+                     format_duration(condition.within.value_or(static_cast<Duration>(condition.bound)))));
+  all.back().during = expectation.during;
 }
 
 }  // namespace
@@ -40,16 +36,15 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario,
   const verdict::Judgement judgement = verdict::judge(scenario, outcome);
   std::vector<Expectation> candidates;
   for (const verdict::Failure& failure : verdict::failures_in(judgement, scenario, outcome))
-    add_as_facts(failure.expectation, scenario, candidates);
+    add_as_facts(failure.expectation, candidates);
   if (outcome.programs)
     for (const measure::Finding& finding : checks::failures_in(*outcome.programs))
-      candidates.push_back({.that = checks::figure_named(finding.figure)->expectation(), .where = {}});
+      candidates.push_back(scenario::expectation_of_none(*checks::figure_named(finding.figure)));
   else
-    candidates.push_back(that_none("lost"));
-  const std::vector<verdict::Condition> conditions = verdict::conditions(scenario);
-  for (std::size_t i = 0; i < conditions.size(); ++i)
-    if (conditions[i].is_rate() && judgement.expectations[i].verdict != verdict::Verdict::pass)
-      add_as_facts(scenario.expectations[i], scenario, candidates);
+    candidates.push_back(scenario::expectation_that("lost == 0"));
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    if (scenario.expectations[i].condition.is_rate() && judgement.expectations[i].verdict != verdict::Verdict::pass)
+      add_as_facts(scenario.expectations[i], candidates);
 
   scenario::Scenario single = scenario;
   measure::Outcome bare = outcome;
@@ -71,9 +66,8 @@ std::vector<Expectation> expectations_for(const verdict::Failure& target,
     if (!is_default) all.push_back(each);
   };
   add(target.expectation, target.figure);
-  const std::vector<verdict::Condition> conditions = verdict::conditions(scenario);
-  for (std::size_t i = 0; i < conditions.size(); ++i)
-    if (const checks::Figure* const figure = conditions[i].figure;
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    if (const checks::Figure* const figure = scenario.expectations[i].condition.figure;
         figure != nullptr && figure->zero == checks::Figure::Zero::always && figure != target.figure &&
         !(figure->is_loss && target.is_loss))
       add(scenario.expectations[i], figure);

@@ -12,6 +12,7 @@
 #include "checks/signature.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/tester.hpp"
+#include "scenario/fault_writer.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -36,8 +37,8 @@ std::string in_words(const Threshold& threshold, const search::TestCase& test, s
   if (!threshold.passes) return "";
   switch (threshold.of) {
     case Threshold::Of::latency:
-      return fmt::format("survives a latency of {}, {} with {}", kFastLinks, verb,
-                         test.text("network", "latency"));
+      return fmt::format("survives a latency of {}, {} with {}", scenario::describe(scenario::node_of(search::kFastLinks)), verb,
+ scenario::describe(scenario::node_of(test.latency.value())));
     case Threshold::Of::quiet:
       return fmt::format("survives a quiet time of {}, {} from {} on", format_duration(*threshold.passes),
                          verb, format_duration(threshold.fails));
@@ -75,10 +76,10 @@ std::vector<std::string> thresholds_in_words(const Smallest& found, const search
 void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure, TryListener& listener,
              std::uint64_t work) {
   Row row = failure.row;
-  row.set_quiet(row.quiet());
+  row.test.quiet = row.quiet();
   if (failure.waited && !subject.server())
-    row.test.set("clients", "timed", false);  // else only the timed run may fail
-  row.set_budget(2 * failure.work + kWorkToWaitAgain);
+    row.test.is_timed = false;  // else only the timed run may fail
+  row.test.budget = 2 * failure.work + kWorkToWaitAgain;
   if (failure.can_shrink)
     failure.smallest = shrink(runner, scenario_of(row, subject), listener,
                               {.most = work,
@@ -104,7 +105,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
 void examine_loss(Tester& tester, Counterexample& loss) {
   constexpr std::uint64_t kToExplain = kToExamine / 8;
   const Row row = loss.row;
-  loss.row.test.erase("clients", "budget");
+  loss.row.test.budget.reset();
   if (2 * loss.work > kToExplain) return;
   Subject promising = tester.subject;
   promising.expectations = expectations_of(tester.subject, true, false);

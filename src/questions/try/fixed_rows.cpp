@@ -41,7 +41,7 @@ class FixedRows {
     constexpr std::uint64_t kWorkOfNode = 100'000;
     std::vector<Row> rows = fixed_rows(subject_, tester_.plan.seed);
     const std::uint64_t budget = kWorkOfNode * rows.front().test.nodes;
-    rows.front().set_budget(budget);
+    rows.front().test.budget = budget;
 
     const std::optional<measure::Outcome> calm = run_calm(rows.front());
     if (!calm) return false;
@@ -55,13 +55,13 @@ class FixedRows {
     if (trial_.has_virtual_time && trial_.warnings.contains(checks::kSlow.kind))
       tester_.quiet = 2 * kUsualDeadline;
     for (Row& row : rows) {
-      row.set_budget(subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work);
+      row.test.budget = subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work;
       if (!trial_.has_virtual_time) {
-        row.test.set_time("publish", "deadline", deadline_for(*calm));
+        row.test.deadline = deadline_for(*calm);
       } else if (!subject_.server()) {
-        row.set_quiet(tester_.quiet);
-        if (row.test.text("network", "latency") == kFastLinks)
-          row.test.set("clients", "timed", false);  // timing takes a second run
+        row.test.quiet = tester_.quiet;
+        if (row.test.latency == search::kFastLinks)
+          row.test.is_timed = false;  // timing takes a second run
       }
     }
     for (const Row& row : rows)
@@ -167,7 +167,7 @@ class FixedRows {
   bool passes_if_listed(const Row& row) {
     if (!row.has_late_nodes() || !scenario::knows_only_listed_peers(subject_.file.programs)) return false;
     Row listed = row;
-    listed.test.steps.front().set("peers = \"all\"");
+    listed.test.steps.front().set("peers", "all");
     const std::optional<TestResult> result = run_row(tester_.runner, subject_, listed);
     if (!result || result->outcome.duration == 0) return true;  // it does not even start without all of them
     return !result->fails() || !tester_.wait_for(listed, *result).result.fails();
@@ -221,10 +221,10 @@ class FixedRows {
           fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
                       format_duration(row.test.steps[0].length().value_or(0)));
     }
-    row.set_budget(4 * std::max(row.budget(), missed.found().work));
-    row.set_quiet(std::max(row.quiet(), tester_.quiet));
+    row.test.budget = 4 * std::max(row.test.budget.value_or(0), missed.found().work);
+    row.test.quiet = std::max(row.quiet(), tester_.quiet);
     for (search::Step& step : row.test.steps)
-      if (step.keys.find("step") == nullptr) step.set_length(std::max(step.length().value_or(0), length));
+      step.set_length(std::max(step.length().value_or(0), length));
     std::optional<TestResult> result = run_row(tester_.runner, subject_, row);
     if (result) original = std::move(row);
     return result;
@@ -275,7 +275,7 @@ class FixedRows {
     const std::vector<measure::Evidence>& faults = result.outcome.faults;
     const bool has_hit =
         std::ranges::any_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
-    if (waited) row.set_quiet(waited->quiet);
+    if (waited) row.test.quiet = waited->quiet;
     if (!result.is_judged() || result.found().busy) {
       tester_.tell(Kind::untested, row.name,
                    "not tested: " + why_untested(result.judgement) + refusals_in(result));

@@ -47,7 +47,7 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
   };
   add("calm", "Nothing is wrong.");
   add("loss", "One message in five between nodes is dropped.",
-      {Step{"loss", "drop"}.set("probability = \"20%\"")});
+      {step_of("loss", "drop", "probability = \"20%\"")});
   add("partition", "The first nodes are cut off from all others for five seconds.",
       {step_of("split", "partition", blank.nodes > 3 ? R"(between = ["0..1", "*"])" : R"(between = [0, "*"])",
                kSoon, 5 * kSecond)})
@@ -57,14 +57,15 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
         {step_of("crash", "kill",
                  "state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }\nevery = \"300ms\"\nlimit = 3",
                  100 * kMillisecond, 200 * kMillisecond)});
-  add("copies", "Every message arrives twice.", {Step{"copies", "duplicate"}.set("probability = \"100%\"")});
-  add("slow links", "Every message takes 100 ms.").set_text("network", "latency", "100ms");
+  add("copies", "Every message arrives twice.", {step_of("copies", "duplicate", "probability = \"100%\"")});
+  add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;
   add("frozen node", "One node is paused for a second.",
       {step_of("freeze", "pause", fmt::format("nodes = {}", blank.nodes / 2), kSoon, kSecond)});
-  add("many writes", "Clients send all versions at the same time.")
-      .set("clients", "count", static_cast<std::int64_t>(blank.versions))
-      .interval = 0;
-  add(kMixed, "Several random faults.", mixture(blank, subject));
+  search::TestCase& at_once = add("many writes", "Clients send all versions at the same time.");
+  at_once.clients = static_cast<std::uint32_t>(blank.versions);
+  at_once.interval = 0;
+
+add(kMixed, "Several random faults.", mixture(blank, subject));
   return rows;
 }
 
@@ -72,9 +73,8 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
 std::string beyond_maelstrom(const std::vector<search::Step>& steps) {
   constexpr Duration kLongestPartition = 20 * kSecond;
   for (const search::Step& step : steps) {
-    const faults::Drawing* const drawing = search::drawing_of(step);
-    if (drawing == nullptr) continue;
-    if (!drawing->maelstrom_has_it) return fmt::format("Maelstrom has no fault like {}", quote(step.name));
+    if (step.drawing == nullptr) continue;
+    if (!step.drawing->maelstrom_has_it) return fmt::format("Maelstrom has no fault like {}", quote(step.name));
     if (step.length() > kLongestPartition) return "Maelstrom's partitions last about 10s";
   }
   return "";
@@ -89,17 +89,9 @@ Profile maelstrom_profile() {
               },
           .fixed_rows = rows_of_maelstrom,
           .quiet = kUsualQuiet,
-          .scale = {.laps = {{24 * kSecond, 60 * kSecond, 250, 9, 25'000},
-                             {60 * kSecond, 120 * kSecond, 500, 9, 40'000},
-                             {120 * kSecond, 180 * kSecond, 1'000, 9, 60'000},
-                             {120 * kSecond, 300 * kSecond, 1'000, 9, 100'000},
-                             {120 * kSecond, 300 * kSecond, 1'000, 9, 200'000}},
-                    .least_nodes = 2,
-                    .rounds = 1,
-                    .chains = 1,
-                    .turn = kSecond,
-                    .marathons = 70},
-          .work = 300'000,
+          .scale = search::scale_of_maelstrom,
+
+.work = 300'000,
           .beyond = beyond_maelstrom};
 }
 

@@ -17,7 +17,7 @@ struct Profile {
   std::vector<Row> (*fixed_rows)(const Subject& subject, std::uint64_t seed);
 
   Duration quiet;  ///< between the faults and the last read, at least
-  search::Scale scale;
+  const search::Scale& (*scale)();
   std::uint64_t work;  ///< the steps of the usual search
 
   /// What failing steps do that the users' usual tool does not, as a sentence. Null: there is no such tool.

@@ -15,7 +15,7 @@ namespace {
 
 std::string command_key(const std::string& command) { return "command = " + scenario::toml_string(command); }
 
-bool installs(const search::Step& step) { return step.keys.find("command") != nullptr; }
+bool installs(const search::Step& step) { return step.has("command"); }
 
 /// The first `count` nodes begin with the old release.
 void begin_old(search::TestCase& test, NodeId count, const Subject& subject) {
@@ -30,17 +30,15 @@ void roll(search::TestCase& test, const Subject& subject, bool back, Duration at
   const Duration fifth = std::max<Duration>(length / test.nodes / 5 / kMillisecond, 1) * kMillisecond;
   if (!back) begin_old(test, test.nodes, subject);
   test.steps.push_back(search::step_of(back ? "rollback" : "upgrade", "upgrade",
-                                       command_key(back ? subject.from : subject.command), at));
-  test.steps.back()
-      .set("restart_after", fifth)
-      .set("gap", 4 * fifth)
-      .set(is_graceful ? "by = \"stop\"\nwait = \"ready\"" : "");
+ command_key(back ? subject.from : subject.command) + (is_graceful ? "\nby = \"stop\"\nwait = \"ready\"" : ""), at));
+  test.steps.back().set_length(fifth).set("gap", 4 * fifth);
+
 }
 
 /// Clients write during the whole upgrade.
 Row rolling(const char* name, const char* about, search::TestCase test, const Subject& subject, bool back,
             bool is_graceful) {
-  const Duration turn = subject.profile().scale.turn;
+  const Duration turn = subject.profile().scale().turn;
   roll(test, subject, back, turn / 2, turn * test.nodes, is_graceful);
   if (test.versions > 0)
     test.interval = turn * test.nodes / static_cast<Duration>(test.versions) / kMillisecond * kMillisecond;
@@ -62,7 +60,7 @@ void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
                false)});
   for (Row& row : std::span(rows).subspan(1))
     if (row.name == kMixed) {
-      roll(row.test, subject, false, subject.profile().scale.turn / 10, row.busy_until(), false);
+      roll(row.test, subject, false, subject.profile().scale().turn / 10, row.busy_until(), false);
     } else if (std::ranges::none_of(row.test.steps, installs)) {
       begin_old(row.test, std::max<NodeId>(row.test.nodes / 2, 1), subject);
       row.about += " The first nodes run the old release.";
@@ -76,7 +74,7 @@ void mix_releases(Row& row, const Subject& subject) {
   if (draw.one_in(2, "stays") || row.has_late_nodes())
     return begin_old(
         test, draw.one_of<NodeId>("old", {1, std::max<NodeId>(test.nodes / 2, 1), test.nodes - 1}), subject);
-  const Duration busy = std::max(row.busy_until(), subject.profile().scale.turn * test.nodes / 2);
+  const Duration busy = std::max(row.busy_until(), subject.profile().scale().turn * test.nodes / 2);
   roll(test, subject, draw.one_in(3, "back"), draw.time("at", kMillisecond, busy / 4),
        draw.time("length", busy / 2, busy), draw.one_in(2, "graceful"));
 }
@@ -87,7 +85,7 @@ std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, 
     Row alone = failed;
     alone.test.set_text("nodes", "command", command).erase("nodes", "group");
     for (search::Step& step : alone.test.steps)
-      if (installs(step)) step.set(command_key(command));
+      if (installs(step)) step.set("command", command);
     std::optional<TestResult> result = run_row(runner, subject, alone);
     if (!result) return "has no verdict";
     if (!result->fails()) return result->is_judged() ? "passes" : "has no verdict";

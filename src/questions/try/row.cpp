@@ -13,15 +13,11 @@
 
 namespace hearsay::questions {
 
-std::uint64_t Row::budget() const {
-  const scenario::Node* const steps = test.find("clients", "budget");
-  return steps == nullptr ? 0 : static_cast<std::uint64_t>(*steps->as<std::int64_t>());
-}
 
 Duration Row::busy_until() const {
   const bool is_endless =
       std::ranges::any_of(test.steps, [](const search::Step& step) { return !step.length(); });
-  return std::max({test.steps_end(), test.time("run", "length").value_or(0),
+  return std::max({test.steps_end(), test.length.value_or(0),
                    test.writes_end() + (is_endless ? kUsualDeadline : 0)});
 }
 
@@ -31,16 +27,14 @@ std::uint64_t Row::size() const {
 }
 
 search::TestCase blank_test(const Subject& subject, std::uint64_t seed) {
-  search::TestCase test = {seed, subject.nodes.value_or(kUsualNodes)};
-  test.set("", "nodes", subject.keys).set_text("nodes", "command", subject.command);
-  test.set_text("cluster", "commit", "alive")
-      .set_time("publish", "deadline", kUsualDeadline)
-      .set_text("network", "latency", kFastLinks);
+  search::TestCase test = {.seed = seed, .nodes = subject.nodes.value_or(kUsualNodes), .latency = search::kFastLinks, .deadline = kUsualDeadline};
+  test.set("", "nodes", subject.keys).set_text("nodes", "command", subject.command).set_text("cluster", "commit", "alive");
   if (subject.server())
-    test.set_time("clients", "quiet", subject.profile().quiet);
+    test.quiet = subject.profile().quiet;
   else
     test.set_text("nodes", "speaks", "maelstrom").set_text("nodes", "workload", subject.workload);
-  const search::TestCase file = {.rest = subject.file.written ? *subject.file.written : scenario::Table()};
+
+const search::TestCase file = {.rest = subject.file.written ? *subject.file.written : scenario::Table()};
   for (const auto& [section, key] : {std::pair("cluster", "groups"), {"publish", "keys"}})
     if (const scenario::Node* const written = file.find(section, key)) test.set(section, key, written->value);
   return test;
@@ -55,27 +49,19 @@ search::Step drawn_step(std::string_view way, const search::TestCase& test, cons
 }
 
 std::string noun_of(const search::Step& step) {
-  const faults::Drawing* const drawing = search::drawing_of(step);
-  return drawing == nullptr ? step.kind : std::string(drawing->noun);
+  return step.drawing == nullptr ? step.kind : std::string(step.drawing->noun);
 }
 
-/// All fixed rows share one calm run, so each is held against it.
 std::string toml_of(const Row& row, const Subject& subject) {
   search::TestCase test = row.test;
-  std::vector<scenario::Expectation> expectations =
-      expectations_of(subject, !test.steps.empty(), test.versions > 0);
-  const auto is_of_storms = [](const scenario::Expectation& each) {
-    return trimmed(each.that).starts_with("restless");
-  };
-  if (subject.server() && !test.steps.empty() && row.name != kSearch &&
-      std::ranges::none_of(expectations, is_of_storms))
-    expectations.push_back({.that = "restless == 0", .where = {}, .severity = scenario::Severity::warn});
-  if (const std::optional<Duration> length = test.time("run", "length"))
-    test.set_time("run", "length", std::max(*length, test.steps_end()));
-  if (const Duration to_heal = ((test.steps_end() - test.writes_end()) / kSecond + 2) * kSecond;
-      !subject.server() && to_heal > test.time("publish", "deadline"))
-    test.set_time("publish", "deadline", to_heal);
-  return fmt::format("# {}\n{}", row.about, test.set_text("", "name", row.name).expect(expectations).toml());
+  test.expectations = expectations_of(subject, !test.steps.empty(), test.versions > 0);
+  for (const scenario::Expectation& own : row.test.expectations)
+    if (std::ranges::none_of(test.expectations, [&](const auto& each) { return each.condition.figure == own.condition.figure; }))
+      test.expectations.push_back(own);
+  if (test.length) test.length = std::max(*test.length, test.steps_end());
+  if (!subject.server())
+    test.deadline = std::max(test.deadline.value_or(0), ((test.steps_end() - test.writes_end()) / kSecond + 2) * kSecond);
+  return fmt::format("# {}\n{}", row.about, test.set_text("", "name", row.name).toml());
 }
 
 scenario::Scenario scenario_of(const Row& row, const Subject& subject) {
@@ -83,7 +69,7 @@ scenario::Scenario scenario_of(const Row& row, const Subject& subject) {
 }
 
 TestResult::TestResult(const Row& row, const Subject& subject, measure::Outcome of_run)
-    : outcome(std::move(of_run)), is_durable(row.is_durable()) {
+    : outcome(std::move(of_run)), is_durable(row.test.is_durable) {
   const scenario::Scenario scenario = scenario_of(row, subject);
   judgement = verdict::judge(scenario, outcome);
   failures = verdict::failures_in(judgement, scenario, outcome);

@@ -17,7 +17,7 @@ namespace hearsay::questions {
 inline constexpr NodeId kUsualNodes = 5;
 inline constexpr Duration kUsualDeadline = 10 * kSecond;
 inline constexpr Duration kUsualQuiet = 10 * kSecond;  ///< as in Maelstrom
-inline constexpr const char* kFastLinks = "1ms..5ms";
+inline constexpr DurationModel kSlowLinks = {.low = 100 * kMillisecond, .high = 100 * kMillisecond};
 inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
 inline constexpr std::string_view kHalfAttached =
     "half attached";  ///< a fixed row in which no node need be missed
@@ -37,13 +37,9 @@ struct Row {
   bool only_warns = false;     ///< its cluster may be larger than the program allows
   bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing
 
-  Duration quiet() const { return test.time("clients", "quiet").value_or(kUsualQuiet); }
-  void set_quiet(Duration quiet) { test.set_time("clients", "quiet", quiet); }
-  std::uint64_t budget() const;
-  void set_budget(std::uint64_t steps) { test.set("clients", "budget", static_cast<std::int64_t>(steps)); }
-  bool is_timed() const { return test.find("clients", "timed") == nullptr; }
-  bool is_durable() const { return test.find("nodes", "durable") == nullptr; }
-  bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
+  Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
+
+bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
 
   /// About when the writes are over, and all faults have healed.
   Duration busy_until() const;

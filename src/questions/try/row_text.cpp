@@ -40,22 +40,22 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
                                programs.count_of(checks::kUnsynced) + programs.count_of(checks::kDamaged) >
                            0;
-  if (!row.is_durable() || has_excuses) return "all nodes have the later versions";
+  if (!row.test.is_durable || has_excuses) return "all nodes have the later versions";
   std::string text = programs.tally_of(checks::kDiverged)
                          ? fmt::format("all nodes serve the same after {} writes", summary.published)
                          : fmt::format("all {} versions on all nodes", summary.published);
   const auto median = measure::latency(summary, 0.5);
-  if (!row.is_timed() || !median) return text;
+  if (!row.test.is_timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
   return text + ", half of them within " +
-         (row.test.time("run", "length") ? rounded_up(*median) : format_duration(rounded));
+         (row.test.length ? rounded_up(*median) : format_duration(rounded));
 }
 
 /// "all see the kill after 6s", or "2 false deaths". Empty if the run does not show the figure.
 std::string of_figure(const checks::Figure& figure, const measure::Programs& found) {
   const std::optional<measure::Tally> tally = found.tally_of(figure.name);
   if (figure.in_row.empty() || !tally || tally->count == 0) return "";
-  const std::int64_t value = figure.value_of(*tally);
+  const std::int64_t value = checks::value_of(figure, *tally);
   if (figure.unit == checks::Figure::Unit::count)
     return value == 0 ? fmt::format("no {}", figure.in_row)
                       : report::plural(static_cast<std::uint64_t>(value), figure.in_row);
@@ -66,8 +66,8 @@ std::string of_figure(const checks::Figure& figure, const measure::Programs& fou
 
 bool goes_unnoticed(const Row& row, const TestResult& result) {
   const auto silences = [](const search::Step& step) {
-    return step.effect() == faults::Effect::stops || step.effect() == faults::Effect::pauses ||
-           step.effect() == faults::Effect::separates;
+    return step.effect == faults::Effect::stops || step.effect == faults::Effect::pauses ||
+           step.effect == faults::Effect::separates;
   };
   const std::optional<measure::Tally> deaths = result.found().tally_of(checks::kDeaths);
   return deaths && deaths->sum == 0 && row.name != kHalfAttached &&
@@ -81,7 +81,7 @@ std::string refusals_in(const TestResult& result) {
 
 std::string what_held(const Row& row, const TestResult& result) {
   std::vector<std::string> parts;
-  if (!result.outcome.versions.empty() && (row.is_durable() || result.has_judged_versions()))
+  if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
   for (const checks::Figure* figure : checks::figures()) parts.push_back(of_figure(*figure, result.found()));
   if (const auto differences = result.found().tally_of(checks::kDisagreements);
@@ -176,7 +176,7 @@ void Reach::add(const Row& row, const TestResult& result) {
       waits_[figure] = std::max(waits_[figure], tally->greatest);
   for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
     const search::Step& step = row.test.steps.at(i);
-    if (step.effect() == faults::Effect::settles) continue;
+    if (step.effect == faults::Effect::settles) continue;
     ++steps_;
     if (outcome.faults[i].hit == 0) ++idle_steps_;
     if (outcome.faults[i].hit > 0) fault_ = std::max(fault_, step.length().value_or(0));

@@ -114,12 +114,12 @@ void Search::run_some(std::uint64_t most) {
 Row Search::row_of(std::uint64_t round) const {
   Row row = drawn_row(tester_.subject, menu_.value(),
                       search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
-  row.set_quiet(std::max(row.quiet(), tester_.quiet));
-  const std::uint64_t budget = search::lap_of(menu_->scale, row.test.seed).budget;
+  row.test.quiet = std::max(row.quiet(), tester_.quiet);
+  const std::uint64_t budget = search::turn_of(menu_->scale, search::number_of_run(row.test.seed)).lap->budget;
   const std::uint64_t most =
       std::max(usual_work(), 8 * tester_.calm_work) * (row.is_extra ? 100 : 1 + round / kLeastRuns);
-  row.set_budget(budget == 0 ? std::min(most, tester_.budget_by_time(row))
-                             : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work);
+  row.test.budget = budget == 0 ? std::min(most, tester_.budget_by_time(row))
+                             : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work;
   return row;
 }
 

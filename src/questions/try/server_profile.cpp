@@ -7,6 +7,8 @@
 
 #include "questions/try/profile.hpp"
 #include "scenario/groups.hpp"
+#include "checks/kinds.hpp"
+#include "checks/flaws.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -52,7 +54,7 @@ class ServerRows {
         {step_of("copies", "duplicate", "probability = \"100%\"", kSecond, 10 * kSecond)})
         .if_idle = "no datagrams";
     add("slow links", "Every packet takes 100 ms.", 10 * kSecond)
-        .test.set_text("network", "latency", "100ms");
+        .test.latency = kSlowLinks;
     add_mixture();
     if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
       add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
@@ -67,6 +69,11 @@ class ServerRows {
           0)
           .is_extra = true;
     if (blank_.nodes > 1) add_repeats();
+    // All fixed rows share one calm run, so it costs little to hold each against it.
+    scenario::Expectation no_storm = scenario::expectation_of_none(*checks::figure_named(checks::kRestless));
+    no_storm.severity = scenario::Severity::warn;
+    for (Row& row : rows_)
+      if (!row.test.steps.empty()) row.test.expectations = {no_storm};
     return std::move(rows_);
   }
 
@@ -75,7 +82,8 @@ class ServerRows {
   Row& add(std::string_view name, const char* about, Duration during, std::vector<Step> steps = {},
            Duration writes = 20) {
     search::TestCase& test = rows_.emplace_back(Row{std::string(name), about, blank_}).test;
-    test.set_time("run", "length", during).steps = std::move(steps);
+    test.length = during;
+ test.steps = std::move(steps);
     test.versions = subject_.has_versions() ? static_cast<std::uint64_t>(writes) : 0;
     test.interval = during / std::max<Duration>(writes, 1) / kMillisecond * kMillisecond;
     return rows_.back();
@@ -110,10 +118,9 @@ class ServerRows {
     Row& row = add("lost name", "A machine loses power for good, and lookups of its name are slow to fail.",
                    kHalfMinute,
                    {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kAt),
-                    step_of("lost name", "dns", fmt::format("names = [\"{}\"]", names), kAt)
-                        .set("how = \"missing\"\ndelay = \"4s\"\noptional = true")});
+                    step_of("lost name", "dns", fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true", names), kAt)});
     row.may_not_apply = true;
-    if (!subject_.crash) row.test.set("nodes", "durable", false);
+    if (!subject_.crash) row.test.is_durable = false;
   }
 
   /// All nodes have the first values before the fault begins, and no later write hides what it did.
@@ -126,7 +133,7 @@ class ServerRows {
                   40 * kSecond, cut("alone", 20 * kSecond, 2 * minute_), 120));
     if (!subject_.has_one_process())
       with_keys(add("wrong clock", "The wall clock of one node is set back.", kMinute,
-                    {step_of("step", "skew", any_node_, kSecond).set("step = \"-90s\"")}, 120));
+                    {step_of("step", "skew", any_node_ + "\nstep = \"-90s\"", kSecond)}, 120));
   }
 
   /// Clients write during each. Without --crash, only the versions after a restart count.
@@ -136,7 +143,7 @@ class ServerRows {
                                Duration during = kHalfMinute) -> Row& {
       Row& row = add(name, about, during, {std::move(step)});
       row.may_not_apply = true;
-      if (!subject_.crash && !row.has_late_nodes()) row.test.set("nodes", "durable", false);
+      if (!subject_.crash && !row.has_late_nodes()) row.test.is_durable = false;
       return row;
     };
     const std::string last = fmt::format("nodes = {}", members_.back());
@@ -179,11 +186,12 @@ class ServerRows {
   void add_repeats() {
     constexpr NodeId kGuests = 14;
     constexpr NodeId kMostWithGuests = 50;
-    const Step flap = subject_.has_one_process()
+    Step flap = subject_.has_one_process()
                           ? step_of("flap", "drop", "probability = \"100%\"\nto = 1", kSecond, 12 * kSecond)
                           : step_of("flap", "partition", "between = [1, \"*\"]", kSecond, 12 * kSecond);
-    Row& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute,
-                        {Step(flap).set("every", 20 * kSecond)}, 24);
+    flap.window.every = 20 * kSecond;
+ Row& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute,
+                        {flap}, 24);
     flapping.test.interval -= kSecond / 3;
     flapping.is_extra = true;
     if (!subject_.has_members() || !can_join() || blank_.nodes > kMostWithGuests ||
@@ -235,18 +243,9 @@ Profile server_profile() {
           .fixed_rows = [](const Subject& subject,
                            std::uint64_t seed) { return ServerRows(subject, seed).all(); },
           .quiet = kQuietOfTry,
-          .scale = {.laps = {{40 * kSecond, kQuietOfTry, 40, 5},
-                             {40 * kSecond, kQuietOfTry, 80, 7},
-                             {120 * kSecond, kQuietOfTry, 80, 7},
-                             {40 * kSecond, kQuietOfTry, 120, 9},
-                             {300 * kSecond, kQuietOfTry, 120, 5}},
-                    .least_nodes = 3,  // many refuse to form a smaller cluster
-                    .rounds = 3,
-                    .chains = 4,
-                    .turn = 10 * kSecond,
-                    .marathons = 12,
-                    .has_deep_runs = true},
-          .work = 120'000};
+          .scale = search::scale_of_servers,
+
+.work = 120'000};
 }
 
 }  // namespace hearsay::questions

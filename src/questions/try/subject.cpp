@@ -21,23 +21,18 @@ const scenario::Table* table_in(const scenario::Table& table, std::string_view k
   return member == nullptr ? nullptr : member->node.as<scenario::Table>();
 }
 
-const checks::Figure* figure_of(const scenario::Expectation& expectation) {
-  return verdict::parse_condition(expectation.that, expectation.where, {}).figure;
-}
 
 void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
-  const std::vector<verdict::Condition> conditions = verdict::conditions(scenario);
-  std::vector<std::string_view> of_calm = checks::figures_that_are(Zero::without_faults, scenario);
-  for (std::size_t i = 0; i < conditions.size(); ++i) {
-    const scenario::Expectation& each = scenario.expectations[i];
-    const checks::Figure* const figure = each.during.empty() ? conditions[i].figure : nullptr;
+  std::vector<const checks::Figure*> of_calm = checks::figures_that_are(Zero::without_faults, scenario);
+  for (const scenario::Expectation& each : scenario.expectations) {
+    const checks::Figure* const figure = each.during.empty() ? each.condition.figure : nullptr;
     if (figure == nullptr || !figure->counts_findings()) subject.left_out.push_back(each.that);
     if (figure == nullptr || figure->zero == Zero::never) continue;
-    std::erase(of_calm, figure->name);
+    std::erase(of_calm, figure);
     if (each.source == scenario::Expectation::Source::written) subject.expectations.push_back(each);
   }
-  for (const std::string_view name : of_calm)
-    subject.expectations.push_back({.that = fmt::format("{} == 0", name), .where = {}});
+  for (const checks::Figure* figure : of_calm) subject.expectations.push_back(scenario::expectation_of_none(*figure));
+
 }
 
 }  // namespace
@@ -49,7 +44,7 @@ const Profile& Subject::profile() const {
 
 bool Subject::promises_delivery() const {
   return std::ranges::none_of(expectations, [](const scenario::Expectation& each) {
-    return each.severity == scenario::Severity::warn && trimmed(each.that).starts_with(checks::kMissing);
+    return each.severity == scenario::Severity::warn && each.condition.figure->name == checks::kMissing;
   });
 }
 
@@ -72,7 +67,7 @@ std::vector<scenario::Expectation> expectations_of(const Subject& subject, bool 
                                                    bool has_versions) {
   std::vector<scenario::Expectation> all = subject.expectations;
   std::erase_if(all, [&](const scenario::Expectation& each) {
-    const checks::Figure& figure = *figure_of(each);
+    const checks::Figure& figure = *each.condition.figure;
     if (!has_versions && (figure.story == checks::Figure::Story::version)) return true;
     if (figure.is_loss) return !has_faults && each.severity == scenario::Severity::warn;
     return has_faults && figure.zero == Zero::without_faults;

@@ -20,8 +20,7 @@ std::string why_left_out(const Row& row, const scenario::Search& search) {
   for (const search::Step& step : row.test.steps) {
     if (std::ranges::count(search.without, step.kind) > 0)
       return fmt::format("\"without\" in [search] has {}", quote(step.kind));
-    deaths +=
-        step.effect() == scenario::Effect::stops && !step.time("restart_after") && !step.time("gap") ? 1 : 0;
+    deaths += step.is_death() ? 1 : 0;
   }
   return deaths > search.destroys.value_or(deaths)
              ? "more nodes would die than \"destroys\" in [search] allows"
@@ -43,10 +42,10 @@ std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
 search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
   const bool needs_writes = subject.promises_delivery() || !subject.has_members();
   search::Menu menu = {blank_test(subject, 1),  subject.file,
-                       subject.profile().scale, subject.nodes,
+                       subject.profile().scale(), subject.nodes,
                        subject.crash,           !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
-  menu.blank.set_time("clients", "quiet", subject.profile().quiet);
-  if (!subject.server()) menu.blank.set("clients", "timed", false);
+  menu.blank.quiet = subject.profile().quiet;
+  if (!subject.server()) menu.blank.is_timed = false;
   if (!subject.server() && subject.keys.find("time") == nullptr)
     menu.blank.set_text("nodes", "time", "virtual");
   search::add_ways(menu, traffic, [&subject](search::TestCase test) {
@@ -63,10 +62,10 @@ search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
 
 Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed) {
   Row row = {std::string(kSearch), "A run of the search of `hearsay try`.", search::generate(menu, seed)};
-  row.is_extra =
-      (row.test.steps.size() == 1 && row.test.steps_end() > 15 * kMinute) || row.test.versions >= 2'000;
-  row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
-  if (!subject.crash && row.test.has(scenario::Effect::stops)) row.test.set("nodes", "durable", false);
+  row.is_extra = row.test.shape->steps == search::Shape::Steps::long_fault;
+
+row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
+  if (!subject.crash && row.test.has(scenario::Effect::stops)) row.test.is_durable = false;
   if (!subject.from.empty()) mix_releases(row, subject);
   return row;
 }

@@ -96,7 +96,7 @@ void Tester::note_pass(const Row& row, const TestResult& result) {
 
 void Tester::note_rare_lines(const Row& row, const TestResult& result) {
   if (row.test.steps.size() != 1) return;
-  std::vector<std::string>& lines = rare_lines[row.test.steps.front().effect()];
+  std::vector<std::string>& lines = rare_lines[row.test.steps.front().effect];
   for (const std::string& phrase : result.found().phrases)
     if (!calm_phrases.contains(phrase) && std::ranges::count(lines, phrase) == 0) lines.push_back(phrase);
 }
@@ -128,9 +128,9 @@ void Tester::note_failure(const Row& row, const Waited& waited) {
       failure.text += "; " + how_each_does_alone(runner, subject, row);
     if (earlier == trial.failures.end()) {
       if (waited.runs > 0 && (waited.has_progress || quiet > kUsualQuiet || !may_mend))
-        failure.row.set_quiet(waited.quiet);
+        failure.row.test.quiet = waited.quiet;
       if (waited.runs > 0 && may_mend) failure.waited = waited.quiet;
-      failure.row.test.erase("clients", "budget");
+      failure.row.test.budget.reset();
       failure.work = waited.result.found().work;
       trial.failures.push_back(failure);
       listener.failed(trial);

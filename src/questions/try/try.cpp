@@ -17,7 +17,7 @@ bool was_survived(const search::Step& planned, const std::set<std::string>& surv
   return std::ranges::any_of(survived, [&](const std::string& kind) {
     const bool drops =
         effect_of(kind) == faults::Effect::drops || effect_of(kind) == faults::Effect::separates;
-    return kind == planned.kind || (drops && planned.effect() == faults::Effect::drops);
+    return kind == planned.kind || (drops && planned.effect == faults::Effect::drops);
   });
 }
 

@@ -23,8 +23,8 @@ class Waiting {
         row_(row),
         first_(row.quiet()),
         waited_{Waited::End::fails, first_, first_, false, std::move(failed)} {
-    if (!subject.server()) row_.test.set("clients", "timed", false);
-    row_.set_budget(budget + 2 * last().work);
+    if (!subject.server()) row_.test.is_timed = false;
+    row_.test.budget = budget + 2 * last().work;
   }
 
   Waited run() {
@@ -66,7 +66,7 @@ class Waiting {
     const Duration full = std::max({kFullWait, 3 * row_.busy_until(), 3 * first_});
     const Duration wanted =
         std::max({full, is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});
-    Duration quiet = std::min(wanted, paid_by(row_.budget() * 9 / 10));
+    Duration quiet = std::min(wanted, paid_by(row_.test.budget.value_or(0) * 9 / 10));
     if (now == first_) quiet = std::max({quiet, kLeastWait, 2 * now});
     const bool completes = now < full && quiet >= full;
     const Duration unit = (quiet > 120 * kSecond ? 60 : 15) * kSecond;
@@ -76,7 +76,7 @@ class Waiting {
 
   /// Nothing if the run was cut short.
   std::optional<TestResult> run_with(Duration quiet) {
-    row_.set_quiet(quiet);
+    row_.test.quiet = quiet;
     std::optional<TestResult> result = run_row(runner_, subject_, row_);
     if (!result || result->found().cut_short) return {};
     ++waited_.runs;

@@ -1,3 +1,5 @@
+#include "scenario/condition.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,25 +8,21 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
 #include "scenario/words.hpp"
-#include "verdict/facts.hpp"
-#include "verdict/verdict.hpp"
 
-namespace hearsay::verdict {
+namespace hearsay::scenario {
 namespace {
 
-constexpr std::string_view kSpace = " \t\r\n";
+constexpr std::string_view kBlanks = " \t\r\n";
 
-using Words = std::vector<std::string_view>;
+using Names = std::vector<std::string_view>;
 
 /// A place in the text of an expectation, moving from left to right.
 class Cursor {
  public:
   Cursor(std::string_view text, const Location& where) : text_(text), where_(where) {}
 
-  void skip_space() { at_ = std::min(text_.find_first_not_of(kSpace, at_), text_.size()); }
+  void skip_space() { at_ = std::min(text_.find_first_not_of(kBlanks, at_), text_.size()); }
 
   /// The text up to the first of `stops`, without surrounding space. The cursor moves only to its start.
   std::string_view until(std::string_view stops) {
@@ -65,6 +63,7 @@ struct MetricName {
   std::string_view name;
   Metric metric;
   std::string_view example = {};  // the name with a field; empty: the metric has no fields
+  const Figure* figure = nullptr;
 };
 
 constexpr std::array<MetricName, 9> kMetrics = {
@@ -79,31 +78,41 @@ constexpr std::array<MetricName, 9> kMetrics = {
      {"staleness", Metric::staleness, "staleness.p99"}}};
 
 /// Those, and the figures of checks.
-const std::vector<MetricName>& metrics() {
-  static const std::vector<MetricName> all = [] {
-    std::vector<MetricName> names(kMetrics.begin(), kMetrics.end());
-    for (const checks::Figure* figure : checks::figures()) names.push_back({figure->name, Metric::figure});
-    return names;
-  }();
+std::vector<MetricName> metrics_with(std::span<const Figure* const> figures) {
+  std::vector<MetricName> all(kMetrics.begin(), kMetrics.end());
+  for (const Figure* figure : figures) {
+    all.push_back({figure->name, Metric::figure, {}, figure});
+    if (const auto word = std::ranges::find(all, figure->word, &MetricName::name); word != all.end())
+      word->figure = figure;
+  }
   return all;
 }
 
+struct FieldName {
+  std::string_view name;
+};
+
+constexpr std::array<FieldName, 11> kFieldsOfMessages = {{{"sent"}, {"delivered"}, {"dropped"}, {"failed"}, {"in_flight"},
+  {"duplicated"}, {"delayed"}, {"rejected"}, {"foreign"}, {"per_version"}, {"redundancy"}}};
+constexpr std::array<FieldName, 2> kFieldsOfFaults = {{{"hit"}, {"eligible"}}};
+constexpr std::array<FieldName, 3> kFieldsOfStaleness = {{{"p50"}, {"p99"}, {"max"}}};
+
 template <typename Named>
-Words names(const Named& table) {
-  Words words;
+Names names_in(const Named& table) {
+  Names words;
   for (const auto& entry : table) words.push_back(entry.name);
   return words;
 }
 
 /// Reads a name and returns its entry in `table`. Errors call it a `kind`.
 template <typename Named>
-const auto& choice(Cursor& cursor, const Named& table, std::string_view kind) {
+const auto& take_name(Cursor& cursor, const Named& table, std::string_view kind) {
   const std::string_view word = cursor.until(". \t\r\n(<>=");
-  if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, listed(names(table), "or")));
+  if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, listed(names_in(table), "or")));
   const auto found =
       std::find_if(table.begin(), table.end(), [&](const auto& entry) { return entry.name == word; });
   if (found == table.end()) {
-    cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), scenario::hint_for(word, names(table))));
+    cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), hint_for(word, names_in(table))));
   }
   cursor.advance(word.size());
   return *found;
@@ -131,12 +140,12 @@ void read_fault(Cursor& cursor, Condition& condition, const std::vector<std::str
   const std::string_view name = cursor.until(".<>=");
   if (std::find(faults.begin(), faults.end(), name) == faults.end()) {
     cursor.fail(fmt::format("there is no fault {}{}", quote(name),
-                            scenario::hint_for(name, Words(faults.begin(), faults.end()))));
+                            hint_for(name, Names(faults.begin(), faults.end()))));
   }
   condition.fault = name;
   cursor.advance(name.size());
   if (!cursor.take(".")) cursor.expected(".hit or .eligible");
-  condition.field = choice(cursor, fault_fields(), "field").name;
+  condition.field = take_name(cursor, kFieldsOfFaults, "field").name;
 }
 
 void read_within(Cursor& cursor, Condition& condition) {
@@ -152,28 +161,27 @@ void read_within(Cursor& cursor, Condition& condition) {
 }
 
 /// Throws for a word such as "latency": the metric that it stands for also needs a field.
-void refuse_without_field(Cursor& cursor) {
+void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   if (word.find('.') != std::string_view::npos) return;
   const auto meant =
-      std::ranges::find(metrics(), scenario::word_meant(word, names(metrics())), &MetricName::name);
-  if (meant != metrics().end() && meant->name != word && !meant->example.empty())
+      std::ranges::find(metrics, word_meant(word, names_in(metrics)), &MetricName::name);
+  if (meant != metrics.end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
 }
 
-void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::string>& faults) {
-  refuse_without_field(cursor);
-  const MetricName& metric = choice(cursor, metrics(), "metric");
+void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::string>& faults, const std::vector<MetricName>& metrics) { refuse_without_field(cursor, metrics);
+  const MetricName& metric = take_name(cursor, metrics, "metric");
   condition.metric = metric.metric;
-  condition.figure = checks::figure_named(metric.name);
+  condition.figure = metric.figure;
   if (!metric.example.empty() && !cursor.take("."))
     cursor.expected(fmt::format("a field, as in {},", quote(metric.example)));
   if (condition.metric == Metric::commit_latency) read_latency_field(cursor, condition);
   if (condition.metric == Metric::messages) {
-    condition.field = choice(cursor, message_fields(), "field").name;
+    condition.field = take_name(cursor, kFieldsOfMessages, "field").name;
   }
   if (condition.metric == Metric::staleness)
-    condition.field = choice(cursor, staleness_fields(), "field").name;
+    condition.field = take_name(cursor, kFieldsOfStaleness, "field").name;
   if (condition.metric == Metric::fault) read_fault(cursor, condition, faults);
   if (condition.metric == Metric::commit_rate && cursor.take("(")) read_within(cursor, condition);
 }
@@ -198,7 +206,7 @@ Comparison read_comparison(Cursor& cursor, bool of_rate) {
   cursor.expected(of_rate ? ">= or <=" : "a comparison (>=, <=, >, <, ==)");
 }
 
-std::optional<double> parse_number(std::string_view text) {
+std::optional<double> parse_plain_number(std::string_view text) {
   double value = 0;
   const auto [end, error] =
       std::from_chars(text.data(), text.data() + text.size(), value, std::chars_format::fixed);
@@ -208,7 +216,7 @@ std::optional<double> parse_number(std::string_view text) {
 }
 
 std::optional<double> parse_count(std::string_view text) {
-  return text.find('.') == std::string_view::npos ? parse_number(text) : std::nullopt;
+  return text.find('.') == std::string_view::npos ? parse_plain_number(text) : std::nullopt;
 }
 
 std::optional<double> parse_microseconds(std::string_view text) {
@@ -223,17 +231,14 @@ struct BoundKind {
 };
 
 BoundKind bound_kind(const Condition& condition) {
-  const auto is_ratio = [&](const MessageField& field) {
-    return condition.metric == Metric::messages && field.name == condition.field && !field.whole;
-  };
   if (condition.is_share()) {
     return {parse_share, "a share such as 99% or 0.99"};
   }
   if (condition.is_time()) {
     return {parse_microseconds, "a duration such as 8s (units us, ms, s, m, h)"};
   }
-  if (std::any_of(message_fields().begin(), message_fields().end(), is_ratio)) {
-    return {parse_number, "a number such as 14.5"};
+  if (condition.is_ratio()) {
+    return {parse_plain_number, "a number such as 14.5"};
   }
   return {parse_count, "a whole number such as 10"};
 }
@@ -258,13 +263,28 @@ double read_bound(Cursor& cursor, const Condition& condition) {
 
 }  // namespace
 
+bool Condition::holds(double observed) const {
+  switch (comparison) {
+    case Comparison::at_least:
+      return observed >= bound;
+    case Comparison::at_most:
+      return observed <= bound;
+    case Comparison::above:
+      return observed > bound;
+    case Comparison::below:
+      return observed < bound;
+    case Comparison::equal:
+      break;
+  }
+  return observed == bound;
+}
+
 Condition parse_condition(std::string_view text, const Location& where,
-                          const std::vector<std::string>& faults) {
-  Cursor cursor(text, where);
+                          const std::vector<std::string>& faults, std::span<const Figure* const> figures) { Cursor cursor(text, where);
   Condition condition;
-  read_metric(cursor, condition, faults);
+  read_metric(cursor, condition, faults, metrics_with(figures));
   if (condition.metric == Metric::converged) {
-    condition.figure = checks::figure_named(checks::kDiverged);  // of programs
+    
     condition.comparison = Comparison::equal;                    // it holds if nodes differ in no key
     if (!cursor.until("").empty()) cursor.expected("nothing more");
     return condition;
@@ -274,4 +294,4 @@ Condition parse_condition(std::string_view text, const Location& where,
   return condition;
 }
 
-}  // namespace hearsay::verdict
+}  // namespace hearsay::scenario

@@ -3,11 +3,12 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include "base/time.hpp"
 
-#include "measure/outcome.hpp"
-#include "scenario/scenario.hpp"
 
-namespace hearsay::checks {
+namespace hearsay::scenario {
+
+struct Scenario;
 
 /// A check declares each of its figures once. Expectations, reports, baselines, stores and the page look it
 /// up by name.
@@ -53,7 +54,7 @@ struct Figure {
   std::string_view none = {};      ///< why a run may not show it
   std::string_view censored = {};  ///< why all of its times may be broken off
   std::string_view per = {};       ///< the figure that has the time in which a count was taken
-  Duration (*precision)(const scenario::Scenario& scenario) =
+  Duration (*precision)(const Scenario& scenario) =
       nullptr;  ///< by how much a time may be too long
 
   std::string_view word = {};  ///< an expectation that says alone that it is 0: "converged"
@@ -65,18 +66,10 @@ struct Figure {
   /// The expectation that it is 0.
   std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }
 
-  /// Of a share, this is the count; see `share_of`.
-  std::int64_t value_of(const measure::Tally& tally) const {
-    return total == Total::sum ? tally.sum : tally.greatest;
-  }
-  static double share_of(const measure::Tally& tally) {
-    return tally.count == 0 ? 0 : static_cast<double>(tally.sum) / static_cast<double>(tally.count);
-  }
-
   bool counts_findings() const { return zero == Zero::always || zero == Zero::wished; }
 
   /// Whether tables show it, and `check` and `compare` compare it. For the others, they have an expectation.
   bool is_compared() const { return !label.empty(); }
 };
 
-}  // namespace hearsay::checks
+}  // namespace hearsay::scenario

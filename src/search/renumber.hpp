@@ -1,0 +1,13 @@
+#pragma once
+
+// Takes nodes out of a test case. The types of a step's parameters say which of them name nodes.
+
+#include "search/test_case.hpp"
+
+namespace hearsay::search {
+
+/// Takes nodes away, and renumbers the others. Each side and each selector of a step keeps its first node, if
+/// there is room, and so does a name of DNS. `program` tells which names a node has.
+void keep_nodes(TestCase& test, NodeId count, const scenario::Programs& program);
+
+}  // namespace hearsay::search
