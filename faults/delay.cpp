@@ -131,7 +131,8 @@ Kind delay() {
                     .effect = Effect::delays,
                     .is_uniform = true},
           .drawings = drawings_of_delay(),
- .outlasts = [](const scenario::Fault& rule, NodeId) { return rule.ramps("delay") ? 0 : rule.get<DurationModel>("delay").low; },
+          .outlasts = [](const scenario::Fault& rule,
+                         NodeId) { return rule.ramps("delay") ? 0 : rule.get<DurationModel>("delay").low; },
           .longest_delay = [](const scenario::Fault& rule) -> Longest {
             if (!rule.ramps("delay")) return Longest::of(rule.get<DurationModel>("delay"));
             return {Ramping::of_duration(rule).most()};

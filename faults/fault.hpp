@@ -144,6 +144,9 @@ struct Kind {
   /// Values of parameters, each of which makes the fault milder or simpler. A minimizer tries them.
   std::vector<std::pair<std::string_view, scenario::Value>> milder = {};
 
+  /// The same rule without what excuses a node, such as its loss of data. Null: only its absence gives none.
+  scenario::Fault (*without_excuse)(scenario::Fault rule) = nullptr;
+
   /// For how long after that length a rule still acts, in a cluster of this size; null: not at all.
   Duration (*outlasts)(const scenario::Fault& rule, NodeId nodes) = nullptr;
   /// How long a rule of this kind delays messages at most; null: it does not.

@@ -72,7 +72,7 @@ Kind hold() {
                 .check = check_hold,
                 .effect = Effect::delays},
       .drawings = drawings_of_hold(),
-      
+
       .longest_delay = [](const scenario::Fault& rule) -> Longest {
         return {rule.spread ? rule.spread->earliest.length + rule.spread->length : rule.window.length};
       },

@@ -53,6 +53,7 @@ Kind kill() {
           .drawings = drawings_of_kill(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
+          .without_excuse = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
           .instruction = "Kill {nodes} with SIGKILL",
           .on_messages = nullptr,

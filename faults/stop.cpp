@@ -40,6 +40,7 @@ Kind stop() {
       .drawings = drawings_of_stop(),
       .length_key = kRestart,
       .milder = {{"state", "keep"}, {"address", "same"}},
+      .without_excuse = keeping_the_node,
       .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
       .why_not_elsewhere = "the nodes of a model say no goodbye; use kind = \"kill\"",
       .instruction = "Shut down {nodes} gracefully",

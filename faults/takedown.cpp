@@ -68,6 +68,12 @@ std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how
   return std::make_unique<TakingDown>(context, how);
 }
 
+scenario::Fault keeping_the_node(scenario::Fault rule) {
+  rule.parameters["state"] = "keep";
+  rule.parameters["address"] = "same";
+  return rule;
+}
+
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own) {
   return {{"nodes", ParameterType::nodes, "", "which nodes; a random choice is drawn at each opening"},
           {kRestart, ParameterType::duration_range, "never", "how long the nodes stay down"},

@@ -45,6 +45,9 @@ std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how
 /// The parameters that these kinds share. The first of `states` is the default.
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own);
 
+/// The same takedown, after which a node has its folder and its address.
+scenario::Fault keeping_the_node(scenario::Fault rule);
+
 /// For Drawing::fits. A Maelstrom program need not survive a restart, unless the user says so.
 inline bool may_restart(const Stage& stage) { return stage.program.server || stage.is_durable; }
 

@@ -124,8 +124,10 @@ Kind upgrade() {
                     .fits = [](const Stage& stage) { return stage.program.server.has_value(); },
                     .has_length = false}},
       .length_key = "",
-      .outlasts = [](const scenario::Fault& rule, NodeId nodes) {
-        return nodes * (rule.get<Duration>("gap") + scenario::longest_downtime(rule).value_or(0)); },
+      .outlasts =
+          [](const scenario::Fault& rule, NodeId nodes) {
+            return nodes * (rule.get<Duration>("gap") + scenario::longest_downtime(rule).value_or(0));
+          },
       .takes_down = how_of_upgrade,
       .why_not_elsewhere = "to restart the nodes of a model, use kind = \"kill\"",
       .instruction = "Restart {nodes}, one after the other",

@@ -16,7 +16,9 @@
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
 #include "checks/key_story.hpp"
+#include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
+#include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -58,14 +60,24 @@ class Circle {
     for (const auto& [node, matches] : matches_)
       for (const std::string& match : matches) givers[match].push_back(node);
     std::erase_if(givers, [this](const auto& each) { return each.second.size() == matches_.size(); });
-    measure::Finding finding = difference(givers);
-    if (const std::optional<NodeId> node = newcomer_that_lacks(givers)) {
-      finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
-                                 history_.lives().of(*node).novelty, finding.text);
-      finding.flaw = kNoCatchUp;
-      found.add(kBehind, std::move(finding));
-    } else {
-      found.add(kDisagreements, std::move(finding));
+    std::set<std::string> old_marks;
+    std::map<std::string, Givers> topics;  // by the first word of their matches
+    for (const auto& [match, nodes] : givers) {
+      old_marks.insert(old_mark_of_line(match));
+      topics[words_of(match).front()][match] = nodes;
+    }
+    for (const auto& [word, topic] : topics) {
+      measure::Finding finding = difference(topic);
+      finding.counts_as = std::to_string(first_);
+      finding.old_mark = *old_marks.begin();
+      if (const std::optional<NodeId> node = newcomer_that_lacks(topic)) {
+        finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
+                                   history_.lives().of(*node).novelty, finding.text);
+        finding.flaw = kNoCatchUp;
+        found.add(kBehind, std::move(finding));
+      } else {
+        found.add(kDisagreements, std::move(finding));
+      }
     }
   }
 
@@ -74,9 +86,30 @@ class Circle {
 
   bool has(NodeId node) const { return history_.duties(node).agrees_with == first_; }
 
-  std::vector<std::vector<NodeId>> sides() const {
+  /// The masked words of a match. There is at least one.
+  static std::vector<std::string> words_of(const std::string& match) {
+    static const scenario::Pattern word(R"(\S[^ =:]*[ =:]*)");
+    const std::string mask = masked(match);
+    const std::vector<std::string_view> words = word.all_in(mask);
+    return words.empty() ? std::vector<std::string>{""}
+                         : std::vector<std::string>(words.begin(), words.end());
+  }
+
+  /// The words with which all matches begin.
+  static std::string mark_of(const Givers& givers) {
+    std::vector<std::string> common = words_of(givers.begin()->first);
+    for (const auto& [match, nodes] : givers)
+      common.erase(std::ranges::mismatch(common, words_of(match)).in1, common.end());
+    return std::string(trimmed(fmt::format("{}", fmt::join(common, ""))));
+  }
+
+  /// The groups of nodes that give the same of these matches.
+  std::vector<std::vector<NodeId>> sides(const Givers& givers) const {
     std::map<std::set<std::string>, std::vector<NodeId>> by_answer;
-    for (const auto& [node, matches] : matches_) by_answer[matches].push_back(node);
+    for (auto [node, matches] : matches_) {
+      std::erase_if(matches, [&](const std::string& match) { return !givers.contains(match); });
+      by_answer[matches].push_back(node);
+    }
     std::vector<std::vector<NodeId>> all;
     all.reserve(by_answer.size());
     for (const auto& [answer, nodes] : by_answer) all.push_back(nodes);
@@ -94,8 +127,7 @@ class Circle {
     constexpr std::size_t kMostShown = 4;
     std::vector<std::string> parts;
     NodeId odd = kInitiator;
-    std::set<std::string> marks;
-    for (const auto& [match, nodes] : givers) marks.insert(masked(match));
+
     for (const auto& [match, nodes] : givers) {
       if (parts.size() == kMostShown) break;
       const std::vector<NodeId> others = all_but(nodes);
@@ -111,15 +143,20 @@ class Circle {
             .flaw = {"disagrees", "all nodes should give the same answer to \"agree\" in the end"},
             .node = odd,
             .at = history_.phase().at,
-            .scope = {{measure::Symptom::lack}, sides()},
-            .mark = *marks.begin()};
+            .scope = {{measure::Symptom::lack}, sides(givers)},
+            .mark = mark_of(givers)};
   }
 
-  /// If only nodes lack anything that need not have what was before them.
+  /// A newcomer, if only newcomers lack anything, and an older member gives each of those matches.
   std::optional<NodeId> newcomer_that_lacks(const Givers& givers) const {
+    const auto is_new = [this](NodeId node) { return history_.lives().of(node).lacks_past; };
     for (const auto& [match, nodes] : givers)
-      for (const NodeId node : all_but(nodes))
-        if (!history_.lives().of(node).lacks_past) return {};
+      for (const NodeId node : all_but(nodes)) {
+        const auto is_older = [&](NodeId giver) {
+          return !is_new(giver) || history_.lives().of(giver).started < history_.lives().of(node).started;
+        };
+        if (!is_new(node) || std::ranges::none_of(nodes, is_older)) return {};
+      }
     return all_but(givers.begin()->second).front();
   }
 
@@ -166,13 +203,16 @@ Kind agreement() {
           .figures = {{.name = kDisagreements,
                        .meaning = "1 if nodes that are up give different answers to \"agree\" in the end",
                        .may_mend = true,
-                       .title = "Nodes do not agree"}},
+                       .title = "Nodes do not agree",
+                       .is_symptom = true,
+                       .state = Figure::State::asked}},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.server && scenario.programs.server->agree;
               },
           .needs = "nobody asks the nodes; this needs a server with \"agree\" in [nodes]",
-          .make = make<Agreement>};
+          .make = make<Agreement>,
+          .subject = "agreement"};
 }
 
 }  // namespace hearsay::checks

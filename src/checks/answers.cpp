@@ -47,14 +47,14 @@ class Answers final : public Check {
     if (has_none && !refusal_.empty() && is_first())
       found.add(of_writes, {.text = "no node accepted any version: " + refusal_, .flaw = kWritesRefused});
     for (const auto& [node, error] : last_errors_)
-      if (!error.empty() && history_.is_up(node) && history_.holdings().holder(node).blind_until == kNever &&
-          is_first())
+      if (!error.empty() && history_.is_up(node) && history_.holdings().holder(node).blind_until == kNever)
         found.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",
                                                  node, error),
                              .flaw = kUnreadable,
                              .node = node,
                              .at = history_.phase().at,
-                             .scope = {{measure::Symptom::silence}}});
+                             .scope = {{measure::Symptom::silence}},
+                             .counts_as = kUnreadable.kind});
   }
 
  private:

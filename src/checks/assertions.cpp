@@ -18,6 +18,7 @@
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
+#include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 #include "scenario/pattern.hpp"
 
@@ -111,7 +112,8 @@ class Assertions final : public Check {
             .flaw = {"assertion", "a program should keep its own assertions"},
             .node = line.node,
             .at = history_.has_begun() ? line.at : 0,
-            .mark = masked(message)};
+            .mark = masked(message),
+            .old_mark = old_mark_of_line(message)};
   }
 
   void doubt(const history::Assertion& line, const std::string& why) {
@@ -139,7 +141,8 @@ Kind assertions() {
                        .title = "Node {node} breaks an assertion",
                        .is_optional = true}},
           .applies = [](const scenario::Scenario&) { return true; },
-          .make = make<Assertions>};
+          .make = make<Assertions>,
+          .subject = "assertions"};
 }
 
 }  // namespace hearsay::checks

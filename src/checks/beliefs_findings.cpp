@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/shown.hpp"
@@ -16,10 +18,10 @@
 namespace hearsay::checks {
 namespace {
 
-std::string kill_of(NodeId node, const history::Outages& outages) {
+std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fate>& blamed) {
   const history::Outages::Absence* down = outages.absence(node, kNever - 1);
   return down == nullptr ? fmt::format("node {} is down", node)
-                         : outages.text_of(*down, fmt::format("node {}", node));
+                         : outages.text_of(*down, fmt::format("node {}", node), blamed);
 }
 
 }  // namespace
@@ -47,15 +49,19 @@ std::optional<measure::Finding> Beliefs::stranger(NodeId about, NodeId node, con
                                  shown_time(joined), shown_time(end));
   text += late == about ? fmt::format("node {} still does not know it", node)
                         : fmt::format("it still does not know node {}", about);
-  if (pair(about, node).is_alive) text += ", though that is known the other way round";
-  if (const std::string losses = outages.losses(late, history::Outages::Way::from, joined); !losses.empty())
+  if (pair(about, node).is_alive) text += fmt::format(", though node {} knows node {}", about, node);
+  std::set<Fate> blamed;
+  if (const std::string losses = outages.losses(late, history::Outages::Way::from, joined, blamed);
+      !losses.empty())
     text += ". " + losses;
-  return measure::Finding{.text = text, .flaw = kNeverJoins, .node = late, .at = joined};
+  return measure::Finding{
+      .text = text, .flaw = kNeverJoins, .node = late, .at = joined, .blamed = blamed, .takes_out = late};
 }
 
 measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
                                         const history::Outages& outages, Tick end, Tick calm_since) const {
   const NodeId node = nodes.front();
+  std::set<Fate> blamed;
   const std::string others = nodes.size() == 1 ? ""
                                                : fmt::format(". So {} {}", nodes.size() == 2 ? "does" : "do",
                                                              shown_count(nodes.size() - 1, "other node"));
@@ -63,17 +69,23 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
     return {
         .text = fmt::format("a dead node is {}: {}, and {} later node {} still believes it alive{}",
                             pair(node, about).returns.empty() ? "never seen dead" : "believed alive again",
-                            kill_of(about, outages), shown_time(end - killed), node, others),
+                            kill_of(about, outages, blamed), shown_time(end - killed), node, others),
         .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
         .node = node,
-        .at = killed};
+        .at = killed,
+        .blamed = blamed};
   if (are_partial_) {
     std::string text =
         fmt::format("the views fall apart: at {}, no chain of views connects node {} with node {}",
                     shown_time(end), about, node);
     if (const history::Outages::Absence* absence = outages.absence(about, 0, true))
-      text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", about));
-    return {.text = text, .flaw = kNeverMerges, .node = about, .at = calm_since};
+      text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", about), blamed);
+    return {.text = text,
+            .flaw = kNeverMerges,
+            .node = about,
+            .at = calm_since,
+            .blamed = blamed,
+            .takes_out = about};
   }
   if (std::optional<measure::Finding> unknown = stranger(about, node, outages, end))
     return *std::move(unknown);
@@ -102,18 +114,25 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   const NodeId absent = between.declared == kNever ? node : about;
   if (const history::Outages::Absence* absence = outages.absence(absent, shortly_before, true);
       absence != nullptr && absence->from <= declared)
-    text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", absent));
-  else if (const std::string losses = outages.losses(about, history::Outages::Way::from, shortly_before);
+    text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", absent), blamed);
+  else if (const std::string losses =
+               outages.losses(about, history::Outages::Way::from, shortly_before, blamed);
            !losses.empty())
     text += ". " + losses;
   if (is_young && talks)
     return {.text = text + ". A longer \"quiet\" may mend that",
             .flaw = kStillDead,
             .node = node,
-            .at = declared};
+            .at = declared,
+            .blamed = blamed};
   text += talks ? ". Packets do pass between the two"
                 : fmt::format(". No packet has passed between the two since {}", shown_time(between.passed));
-  return {.text = text, .flaw = talks ? kStaysDead : kNeverMerges, .node = node, .at = declared};
+  return {.text = text,
+          .flaw = talks ? kStaysDead : kNeverMerges,
+          .node = node,
+          .at = declared,
+          .blamed = blamed,
+          .takes_out = talks ? std::nullopt : std::optional(about)};
 }
 
 /// Of the first node that has taken a dead one for alive again at least so often since that time.
@@ -126,24 +145,31 @@ std::optional<measure::Finding> Beliefs::returns_of(NodeId about, Tick since, st
                                  ? "at " + shown_time(times.front())
                                  : fmt::format("{} times, from {} to {}", times.size(),
                                                shown_time(times.front()), shown_time(times.back()));
+    std::set<Fate> blamed;
     return measure::Finding{
         .text = fmt::format("a dead node comes back: {}. Node {} saw that, but believed it alive again {}",
-                            kill_of(about, outages), node, when),
+                            kill_of(about, outages, blamed), node, when),
         .flaw = kComesBack,
         .node = node,
-        .at = times.front()};
+        .at = times.front(),
+        .blamed = blamed};
   }
   return {};
 }
 
 void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, measure::Programs& found) const {
+  std::set<Fate> blamed;
   const auto add_case = [&](std::string_view figure, const Case& of, const std::string& text) {
-    found.add(figure, {.text = text, .flaw = {std::string(figure)}, .node = of.about, .at = of.from});
+    found.add(figure, {.text = text,
+                       .flaw = {std::string(figure)},
+                       .node = of.about,
+                       .at = of.from,
+                       .blamed = std::exchange(blamed, {})});
   };
   if (const std::optional<Case>& wait = waits.detection) {
     const history::Outages::Absence* down = outages.absence(wait->about, wait->from - 1);
     const std::string whom = fmt::format("node {}", wait->about);
-    const std::string kill = down == nullptr ? whom + " went down" : outages.text_of(*down, whom);
+    const std::string kill = down == nullptr ? whom + " went down" : outages.text_of(*down, whom, blamed);
     if (wait->until == wait->from)
       add_case(kDetection, *wait, kill + ", and all had seen that by then");
     else if (wait->node == kInitiator)
@@ -179,8 +205,9 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, mea
 }
 
 void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& found) const {
+  std::set<Fate> blamed;
   const auto losses_before = [&](NodeId node, Tick at) {
-    return outages.losses(node, history::Outages::Way::from, at - kGrace, at);
+    return outages.losses(node, history::Outages::Way::from, at - kGrace, blamed, at);
   };
   if (const std::optional<Case>& death = first_false_death_) {
     const std::string losses = losses_before(death->about, death->from);
@@ -191,7 +218,8 @@ void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& fou
              death->about, shown_time(death->from), losses.empty() ? "" : ". Before that, ", losses),
          .flaw = {std::string(kFalseDeaths)},
          .node = death->about,
-         .at = death->from});
+         .at = death->from,
+         .blamed = blamed});
   }
   if (const std::optional<Case>& death = death_after_step_;
       death && losses_before(death->about, death->until).empty() &&

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <tuple>
+#include <utility>
 
 #include "base/shown.hpp"
 #include "base/text.hpp"
@@ -54,6 +56,7 @@ measure::Finding Blame::finding(const std::string& text, const Seen& seen, Slot 
           .version = Version{slot} + 1,
           .node = node,
           .at = seen.to,
+          .blamed = seen.blamed,
           .mark = own.lacked != kNever   ? "a node that stays up forgets it"
                   : own.killed != kNever ? "a restart takes it"
                                          : "it never arrives"};
@@ -109,9 +112,11 @@ Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
   const Holdings::Trail& own = holdings_.trail(slot, node);
   const bool took_write = node == holdings_.write(slot).node;
   const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
-  Seen seen = {fmt::format("{} {} {} after it {} the version", outages_.name_of(down.by), down.deed("it"),
-                           shown_time(own.killed - own.had), took_write ? "acknowledged" : "served"),
-               kNotRecovered, node, own.had, own.killed};
+  Seen seen = {"", kNotRecovered, node, own.had, own.killed};
+  seen.text =
+      fmt::format("{} {} {} after it {} the version", outages_.name_of(down.by, seen.blamed), down.deed("it"),
+                  shown_time(own.killed - own.had), took_write ? "acknowledged" : "served");
+
   if (!history_.is_up(node)) {
     seen.text += ", and is still down";
     seen.flaw = kNotReached;
@@ -137,13 +142,13 @@ Blame::Seen Blame::told_in_vain(Slot slot, NodeId node) const {
   Seen seen = {fmt::format("a message with that value reached it at {}", shown_time(own.told)), kNotReached,
                node, own.told, own.told};
   if (life.killed != kNever && life.killed >= own.told) {
-    seen.text += ", and " + outages_.text_of(*outages_.absence(node, life.killed - 1));
+    seen.text += ", and " + outages_.text_of(*outages_.absence(node, life.killed - 1), "it", seen.blamed);
     seen.flaw = kNotRecovered;
     return seen;
   }
   seen.text += ", but no read showed the version there";
   if (own.dropped > 0)
-    seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by),
+    seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.blamed),
                              shown_count(own.dropped, "other message"));
   else if (std::max(life.missed, holdings_.holder(own.from).missed) < own.told)
     seen.flaw = kNotKept;
@@ -154,11 +159,12 @@ Blame::Seen Blame::never_told(Slot slot, NodeId node) const {
   const Holdings::Trail& own = holdings_.trail(slot, node);
   const std::string messages =
       own.dropped == 1 ? "the only message" : fmt::format("all {} messages", own.dropped);
-  const std::string fate =
-      own.refused > 0 ? "it was down when that value came"
-                      : fmt::format("{}{} dropped {} that carried that value to it", outages_.name_of(own.by),
-                                    own.by_several ? " and other faults" : "", messages);
-  return {fate + ", and nobody sent it again", kNotRetried, own.sender, own.missed, own.missed};
+  std::set<Fate> blamed;
+  const std::string fate = own.refused > 0 ? "it was down when that value came"
+                                           : fmt::format("{}{} dropped {} that carried that value to it",
+                                                         outages_.name_of(own.by, blamed),
+                                                         own.by_several ? " and other faults" : "", messages);
+  return {fate + ", and nobody sent it again", kNotRetried, own.sender, own.missed, own.missed, blamed};
 }
 
 /// Where no message is known to have had the version, a loss shows only what may have happened.
@@ -168,10 +174,11 @@ Blame::Seen Blame::unexplained(Slot slot, NodeId node) const {
                kNotReached, write.node, write.asked, write.acknowledged};
   const Outages::Absence* writer = has_spread(slot) ? nullptr : outages_.absence(write.node, write.asked);
   const Outages::Absence* absent = outages_.absence(node, write.asked, true);
-  const std::string losses = losses_of(slot, node);
+  std::set<Fate> takers;
+  const std::string losses = losses_of(slot, node, takers);
   const bool is_direct = holdings_.are_all_direct();
   if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond)) {
-    seen.text += ", and " + outages_.text_of(*writer, "that node");
+    seen.text += ", and " + outages_.text_of(*writer, "that node", seen.blamed);
   } else if (is_direct && holdings_.holder(write.node).sent < write.asked) {
     seen.text += ", and then sent nothing to any other node";
     seen.flaw = kNotSent;
@@ -179,13 +186,14 @@ Blame::Seen Blame::unexplained(Slot slot, NodeId node) const {
     seen.text += ", and none of its messages had that value, though they had others";
     seen.flaw = kNotSent;
   } else if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged)) {
-    seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node));
+    seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node), seen.blamed);
     if (absent->why != history::NodeChange::What::paused &&
         holdings_.lack_of(slot, history_.witnesses()).is_held)
       seen.flaw = kNotRecovered;
   } else {
     seen.text +=
         ", and " + (losses.empty() ? fmt::format("no message to node {} was lost after that", node) : losses);
+    seen.blamed = takers;
   }
   return seen;
 }
@@ -197,11 +205,13 @@ bool Blame::has_spread(Slot slot) const {
 }
 
 /// A version that no other node got was lost on its way out, not on its way in.
-std::string Blame::losses_of(Slot slot, NodeId node) const {
+std::string Blame::losses_of(Slot slot, NodeId node, std::set<Fate>& blamed) const {
   const Holdings::Write& write = holdings_.write(slot);
-  const std::string to = outages_.losses(node, Outages::Way::to, write.asked);
-  const std::string from = outages_.losses(write.node, Outages::Way::from, write.asked);
-  return (has_spread(slot) && !to.empty()) || from.empty() ? to : from;
+  std::array ends = {std::pair(node, Outages::Way::to), std::pair(write.node, Outages::Way::from)};
+  if (!has_spread(slot)) std::swap(ends[0], ends[1]);
+  for (const auto& [end, way] : ends)
+    if (std::string losses = outages_.losses(end, way, write.asked, blamed); !losses.empty()) return losses;
+  return "";
 }
 
 }  // namespace hearsay::checks

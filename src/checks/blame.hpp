@@ -3,6 +3,7 @@
 // Says from a history what was seen of a version that was acknowledged, and that nodes lack. It names a cause
 // only if the run shows it. It uses the hints of messages only if they agree with all reads.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,7 @@ class Blame {
     NodeId witness;
     Tick from;
     Tick to;
+    std::set<Fate> blamed = {};
   };
 
   NodeId first_to_lack(Slot slot, const std::vector<NodeId>& lacking) const;
@@ -40,7 +42,7 @@ class Blame {
   Seen never_told(Slot slot, NodeId node) const;
   Seen unexplained(Slot slot, NodeId node) const;
   bool has_spread(Slot slot) const;
-  std::string losses_of(Slot slot, NodeId node) const;
+  std::string losses_of(Slot slot, NodeId node, std::set<Fate>& blamed) const;
   std::string name_of(Slot slot) const;
   measure::Finding finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const;
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/parameter.hpp"
-#include "scenario/figure.hpp"
 #include "history/history.hpp"
+#include "scenario/figure.hpp"
 
 namespace hearsay::checks {
 
@@ -56,6 +56,9 @@ struct Kind {
   std::string_view needs = {};
 
   std::unique_ptr<Check> (*make)(const Context& context) = nullptr;
+
+  /// What it looks for, in the list of what `try` has checked: "lost versions". Empty: it is not listed.
+  std::string_view subject = {};
 };
 
 /// A figure that counts findings which only warn.

@@ -24,7 +24,8 @@ Kind checker() {
                     "a command that reads the history of a run, and exits with 1 if that is wrong"}},
           .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("check"); },
           .needs = "there is no checker; this needs \"check\" in [nodes]",
-          .make = make<Checker>};
+          .make = make<Checker>,
+          .subject = "your checker"};
 }
 
 }  // namespace hearsay::checks

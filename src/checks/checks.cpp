@@ -1,9 +1,12 @@
 #include "checks/checks.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <set>
 
+#include "base/shown.hpp"
 #include "checks/flaws.hpp"
+#include "checks/signature.hpp"
 
 namespace hearsay::checks {
 
@@ -50,8 +53,13 @@ Tick Checks::content_since() const {
 void Checks::conclude(measure::Programs& found) const {
   const std::size_t earlier = found.findings.size();
   for (const Entry& entry : all_) entry.check->conclude(found);
-  for (measure::Finding& finding : std::span(found.findings).subspan(earlier))
+  const bool has_faults = std::ranges::any_of(
+      scenario_.faults, [](const scenario::Fault& each) { return each.effect != scenario::Effect::settles; });
+  for (measure::Finding& finding : std::span(found.findings).subspan(earlier)) {
     finding.scope.until = std::min(finding.scope.until, history_.phase().at);
+    if (const Figure* const figure = figure_named(finding.figure); figure != nullptr && figure->is_symptom)
+      finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
+  }
 }
 
 void Checks::conclude() {
@@ -59,10 +67,37 @@ void Checks::conclude() {
   has_concluded_ = true;
 }
 
-std::vector<measure::Finding> Checks::findings_now() const {
+void Checks::add_kept(std::vector<measure::Finding>& findings) const {
+  std::set<std::string> present;
+  for (const measure::Finding& finding : findings) present.insert(signature_of(finding));
+  for (const measure::Finding& finding : kept_)
+    if (!present.contains(signature_of(finding))) findings.push_back(finding);
+}
+
+std::vector<Ruling> Checks::open_failures() const {
+  std::set<std::string> kept;
+  for (const measure::Finding& finding : kept_) kept.insert(signature_of(finding));
+  std::vector<Ruling> open = judge_now().all;
+  std::erase_if(open, [&](const Ruling& each) {
+    return each.standing > Standing::known || !each.figure->may_mend ||
+           kept.contains(signature_of(each.finding));
+  });
+  return open;
+}
+
+void Checks::keep_open_failures() {
+  for (Ruling& open : open_failures()) {
+    open.finding.text +=
+        fmt::format(". That was so when a round ended, at {}", shown_time(history_.phase().at));
+    kept_.push_back(std::move(open.finding));
+  }
+}
+
+Rulings Checks::judge_now() const {
   measure::Programs found = {found_.findings};
   if (settles() == kNever) conclude(found);
-  return std::move(found.findings);
+  if (!kept_.empty()) add_kept(found.findings);
+  return judge(scenario_, found.findings, history_.excuses().all());
 }
 
 bool Checks::are_in_doubt() const {
@@ -75,6 +110,7 @@ void Checks::judge_nothing(const Kind& kind, const std::string& why) {
 }
 
 void Checks::finish(const std::string& why_broken_off) {
+  add_kept(found_.findings);
   for (const Entry& entry : all_) {
     if (!has_concluded_) judge_nothing(*entry.kind, why_broken_off);
     if (entry.check->is_in_doubt())

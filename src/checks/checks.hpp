@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -35,8 +36,16 @@ class Checks {
   /// How often a check was content, and then no longer.
   std::uint64_t relapses() const { return relapses_; }
 
-  /// All that is wrong if the run ends now. Nothing is excused yet.
-  std::vector<measure::Finding> findings_now() const;
+  /// Judges all that would be wrong if the run ended now.
+  Rulings judge_now() const;
+
+  // ---- Rounds.
+
+  /// The failures, new or known, that time may still mend. Those of earlier rounds are left out.
+  std::vector<Ruling> open_failures() const;
+
+  /// The quiet time of a round is over, so these count, even if a later round mends them.
+  void keep_open_failures();
 
   // ---- The end.
 
@@ -60,12 +69,14 @@ class Checks {
   };
 
   void conclude(measure::Programs& found) const;
+  void add_kept(std::vector<measure::Finding>& findings) const;
   void judge_nothing(const Kind& kind, const std::string& why);
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
   measure::Programs& found_;
   std::vector<Entry> all_;
+  std::vector<measure::Finding> kept_;  // the failures of earlier rounds
   std::uint64_t relapses_ = 0;
   bool has_concluded_ = false;
 };

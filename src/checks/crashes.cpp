@@ -5,14 +5,18 @@
 #include <nlohmann/json.hpp>
 
 #include <map>
+#include <set>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "base/shown.hpp"
 #include "checks/check.hpp"
+#include "checks/crash_report.hpp"
 #include "checks/crashes.hpp"
 #include "checks/flaws.hpp"
+#include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -20,18 +24,14 @@ namespace {
 
 class Crashes final : public Check {
  public:
-  explicit Crashes(const Context& context)
-      : context_(context),
-        history_(context.history),
-        crash_within_(history_.is_virtual() ? 1 : 500 * kMillisecond) {}
+  explicit Crashes(const Context& context) : context_(context), history_(context.history) {}
 
   void observe(const history::Record& record) override {
     if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
     if (const auto* finding = std::get_if<measure::Finding>(&record)) add(*finding);
-    if (const auto* line = std::get_if<history::LogLine>(&record)) note(*line);
+
     if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && !change->how.empty() && !change->is_supervised_exit() &&
-        !is_of_description(*change))
+        change != nullptr && change->ending && !change->is_supervised_exit() && !is_of_description(*change))
       add(finding_of(*change));
     const auto* operation = std::get_if<history::Operation>(&record);
     if (operation != nullptr && operation->result == history::Operation::Result::open &&
@@ -48,32 +48,39 @@ class Crashes final : public Check {
     bool is_again = false;
   };
 
-  /// What a node has logged in the last instant in which it logged anything.
-  struct LastLines {
-    Tick at = 0;
-    std::vector<std::string> lines = {};
-  };
-
-  void note(const history::LogLine& line) {
-    constexpr std::size_t kMostLines = 500;
-    constexpr std::size_t kMostBytes = 300;
-    LastLines& last = logged_[line.node];
-    if (line.at - std::exchange(last.at, line.at) >= crash_within_ || last.lines.size() == kMostLines)
-      last.lines.clear();
-    last.lines.emplace_back(line.text.substr(0, kMostBytes));
+  void add(measure::Finding finding) {
+    if (finding.ending) name(finding, *finding.ending);
+    context_.found.findings.push_back(std::move(finding));
   }
 
-  /// The mark of a crash is the assertion or exception of its last second, or else how the node ended.
-  void add(measure::Finding finding) {
-    if (const LastLines& last = logged_[finding.node];
-        finding.flaw.kind == kCrash.kind && finding.at - last.at < kSecond)
-      if (std::string reason = reason_of_crash(last.lines); !reason.empty()) finding.mark = std::move(reason);
-    context_.found.findings.push_back(std::move(finding));
+  /// Names a crash by what the node has printed, or else by how it ended. A forbidden line of that report is
+  /// a part of the crash. An end right after a broken assertion is a part of that.
+  void name(measure::Finding& crash, const Ending& ending) {
+    const history::LastLines& last = history_.last_lines(crash.node);
+    const std::vector<std::string_view> lines = last.before(crash.at);
+    crash.mark = ending.words;
+    if (std::string old = old_mark_of_crash(last.last_burst(crash.at)); ending.by != Ending::By::hang)
+      crash.old_mark = old.empty() ? ending.words : std::move(old);
+    std::set<std::string> reported;
+    if (const std::optional<CrashReport> report = crash_report_in(lines, ending)) {
+      crash.mark = report->reason;
+      crash.frame = report->frame;
+      if (context_.scenario.programs.checks.has("forbid"))
+        for (const std::string_view line : std::span(lines).subspan(report->first_line))
+          reported.insert(masked(line));
+    }
+    for (measure::Finding& other : context_.found.findings) {
+      if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
+      if (other.figure == kForbidden && reported.contains(other.mark)) other.part_of = kCrashes;
+      if (other.figure == kViolations && crash.at - other.at < crash_within_ &&
+          (ending.by == Ending::By::status || ending.has_signal(SIGABRT)))
+        crash.part_of = kViolations;
+    }
   }
 
   /// A command that exits before its node was ever ready is wrong. The client tells that.
   bool is_of_description(const history::NodeChange& end) const {
-    return !history_.has_formed() && !end.was_up && !end.is_fatal;
+    return !history_.has_formed() && !end.was_up && !end.ending.value().is_crash();
   }
 
   /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
@@ -88,16 +95,9 @@ class Crashes final : public Check {
 
   /// The text quotes the message that the node got just before, if there is one.
   measure::Finding finding_of(const history::NodeChange& crash) const {
-    measure::Finding finding = {
-        .text = fmt::format("node {} {} {}", crash.node, crash.how,
-                            history_.has_begun() ? "at " + shown_time(crash.at) : "before clients began"),
-        .flaw = crash.what == history::NodeChange::What::hung ? kHang : kCrash,
-        .node = crash.node,
-        .at = history_.has_begun() ? crash.at : 0,
-        .log = crash.log,
-        .figure = std::string(kCrashes),
-        .scope = scope_of_end(history_, crash.node, crash.at, crash.is_fatal, crash.was_up),
-        .mark = crash.how};
+    measure::Finding finding = finding_of_end(history_, "", crash);
+    finding.takes_out = crash.node;
+
     if (const auto found = last_.find(crash.node);
         found != last_.end() && crash.at - found->second.at < crash_within_) {
       const Last& last = found->second;
@@ -113,21 +113,30 @@ class Crashes final : public Check {
 
   Context context_;
   const history::History& history_;
-  Duration crash_within_;  // how long a node may take to crash after a message
+  Duration crash_within_ = history_.crash_within();
   std::map<NodeId, Last> last_;
-  std::map<NodeId, LastLines> logged_;
 };
 
 }  // namespace
 
-/// A server may listen first, and then read its files.
-measure::Scope scope_of_end(const history::History& history, NodeId node, Tick at, bool is_fatal,
-                            bool was_up) {
+/// A server may listen first, and then read its files. So an end soon after the start is also a failed start.
+measure::Finding finding_of_end(const history::History& history, std::string_view who,
+                                const history::NodeChange& end) {
   constexpr Duration kToRead = 10 * kSecond;
-  measure::Scope scope = {{is_fatal ? measure::Symptom::crash : measure::Symptom::exit}};
-  if (!was_up || at < history.lives().of(node).started + kToRead)
-    scope.symptoms.push_back(measure::Symptom::failed_start);
-  return scope;
+  const Ending& ending = end.ending.value();
+  measure::Finding finding = {
+      .text = fmt::format("{}node {} {} {}", who, end.node, ending.words,
+                          history.has_begun() ? "at " + shown_time(end.at) : "before clients began"),
+      .flaw = ending.by == Ending::By::hang ? kHang : kCrash,
+      .node = end.node,
+      .at = history.has_begun() ? end.at : 0,
+      .log = end.log,
+      .figure = std::string(kCrashes),
+      .scope = {{ending.is_crash() ? measure::Symptom::crash : measure::Symptom::exit}},
+      .ending = ending};
+  if (!end.was_up || end.at < history.lives().of(end.node).started + kToRead)
+    finding.scope.symptoms.push_back(measure::Symptom::failed_start);
+  return finding;
 }
 
 Kind crashes() {
@@ -138,7 +147,8 @@ Kind crashes() {
                    .gravity = 9,
                    .title = "Node {node} fails"}},
       .applies = [](const scenario::Scenario&) { return true; },
-      .make = make<Crashes>};
+      .make = make<Crashes>,
+      .subject = "crashes"};
 }
 
 }  // namespace hearsay::checks

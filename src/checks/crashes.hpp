@@ -1,11 +1,13 @@
 #pragma once
 
+#include <string_view>
 #include "history/history.hpp"
 
 namespace hearsay::checks {
 
-/// The scope of the finding that a process of a node has ended by itself. `is_fatal`: by a signal or a hang.
-measure::Scope scope_of_end(const history::History& history, NodeId node, Tick at, bool is_fatal,
-                            bool was_up);
+/// The finding that a process of a node has ended by itself. `who` begins its text. Its signature comes
+/// later.
+measure::Finding finding_of_end(const history::History& history, std::string_view who,
+                                const history::NodeChange& end);
 
 }  // namespace hearsay::checks

@@ -106,19 +106,24 @@ Kind delivery() {
                        .may_mend = true,
                        .is_loss = true,
                        .story = Figure::Story::version,
-                       .title = "Version {version} is gone"},
+                       .title = "Version {version} is gone",
+                       .is_symptom = true,
+                       .state = Figure::State::seen},
                       {.name = kMissing,
                        .meaning = "versions that some nodes have in the end, and others that are up lack",
                        .gravity = 1,
                        .may_mend = true,
                        .is_loss = true,
                        .story = Figure::Story::version,
-                       .title = "Node {node} lacks version {version}"}},
+                       .title = "Node {node} lacks version {version}",
+                       .is_symptom = true,
+                       .state = Figure::State::seen}},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.publish.versions > 0 && !scenario::is_map(scenario);
               },
-          .make = make<Delivery>};
+          .make = make<Delivery>,
+          .subject = "lost versions"};
 }
 
 }  // namespace hearsay::checks

@@ -132,7 +132,8 @@ Kind duplicates() {
               "Node {node} delivers version {version} twice",
               "this needs a server whose \"read\" shows only versions, and is no \"wire\" and no map")},
           .applies = can_show_duplicates,
-          .make = make<Duplicates>};
+          .make = make<Duplicates>,
+          .subject = "versions that come twice"};
 }
 
 }  // namespace hearsay::checks

@@ -26,6 +26,7 @@ inline constexpr std::string_view kDisagreements = "disagreements";
 inline constexpr std::string_view kBroken = "broken";
 inline constexpr std::string_view kBreaches = "breaches";
 inline constexpr std::string_view kObjections = "objections";
+inline constexpr std::string_view kForbidden = "forbidden";
 inline constexpr std::string_view kRestless = "restless";
 inline constexpr std::string_view kWarning;  ///< no figure
 

@@ -11,13 +11,13 @@
 
 #include "base/shown.hpp"
 #include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
 namespace {
-
-constexpr std::string_view kForbidden = "forbidden";
 
 class Forbid final : public Check {
  public:
@@ -31,21 +31,26 @@ class Forbid final : public Check {
     if (std::holds_alternative<history::FoundRight>(record) && !history_.excuses().may_end())
       have_logged_.clear();  // the earlier lines may be excused
     if (line == nullptr || !pattern_.is_in(windows_[line->node].add(pattern_, line->text))) return;
-    if (!have_logged_.insert(line->node).second) return;
+    constexpr std::size_t kMostMessages = 100;  // of one node
+    std::set<std::string>& marks = have_logged_[line->node];
+    const std::string mark = masked(line->text);
+    if (marks.size() == kMostMessages || !marks.insert(mark).second) return;
     const std::string when = history_.has_begun() ? "at " + shown_time(line->at) : "while it started";
     found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when,
                                                 shown(line->text)),
                             .flaw = {"forbidden-line", "no line of a log should fit \"forbid\""},
                             .node = line->node,
                             .at = history_.has_begun() ? line->at : 0,
-                            .mark = masked(line->text)});
+                            .counts_as = std::to_string(line->node),
+                            .mark = mark,
+                            .old_mark = old_mark_of_line(line->text)});
   }
 
  private:
   const history::History& history_;
   measure::Programs& found_;
   scenario::Pattern pattern_;
-  std::set<NodeId> have_logged_;
+  std::map<NodeId, std::set<std::string>> have_logged_;  // the marks of the lines
   std::map<NodeId, scenario::LineWindow> windows_;
 };
 
@@ -61,7 +66,8 @@ Kind forbid() {
       .keys = {{"forbid", ParameterType::pattern, "none", "a pattern that no line of a log may fit"}},
       .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("forbid"); },
       .needs = "no line is forbidden; this needs \"forbid\" in [nodes]",
-      .make = make<Forbid>};
+      .make = make<Forbid>,
+      .subject = "forbidden lines"};
 }
 
 }  // namespace hearsay::checks

@@ -69,6 +69,9 @@ class Growth final : public Check {
     if (fault_ == nullptr) found.cannot_judge(kLeaks, "no fault with \"every\" hit a server 12 times");
     if (fault_ == nullptr || context_.history.holdings().versions() > 0)
       found.cannot_judge(kBloat, "no fault with \"every\" hit a server 12 times in a run without writes");
+    if (!has_steady_node_)
+      for (const std::string_view figure : {kLeaks, kBloat})
+        found.cannot_judge(figure, "no node stayed up while the fault repeated");
     if (calm_.empty()) return;
     for (const Grown& grown : grown_) {
       const bool is_by_fault = is_beyond_calm(grown);
@@ -130,6 +133,8 @@ class Growth final : public Check {
       if (repeats_ >= kLeastRepeats) fault_ = &faults[i];
     }
     if (fault_ == nullptr) return;
+    for (NodeId node = 0; node < context_.history.nodes(); ++node)
+      has_steady_node_ |= context_.history.outages().absence(node, fault_->window.at) == nullptr;
     for (const Resource& resource : kResources) add_first_to_grow(resource);
   }
 
@@ -188,6 +193,7 @@ class Growth final : public Check {
   std::vector<std::vector<measure::Usage>> calm_;   // by node; empty: it is not known
   const scenario::Fault* fault_ = nullptr;
   std::size_t repeats_ = 0;
+  bool has_steady_node_ = false;
   std::vector<Grown> grown_;
 };
 
@@ -206,7 +212,8 @@ Kind growth() {
                       "The packets of node {node} grow",
                       "no fault with \"every\" hit a server 12 times in a run without writes"))},
       .applies = scenario::repeats_faults_on_servers,
-      .make = make<Growth>};
+      .make = make<Growth>,
+      .subject = "leaks"};
 }
 
 }  // namespace hearsay::checks

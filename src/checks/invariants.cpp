@@ -14,6 +14,7 @@
 #include "base/shown.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
+#include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -37,6 +38,10 @@ measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask
   const std::string_view first = inquiry.answer.substr(0, inquiry.answer.find('\n'));
   const bool is_command = ask.form == scenario::Ask::Form::run && ask.match.empty();
   const bool has_reason = !first.empty() && (is_command || 2 * phrase_of(first).size() > first.size());
+  const auto mark_by = [&](auto mask) {
+    return std::string(inquiry.invariant) +
+           (has_reason ? ": " + mask(is_command ? first : phrase_of(first)) : "");
+  };
   std::string answer(inquiry.answer);
   std::ranges::replace(answer, '\n', ' ');
   return {
@@ -48,8 +53,10 @@ measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask
       .node = inquiry.node,
       .at = inquiry.at,
       .scope = {{measure::Symptom::lack}},
-      .mark = std::string(inquiry.invariant) +
-              (has_reason ? ": " + masked(is_command ? first : phrase_of(first)) : "")};
+      .counts_as = fmt::format("{} {}", inquiry.node, inquiry.invariant),
+      .request = std::string(inquiry.invariant),
+      .mark = mark_by(masked),
+      .old_mark = mark_by(old_mark_of_line)};
 }
 
 std::string why_unanswered(const history::Inquiry& inquiry) {
@@ -131,20 +138,31 @@ class Always final : public Check {
   void observe(const history::Record& record) override {
     if (std::holds_alternative<history::FoundRight>(record) && !context_.history.excuses().may_end())
       have_broken_.clear();  // the earlier findings may be excused
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && change->goes_down())
+      std::erase_if(silent_, [&](const auto& each) { return each.first.second == change->node; });
     const auto* inquiry = std::get_if<history::Inquiry>(&record);
     if (inquiry == nullptr) return;
     const auto& [name, ask] = *invariants_of(context_.scenario, inquiry->node).find(inquiry->invariant);
+    if (!ask.is_always) return;
     if (inquiry->holds)
       unjudged_.erase(name);
     else if (unjudged_.contains(name))
       unjudged_[name] = why_unanswered(*inquiry);
-    if (!ask.is_always || inquiry->holds != false || !have_broken_.emplace(name, inquiry->node).second)
-      return;
+    silent_[{name, inquiry->node}] = inquiry->holds ? "" : why_unanswered(*inquiry);
+    if (inquiry->holds != false) return;
     const bool has_begun = context_.history.has_begun();
     measure::Finding finding =
         finding_of(*inquiry, ask, has_begun ? "at " + shown_time(inquiry->at) : "before clients began");
     if (!has_begun) finding.at = 0;
-    context_.found.add(kBreaches, std::move(finding));
+    if (have_broken_.size() < kMost && have_broken_.emplace(finding.mark, inquiry->node).second)
+      context_.found.add(kBreaches, std::move(finding));
+  }
+
+  /// A node that is up, and no longer answers, has not shown that the invariant holds.
+  void conclude(measure::Programs& found) const override {
+    for (const auto& [key, why] : silent_)
+      if (!why.empty() && context_.history.is_up(key.second)) found.cannot_judge(kBreaches, why);
   }
 
   void finish(measure::Programs& found) const override {
@@ -152,9 +170,12 @@ class Always final : public Check {
   }
 
  private:
+  static constexpr std::size_t kMost = 1'000;
+
   Context context_;
-  std::map<std::string_view, std::string> unjudged_;  // why, by name
-  std::set<std::pair<std::string_view, NodeId>> have_broken_;
+  std::map<std::string_view, std::string> unjudged_;                   // why, by name
+  std::map<std::pair<std::string_view, NodeId>, std::string> silent_;  // why the last request got no answer
+  std::set<std::pair<std::string, NodeId>> have_broken_;               // by mark
 };
 
 }  // namespace
@@ -165,10 +186,12 @@ Kind invariants() {
                        .meaning = "invariants that a node breaks in the end, once for each node",
                        .gravity = 2,
                        .may_mend = true,
-                       .title = "Node {node} breaks an invariant"}},
+                       .title = "Node {node} breaks an invariant",
+                       .state = Figure::State::asked}},
           .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, false); },
           .needs = "nobody asks the nodes; this needs a server with [nodes.invariants]",
-          .make = make<Settled>};
+          .make = make<Settled>,
+          .subject = "invariants"};
 }
 
 Kind lasting_invariants() {
@@ -177,10 +200,12 @@ Kind lasting_invariants() {
       .figures = {{.name = kBreaches,
                    .meaning = "invariants with \"always\" that a node broke at some time, once for each node",
                    .gravity = 5,
-                   .title = "Node {node} breaks an invariant"}},
+                   .title = "Node {node} breaks an invariant",
+                   .state = Figure::State::asked}},
       .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, true); },
       .needs = "nobody asks the nodes; this needs a server with \"always\" in one of [nodes.invariants]",
-      .make = make<Always>};
+      .make = make<Always>,
+      .subject = "invariants at any time"};
 }
 
 }  // namespace hearsay::checks

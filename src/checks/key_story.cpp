@@ -21,11 +21,11 @@ std::string KeyStory::deed(Slot write) const {
 }
 
 /// As a further sentence; empty if no fault hit the node since then.
-std::string KeyStory::what_hit(NodeId node, Tick since) const {
+std::string KeyStory::what_hit(NodeId node, Tick since, std::set<Fate>& blamed) const {
   const history::Outages& outages = history_.outages();
   if (const auto* absence = outages.absence(node, since, true))
-    return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node)));
-  const std::string losses = outages.losses(node, history::Outages::Way::to, since);
+    return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), blamed));
+  const std::string losses = outages.losses(node, history::Outages::Way::to, since, blamed);
   return losses.empty() ? "" : ". " + losses;
 }
 
@@ -46,17 +46,19 @@ measure::Finding KeyStory::diverged(const std::map<std::vector<Slot>, std::vecto
   deeds.reserve(told.size());
   for (const Slot write : told) deeds.push_back(deed(write));
   const Tick last = holdings_.write(key_.writes.back()).asked;
-  return {
-      .text = fmt::format("nodes differ in key {} in the end: {}. Of its writes, {}{}", name_,
-                          fmt::join(parts, "; "), fmt::join(deeds, "; "), what_hit(fewest->front(), last)),
-      .flaw = {"diverges", "all nodes should get every write, and choose the same one of two"},
-      .version = Version{key_.writes.back()} + 1,
-      .node = fewest->front(),
-      .at = last};
+  std::set<Fate> blamed;
+  return {.text = fmt::format("nodes differ in key {} in the end: {}. Of its writes, {}{}", name_,
+                              fmt::join(parts, "; "), fmt::join(deeds, "; "),
+                              what_hit(fewest->front(), last, blamed)),
+          .flaw = {"diverges", "all nodes should get every write, and choose the same one of two"},
+          .version = Version{key_.writes.back()} + 1,
+          .node = fewest->front(),
+          .at = last,
+          .blamed = blamed};
 }
 
 /// The node that has served the value for longest brought it back, as far as reads show.
-std::string KeyStory::who_kept(Slot value, Slot write) const {
+std::string KeyStory::who_kept(Slot value, Slot write, std::set<Fate>& blamed) const {
   const Tick written = holdings_.write(write).asked;
   const auto serves_since = [&](NodeId node) {
     const std::vector<Entries::Span>& spans = key_.spans[node];
@@ -81,11 +83,12 @@ std::string KeyStory::who_kept(Slot value, Slot write) const {
       keepers.empty()
           ? fmt::format("Node {} served {} again at {}", first, value + 1, shown_time(serves_since(first)))
           : fmt::format("{} kept {}", capitalized(nodes_in_words(keepers)), value + 1);
-  return kept + again + what_hit(first, written);
+  return kept + again + what_hit(first, written, blamed);
 }
 
 measure::Finding KeyStory::came_back(Slot value, Slot write) const {
   const history::Holdings::Write& later = holdings_.write(write);
+  std::set<Fate> blamed;
   return {
       .text = fmt::format("{} comes back: in the end, key {} is {} on all nodes. {}. Node {} served that at "
                           "{}, and {} at {}. {}",
@@ -93,25 +96,28 @@ measure::Finding KeyStory::came_back(Slot value, Slot write) const {
                           capitalized(deed(value)), later.node,
                           shown_time(history_.entries().shown_before(value, write)),
                           later.deletes ? "deleted the key" : fmt::format("wrote {}", write + 1),
-                          shown_time(later.asked), who_kept(value, write)),
+                          shown_time(later.asked), who_kept(value, write, blamed)),
       .flaw = later.deletes
                   ? measure::Flaw{"key-comes-back", "a node should remember a delete until all nodes have it"}
                   : measure::Flaw{"value-comes-back",
                                   "a write should win over each value that its node has served"},
       .version = Version{write} + 1,
       .node = later.node,
-      .at = later.asked};
+      .at = later.asked,
+      .blamed = blamed};
 }
 
 measure::Finding KeyStory::lost(Slot write) const {
   const history::Holdings::Write& own = holdings_.write(write);
+  std::set<Fate> blamed;
   return {.text = fmt::format(
               "a write is lost: in the end, no node serves key {}, though {}, and no delete followed{}",
-              name_, deed(write), what_hit(own.node, own.asked)),
+              name_, deed(write), what_hit(own.node, own.asked, blamed)),
           .flaw = {"write-lost", "a key should stay until a client deletes it"},
           .version = Version{write} + 1,
           .node = own.node,
-          .at = own.asked};
+          .at = own.asked,
+          .blamed = blamed};
 }
 
 }  // namespace hearsay::checks

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,8 +32,8 @@ class KeyStory {
 
  private:
   std::string deed(Slot write) const;
-  std::string who_kept(Slot value, Slot write) const;
-  std::string what_hit(NodeId node, Tick since) const;
+  std::string who_kept(Slot value, Slot write, std::set<Fate>& blamed) const;
+  std::string what_hit(NodeId node, Tick since, std::set<Fate>& blamed) const;
 
   const history::History& history_;
   const history::Holdings& holdings_;

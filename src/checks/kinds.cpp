@@ -66,22 +66,10 @@ std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::S
   return all;
 }
 
-std::vector<measure::Finding> failures_in(const measure::Programs& found) {
-  std::vector<measure::Finding> all;
-  for (const measure::Finding& finding : found.findings)
-    if (const Figure* figure = figure_named(finding.figure);
-        figure != nullptr && figure->zero == Figure::Zero::always)
-      all.push_back(finding);
-  std::ranges::stable_sort(all, {},
-                           [](const measure::Finding& each) { return -figure_named(each.figure)->gravity; });
-  return all;
-}
-
 std::uint64_t losses_in(const measure::Programs& found) {
   std::uint64_t count = 0;
   for (const Figure* figure : figures()) count += figure->is_loss ? found.count_of(figure->name) : 0;
   return count;
 }
-
 
 }  // namespace hearsay::checks

@@ -34,11 +34,7 @@ std::string_view why_not(const Figure& figure, const scenario::Scenario& scenari
 /// The figures of a scenario that must be 0 in this case.
 std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario);
 
-/// The findings that are failures unless the scenario expects something else, the gravest first.
-std::vector<measure::Finding> failures_in(const measure::Programs& found);
-
 /// How many findings tell of a version that did not arrive.
 std::uint64_t losses_in(const measure::Programs& found);
-
 
 }  // namespace hearsay::checks

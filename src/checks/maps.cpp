@@ -129,6 +129,17 @@ class Maps final : public Check {
            (life.lacks_past || asked >= life.started);
   }
 
+  /// Whether the older members differ only in what they have of a newcomer's writes. One that keeps a value
+  /// which an older member has overwritten differs by its own fault.
+  bool only_lack(Slot last, const ByValues& served) const {
+    const history::Holdings::Write& write = holdings_.write(last);
+    if (!is_new_at(write.node, last)) return false;
+    return std::ranges::none_of(served, [&](const auto& each) {
+      return std::ranges::any_of(each.second, [&](NodeId node) { return !is_new_at(node, last); }) &&
+             std::ranges::binary_search(each.first, last);
+    });
+  }
+
   void add_diverged(measure::Finding finding, Slot last, const ByValues& served,
                     measure::Programs& found) const {
     NodeId newcomer = kInitiator;  // none
@@ -139,10 +150,11 @@ class Maps final : public Check {
       else
         ++of_members;
     }
-    if (of_members > 1) newcomer = kInitiator;
+
     if (const history::Holdings::Write& write = holdings_.write(last);
         is_new_at(write.node, last) && write.asked >= history_.lives().of(write.node).started)
       newcomer = write.node;
+    if (of_members > 1 && !only_lack(last, served)) newcomer = kInitiator;
     finding.scope.symptoms = {measure::Symptom::lack};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
     if (newcomer != kInitiator) {
@@ -179,7 +191,9 @@ Kind maps() {
                    .may_mend = true,
                    .story = Figure::Story::version,
                    .title = "Nodes serve different values",
-                   .word = "converged"},
+                   .word = "converged",
+                   .is_symptom = true,
+                   .state = Figure::State::seen},
                   {.name = kUndone,
                    .meaning =
                        "keys that end with a value which was overwritten or deleted, or lose their value",
@@ -197,7 +211,8 @@ Kind maps() {
             return scenario::is_map(scenario) && scenario.publish.versions > 0;
           },
       .needs = "no key is overwritten; this needs a server whose \"write\" in [nodes] has {key}",
-      .make = make<Maps>};
+      .make = make<Maps>,
+      .subject = "keys that differ or come back"};
 }
 
 }  // namespace hearsay::checks

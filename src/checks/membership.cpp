@@ -129,7 +129,8 @@ Kind membership() {
             .gravity = 3,
             .may_mend = true,
             .story = Story::members,
-            .title = "Node {node} is wrong about who is alive"},
+            .title = "Node {node} is wrong about who is alive",
+            .state = Figure::State::seen},
            {.name = kReturns,
             .meaning =
                 "how often a node that had seen another one dead believed it alive again, though it was down",
@@ -147,7 +148,8 @@ Kind membership() {
            {.name = kWatched, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
       .applies = scenario::has_members,
       .needs = "nobody tells whom nodes believe alive; this needs a server with \"members\" in [nodes]",
-      .make = make<Membership>};
+      .make = make<Membership>,
+      .subject = "who is believed alive"};
 }
 
 }  // namespace hearsay::checks

@@ -123,7 +123,8 @@ Kind progress() {
                              "Node {node} waits for a frozen node",
                              "this needs a server with versions, and pauses as its only faults")},
           .applies = only_pauses,
-          .make = make<Progress>};
+          .make = make<Progress>,
+          .subject = "news beside a frozen node"};
 }
 
 }  // namespace hearsay::checks

@@ -23,7 +23,6 @@ namespace {
 
 constexpr std::string_view kTraffic = "traffic";
 
-
 class Rest final : public Check {
  public:
   explicit Rest(const Context& context) : context_(context), history_(context.history) {
@@ -134,7 +133,8 @@ Kind rest() {
                              "The traffic does not come to rest"))},
       .applies = scenario::never_rests,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
-      .make = make<Rest>};
+      .make = make<Rest>,
+      .subject = "storms"};
 }
 
 }  // namespace hearsay::checks

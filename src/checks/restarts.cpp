@@ -27,7 +27,7 @@ class Restarts final : public Check {
     if ((exit->is_restarted || history_.duties(exit->node).is_member) && !std::exchange(has_warned_, true))
       context_.found.add(
           kWarning, {.text = fmt::format("node {} {} at {}, which its restart policy allows{}", exit->node,
-                                         exit->how, shown_time(exit->at), exit->last_words),
+                                         exit->ending.value().words, shown_time(exit->at), exit->last_words),
                      .flaw = {"exits", "a node should keep running"},
                      .node = exit->node,
                      .at = exit->at,
@@ -52,13 +52,14 @@ class Restarts final : public Check {
           kCrashes,
           {.text = fmt::format(
                "node {} exits again and again: {} times since the faults ended. It last {} at {}{}", node,
-               count, last.how, shown_time(last.at), last.last_words),
+               count, last.ending.value().words, shown_time(last.at), last.last_words),
            .flaw = {"restart-loop", "a node that is started again should stay up once the faults are over"},
            .node = node,
            .at = last.at,
            .log = last.log,
            .scope = {{measure::Symptom::exit, measure::Symptom::failed_start}},
-           .mark = last.how});
+           .mark = last.ending.value().words,
+           .takes_out = node});
     }
   }
 
@@ -74,14 +75,14 @@ class Restarts final : public Check {
   bool has_warned_ = false;
 };
 
-bool has_policy(const scenario::Scenario& scenario) {
-  return std::ranges::any_of(scenario::servers_in(scenario.programs), [](const scenario::Server* each) {
-    return each->restart != scenario::Restart::never;
-  });
-}
-
 }  // namespace
 
-Kind restarts() { return {.name = "restarts", .applies = has_policy, .make = make<Restarts>}; }
+Kind restarts() {
+  return {
+      .name = "restarts",
+      .applies =
+          [](const scenario::Scenario& scenario) { return scenario::has_restart_policy(scenario.programs); },
+      .make = make<Restarts>};
+}
 
 }  // namespace hearsay::checks

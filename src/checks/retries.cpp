@@ -16,14 +16,14 @@
 #include "base/shown.hpp"
 #include "checks/check.hpp"
 #include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
+#include "checks/judge.hpp"
 
 namespace hearsay::checks {
 namespace {
 
 class Retries final : public Check {
  public:
-  explicit Retries(const Context& context) : history_(context.history) {}
+  explicit Retries(const Context& context) : context_(context), history_(context.history) {}
 
   void observe(const history::Record& record) override {
     constexpr Duration kLeastQuiet = 10 * kSecond;
@@ -44,7 +44,7 @@ class Retries final : public Check {
   void conclude(measure::Programs& found) const override {
     const auto link =
         std::ranges::find_if(links_, [](const auto& each) { return each.second.repeated >= kMany; });
-    if (link == links_.end() || !failures_in(found).empty()) return;
+    if (link == links_.end() || judge(context_.scenario, found.findings).has_new_failure()) return;
     const auto [from, to] = link->first;
     found.add(kWarning,
               {.text = fmt::format("retries do not end: after {} without faults and clients, node {} still "
@@ -63,6 +63,7 @@ class Retries final : public Check {
     std::uint32_t repeated = 0;                            // bodies that were sent kTimes
   };
 
+  Context context_;
   const history::History& history_;
   Duration quiet_ = 0;
   std::map<std::pair<NodeId, NodeId>, Link> links_;

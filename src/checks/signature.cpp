@@ -1,54 +1,121 @@
 #include "checks/signature.hpp"
 
+#include <fmt/format.h>
+#include <xxhash.h>
+
 #include <algorithm>
-#include <array>
+#include <utility>
+#include <vector>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
 namespace {
 
-/// Puts `by` in the place of each match.
-std::string with_replaced(std::string_view text, const scenario::Pattern& pattern, std::string_view by) {
+using scenario::Pattern;
+
+constexpr std::string_view kBeforeFrame = " in ";
+
+/// The field with the message, if the line is logfmt or JSON. Else the whole line.
+std::string_view message_of(std::string_view line) {
+  static const Pattern field(
+      R"re((?:^|[\s{,])"?@?(?:msg|message)(?:"\s*:\s*|=)(?:"((?:[^"\\]|\\.)+)"|'([^']+)'|([^\s"'].*?)(?:\s+[\w.]+=|$)))re");
+  const std::vector<std::string_view> found = field.all_in(line);
+  return found.empty() ? line : found.front();
+}
+
+/// Puts # in the place of each word with a digit. The label of an assertion, such as "I2", stays.
+std::string without_numbers(std::string_view text) {
+  static const Pattern word(R"(\w*\d\w*(?:µs)?)");
+  static const Pattern label(R"(^[A-Z]{1,2}\d{1,2}$)");
   std::string result;
   const char* done = text.data();
-  for (const std::string_view match : pattern.all_in(text)) {
-    result.append(done, match.data()).append(by);
+  for (const std::string_view match : word.all_in(text)) {
+    result.append(done, match.data()).append(label.is_in(match) ? match : "#");
     done = match.data() + match.size();
   }
   return result.append(done, text.data() + text.size());
 }
 
+/// Keeps only the last of several equal groups of words that follow each other.
+std::string folded(std::string_view text) {
+  constexpr std::size_t kMostWords = 6;
+  static const Pattern word(R"([^\s,;()\[\]{}"']+)");
+  std::vector<std::string_view> words = word.all_in(text);
+  std::vector<bool> is_dropped(text.size());
+  for (std::size_t first = 0; first < words.size(); ++first)
+    for (std::size_t size = 1; size <= kMostWords && first + 2 * size <= words.size(); ++size)
+      if (const auto group = words.begin() + static_cast<std::ptrdiff_t>(first),
+          next = group + static_cast<std::ptrdiff_t>(size);
+          std::equal(group, next, next)) {
+        std::fill(is_dropped.begin() + (group->data() - text.data()),
+                  is_dropped.begin() + (next->data() - text.data()), true);
+        first += size - 1;
+        break;
+      }
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i)
+    if (!is_dropped[i]) result += text[i];
+  return result;
+}
+
+/// A word with a number may also be the place of an assertion, such as "cluster.c:#". That stays.
+std::string_view without_stamp(std::string_view text) {
+  static const Pattern stamp(
+      R"(^(?:(?:\S*#\S*|[[:punct:]]+|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun) )+)");
+  static const Pattern place(R"(\S*(?:[A-Za-z]{3}|[^\x00-\x7f])\S*#|#\S*[^\x00-\x7f]\S*)");
+  std::size_t begin = 0;
+  for (const std::string_view words : stamp.all_in(text)) begin = words.size();
+  for (const std::string_view first : place.all_in(text.substr(0, begin)))
+    begin = std::min(begin, static_cast<std::size_t>(first.data() - text.data()));
+  return text.substr(begin);
+}
+
 }  // namespace
 
-std::string signature_of(const measure::Finding& finding) {
+std::string stem_of(const measure::Finding& finding) {
   const Figure* const figure = figure_named(finding.figure);
-  const std::string kind = figure != nullptr && figure->is_loss ? kLostVersion : finding.flaw.kind;
+  const std::string kind = figure != nullptr && figure->is_loss ? "lost-version" : finding.flaw.kind;
   return finding.mark.empty() ? kind : kind + ": " + finding.mark;
 }
 
+std::string signature_of(const measure::Finding& finding) {
+  std::string signature = stem_of(finding);
+  if (finding.frame && !finding.frame->empty()) signature.append(kBeforeFrame).append(*finding.frame);
+  if (finding.needs_a_fault) signature += *finding.needs_a_fault ? ", after a fault" : ", without faults";
+  return signature;
+}
+
+bool is_named_by(const measure::Finding& finding, std::string_view signature) {
+  const std::string own = signature_of(finding);
+  return own == signature ||
+         (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
+}
+
+bool names_only_a_symptom(const measure::Finding& finding) {
+  return finding.needs_a_fault.has_value() || finding.lacks_frame();
+}
+
 std::string masked(std::string_view line) {
-  constexpr std::size_t kMostRead = 1'000;
+  constexpr std::size_t kMostRead = 2'000;
   constexpr std::size_t kMostKept = 120;
-  static const scenario::Pattern folders(R"((?:/[^\s/"':]+)+/)");
-  static const scenario::Pattern numbers(R"(0x[[:xdigit:]]+|\b[[:xdigit:]]{8,}(?:-[[:xdigit:]]{4,})*\b|\d+)");
-  static const scenario::Pattern lists(R"(#(?:[-+.,:@/ ]*#)+)");
-  static const scenario::Pattern blanks(R"([^\x21-\x7e]+)");
-  static const scenario::Pattern stamp(
-      R"(^(?:(?:\S*#\S*|[^\w\s]+|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun) )+)");
-  std::string text(line.substr(0, kMostRead));
-  for (const auto& [pattern, by] : {std::pair(&folders, ""), {&numbers, "#"}, {&blanks, " "}, {&lists, "#"}})
-    text = with_replaced(text, *pattern, by);
-  const std::string_view whole = trimmed(text);
-  std::size_t begin = 0;
-  for (const std::string_view words : stamp.all_in(whole)) begin = words.size();
-  // A word with a number may also be the place of an assertion, such as "cluster.c:#".
-  static const scenario::Pattern place(R"(\S*[A-Za-z]{3}\S*#)");
-  for (const std::string_view first : place.all_in(whole.substr(0, begin)))
-    begin = std::min(begin, static_cast<std::size_t>(first.data() - whole.data()));
-  return std::string(trimmed(whole.substr(begin, kMostKept)));
+  static const Pattern blanks(R"([\x00-\x20\x7f]+)");
+  static const Pattern folders(R"((?:/[^\s/"':]+)+/)");
+  static const Pattern ids(R"(\b[[:xdigit:]]{8,}(?:-[[:xdigit:]]{4,})*\b|[\w+/]{16,}={1,2}(?:\B|$))");
+  static const Pattern units(
+      R"(# (?:[nuµm]?s|sec|(?:milli|micro|nano)?seconds?|min|minutes?|h|hours?|[kKMGT]?i?B|bytes?)\b)");
+  static const Pattern lists(R"(#(?:[-+.,:@/ ]*#)+)");
+  std::string text = printable(blanks.replaced(message_of(line.substr(0, kMostRead)), " "));
+  text = without_numbers(ids.replaced(folders.replaced(text, ""), "#"));
+  text = lists.replaced(units.replaced(text, "#"), "#");
+  text = folded(without_stamp(trimmed(text)));
+  if (text.size() <= kMostKept) return text;
+  std::size_t end = kMostKept;
+  while (!starts_character(text[end])) --end;
+  return fmt::format("{}… {:08x}", text.substr(0, end), XXH32(text.data(), text.size(), 0));
 }
 
 std::string_view phrase_of(std::string_view line) {
@@ -68,21 +135,6 @@ std::string_view phrase_of(std::string_view line) {
     if (trimmed(words).size() > longest.size()) longest = trimmed(words);
   }
   return longest.size() < kLeast ? "" : longest.substr(0, kMost);
-}
-
-std::string reason_of_crash(std::span<const std::string> lines) {
-  static const std::array patterns = {
-      scenario::Pattern(
-          R"(is not true|Guru Meditation|[Aa]ssertion\b.*\S.*fail|[Aa]ssertion failed:|^panic: |^fatal error: |panicked at)"),
-      scenario::Pattern(R"(^(?:\S.*)?\b\w*(?:Error|Exception)\b)")};
-  for (const scenario::Pattern& pattern : patterns)
-    for (const std::string& line : lines)
-      if (pattern.is_in(line)) return masked(line);
-  static const scenario::Pattern giving_up(R"((?i)\b(?:fatal|unrecoverable)\b)");
-  for (const std::string& line : lines)
-    if (const std::string_view own = std::string_view(line).substr(0, line.find('"')); giving_up.is_in(own))
-      return masked(own);  // without the data that it quotes
-  return "";
 }
 
 }  // namespace hearsay::checks

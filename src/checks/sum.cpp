@@ -136,7 +136,8 @@ class Sums final : public Check {
       finding.flaw = kSumFalls;
       finding.at = sum.fell;
     } else if (life.killed != kNever) {
-      finding.text += ". " + history_.outages().text_of(*history_.outages().absence(node, life.killed - 1));
+      finding.text += ". " + history_.outages().text_of(*history_.outages().absence(node, life.killed - 1),
+                                                        "it", finding.blamed);
       finding.at = life.killed;
     } else if (life.missed >= 0) {
       finding.text += fmt::format(". Messages to it were lost until {}", shown_time(life.missed));

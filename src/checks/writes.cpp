@@ -99,7 +99,7 @@ class Writes final : public Check {
                  .flaw = kReadOnly,
                  .node = node,
                  .scope = {{measure::Symptom::refusal},
-                           {{kInitiator}},
+                           {{takers_.empty() ? kInitiator : node}},
                            taken_.contains(node) ? taken_.at(node) : 0,
                            last_}});
     }
@@ -140,7 +140,8 @@ Kind writes() {
                   wished(kFewerWriters, "the same, if that is only so while a node is down for good",
                          "Node {node} takes no writes beside a dead node")},
       .applies = [](const scenario::Scenario& scenario) { return scenario.publish.versions > 0; },
-      .make = make<Writes>};
+      .make = make<Writes>,
+      .subject = "writes after the faults"};
 }
 
 }  // namespace hearsay::checks

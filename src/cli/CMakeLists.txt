@@ -7,19 +7,19 @@ add_custom_target(hearsay_commit
           -P ${PROJECT_SOURCE_DIR}/cmake/commit.cmake
   BYPRODUCTS ${HEARSAY_COMMIT_HEADER})
 
-# The descriptions of known servers are compiled into the program, so that `hearsay try serf` works anywhere.
-file(GLOB descriptions CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/servers/*.toml)
+# The descriptions of known servers and their scripts are compiled into the program, so that `hearsay try serf` works anywhere.
+file(GLOB_RECURSE descriptions CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/servers/*)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${descriptions})
 set(cases "")
 foreach(path IN LISTS descriptions)
-  get_filename_component(name ${path} NAME_WE)
+  file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR}/scenarios/servers ${path})
   file(READ ${path} text)
   string(APPEND cases "  if (name == \"${name}\") return R\"TOML(${text})TOML\";\n")
 endforeach()
 set(shipped ${CMAKE_CURRENT_BINARY_DIR}/generated/shipped.cpp)
 file(CONFIGURE OUTPUT ${shipped} @ONLY CONTENT [[#include "cli/described.hpp"
 
-std::string_view hearsay::cli::shipped_description(std::string_view name) {
+std::string_view hearsay::cli::shipped_file(std::string_view name) {
 @cases@  return {};
 }
 ]])

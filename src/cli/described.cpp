@@ -17,7 +17,9 @@
 #include "cli/program_version.hpp"
 #include "cli/shell_command.hpp"
 #include "runner/load.hpp"
+#include "scenario/included.hpp"
 #include "scenario/load.hpp"
+#include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -56,8 +58,10 @@ questions::Subject subject_of_file(const std::string& path) {
 }
 
 questions::Subject shipped_subject(std::string_view name) {
-  return questions::subject_of(
-      runner::load_text(std::string(shipped_description(name)), std::string(name), {}));
+  scenario::Table tree = scenario::parse_toml(shipped_file(fmt::format("{}.toml", name)), std::string(name));
+  scenario::include_files(
+      tree, [](const std::string& path, const Location&) { return std::string(shipped_file(path)); });
+  return questions::subject_of(runner::load_text(scenario::to_toml(tree), std::string(name), {}));
 }
 
 /// Changes the program of each request and of each group.

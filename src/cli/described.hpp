@@ -11,8 +11,8 @@
 
 namespace hearsay::cli {
 
-/// The text of scenarios/servers/NAME.toml, which the build puts into the program. Empty if there is none.
-std::string_view shipped_description(std::string_view name);
+/// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
+std::string_view shipped_file(std::string_view name);
 
 /// The subject that a command for the shell stands for, if its program is a scenario file or a known server.
 /// Its further words go to the end of the described command. A command with {port} and {peer} is a plain HTTP

@@ -49,20 +49,17 @@ struct KeptRun {
 std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
                           const std::string& signature) {
   const scenario::Scenario& scenario = judged.scenario;
-  const std::vector<verdict::Failure> bugs = verdict::bugs_among(verdict::failures_of(scenario, run), run);
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, run);
   if (bugs.empty()) return "";
   const auto same = std::ranges::find(bugs, signature, &verdict::Failure::signature);
   const verdict::Failure& bug = same == bugs.end() ? bugs.front() : *same;
-  runner::LocalRunner local;
-  const std::vector<std::string> stack =
-      run.lag ? std::vector<std::string>() : questions::stack_of(local, scenario, bug);
   const report::Result result = {
       .scenario = scenario,
       .outcome = run,
       .judgement = {},
       .command = judged.command,
       .program = program_with_version(scenario.programs.command, scenario.programs.folder)};
-  return questions::report_on(result, bug, stack, own_release());
+  return questions::report_on(result, bug, own_release());
 }
 
 /// Returns nothing if the run did not end.

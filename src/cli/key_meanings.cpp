@@ -91,7 +91,8 @@ std::vector<Explained> explained_keys() {
        "a table of strings, such as { LEVEL = \"debug\" }"},
       {"nodes", "logs", "the folder that keeps the log of each node", "none"},
       {"nodes", "values", "named values for placeholders; --set nodes.values.NAME=VALUE changes one", "none",
-       "a table of strings and numbers, such as { timeout = \"60s\" } for {timeout}"},
+       "a table of strings and numbers, such as { timeout = \"60s\" } for {timeout}; { file = \"look.lua\" } "
+       "stands for the text of that file"},
       {"nodes", "knobs",
        "placeholders that try varies; the first choice is the default, and a value of the same name pins one",
        "none", "a table of lists, such as { timeout = [15000, 500] } for {timeout}"},
@@ -117,8 +118,10 @@ std::vector<Explained> explained_keys() {
       {"nodes", "agree", "a text that all servers must give alike in the end", "none",
        "a table with run, http, send or stdin, such as { run = \"serf members\", match = '^(\\S+) .* alive' "
        "}"},
-      {"nodes", "join", "how to bring a late, emptied or removed server in", "its setup",
-       "a table with run, http, send or stdin, such as { run = \"serf join {first}\" }"},
+      {"nodes", "join",
+       "how to bring a late, emptied or removed server in. With repeat = true, the operator repeats it after "
+       "the faults for a server that is still outside",
+       "its setup", "a table with run, http, send or stdin, such as { run = \"serf join {first}\" }"},
       {"nodes", "leave", "how to ask a server to go", "SIGTERM",
        "a table with run, http, send or stdin, such as { run = \"serf leave\" }"},
       {"nodes", "remove", "how to tell a server that another one is gone", "none",
@@ -138,7 +141,8 @@ std::vector<Explained> explained_keys() {
        "true; for try, only with --crash"},
       {"nodes", "files",
        "files that each server finds in its folder or below a private path, with placeholders", "none",
-       "a table of texts, such as { \"node.conf\" = \"port {port}\" }"},
+       "a table of texts, such as { \"node.conf\" = \"port {port}\" }; { file = \"node.conf\" } stands for "
+       "the text of that file"},
       {"nodes", "start_within", "how long a node may take to answer \"init\", or servers to form a cluster",
        format_duration(programs.start_within) + "; 1m for servers"},
       {"nodes", "hangs_after", "the processor time after which a node that does not rest hangs",

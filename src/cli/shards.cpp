@@ -118,7 +118,7 @@ std::filesystem::path program_file(const std::string& command, const std::string
 }
 
 std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
-                     const std::string& folder) {
+                     const std::string& folder, const std::string& description) {
   std::set<std::filesystem::path> files;
   for (const std::string& command : std::set(commands.begin(), commands.end()))
     files.insert({program_file(command, folder), found_on_path(program_in(command).program)});
@@ -133,6 +133,11 @@ std::string maker_of(const std::string& hearsay, const std::vector<std::string>&
   }
   std::string maker =
       sums.empty() ? hearsay : fmt::format("{} with the program {}", hearsay, fmt::join(sums, "+"));
+  if (!description.empty()) {
+    store::Checksum checksum;
+    checksum(description);
+    maker += " and the description " + checksum.text().substr(0, kDigitsOfName);
+  }
   const char* const wanted = std::getenv(runner::kMakerVariable);
   if (wanted != nullptr && wanted != maker)
     throw CannotRun(fmt::format("this machine has {}, but the job needs {}", maker, wanted));

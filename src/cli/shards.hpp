@@ -37,10 +37,10 @@ struct ShardOptions {
 /// if it names none. `folder` is where the command starts.
 std::filesystem::path program_file(const std::string& command, const std::string& folder);
 
-/// Who makes results: `hearsay`, which is its version, and a checksum of the programs of `commands`. Parts
-/// belong together only if they have the same maker. In a task of Slurm, throws CannotRun if the submitting
-/// command had another one.
+/// Who makes results: `hearsay`, which is its version, and checksums of the programs of `commands` and of
+/// their description. Parts belong together only if they have the same maker. In a task of Slurm, throws
+/// CannotRun if the submitting command had another one.
 std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
-                     const std::string& folder = "");
+                     const std::string& folder = "", const std::string& description = "");
 
 }  // namespace hearsay::cli

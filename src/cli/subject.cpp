@@ -8,6 +8,7 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "cli/described.hpp"
 #include "cli/shell_command.hpp"
 #include "host/guard.hpp"
@@ -15,6 +16,7 @@
 #include "questions/try/profile.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/written.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::cli {
@@ -73,6 +75,37 @@ std::optional<Probed> probe_unknown(const std::string& command, const SubjectOpt
   return Probed{{command, found.workloads.front()}, {found.workloads.begin() + 1, found.workloads.end()}};
 }
 
+/// The command of a description of the old release, with those of its values that differ. Throws if the two
+/// descriptions differ in more, since all nodes get the new one.
+std::string old_command(const questions::Subject& old, const questions::Subject& subject) {
+  const auto refuse = [](std::string_view what) {
+    throw InputError(fmt::format(
+        "--from: the two descriptions differ in {}, but all nodes get the new one. They may differ "
+        "only in \"command\", and in values that only the command uses",
+        what));
+  };
+  const auto text_of = [](const scenario::Table& keys, const std::string& key) {
+    const scenario::Member* const member = keys.find(key);
+    return member == nullptr ? "" : scenario::toml_lines({{*member}});
+  };
+  std::string others;
+  for (const scenario::Table* keys : {&old.keys, &subject.keys})
+    for (const scenario::Member& member : keys->members) {
+      if (member.key == "values" || member.key == "knobs") continue;
+      if (text_of(old.keys, member.key) != text_of(subject.keys, member.key))
+        refuse(quote(member.key) + " of [nodes]");
+      others += text_of(old.keys, member.key);
+    }
+  scenario::Values own = old.file.programs.values;
+  std::erase_if(own, [&](const auto& each) {
+    const auto same = subject.file.programs.values.find(each.first);
+    return same != subject.file.programs.values.end() && same->second == each.second;
+  });
+  for (const std::string_view word : scenario::words_in_braces(others, false))
+    if (own.contains(word)) refuse("the value " + quote(word));
+  return scenario::filled_command(old.command, {own});
+}
+
 /// The old release has the description of the new one. Only its command differs. Returns false if
 /// interrupted.
 bool add_old_release(questions::Subject& subject, bool is_described, const SubjectOptions& options) {
@@ -85,7 +118,8 @@ bool add_old_release(questions::Subject& subject, bool is_described, const Subje
   if (old && &old->profile() != &subject.profile())
     throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
   if (old) {
-    subject.from = old->command;
+    subject.from = lower_case(program_in(command).program).ends_with(".toml") ? old_command(*old, subject)
+                                                                              : old->command;
   } else if (is_described && trimmed(program_in(command).after).empty()) {  // only the program differs
     const ProgramInCommand now = program_in(subject.command);
     subject.from = now.before + command + now.after;

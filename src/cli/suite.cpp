@@ -1,5 +1,4 @@
 #include "cli/suite.hpp"
-#include "checks/kinds.hpp"
 #include "cli/program_version.hpp"
 
 #include <fmt/format.h>
@@ -11,6 +10,7 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "checks/judge.hpp"
 #include "cli/annotate.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/kept_run.hpp"
@@ -115,7 +115,7 @@ class Suite {
       all_.results.push_back(
           {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
       if (const auto& found = all_.results.back().outcome.programs;
-          found && scenario.programs.server && !checks::failures_in(*found).empty())
+          found && scenario.programs.server && !checks::mistakes_in(*found).empty())
         all_.results.back().program =
             program_with_version(scenario.programs.command, scenario.programs.folder);
       conclude(all_.results.back());

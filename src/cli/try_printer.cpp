@@ -208,10 +208,14 @@ void TryPrinter::examined(const questions::Counterexample& failure) {
   outputs_.say(text_of_failure(told));
   if (failure.has_run) outputs_.keep_run_of(told);
 
-  outputs_.say(
-      fmt::format("\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
-                  "\"…\"\n\nto repeat: {}\n{}",
-                  scenario::toml_string(told.signature), told.repeat, options_.keeps_going ? "\n" : ""));
+  outputs_.say(fmt::format(
+      "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
+      "\"…\"\n{}\nto repeat: {}\n{}",
+      scenario::toml_string(told.signature),
+      failure.names_a_symptom
+          ? "  # This signature names only a symptom, so the entry accepts other bugs that show it, too.\n"
+          : "",
+      told.repeat, options_.keeps_going ? "\n" : ""));
 }
 
 const report::Tried& TryPrinter::update(const questions::Trial& trial) {

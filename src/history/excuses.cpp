@@ -34,6 +34,8 @@ bool Excuse::explains(measure::Symptom symptom) const {
       return !is_among({crash, exit, failed_start});
     case Cause::wrong_clock:
       return symptom == order;
+    case Cause::failure:
+      return is_among({lack, order, refusal, silence});
     case Cause::death:
       break;
   }
@@ -83,11 +85,12 @@ void Excuses::take(const Message& message) {
            each.faults[0] == message.damaged_by;
   };
   if (message.damaged_by == kGoesOn || std::ranges::any_of(all_, is_its_own)) return;
+  std::set<Fate> named;
   all_.push_back({Excuse::Cause::damage,
                   {message.damaged_by},
                   {},
-                  fmt::format("after {} damaged a datagram at {}, ", outages_.name_of(message.damaged_by),
-                              shown_time(message.at)),
+                  fmt::format("after {} damaged a datagram at {}, ",
+                              outages_.name_of(message.damaged_by, named), shown_time(message.at)),
                   message.at});
 }
 

@@ -21,7 +21,8 @@ struct Excuse {
     failed_join,  ///< faults took the packets of a node that was joining
     damage,       ///< a damaged datagram has arrived
     wrong_clock,
-    death,  ///< a node is down for good
+    death,    ///< a node is down for good
+    failure,  ///< a failure has taken a node out of the cluster. Only the judge makes these
   };
 
   Cause cause;

@@ -22,7 +22,10 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
 }
 
 void History::add(const Record& record) {
-  if (const auto* line = std::get_if<LogLine>(&record); line != nullptr && has_begun()) quotes_.add(*line);
+  if (const auto* line = std::get_if<LogLine>(&record)) {
+    last_lines_[line->node].add(line->at, line->text);
+    if (has_begun()) quotes_.add(*line);
+  }
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) phase_ = *change;
   if (const auto* round = std::get_if<Round>(&record)) {

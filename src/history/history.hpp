@@ -12,6 +12,7 @@
 #include "history/entries.hpp"
 #include "history/excuses.hpp"
 #include "history/holdings.hpp"
+#include "history/last_lines.hpp"
 #include "history/lives.hpp"
 #include "history/outages.hpp"
 #include "history/quotes.hpp"
@@ -77,6 +78,11 @@ class History {
   const Excuses& excuses() const { return excuses_; }
   Debts debts() const { return {holdings_, lives_}; }
 
+  const LastLines& last_lines(NodeId node) const { return last_lines_[node]; }
+
+  /// How long a node may take to crash after the cause: computing takes time only in real time.
+  Duration crash_within() const { return is_virtual_ ? 1 : 500 * kMillisecond; }
+
   // ---- For the sentences of findings.
 
   /// Quotes the last line about some trouble that the node logged from `from` to `to`, as a further sentence;
@@ -109,6 +115,7 @@ class History {
   Lives lives_;
   Excuses excuses_;
   Quotes quotes_;
+  std::vector<LastLines> last_lines_{states_.size(), LastLines(crash_within())};
   std::vector<Hint> hints_;
 };
 

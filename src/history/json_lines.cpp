@@ -103,7 +103,8 @@ void JsonLines::take(const NodeChange& change) {
   Fields fields = {{"type", "node"}, {"node", change.node}, {"event", event_of(change)}};
   if (change.what == NodeChange::What::wiped) fields["wiped"] = true;
   if (change.by != kGoesOn) fields["fault"] = scenario_.faults.at(change.by - 1U).name;
-  if (!change.how.empty() || !change.words.empty()) fields["text"] = change.how + change.words;
+  if (change.ending || !change.words.empty())
+    fields["text"] = (change.ending ? change.ending->words : "") + change.words;
   add(change.at, fields);
 }
 

@@ -45,6 +45,7 @@ void Lives::take(const Sample& sample) {
 void Lives::take(const NodeChange& change) {
   Life& life = lives_[change.node];
   if (change.what == NodeChange::What::starts) return start(change.node, change.at);
+  life.has_been_ready |= change.what == NodeChange::What::ready;
   if (change.goes_down()) life.has_finished = change.is_supervised_exit() && !change.is_restarted;
   if (change.is_supervised_exit() && !has_begun_) {
     runs_[change.node] = false;
@@ -63,7 +64,7 @@ void Lives::take(const NodeChange& change) {
     removed.may_stay_outside = has_changes_ = true;
   }
   const bool is_back = change.what == NodeChange::What::ready && ends_[change.node].is_killed();
-  if (!is_durable_ && (is_back || change.is_killed())) {
+  if (!is_durable_ && (is_back || change.goes_down())) {
     owed_from_ = change.at;
     has_changes_ = true;
   }
@@ -72,10 +73,10 @@ void Lives::take(const NodeChange& change) {
   runs_[change.node] = life.is_leaving = life.is_joining = false;
   life.is_given_up = change.is_killed() && change.way != NodeChange::Way::kill;
   has_changes_ |= life.is_given_up;
-  life.has_given_in = life.needs_join && life.entered != kNever && !life.has_trace &&
-                      change.how.starts_with("exited") && !change.is_supervised_exit() &&
-                      !(outages_.losses(change.node, Outages::Way::from, life.started).empty() &&
-                        outages_.losses(change.node, Outages::Way::to, life.started).empty());
+  life.has_given_in = life.needs_join && life.entered != kNever && !life.has_trace && change.ending &&
+                      change.ending->by == Ending::By::status && !change.ending->is_panic &&
+                      !change.is_supervised_exit() &&
+                      !outages_.faults_that_took(change.node, life.started).empty();
 }
 
 void Lives::start(NodeId node, Tick now) {

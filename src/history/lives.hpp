@@ -19,10 +19,11 @@ class Lives {
   struct Life {
     bool has_joined = false;  ///< it has started at least once
     bool is_leaving = false;
-    bool is_joining = false;    ///< its command to join has not succeeded yet
-    bool needs_join = false;    ///< it last started late, with an empty folder, or after it was removed
-    bool is_given_up = false;   ///< a stop or a loss of power keeps it down
-    bool has_finished = false;  ///< it has done its job: it exited with 0, and no policy starts it again
+    bool is_joining = false;      ///< its command to join has not succeeded yet
+    bool needs_join = false;      ///< it last started late, with an empty folder, or after it was removed
+    bool is_given_up = false;     ///< a stop or a loss of power keeps it down
+    bool has_been_ready = false;  ///< in this life, or in an earlier one
+    bool has_finished = false;    ///< it has done its job: it exited with 0, and no policy starts it again
     Tick started = 0;
     Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
 

@@ -45,28 +45,30 @@ const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause)
   return nullptr;
 }
 
-std::vector<Fate> Outages::faults_that_took(NodeId node, Tick since) const {
+std::vector<Fate> Outages::faults_that_took(NodeId node, Tick since, Tick until) const {
   std::set<Fate> faults;
   for (const auto& [key, times] : losses_)
-    if (std::get<0>(key) == node && times.back() >= since)
+    if (std::get<0>(key) == node && times.back() >= since && *std::ranges::lower_bound(times, since) <= until)
       faults.insert(static_cast<Fate>(std::get<2>(key) + 1));
   return {faults.begin(), faults.end()};
 }
 
-std::string Outages::name_of(Fate fault) const {
-  return fault == kGoesOn ? "Hearsay" : quote(faults_.at(fault - 1U));
+std::string Outages::name_of(Fate fault, std::set<Fate>& blamed) const {
+  if (fault == kGoesOn) return "Hearsay";
+  blamed.insert(fault);
+  return quote(faults_.at(fault - 1U));
 }
 
-std::string Outages::text_of(const Absence& absence, const std::string& whom) const {
+std::string Outages::text_of(const Absence& absence, const std::string& whom, std::set<Fate>& blamed) const {
   using What = NodeChange::What;
   if (absence.why == What::crashed || absence.why == What::hung)
     return fmt::format("{} crashed at {}", whom, shown_time(absence.from));
   if (absence.has_exited) return fmt::format("{} exited at {}", whom, shown_time(absence.from));
-  return fmt::format("{} {} at {}{}", name_of(absence.by), absence.deed(whom), shown_time(absence.from),
-                     absence.why == What::wiped ? " and wiped its folder" : "");
+  return fmt::format("{} {} at {}{}", name_of(absence.by, blamed), absence.deed(whom),
+                     shown_time(absence.from), absence.why == What::wiped ? " and wiped its folder" : "");
 }
 
-std::string Outages::losses(NodeId node, Way way, Tick since, Tick until) const {
+std::string Outages::losses(NodeId node, Way way, Tick since, std::set<Fate>& blamed, Tick until) const {
   std::span<const Tick> most;
   std::size_t by = 0;
   int faults = 0;
@@ -83,8 +85,8 @@ std::string Outages::losses(NodeId node, Way way, Tick since, Tick until) const 
   if (most.empty()) return "";
   const std::string first = shown_time(most.front());
   const std::string last = shown_time(most.back());
-  return fmt::format("{} took {} {} node {} {}{}", quote(faults_[by]), shown_count(most.size(), "message"),
-                     way == Way::to ? "to" : "of", node,
+  return fmt::format("{} took {} {} node {} {}{}", name_of(static_cast<Fate>(by + 1), blamed),
+                     shown_count(most.size(), "message"), way == Way::to ? "to" : "of", node,
                      first == last ? "at " + first : fmt::format("from {} to {}", first, last),
                      faults > 1 ? ", and other faults took more" : "");
 }

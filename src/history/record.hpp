@@ -158,10 +158,10 @@ struct NodeChange {
   bool was_up = false;  ///< before it went down; false: it was still starting
 
   // Of a program that ended by itself. If it held several nodes, only the first has these.
-  std::string how = {};         ///< "exited with status 1"
+  std::optional<Ending> ending = {};
+
   std::string last_words = {};  ///< from its log, as the end of a sentence
   std::vector<std::string> log = {};
-  bool is_fatal = false;  ///< it hung, or got a signal that only a bug raises
 
   bool is_restarted = false;  ///< a restart policy starts it again
 
@@ -175,7 +175,7 @@ struct NodeChange {
   std::string words = {};              ///< for people, unless `what` says all: "is asked to leave"
 
   bool is_killed() const { return what == What::killed || what == What::wiped; }
-  bool is_supervised_exit() const { return is_killed() && !how.empty(); }
+  bool is_supervised_exit() const { return is_killed() && ending; }
   bool goes_down() const { return is_killed() || what == What::crashed || what == What::hung; }
 };
 

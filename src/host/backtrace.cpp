@@ -18,20 +18,19 @@ std::string demangled(const char* name) {
   return plain && std::string_view(name).starts_with("_Z") ? plain.get() : name;
 }
 
-/// "clusterCron at cluster.c:4711 (redis-server)". Without a symbol, it has the offset in the file.
-std::string frame_at(Dwfl* session, Dwarf_Addr address) {
+Frame frame_at(Dwfl* session, Dwarf_Addr address) {
   Dwfl_Module* const module = dwfl_addrmodule(session, address);
-  if (module == nullptr) return fmt::format("{:#x}", address);
+  if (module == nullptr) return {.offset = address};
   Dwarf_Addr base = 0;
-  const std::filesystem::path file =
-      dwfl_module_info(module, nullptr, &base, nullptr, nullptr, nullptr, nullptr, nullptr);
-  const char* const name = dwfl_module_addrname(module, address);
-  std::string text = name == nullptr ? fmt::format("+{:#x}", address - base) : demangled(name);
+  Frame frame = {.file =
+                     dwfl_module_info(module, nullptr, &base, nullptr, nullptr, nullptr, nullptr, nullptr)};
+  frame.offset = address - base;
+  if (const char* const name = dwfl_module_addrname(module, address)) frame.function = demangled(name);
   int number = 0;
   if (Dwfl_Line* const line = dwfl_module_getsrc(module, address))
     if (const char* const source = dwfl_lineinfo(line, nullptr, &number, nullptr, nullptr, nullptr))
-      text += fmt::format(" at {}:{}", std::filesystem::path(source).filename().string(), number);
-  return fmt::format("{} ({})", text, file.filename().string());
+      frame.source = fmt::format("{}:{}", std::filesystem::path(source).filename().string(), number);
+  return frame;
 }
 
 using DwflSession = std::unique_ptr<Dwfl, void (*)(Dwfl*)>;
@@ -65,8 +64,8 @@ Backtrace backtrace_of(pid_t thread) {
   return backtrace;
 }
 
-std::vector<std::string> frames_of(pid_t thread, const Backtrace& backtrace) {
-  std::vector<std::string> frames;
+std::vector<Frame> frames_of(pid_t thread, const Backtrace& backtrace) {
+  std::vector<Frame> frames;
   if (const DwflSession session = session_of(thread))
     for (const std::uint64_t address : backtrace) frames.push_back(frame_at(session.get(), address));
   return frames;

@@ -6,8 +6,8 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string>
 #include <vector>
+#include "base/ending.hpp"
 
 namespace hearsay::host {
 
@@ -17,8 +17,8 @@ inline constexpr std::size_t kMostFrames = 64;
 using Backtrace = std::vector<std::uint64_t>;
 Backtrace backtrace_of(pid_t thread);
 
-/// A line for each frame. The thread may be any of that process. Symbols come only from files of this
+/// Names each frame. The thread may be any of that process. Symbols come only from files of this
 /// machine.
-std::vector<std::string> frames_of(pid_t thread, const Backtrace& backtrace);
+std::vector<Frame> frames_of(pid_t thread, const Backtrace& backtrace);
 
 }  // namespace hearsay::host

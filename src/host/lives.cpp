@@ -66,8 +66,8 @@ void Supervisor::forget(const Thread& thread) {
 }
 
 void Supervisor::note_crash(const Process& process) {
-  if (machine_.fatal_signal == 0 && !machine_.is_client)
-    machine_.fatal_signal = fatal_signal_of(process.id());
+  if (const int status = machine_.is_client ? 0 : wait_status_of(process.id()); status != 0)
+    machine_.failures.insert(status);
 }
 
 void Supervisor::forget_ended() {

@@ -86,7 +86,8 @@ struct Machine {
   std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
 
-  int fatal_signal = 0;  ///< that has ended one of its processes since the node was last asked; 0: none
+  std::set<int> failures =
+      {};  ///< the statuses, other than 0, of the processes that ended since the node was last asked
 
   bool creates_files = false;  ///< since the node was last asked
   bool has_written = false;    ///< a call that still waits has written a part, so a reader may go on

@@ -66,10 +66,6 @@ std::array<Descriptor, 2> open_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-std::string ended_by(int signal) {
-  return fmt::format("was ended by signal {} ({})", signal, strsignal(signal));
-}
-
 }  // namespace
 
 Node::Node(Setup setup) : setup_(std::move(setup)) {}
@@ -205,25 +201,30 @@ void Node::kill() {
   standard_ = {};
 }
 
-std::string Node::ending() {
+std::optional<Ending> Node::ending() {
   constexpr std::uint64_t kAtOnce = 10;  // calls
   if (standard_.untaken().size() > kMostLine) {
     kill();
-    return fmt::format("wrote a line of more than {} MiB", kMostLine >> 20);
+    return Ending{Ending::By::breach, fmt::format("wrote a line of more than {} MiB", kMostLine >> 20)};
   }
-  if (setup_.network != nullptr ? !server_has_ended() : !standard_.has_ended()) return "";
+  if (setup_.network != nullptr ? !server_has_ended() : !standard_.has_ended()) return {};
   if (const Machine* machine = supervisor_ ? &supervisor_->machine() : nullptr;
       machine != nullptr && machine->refused_io_uring != 0 &&
       machine->calls - machine->refused_io_uring < kAtOnce)
     throw NotVirtual("it insists on io_uring; let it fall back on epoll, as most libraries do");
   const std::string half =
       standard_.untaken().empty() || setup_.network != nullptr ? "" : ", in the middle of a line";
-  return reap() + half;
+  Ending ending = reap();
+  ending.words += half;
+  return ending;
 }
 
-std::string Node::take_crash() {
-  const int signal = supervisor_ ? std::exchange(supervisor_->machine().fatal_signal, 0) : 0;
-  return signal == 0 ? "" : ended_by(signal);
+std::vector<Ending> Node::take_failures() {
+  std::vector<Ending> all;
+  if (supervisor_)
+    for (const int status : std::exchange(supervisor_->machine().failures, {}))
+      all.push_back(Ending::of_wait(status));
+  return all;
 }
 
 void Node::trace() {
@@ -233,17 +234,13 @@ void Node::trace() {
   tracer_ = std::make_unique<Tracer>(threads, process_);
 }
 
-std::vector<std::string> Node::take_stack(bool hangs) {
+std::vector<Frame> Node::take_stack(bool hangs) {
   is_traced_ = false;
   if (!tracer_) return std::exchange(stack_, {});
   const std::unique_ptr<Tracer> tracer = std::move(tracer_);
   const Thread* const looping = hangs ? supervisor_->looping_thread() : nullptr;
   if (looping == nullptr) return tracer->finish();
   return tracer->finish(looping->id, [&] { supervisor_->release(*looping); });
-}
-
-bool Node::is_crash(std::string_view ending) {
-  return std::ranges::any_of(kFatalSignals, [&](int signal) { return ending.starts_with(ended_by(signal)); });
 }
 
 /// A server may close its output, or leave its work to a child.
@@ -259,20 +256,19 @@ bool Node::server_has_ended() const {
 
 /// Call this when the program closed its output. Waits briefly for its exit, else kills it. Returns how it
 /// ended.
-std::string Node::reap() {
+Ending Node::reap() {
   int status = 0;
   for (int waits = 0; waits < 100 && waitpid(process_, &status, WNOHANG) == 0; ++waits) {
     if (waits == 99) {
       kill();
-      return "closed its standard output";
+      return {Ending::By::breach, "closed its standard output"};
     }
     usleep(1000);
   }
   signal(SIGKILL);  // kills the processes that it started
   process_ = 0;
   kill();
-  if (WIFSIGNALED(status)) return ended_by(WTERMSIG(status));
-  return fmt::format("exited with status {}", WEXITSTATUS(status));
+  return Ending::of_wait(status);
 }
 
 Duration Node::work() const { return processor_time_of(process_); }

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ending.hpp"
 #include "base/random.hpp"
 #include "base/time.hpp"
 #include "host/command.hpp"
@@ -90,16 +91,16 @@ class Node {
   End& standard() { return standard_; }
   const End& standard() const { return standard_; }
 
-  /// Call this after `run`, when all lines are taken. If the program has ended, returns how: "exited with
-  /// status 1". Kills a program that writes too long a line. Else returns "". On a network, a program that
-  /// exits with 0 has ended only when its children have, too.
-  std::string ending();
-  static constexpr std::string_view kSucceeded = "exited with status 0";
+  /// Call this after `run`, when all lines are taken. If the program has ended, returns how. Kills a program
+  /// that writes too long a line. On a network, a program that exits with 0 has ended only when its children
+  /// have, too.
+  std::optional<Ending> ending();
+
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;
 
-  /// In virtual time: how one of its processes has crashed since the last call, such as "was ended by signal
-  /// 11 (Segmentation fault)". Empty: none has. A wrapper may have started the program again.
-  std::string take_crash();
+  /// In virtual time: how its processes have failed since the last call. A wrapper may have started the
+  /// program again.
+  std::vector<Ending> take_failures();
 
   /// In virtual time: from now on, or from its start, a tracer waits for the program to crash. That may
   /// change the order of its threads.
@@ -107,10 +108,7 @@ class Node {
 
   /// Ends that. Returns the stack at the signal that ended a process, or that of the thread that `hangs`.
   /// Empty if there is none.
-  std::vector<std::string> take_stack(bool hangs);
-
-  /// Whether an ending is by a signal that only a bug raises.
-  static bool is_crash(std::string_view ending);
+  std::vector<Frame> take_stack(bool hangs);
 
   /// Kills the program at once, with all its processes. Drops what waits in `standard()`.
   void kill();
@@ -166,7 +164,7 @@ class Node {
   void find_shortcut(Tick now);
   void signal(int number) const;
   bool server_has_ended() const;
-  std::string reap();
+  Ending reap();
 
   Setup setup_;
   End standard_;
@@ -175,7 +173,7 @@ class Node {
   std::unique_ptr<Supervisor> supervisor_;
   bool is_traced_ = false;
   std::unique_ptr<Tracer> tracer_;
-  std::vector<std::string> stack_;
+  std::vector<Frame> stack_;
 };
 
 }  // namespace hearsay::host

@@ -49,12 +49,9 @@ Status status_of(pid_t thread) {
           .is_traced = number("TracerPid:", 10) != 0};
 }
 
-/// The last field of "stat" is the status that a wait would give.
-int fatal_signal_of(pid_t process) {
+int wait_status_of(pid_t process) {
   const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
-  const auto status = static_cast<int>(std::strtol(text.c_str() + (text.rfind(' ') + 1), nullptr, 10));
-  return WIFSIGNALED(status) && std::ranges::count(kFatalSignals, WTERMSIG(status)) > 0 ? WTERMSIG(status)
-                                                                                        : 0;
+  return static_cast<int>(std::strtol(text.c_str() + (text.rfind(' ') + 1), nullptr, 10));
 }
 
 std::vector<pid_t> children_of(pid_t process) {

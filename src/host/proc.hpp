@@ -4,8 +4,6 @@
 
 #include <sys/types.h>
 
-#include <array>
-#include <csignal>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -38,11 +36,8 @@ struct Status {
 
 Status status_of(pid_t thread);
 
-/// The signals that only a bug raises.
-inline constexpr std::array kFatalSignals = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
-
-/// The one of them that has ended a process which nobody has waited for yet; 0: none has.
-int fatal_signal_of(pid_t process);
+/// The status that `wait` will give for a process which has ended, and which nobody has waited for yet.
+int wait_status_of(pid_t process);
 
 /// The children of a process, except those whose end it has already waited for.
 std::vector<pid_t> children_of(pid_t process);

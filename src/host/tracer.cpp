@@ -14,6 +14,8 @@
 namespace hearsay::host {
 namespace {
 
+constexpr useconds_t kPause = 200;
+
 /// Whether a thread has not yet left the place where it got a signal: it is there, or in the handler. A deep
 /// stack lacks its outer frames.
 bool leads_to(const Backtrace& now, const Backtrace& at_signal) {
@@ -38,7 +40,7 @@ Tracer::Tracer(const std::vector<pid_t>& threads, pid_t child)
   attached_.get_future().wait();
 }
 
-std::vector<std::string> Tracer::finish(pid_t spinning, std::function<void()> release) {
+std::vector<Frame> Tracer::finish(pid_t spinning, std::function<void()> release) {
   release_ = std::move(release);
   spinning_ = spinning;
   is_over_ = true;
@@ -48,7 +50,6 @@ std::vector<std::string> Tracer::finish(pid_t spinning, std::function<void()> re
 
 /// A thread that sleeps deeply in the kernel does not stop when it is interrupted. So the wait has an end.
 void Tracer::follow() {
-  constexpr useconds_t kPause = 200;
   constexpr int kPausesForStop = 5'000;
   constexpr long kEvents =
       PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXIT;
@@ -85,11 +86,30 @@ bool Tracer::serve(pid_t thread) {
       threads_.insert(static_cast<pid_t>(message));
   }
   const bool is_looping = has_interrupted_ && thread == spinning_;
-  if (is_looping) stack_ = frames_of(thread, backtrace_of(thread));
-  const bool is_done =
-      is_looping || (std::ranges::count(kFatalSignals, signal) > 0 && note_signal(thread, signal));
+  const bool is_done = is_looping
+                           ? note_loop(thread)
+                           : std::ranges::count(kFatalSignals, signal) > 0 && note_signal(thread, signal);
   ptrace(is_done ? PTRACE_DETACH : PTRACE_CONT, thread, 0, long{signal});
+  if (is_looping && !is_done) {
+    usleep(kPause);
+    ptrace(PTRACE_INTERRUPT, thread, 0, 0);
+  }
   return is_done;
+}
+
+/// Takes the stack of a loop. Later samples show which of its frames the thread leaves, since the innermost
+/// one is a matter of chance. Returns whether there are enough of them.
+bool Tracer::note_loop(pid_t thread) {
+  constexpr int kSamples = 24;
+  const std::vector<Frame> frames = frames_of(thread, backtrace_of(thread));
+  if (samples_ == 0) stack_ = frames;
+  const auto left = std::mismatch(stack_.rbegin(), stack_.rend(), frames.rbegin(), frames.rend(),
+                                  [](const Frame& one, const Frame& other) {
+                                    return one.function == other.function &&
+                                           (!one.function.empty() || one.offset == other.offset);
+                                  });
+  for (auto frame = left.first; frame != stack_.rend() && !frames.empty(); ++frame) frame->is_left = true;
+  return ++samples_ == kSamples;
 }
 
 /// Returns whether the signal ends the process, and then takes the stack. If a handler has raised the signal,

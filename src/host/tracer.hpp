@@ -30,7 +30,7 @@ class Tracer {
   /// Returns the frames at the signal that ended a process, the innermost first. A signal that the process
   /// survived does not count. Without one, those of the thread `spinning`, unless that is 0. A thread cannot
   /// stop while its call is trapped, so `release` must end that call.
-  std::vector<std::string> finish(pid_t spinning = 0, std::function<void()> release = {});
+  std::vector<Frame> finish(pid_t spinning = 0, std::function<void()> release = {});
 
  private:
   /// A signal of kFatalSignals that a process has caught or ignored.
@@ -42,17 +42,19 @@ class Tracer {
 
   void follow();
   bool serve(pid_t thread);
+  bool note_loop(pid_t thread);
   bool note_signal(pid_t thread, int signal);
   void note_exit(pid_t thread, int status);
 
   pid_t child_;
   std::set<pid_t> threads_;
   std::map<pid_t, Handled> handled_;  // the last one of each process
-  std::vector<std::string> stack_;
+  std::vector<Frame> stack_;
   std::atomic<pid_t> spinning_ = 0;
   std::function<void()> release_;
   std::atomic<bool> is_over_ = false;
   bool has_interrupted_ = false;
+  int samples_ = 0;  // of the loop
   std::promise<void> attached_;
   std::thread tracer_;
 };

@@ -91,6 +91,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->busy |= next->busy;
   into->lacking += next->lacking;
   into->cut_short |= next->cut_short;
+  into->unjudged_steps = std::max(into->unjudged_steps, next->unjudged_steps);
   into->work += next->work;
   into->service_messages += next->service_messages;
   into->precision = std::max(into->precision, next->precision);
@@ -119,7 +120,10 @@ std::vector<Finding> Programs::findings_of(std::string_view figure) const {
 }
 
 std::uint64_t Programs::count_of(std::string_view figure) const {
-  return static_cast<std::uint64_t>(std::ranges::count(findings, figure, &Finding::figure));
+  Count count;
+  for (const Finding& finding : findings)
+    if (finding.figure == figure) count.add(finding);
+  return count.value();
 }
 
 std::optional<Tally> Programs::tally_of(std::string_view figure) const {

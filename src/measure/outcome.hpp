@@ -12,7 +12,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/batch.hpp"
 #include "base/digest.hpp"
+#include "base/ending.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "base/write.hpp"
@@ -226,8 +228,21 @@ struct Finding {
 
   // Stores do not keep the following.
   Scope scope = {};
-  std::uint64_t lacking = 0;  ///< its part of Programs::lacking
-  std::string mark = {};      ///< what tells it from other bugs of its kind: see checks/signature.hpp
+  std::uint64_t lacking = 0;          ///< its part of Programs::lacking
+  std::set<Fate> blamed = {};         ///< the faults that its text names
+  std::string counts_as = {};         ///< findings that share this count as one; empty: it counts by itself
+  std::string request = {};           ///< the name of the invariant that is broken
+  std::optional<Ending> ending = {};  ///< of the process that crashed or hung
+
+  // The parts of its signature: see checks/signature.hpp.
+  std::string mark = {};                     ///< what tells it from other bugs of its kind
+  std::optional<std::string> old_mark = {};  ///< that of release 0.5, if it may be another one
+  std::optional<std::string> frame = {};     ///< of an ending; empty: the mark names the place
+  std::optional<bool> needs_a_fault = {};    ///< of a symptom
+
+  // What it causes, or what has caused it.
+  std::optional<NodeId> takes_out = {};  ///< the cluster has lost this node by it
+  std::string_view part_of = {};  ///< a figure: it only accompanies a finding of that, on the same node
 
   /// What the finding was before an excuse turned it into a warning.
   struct Excused {
@@ -236,6 +251,21 @@ struct Finding {
     std::vector<std::string> faults;
   };
   std::optional<Excused> excused = {};
+
+  bool lacks_frame() const { return ending && !frame; }
+};
+
+/// Counts findings as their figure does.
+class Count {
+ public:
+  void add(const Finding& finding) {
+    if (finding.counts_as.empty() || shared_.insert(finding.counts_as).second) ++value_;
+  }
+  std::uint64_t value() const { return value_; }
+
+ private:
+  std::set<std::string> shared_;
+  std::uint64_t value_ = 0;
 };
 
 /// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
@@ -281,8 +311,9 @@ struct Programs {
   /// The longest run of plain words in each line that servers logged. Stores do not keep them.
   std::set<std::string> phrases = {};
 
-  /// Of the node that the scenario traces. Stores do not keep it.
-  std::vector<std::string> stack = {};
+  /// How many steps of the scenario did not meet a working cluster, since nodes had crashed or the run had
+  /// failed before. Stores do not keep it.
+  std::size_t unjudged_steps = 0;
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
   std::map<std::string, bool> sometimes = {};

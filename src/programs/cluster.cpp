@@ -169,7 +169,7 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .traps_files = options_.traps_files || options_.may_lose_power,
       .disk = machine.disk.get(),
       .clock_step = machine.clock_step,
-      .hangs_after = programs_.hangs_after,
+      .hangs_after = programs_.bound_of_hang(),
       .private_paths = machine.private_paths};
   for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled(variable, with));

@@ -77,11 +77,16 @@ class Cluster {
     /// It has worked without having got a line. In real time that is known only if it wrote something.
     virtual void woke(NodeId /*node*/) {}
 
-    /// Its program has ended by itself, or was killed since it `hangs`: it never paused.
-    virtual void ended(NodeId /*node*/, const std::string& /*how*/, bool /*hangs*/) {}
+    /// Its program has ended by itself, or was killed since it never paused.
+    virtual void ended(NodeId /*node*/, const Ending& /*ending*/) {}
 
     /// One of its processes has crashed, but its program goes on.
-    virtual void crashed_inside(NodeId /*node*/, const std::string& /*how*/) {}
+    virtual void crashed_inside(NodeId /*node*/, const Ending& /*ending*/) {}
+
+    /// Whether a panic has caused this end of its program, or of another of its processes.
+    virtual bool is_panic(NodeId /*node*/, const Ending& /*ending*/, bool /*is_inside*/) const {
+      return false;
+    }
   };
 
   Cluster(scenario::Programs programs, NodeId nodes, Options options);
@@ -154,9 +159,6 @@ class Cluster {
 
   /// How the node starts now, for a reader: the folder of each node is named as the node.
   measure::Journal::Start start_of(NodeId node) const;
-
-  /// The stack of the node that the scenario traces, when it crashed or hung. Empty: there is none.
-  const std::vector<std::string>& traced_stack() const { return traced_stack_; }
 
   /// Ends the program. `wipe`: its folder is empty when it starts again.
   void kill(NodeId node, bool wipe);
@@ -258,7 +260,6 @@ class Cluster {
   host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;
   std::vector<Machine> all_;
-  std::vector<std::string> traced_stack_;
 };
 
 }  // namespace hearsay::programs

@@ -84,10 +84,10 @@ void Cluster::let_work(NodeId node, host::Node& program) const {
 /// may sleep before the program ends, and a loop may let time crawl.
 std::string Cluster::let_work(NodeId node) try {
   constexpr Duration kEarly = 2 * kSecond;
-  if (const auto& traced = programs_.traced;
-      traced && traced->node == node &&
-      (traced->at == 0 || (began_ > 0 && run_time() + kEarly >= traced->at)))
-    program(node).trace();
+  for (const scenario::Programs::Traced& traced : programs_.traced)
+    if (traced.node == node && (traced.at == 0 || (began_ > 0 && run_time() + kEarly >= traced.at)))
+      program(node).trace();
+
   if (std::exchange(all_[node].starts, kNever) != kNever) {
     directory_.set_running(node, true);
     if (const auto& disk = of(node).disk) disk->pass_time(now());
@@ -147,21 +147,29 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   if (!machine.runs) return steps;  // the listener has killed it
   const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()
                                                                                 : "");
-  const std::string crash = program.take_crash();
-  std::string how = hang.empty() ? program.ending() : hang;
-  if (const auto& traced = programs_.traced;
-      traced && traced->node == node && !(how + crash).empty() &&
-      (traced_stack_.empty() || (began_ > 0 && run_time() <= traced->at)))
-    traced_stack_ = program.take_stack(!hang.empty());
-  if (how.empty() && !crash.empty()) listener.crashed_inside(node, crash);
-  if (how.empty()) return steps;
-  if (!crash.empty() && !host::Node::is_crash(how)) how = crash;  // a script only passes on a status
+  std::optional<Ending> crash;
+  for (Ending& failure : program.take_failures()) {
+    failure.is_panic = listener.is_panic(node, failure, true);
+    if (!crash && failure.is_crash()) crash = failure;
+  }
+  std::optional<Ending> ending = hang.empty() ? program.ending() : Ending{Ending::By::hang, hang};
+  if (!ending && !crash) return steps;
+  const std::vector<Frame> stack = program.take_stack(!hang.empty());
+  if (!ending) {
+    crash->stack = stack;
+    listener.crashed_inside(node, *crash);
+    return steps;
+  }
   if (!rest.empty()) tell(rest);
   kill(node, false);
   machine.log->follow(true, tell);
   tell_assertions(node, true, listener);
-  machine.log->remark(now(), fmt::format("(the server {})", how));
-  listener.ended(node, how, !hang.empty());
+  ending->is_panic = listener.is_panic(node, *ending, false);
+  if (crash && !ending->is_crash()) ending = crash;  // a script only passes on a status
+  ending->stack = stack;
+  machine.log->remark(now(), fmt::format("(the server {})", ending->words));
+  listener.ended(node, *ending);
+
   return steps;
 }
 

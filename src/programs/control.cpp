@@ -164,32 +164,32 @@ void Control::take_down_due() {
 }
 
 /// A node may leave with any status, but not by a fault of its own code.
-bool Control::has_left(NodeId node, const std::string& how, bool hangs) {
+bool Control::has_left(NodeId node, const Ending& ending) {
   if (!is_leaving(node)) return false;
   const Departure departure = departures_.extract(node).mapped();
-  if (hangs || host::Node::is_crash(how)) return false;
-  go_down(node, departure, how);
+  if (ending.is_crash()) return false;
+  go_down(node, departure, true);
   return true;
 }
 
-bool Control::has_exited(NodeId node, const std::string& how) {
-  if (!orchestrator_.supervises(node, how)) return false;
+bool Control::has_exited(NodeId node, const Ending& ending) {
+  if (!orchestrator_.supervises(node, ending)) return false;
   const Log& log = cluster_.log(node);
   history_.add(NodeChange{.at = now(),
                           .node = node,
                           .what = NodeChange::What::killed,
                           .was_up = is_up(node),
-                          .how = how,
+                          .ending = ending,
                           .last_words = log.last_words(),
                           .log = log.end(),
-                          .is_restarted = orchestrator_.plan_restart(node, how)});
+                          .is_restarted = orchestrator_.plan_restart(node, ending)});
   return true;
 }
 
-/// `exit`: how the program has ended by itself. A fault also holds down a node that waits for its restart.
-void Control::go_down(NodeId node, const Departure& departure, const std::string& exit) {
+/// `has_exited`: the program has ended by itself. A fault also holds down a node that waits for its restart.
+void Control::go_down(NodeId node, const Departure& departure, bool has_exited) {
   const bool is_between_lives = orchestrator_.cancel_restart(node);
-  if (!cluster_.runs(node) && exit.empty() && !is_between_lives) return;
+  if (!cluster_.runs(node) && !has_exited && !is_between_lives) return;
   const faults::Takedown& way = down_[node] = departure.way;
   NodeChange change = {.at = now(),
                        .node = node,
@@ -202,8 +202,8 @@ void Control::go_down(NodeId node, const Departure& departure, const std::string
                                                        : "(a fault kills the server)");
   } else if (way.how == How::stop) {
     change.way = NodeChange::Way::stop;
-    change.is_overdue = exit.empty() && history_.lives().of(node).is_leaving && !departure.is_hindered;
-    change.words = exit.empty() && !is_between_lives ? "is killed after the grace" : "has left";
+    change.is_overdue = !has_exited && history_.lives().of(node).is_leaving && !departure.is_hindered;
+    change.words = !has_exited && !is_between_lives ? "is killed after the grace" : "has left";
   } else {
     const std::string lost = cluster_.power_off(node);
     change.way = NodeChange::Way::power_off;

@@ -34,10 +34,10 @@ class Control final : public faults::NodeControl {
   void take_down_due();
 
   /// The program of a node has ended by itself. Returns true if it was asked to, so that this is no crash.
-  bool has_left(NodeId node, const std::string& how, bool hangs);
+  bool has_left(NodeId node, const Ending& ending);
 
   /// The same if a restart policy covers that end.
-  bool has_exited(NodeId node, const std::string& how);
+  bool has_exited(NodeId node, const Ending& ending);
 
   /// Call this when it is known which nodes are ready. Starts those that have waited for them, and those that
   /// their policy starts again.
@@ -82,7 +82,7 @@ class Control final : public faults::NodeControl {
 
   Tick now() const { return cluster_.run_time(); }
   void start(NodeId node, Duration after, std::string words = "");
-  void go_down(NodeId node, const Departure& departure, const std::string& exit = "");
+  void go_down(NodeId node, const Departure& departure, bool has_exited = false);
   void tell(NodeId node, history::NodeChange::What what, std::string words,
             std::optional<NodeId> removes = {});
 

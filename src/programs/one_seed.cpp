@@ -16,8 +16,7 @@
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
-#include "programs/calm.hpp"
+#include "checks/judge.hpp"
 #include "programs/phases.hpp"
 #include "programs/second_runs.hpp"
 #include "programs/time_modes.hpp"
@@ -44,8 +43,14 @@ class BufferedRun final : private run::Observer, private measure::EventSink {
 
   measure::Outcome& outcome() { return outcome_; }
   measure::Programs& found() { return outcome_.programs ? *outcome_.programs : outcome_.programs.emplace(); }
-  bool passes() { return !outcome_.interrupted && !found().cut_short && !fails(); }
-  bool fails() { return !checks::failures_in(found()).empty(); }
+  bool is_whole() { return !outcome_.interrupted && !found().cut_short; }
+
+  /// The gravest standing of its mistakes; nothing if it has none.
+  std::optional<checks::Standing> standing() {
+    if (checks::mistakes_in(found()).empty()) return {};
+    return checks::judge(scenario_, outcome_).gravest();
+  }
+
   const std::string& why_blind() const { return why_blind_; }
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
@@ -70,8 +75,11 @@ class BufferedRun final : private run::Observer, private measure::EventSink {
     second.start(true);
   }
 
-  void verify_causes(run::Observer& observer) {
-    checks::verify_causes(scenario_, runs_without(scenario_, observer, true, open_until_), found());
+  /// Completes the signatures of its findings, and tests their blame.
+  void explain(run::Observer& observer) {
+    SecondRuns second_runs(scenario_, observer, true, open_until_);
+    second_runs.add_stacks(found().findings);
+    if (!scenario_.programs.haste.trusts_causes) second_runs.verify_causes(found().findings);
   }
 
   /// Tells the observer what happened.
@@ -152,11 +160,12 @@ class OneSeed {
     BufferedRun reported = pace_.reads_may_help ? timed_and_quiet() : quiet(scenario_, observer_, kNever);
     if (!reported.why_blind().empty()) check_description(reported);
     if (!is_virtual_ || reported.outcome().interrupted) return reported.report(observer_);
-    const bool is_first = reported.fails() && is_cheap(reported) && time_modes().is_first_failure(scenario_);
+    const bool is_first =
+        reported.standing() && is_cheap(reported) && time_modes().is_first_failure(scenario_);
     const std::string logs = reported.has_logs() ? "" : scenario_.programs.logs;
     if (is_first || !logs.empty()) reported.repeat(observer_, logs, is_first);
     if (stop_) reported.repeat_with_stop(observer_, *stop_);
-    if (scenario_.programs.verifies_causes) reported.verify_causes(observer_);
+    reported.explain(observer_);
     return reported.report(observer_);
   }
 
@@ -167,18 +176,16 @@ class OneSeed {
   bool is_cheap(BufferedRun& failed) const {
     constexpr std::uint64_t kMostWork = 50'000;
     const auto is_hang = [](const measure::Finding& each) { return each.flaw.kind == checks::kHang.kind; };
-    return failed.found().work <= kMostWork && !scenario_.clients.budget && !scenario_.programs.traced &&
+    return failed.found().work <= kMostWork && !scenario_.clients.budget &&
            (!scenario_.programs.server || std::ranges::none_of(failed.found().findings, is_hang));
   }
 
   /// Throws CannotRun if clients see nothing even without faults.
   void check_description(const BufferedRun& blind) {
-    constexpr std::uint64_t kEnough = 3;
-    if (scenario_.faults.empty()) throw CannotRun(blind.why_blind());
-    scenario::Scenario calm = without_faults(scenario_);
-    calm.publish.versions = std::min(calm.publish.versions, kEnough);
-    if (const std::string why = attempt(std::move(calm), observer_, kNever).why_blind(); !why.empty())
-      throw CannotRun(why);
+    const std::string why = scenario_.faults.empty()
+                                ? blind.why_blind()
+                                : SecondRuns(scenario_, observer_, is_virtual_, kNever).why_blind();
+    if (!why.empty()) throw CannotRun(why);
   }
 
   BufferedRun attempt(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
@@ -200,11 +207,15 @@ class OneSeed {
     const std::unique_ptr<Stoppable, void (*)(Stoppable*)> stops(&beside_, [](Stoppable* it) { it->stop(); });
 
     BufferedRun timed = attempt(scenario_, observer_, kNever);
-    if (!timed.passes() || (!is_virtual_ && !scenario_.clients.quiet)) return timed;
+    if (!timed.is_whole() || timed.standing() == checks::Standing::fails ||
+        (!is_virtual_ && !scenario_.clients.quiet))
+      return timed;
     while (later.wait_for(std::chrono::milliseconds(20)) == std::future_status::timeout)
       if (observer_.interrupted()) beside_.stop();
     BufferedRun second = later.get();
-    if (!second.passes()) return second;
+    if (!second.is_whole() ||
+        (second.standing() && (!timed.standing() || second.standing() < timed.standing())))
+      return second;
     add_warnings(second.found(), timed.found());
     timed.found().maelstrom = second.found().maelstrom;
     return timed;
@@ -220,7 +231,7 @@ class OneSeed {
     scenario.clients.quiet = longer;
     BufferedRun second = attempt(std::move(scenario), observer, open_until);
     second.found().maelstrom = first.found().maelstrom;
-    if (second.passes())
+    if (second.is_whole() && second.found().lacking == 0)
       second.found().add(
           checks::kWarning,
           {.text = fmt::format(

@@ -20,19 +20,16 @@ bool Orchestrator::may_start(NodeId node) const {
   return true;
 }
 
-/// A shell exits with 126 or 127 if it cannot start the command.
-bool Orchestrator::supervises(NodeId node, const std::string& how) const {
+bool Orchestrator::supervises(NodeId node, const Ending& ending) const {
   if (!programs_.server || cluster_.server(node).restart == scenario::Restart::never) return false;
-  return how.starts_with("exited") ? !how.ends_with(" 126") && !how.ends_with(" 127")
-                                   : how.starts_with("was ended") && !host::Node::is_crash(how);
+  return ending.by != Ending::By::breach && !ending.is_crash() && !ending.could_not_start();
 }
 
 /// As in Docker, the pause doubles with each exit, unless the program has run for ten seconds.
-bool Orchestrator::plan_restart(NodeId node, const std::string& how) {
+bool Orchestrator::plan_restart(NodeId node, const Ending& ending) {
   constexpr Duration kLeast = 100 * kMillisecond;
   constexpr Duration kMost = 10 * kSecond;
-  if (cluster_.server(node).restart == scenario::Restart::on_failure && how == host::Node::kSucceeded)
-    return false;
+  if (cluster_.server(node).restart == scenario::Restart::on_failure && ending.has_status(0)) return false;
   Backoff& backoff = backoffs_[node];
   backoff.pause =
       cluster_.now() >= backoff.started + kMost ? kLeast : std::clamp(2 * backoff.pause, kLeast, kMost);

@@ -22,10 +22,10 @@ class Orchestrator {
   bool holds_back(NodeId node, Duration delay);
 
   /// Whether a policy covers this end of a program, so that it is no crash.
-  bool supervises(NodeId node, const std::string& how) const;
+  bool supervises(NodeId node, const Ending& ending) const;
 
   /// The program has had such an end. Returns whether it starts again.
-  bool plan_restart(NodeId node, const std::string& how);
+  bool plan_restart(NodeId node, const Ending& ending);
 
   bool has_restarts() const { return !restarts_.empty(); }
   bool will_restart(NodeId node) const { return restarts_.contains(node); }

@@ -11,9 +11,10 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "checks/flaws.hpp"
+#include "checks/judge.hpp"
+#include "checks/signature.hpp"
 #include "faults/heal.hpp"
 #include "host/errors.hpp"
-#include "programs/calm.hpp"
 #include "programs/second_runs.hpp"
 #include "programs/timeout.hpp"
 #include "programs/world.hpp"
@@ -34,13 +35,14 @@ class Phases {
       : scenario_(scenario),
         observer_(observer),
         pace_(transport_of(scenario).pace(scenario)),
-        open_until_(open_until),
+
         last_(scenario::last_deadline(scenario)),
-        world_(scenario, observer, transcript) {
+        world_(scenario, observer, transcript),
+        second_runs_(scenario, observer, transcript != nullptr, open_until) {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario))
       calm_since_ = std::min(outage->heals, last_);
     lasts_until_ = std::max(calm_since_, scenario.run.length);
-    if (scenario.programs.ends_once_settled) pace_.stays_right = std::min(pace_.stays_right, kStretchOfRound);
+    if (haste_.ends_once_settled) pace_.stays_right = std::min(pace_.stays_right, kStretchOfRound);
     const bool never_ends = std::ranges::any_of(scenario.faults, faults::has_no_end);
     if (never_ends && (!pace_.is_watched || scenario::has_members(scenario)))
       lasts_until_ = std::max(lasts_until_, open_until);
@@ -105,14 +107,15 @@ class Phases {
                 &Phases::complete_stretch});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
-    const bool is_over = scenario_.programs.ends_once_settled || world_.repeats_itself();
+    const bool is_over = haste_.ends_once_settled || repeats_itself();
     measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
     const measure::Programs& found = world_.found();
-    const bool has_crashed = found.count_of(checks::kCrashes) > 0;
-    if (!has_crashed && !found.busy && !is_over && why_blind.empty() && !scenario_.faults.empty())
+    if (!world_.has_lost_a_node() && !found.busy && !is_over && why_blind.empty() &&
+        !scenario_.faults.empty())
       run_phases({&Phases::rest, &Phases::write_again});
-    world_.finish(why_broken_off(),
-                  runs_without(scenario_, observer_, world_.cluster().is_virtual(), open_until_));
+    const bool has_crashed = found.count_of(checks::kCrashes) > 0;
+    world_.finish(why_broken_off(), second_runs_);
+
     outcome.interrupted |= interrupted_ || observer_.interrupted();
     outcome.programs = found;
     return {std::move(outcome), has_crashed ? "" : std::move(why_blind)};
@@ -161,6 +164,10 @@ class Phases {
       note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {measure::Symptom::crash});
       has_failed_ = true;
     }
+    if (const std::size_t count = world_.found().findings.size();
+        std::exchange(findings_seen_, count) != count)
+      has_failed_ |= has_what_it_wants(
+          checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()));
     interrupted_ = observer_.interrupted();
     const auto real = std::chrono::steady_clock::now();
     if (real < next_progress_) return;
@@ -168,17 +175,49 @@ class Phases {
     observer_.progress(run::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
   }
 
-  void note(const std::string& text, const measure::Flaw& flaw, NodeId node,
-            std::vector<measure::Symptom> symptoms) {
-    world_.history().add(measure::Finding{.text = text,
-                                          .flaw = flaw,
-                                          .node = node,
-                                          .at = now(),
-                                          .figure = std::string(checks::kCrashes),
-                                          .scope = {std::move(symptoms)}});
+  /// Whether a run in haste has shown what it was made for.
+  bool has_what_it_wants(const checks::Rulings& rulings) const {
+    if (!scenario_.programs.traced.empty())
+      return std::ranges::count_if(
+                 rulings.all, [](const checks::Ruling& each) { return each.finding.ending.has_value(); }) >=
+                 std::ssize(scenario_.programs.traced) &&
+             std::ranges::all_of(scenario_.programs.traced,
+                                 [this](const auto& each) { return each.at <= now(); });
+    return haste_.ends_at_failure && std::ranges::any_of(rulings.all, [this](const checks::Ruling& each) {
+             return haste_.wanted.empty() ? each.standing == checks::Standing::fails && !was_seen(each)
+                                          : each.standing <= checks::Standing::known &&
+                                                checks::is_named_by(each.finding, haste_.wanted);
+           });
   }
 
-  /// A cluster that does not form has a wrong description, unless a node has done something wrong.
+  bool was_seen(const checks::Ruling& ruling) const {
+    return std::ranges::any_of(
+        haste_.seen, [&](const std::string& each) { return checks::is_named_by(ruling.finding, each); });
+  }
+
+  /// Whether the failures that time may still mend have been seen in earlier runs: the wanted one, or all.
+  bool repeats_itself() const {
+    if (haste_.seen.empty()) return false;
+    const std::vector<checks::Ruling> open = world_.checks().open_failures();
+    const auto seen =
+        std::ranges::count_if(open, [this](const checks::Ruling& each) { return was_seen(each); });
+    return seen > 0 && (!haste_.wanted.empty() || seen == std::ssize(open));
+  }
+
+  void note(const std::string& text, const measure::Flaw& flaw, NodeId node,
+            std::vector<measure::Symptom> symptoms) {
+    world_.history().add(
+        measure::Finding{.text = text,
+                         .flaw = flaw,
+                         .node = node,
+                         .at = now(),
+                         .figure = std::string(checks::kCrashes),
+                         .scope = {std::move(symptoms)},
+                         .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
+  }
+
+  /// Starts all nodes, and waits until the cluster has formed. Throws CannotRun if it does not, since the
+  /// description is then wrong; unless a node has crashed, or has shown a new failure.
   void start() try {
     workload::Client& client = world_.client();
     world_.start_all();
@@ -190,7 +229,11 @@ class Phases {
     if (world_.cluster().is_virtual()) step_until(now() + idle_);
     if (goes_on()) world_.begin();
   } catch (const CannotRun&) {
-    has_failed_ = !checks::failures_in(world_.found()).empty();
+    has_failed_ = std::ranges::any_of(
+        checks::judge(scenario_, world_.found().findings).all, [](const checks::Ruling& each) {
+          return each.standing == checks::Standing::fails ||
+                 (each.standing <= checks::Standing::follows && each.figure->name == checks::kCrashes);
+        });
     if (!has_failed_) throw;
   }
 
@@ -228,7 +271,8 @@ class Phases {
     }
   }
 
-  /// Waits between two rounds, at most for the quiet time. Returns false if the run would fail now.
+  /// Waits between two rounds, at most for the quiet time. What is still wrong then counts as a failure.
+  /// Returns false if the run ends here.
   bool settle() {
     const Tick end = now() + pace_.quiet;
     if (!pace_.is_watched) step_until(end);
@@ -238,11 +282,12 @@ class Phases {
     do {
       step_until(now() + kSecond);
       since = world_.has_settled() ? std::min(since, now()) : kNever;
-      if (checks::would_fail(scenario_, world_.history().excuses().all(), world_.found().findings) ||
-          (now() == shown && world_.repeats_itself()))
-        return false;
+      if (world_.has_fallen() || (now() == shown && !haste_.wanted.empty() && repeats_itself())) return false;
     } while (goes_on() && now() < end && (since == kNever || now() < since + kStretchOfRound));
-    return since != kNever || !world_.would_fail();
+    if (!goes_on()) return false;
+    if (since != kNever) return true;
+    world_.give_up_round();
+    return !has_what_it_wants(world_.checks().judge_now());
   }
 
   void heal() { world_.heal(); }
@@ -260,8 +305,8 @@ class Phases {
         return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
       };
       const Tick end = now() + pace_.quiet;
-      if (!scenario_.programs.seen.empty()) step_until(std::min(end, now() + kToShowAgain), may_end);
-      if (world_.repeats_itself())
+      if (!haste_.seen.empty()) step_until(std::min(end, now() + kToShowAgain), may_end);
+      if (repeats_itself())
         pace_.stays_right = 0;
       else
         step_until(end, may_end);
@@ -309,33 +354,22 @@ class Phases {
   /// worth a run with the same writes, and of the same age.
   void rest() {
     constexpr Duration kMost = 5 * kMinute;
-    if (!checks::failures_in(world_.found()).empty()) return;
+    if (checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()).has_new_failure())
+      return;
+    NodeId up = 0;
+    for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
+      up += world_.history().is_up(node) ? 1U : 0U;
     for (const bool has_writes : {false, true}) {
       const std::optional<history::Calm> calm =
-          goes_on() && world_.checks().are_in_doubt() ? ask_calm(has_writes) : std::nullopt;
+          goes_on() && world_.checks().are_in_doubt()
+              ? second_runs_.calm(std::max<NodeId>(up, 1), has_writes, now())
+              : std::nullopt;
       if (!calm) return;
       world_.history().add(*calm);
       world_.history().add(history::PhaseChange{now(), history::Phase::rest});
       step_until(now() + (has_writes ? kMost : 2 * history::Calm::kWindow),
                  [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
     }
-  }
-
-  /// Of a cluster with as many nodes as are up now. Nothing if that does not run without the faults.
-  std::optional<history::Calm> ask_calm(bool has_writes) try {
-    scenario::Scenario sized = scenario_;
-    NodeId up = 0;
-    for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
-      up += world_.history().is_up(node) ? 1U : 0U;
-    if (sized.programs.groups.empty() && sized.network.groups.empty())
-      sized.cluster.nodes = std::max<NodeId>(up, 1);
-    return calm_of(sized, has_writes, now(), [this](const scenario::Scenario& calm) {
-      Unseen quiet(observer_);
-      Transcript unused;
-      return Phases(calm, quiet, &unused, kNever).measure_calm();
-    });
-  } catch (const CannotRun&) {
-    return {};
   }
 
   /// Some programs take writes only at a leader. So if a node refuses, a run without faults shows how many
@@ -348,33 +382,29 @@ class Phases {
     history.add(history::PhaseChange{now(), history::Phase::after});
     step_until(kNever, [&] { return writes.tries() > 0 ? 0 : kNever; });
     if (!goes_on() || writes.takers() == writes.nodes()) return;
-    const NodeId writers = writers_without_faults();
+    const NodeId writers = second_runs_.writers();
     history.add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
     step_until(
         now() + std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline),
         [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
   }
 
-  NodeId writers_without_faults() {
-    Unseen quiet(observer_);
-    const scenario::Scenario calm = without_faults(scenario_);
-    Transcript unused;
-    return Phases(calm, quiet, world_.cluster().is_virtual() ? &unused : nullptr, kNever).count_writers();
-  }
-
   const scenario::Scenario& scenario_;
+  const scenario::Programs::Haste& haste_ = scenario_.programs.haste;
   run::Observer& observer_;
   Pace pace_;
-  Tick open_until_;
+
   Tick last_;  // the load ends then at the latest
   Tick writes_end_ = static_cast<Tick>(scenario_.publish.versions) * scenario_.publish.interval;
   World world_;
+  SecondRuns second_runs_;
   Tick lasts_until_ = 0;  // and not before this
   Tick calm_since_ = 0;
   Duration idle_ = workload::idle_time(scenario_);
   std::chrono::steady_clock::time_point next_progress_;
   bool interrupted_ = false;
   bool has_failed_ = false;  // so that the run cannot go on
+  std::size_t findings_seen_ = 0;
   Usages usages_;
 };
 
@@ -383,6 +413,16 @@ class Phases {
 OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
                 Tick open_until) {
   return Phases(scenario, observer, transcript, open_until).run();
+}
+
+std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, run::Observer& observer) {
+  Transcript unused;
+  return Phases(scenario, observer, &unused, kNever).measure_calm();
+}
+
+NodeId count_writers(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual) {
+  Transcript unused;
+  return Phases(scenario, observer, is_virtual ? &unused : nullptr, kNever).count_writers();
 }
 
 }  // namespace hearsay::programs

@@ -4,8 +4,10 @@
 // a last read decides. Then the traffic must come to rest, and clients write again. If nodes are watched, a
 // phase ends early once all is well and no fault is to come.
 
+#include <optional>
 #include <string>
 
+#include "history/record.hpp"
 #include "measure/outcome.hpp"
 #include "programs/transcript.hpp"
 #include "run/observer.hpp"
@@ -26,5 +28,13 @@ struct OneRun {
 /// run can end once all versions are everywhere.
 OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
                 Tick open_until = kNever);
+
+// These two are for a scenario without faults.
+
+/// What the cluster does at rest, in virtual time. Nothing if the run is interrupted or broken off.
+std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, run::Observer& observer);
+
+/// How many nodes take a write.
+NodeId count_writers(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual);
 
 }  // namespace hearsay::programs

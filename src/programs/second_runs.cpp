@@ -1,48 +1,247 @@
 #include "programs/second_runs.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <mutex>
+#include <utility>
+
 #include "base/errors.hpp"
-#include "base/text.hpp"
+#include "checks/crash_report.hpp"
+#include "checks/excusing.hpp"
+#include "checks/judge.hpp"
+#include "checks/signature.hpp"
 #include "faults/heal.hpp"
-#include "programs/calm.hpp"
+#include "faults/kinds.hpp"
 #include "programs/phases.hpp"
 #include "programs/transcript.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::programs {
 namespace {
 
-scenario::Scenario without_some(const scenario::Scenario& scenario, const std::set<Fate>& faults) {
-  scenario::Scenario other = without_faults(scenario);
-  other.programs.checks = scenario.programs.checks;
-  other.expectations = scenario.expectations;
-  std::erase_if(other.expectations,
-                [](const scenario::Expectation& each) { return each.condition.metric == scenario::Metric::recovery; });
-  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-    if (!faults.contains(static_cast<Fate>(i + 1))) other.faults.push_back(scenario.faults[i]);
-    if (scenario.programs.server) other.run.length = std::max(other.run.length, scenario.faults[i].window.at);
+using measure::Finding;
+using scenario::Scenario;
+
+/// The same scenario for a second run. It writes no logs, and does not stop.
+Scenario again(Scenario scenario) {
+  scenario.programs.logs.clear();
+  scenario.programs.keeps_journal = false;
+  scenario.programs.stop.reset();
+  scenario.programs.haste = {.has_short_hangs = scenario.programs.haste.has_short_hangs};
+  scenario.programs.is_second_run = true;
+  return scenario;
+}
+
+/// For a yardstick. It has no expectations and no checker.
+Scenario without_faults(const Scenario& scenario) {
+  Scenario calm = again(scenario);
+  calm.faults.clear();
+  calm.expectations.clear();
+  calm.run = {};
+  calm.programs.checks.parameters.erase("check");
+  return calm;
+}
+
+/// All that a calm run depends on.
+std::string identity_of(Scenario calm) {
+  std::string text = fmt::format("{} {} {} {} {}\n", calm.run.length, calm.cluster.nodes,
+                                 calm.publish.versions, calm.publish.interval, calm.publish.keys);
+  for (const std::string* command : scenario::commands_in(calm)) text += *command + '\n';
+  for (const std::string_view name : {"nodes", "cluster", "network"}) {
+    const scenario::Member* member = calm.written ? calm.written->find(name) : nullptr;
+    if (member == nullptr || member->node.as<scenario::Table>() == nullptr) continue;
+    scenario::Table keys = *member->node.as<scenario::Table>();
+    for (const std::string_view key : {"logs", "durable", "time"}) keys.erase(key);
+    text += scenario::to_toml(keys);
   }
-  if (const std::optional<faults::Outage> outage = faults::outage(scenario);
-      outage && scenario.programs.server)
-    other.run.length = std::max(other.run.length, outage->heals);
-  other.run.length = std::max(other.run.length, scenario.run.length);
-  return other;
+  return text;
+}
+
+/// How long a server's run lasts with all its faults.
+Duration length_with_faults(const Scenario& scenario) {
+  Duration length = scenario.run.length;
+  if (!scenario.programs.server) return length;
+  for (const scenario::Fault& fault : scenario.faults) length = std::max(length, fault.window.at);
+  const std::optional<faults::Outage> outage = faults::outage(scenario);
+  return outage ? std::max(length, outage->heals) : length;
 }
 
 }  // namespace
 
-checks::RunWithout runs_without(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual,
-                                Tick open_until) {
-  return [&scenario, &observer, is_virtual,
-          open_until](const std::set<Fate>& faults) -> std::optional<std::vector<measure::Finding>> {
-    Unseen unseen(observer);
-    Transcript unused;
-    try {
-      OneRun run =
-          run_once(without_some(scenario, faults), unseen, is_virtual ? &unused : nullptr, open_until);
-      return std::move(run.outcome.programs.value().findings);
-    } catch (const CannotRun&) {
-      return {};
+SecondRuns::SecondRuns(const Scenario& scenario, run::Observer& observer, bool is_virtual, Tick open_until)
+    : scenario_(scenario), unseen_(observer), is_virtual_(is_virtual), open_until_(open_until) {}
+
+// ---- Yardsticks.
+
+std::optional<history::Calm> SecondRuns::calm(NodeId nodes, bool has_writes, Duration age) try {
+  static std::mutex mutex;
+  static std::map<std::string, history::Calm> known;
+  Scenario calm = without_faults(scenario_);
+  if (calm.programs.groups.empty() && calm.network.groups.empty()) calm.cluster.nodes = nodes;
+  calm.seed = 1;
+  if (has_writes) calm.run.length = (age / kMinute + 1) * kMinute;
+  calm.programs.meters_usage = has_writes;
+  calm.clients = {.count = scenario_.clients.count, .reads = 0};
+  calm.programs.durable = true;
+  calm.publish.deadline = kMinute;
+  if (!has_writes || calm.publish.versions == 0) {
+    calm.publish.versions = 0;
+    calm.publish.interval = kSecond;
+  }
+  const std::string identity = identity_of(calm);
+  std::unique_lock lock(mutex);
+  if (!known.contains(identity)) {
+    lock.unlock();
+    const std::optional<history::Calm> measured = measure_calm(calm, unseen_);
+    if (!measured) return {};
+    lock.lock();
+    known.emplace(identity, *measured);
+  }
+  history::Calm answer = known.at(identity);
+  answer.has_writes = has_writes;
+  return answer;
+} catch (const CannotRun&) {
+  return {};
+}
+
+NodeId SecondRuns::writers() {
+  if (!writers_) writers_ = count_writers(without_faults(scenario_), unseen_, is_virtual_);
+  return *writers_;
+}
+
+std::string SecondRuns::why_blind() {
+  constexpr std::uint64_t kEnough = 3;
+  Scenario calm = without_faults(scenario_);
+  calm.publish.versions = std::min(calm.publish.versions, kEnough);
+  Transcript unused;
+  return run_once(calm, unseen_, is_virtual_ ? &unused : nullptr).why_blind;
+}
+
+// ---- Causes.
+
+std::optional<std::vector<Finding>> SecondRuns::findings_of(const Scenario& other) try {
+  Transcript unused;
+  return std::move(run_once(other, unseen_, is_virtual_ ? &unused : nullptr, open_until_)
+                       .outcome.programs.value()
+                       .findings);
+} catch (const CannotRun&) {
+  return {};
+}
+
+/// The run lasts as long as with all faults. Its findings name the faults by their places in our scenario.
+const std::vector<Finding>* SecondRuns::with(const Changes& changes) {
+  if (scenario_.programs.is_second_run) return nullptr;
+  const auto [answer, is_new] = answers_.try_emplace(changes);
+  std::optional<std::vector<Finding>>& findings = answer->second;
+  if (!is_new) return findings ? &*findings : nullptr;
+  Scenario other = again(scenario_);
+  other.run = {.length = length_with_faults(scenario_)};
+  std::erase_if(other.expectations,
+                [](const auto& each) { return each.condition.metric == scenario::Metric::recovery; });
+  other.faults.clear();
+  std::vector<Fate> fates = {kGoesOn};
+  for (std::size_t i = 0; i < scenario_.faults.size(); ++i)
+    if (const auto fate = static_cast<Fate>(i + 1); !changes.first.contains(fate)) {
+      const scenario::Fault& fault = scenario_.faults[i];
+      other.faults.push_back(changes.second.contains(fate) ? faults::kind_of(fault).without_excuse(fault)
+                                                           : fault);
+      fates.push_back(fate);
     }
+  findings = findings_of(other);
+  if (!findings) return nullptr;
+  for (Finding& finding : *findings)
+    for (const Fate fate : std::exchange(finding.blamed, {})) finding.blamed.insert(fates.at(fate));
+  return &*findings;
+}
+
+const std::vector<Finding>* SecondRuns::without(std::span<const history::Excuse> excuses) {
+  Changes changes;
+  for (const history::Excuse& excuse : excuses)
+    for (const Fate fault : excuse.faults)
+      if (fault != kGoesOn) {
+        const bool can_stay =
+            excuse.node && faults::kind_of(scenario_.faults.at(fault - 1U)).without_excuse != nullptr;
+        (can_stay ? changes.second : changes.first).insert(fault);
+      }
+  return with(changes);
+}
+
+/// Prefers one with the same mark. Null if the run without these faults has none.
+const Finding* SecondRuns::like(const Finding& finding, const std::set<Fate>& without) {
+  const Finding* found = nullptr;
+  if (const std::vector<Finding>* const others = with({without, {}}))
+    for (const Finding& other : *others)
+      if (checks::are_alike(finding, other) &&
+          (found == nullptr || (other.mark == finding.mark && found->mark != finding.mark)))
+        found = &other;
+  return found;
+}
+
+/// The finding of the run with fewer faults may name another fault. Then that one is tested, too.
+void SecondRuns::verify_cause(const Finding& failure, std::vector<Finding>& findings) {
+  std::set<Fate> all;
+  for (std::size_t i = 0; i < scenario_.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
+  const Finding* without = failure.needs_a_fault == true ? like(failure, all) : nullptr;
+  if (without != nullptr && without->mark != failure.mark) without = nullptr;
+  std::set<Fate> innocent = without == nullptr ? std::set<Fate>() : all;
+  for (std::set<Fate> named = failure.blamed; !std::ranges::includes(innocent, named);) {
+    named.insert(innocent.begin(), innocent.end());
+    const Finding* const alike = like(failure, named);
+    if (alike == nullptr) break;
+    without = alike;
+    innocent = std::exchange(named, alike->blamed);
+  }
+  if (without == nullptr) return;
+  for (Finding& finding : findings) {
+    if (!checks::are_alike(finding, failure)) continue;
+    if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
+    if (std::ranges::none_of(finding.blamed, [&](Fate fault) { return innocent.contains(fault); })) continue;
+    finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults fails alike",
+                               without->text, innocent == all ? "without faults" : "with fewer faults");
+    finding.flaw = without->flaw;
+    finding.blamed = without->blamed;
+  }
+}
+
+void SecondRuns::verify_causes(std::vector<Finding>& findings) {
+  std::set<std::string> verified;
+  for (const checks::Ruling& ruling : checks::judge(scenario_, findings).all)
+    if (ruling.standing <= checks::Standing::known && verified.insert(checks::stem_of(ruling.finding)).second)
+      verify_cause(ruling.finding, findings);
+}
+
+/// Crashes inside a wrapper may turn out to be the same. Only the first of those stays.
+void SecondRuns::add_stacks(std::vector<Finding>& findings) {
+  const auto needs_stack = [this](const Finding& each) {
+    return each.lacks_frame() || (each.ending && scenario_.programs.keeps_journal);
   };
+  Scenario traced = again(scenario_);
+  for (const Finding& finding : findings) {
+    if (!needs_stack(finding)) continue;
+    traced.programs.traced.push_back({finding.node, finding.at});
+    traced.programs.haste.has_short_hangs |= finding.ending->by == Ending::By::hang;
+  }
+  if (traced.programs.traced.empty()) return;
+
+  traced.programs.haste.ends_once_settled = scenario_.programs.haste.ends_once_settled;
+  std::vector<Finding> others = findings_of(traced).value_or(std::vector<Finding>());
+  std::set<std::string> seen;
+  std::vector<Finding> all;
+  for (Finding& finding : findings) {
+    const auto other = std::ranges::find_if(others, [&](const Finding& each) {
+      return each.ending && each.node == finding.node && each.mark == finding.mark;
+    });
+    if (needs_stack(finding) && other != others.end()) {
+      finding.ending->stack = std::exchange(other->ending, {})->stack;
+      if (std::string frame = checks::own_frame_in(finding.ending->stack); !finding.frame && !frame.empty())
+        finding.frame = std::move(frame);
+    }
+    if (!finding.ending || finding.counts_as.empty() ||
+        seen.insert(finding.counts_as + checks::signature_of(finding)).second)
+      all.push_back(std::move(finding));
+  }
+  findings = std::move(all);
 }
 
 }  // namespace hearsay::programs

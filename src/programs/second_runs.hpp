@@ -1,26 +1,79 @@
 #pragma once
 
-// Runs of the same seed with fewer faults. They show whether those faults are the cause of a finding.
+// The one place that runs a scenario again to judge its first run. Each question takes at most one run, since
+// this remembers the answers. A second run asks only for yardsticks, so reruns do not nest.
 
-#include "checks/excusing.hpp"
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "history/excuses.hpp"
+#include "history/record.hpp"
+#include "measure/outcome.hpp"
 #include "run/observer.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
 
-/// Observes a second run, of which the user sees nothing.
-class Unseen final : public run::Observer {
+class SecondRuns {
  public:
-  explicit Unseen(run::Observer& of_run) : outer_(&of_run) {}
-  bool interrupted() override { return outer_->interrupted(); }
+  /// The scenario and the observer must outlive this object. See `run_once` for `open_until`.
+  SecondRuns(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual, Tick open_until);
+
+  // ---- Yardsticks.
+
+  /// What a cluster of this size does without faults, on the same links. It has either no writes, or the same
+  /// ones and at least this age. The answer does not depend on the seed, so all runs of a process share it.
+  /// Nothing if such a cluster does not run, or if the run is interrupted.
+  std::optional<history::Calm> calm(NodeId nodes, bool has_writes, Duration age);
+
+  /// How many nodes take a write without faults.
+  NodeId writers();
+
+  /// Why clients see nothing even without faults; empty: they see something.
+  std::string why_blind();
+
+  // ---- Causes.
+
+  /// The findings of the same seed without these excuses. The other faults stay, and a loss of power becomes
+  /// a kill. Null: that run has no result.
+  const std::vector<measure::Finding>* without(std::span<const history::Excuse> excuses);
+
+  /// Tests whether each failure needs the faults that it names, and whether a symptom needs any. If not, the
+  /// failure gets the kind, the advice and the words of the one in the run without them.
+  void verify_causes(std::vector<measure::Finding>& findings);
+
+  /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
+  void add_stacks(std::vector<measure::Finding>& findings);
 
  private:
-  run::Observer* outer_;
-};
+  /// The faults that a run lacks, and those that it has without their excuse.
+  using Changes = std::pair<std::set<Fate>, std::set<Fate>>;
 
-/// Makes such runs. Each lasts as long as the faults of the scenario would. The scenario and the observer
-/// must outlive the result. See `run_once` for `open_until`.
-checks::RunWithout runs_without(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual,
-                                Tick open_until);
+  /// Passes on nothing but an interruption.
+  class Unseen final : public run::Observer {
+   public:
+    explicit Unseen(run::Observer& of_run) : outer_(&of_run) {}
+    bool interrupted() override { return outer_->interrupted(); }
+
+   private:
+    run::Observer* outer_;
+  };
+
+  std::optional<std::vector<measure::Finding>> findings_of(const scenario::Scenario& other);
+  const std::vector<measure::Finding>* with(const Changes& changes);
+  const measure::Finding* like(const measure::Finding& finding, const std::set<Fate>& without);
+  void verify_cause(const measure::Finding& failure, std::vector<measure::Finding>& findings);
+
+  const scenario::Scenario& scenario_;
+  Unseen unseen_;
+  bool is_virtual_;
+  Tick open_until_;
+  std::optional<NodeId> writers_;
+  std::map<Changes, std::optional<std::vector<measure::Finding>>> answers_;
+};
 
 }  // namespace hearsay::programs

@@ -7,8 +7,11 @@
 #include <fmt/format.h>
 
 #include "base/shown.hpp"
+#include "checks/crash_report.hpp"
 #include "checks/crashes.hpp"
+#include "checks/excusing.hpp"
 #include "checks/flaws.hpp"
+#include "checks/judge.hpp"
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"
 #include "faults/restarts.hpp"
@@ -207,18 +210,12 @@ void World::end_round() {
   replace_faults({});
 }
 
-bool World::would_fail() {
+bool World::has_settled() {
   history_.add(history::Round{now(), true, round_ended_});
-  return checks::would_fail(scenario_, history_.excuses().all(), checks_.findings_now());
+  return !is_busy() && checks_.open_failures().empty();
 }
 
-bool World::repeats_itself() const {
-  const std::set<std::string>& seen = scenario_.programs.seen;
-  if (seen.empty()) return false;
-  const std::set<std::string> shown =
-      checks::gravest_signatures(scenario_, history_.excuses().all(), checks_.findings_now());
-  return !shown.empty() && std::ranges::includes(seen, shown);
-}
+void World::give_up_round() { checks_.keep_open_failures(); }
 
 Duration World::begin_round() {
   const Duration pause = now() - round_ended_;
@@ -253,34 +250,43 @@ void World::asserted_too_much(NodeId node, const std::string& limit) {
                        .node = node});
 }
 
-void World::ended(NodeId node, const std::string& how, bool hangs) {
-  if (control_.has_left(node, how, hangs)) return;
+void World::ended(NodeId node, const Ending& ending) {
+  if (control_.has_left(node, ending)) return;
   cluster_.check_room();
-  if (control_.has_exited(node, how)) return;
-  const auto what = hangs ? NodeChange::What::hung : NodeChange::What::crashed;
+  if (control_.has_exited(node, ending)) return;
+  const auto what = ending.by == Ending::By::hang ? NodeChange::What::hung : NodeChange::What::crashed;
   const Log& log = cluster_.log(node);
-  history_.add(NodeChange{now(), node, what, kGoesOn, history_.is_up(node), how, log.last_words(), log.end(),
-                          hangs || host::Node::is_crash(how)});
+  history_.add(
+      NodeChange{now(), node, what, kGoesOn, history_.is_up(node), ending, log.last_words(), log.end()});
   for (NodeId other = node + 1; other < cluster_.end_of_machine(node); ++other)
     history_.add(NodeChange{now(), other, what, kGoesOn, history_.is_up(other)});
+  has_lost_a_node_ = true;
+  fell_at_ = checks::judge(scenario_, found_.findings, history_.excuses().all()).fell_at;
 }
 
-/// A wrapper may start the program again and again, so only the first crash of a node counts.
-void World::crashed_inside(NodeId node, const std::string& how) {
+/// A wrapper may start the program again and again. So all these crashes of a node count as one, and only the
+/// first few are kept.
+void World::crashed_inside(NodeId node, const Ending& ending) {
+  constexpr int kMostKept = 10;
   Log& log = cluster_.log(node);
-  if (crashed_inside_.insert(node).second)
-    history_.add(measure::Finding{
-        .text = fmt::format("a process of node {} {} {}{}", node, how,
-                            history_.has_begun() ? "at " + shown_time(now()) : "before clients began",
-                            log.last_words()),
-        .flaw = checks::kCrash,
-        .node = node,
-        .at = history_.has_begun() ? now() : 0,
-        .log = log.end(),
-        .figure = std::string(checks::kCrashes),
-        .scope = checks::scope_of_end(history_, node, now(), true, history_.is_up(node)),
-        .mark = how});
-  log.remark(cluster_.now(), fmt::format("(a process of the server {})", how));
+  if (++crashes_inside_[node] <= kMostKept) {
+    measure::Finding finding = checks::finding_of_end(
+        history_, "a process of ",
+        {now(), node, NodeChange::What::crashed, kGoesOn, history_.is_up(node), ending, "", log.end()});
+    finding.text += log.last_words();
+    finding.counts_as = fmt::format("inside node {}", node);
+    history_.add(finding);
+  }
+  log.remark(cluster_.now(), fmt::format("(a process of the server {})", ending.words));
+}
+
+/// While a node starts, its script may run tools that fail until a peer is up.
+bool World::is_panic(NodeId node, const Ending& ending, bool is_inside) const {
+  if (ending.by != Ending::By::status ||
+      !(is_inside ? history_.is_up(node) : history_.lives().of(node).has_been_ready))
+    return false;
+  const auto report = checks::crash_report_in(history_.last_lines(node).before(now()), ending);
+  return report && report->is_panic;
 }
 
 void World::note(const NodeChange& change) {
@@ -342,6 +348,11 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
       .at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_), .is_whole = is_whole});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
   if (is_whole) checks_.conclude();
+  found_.unjudged_steps =
+      static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
+        return each.effect != scenario::Effect::settles &&
+               (has_fallen() ? each.window.at > fell_at_ : control_.is_settling());
+      }));
   measure::Outcome outcome = outcome_of(scenario_, timeline_.spread(),
                                         {network_, ledger_, observer_, events_}, end, interrupted, found_);
   outcome.world =
@@ -351,15 +362,17 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
   return outcome;
 }
 
-void World::finish(const std::string& why_broken_off, const checks::RunWithout& run_without) {
+void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
   cluster_.flush_logs(*this);
   checks_.finish(why_broken_off);
-  checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
+  checks::apply_excuses(
+      scenario_, history_.excuses().all(), [&](auto excuses) { return second_runs.without(excuses); },
+      found_);
   checks_.count();
   transport_->conclude(found_);
-  found_.stack = cluster_.traced_stack();
+
   found_.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
-  if (!checks::failures_in(found_).empty()) cluster_.check_room();
+  if (!checks::mistakes_in(found_).empty()) cluster_.check_room();
   if (why_broken_off.empty()) transport_->stop_programs(found_);
   cluster_.check_logs();
 }

@@ -3,6 +3,7 @@
 // The world of one run of programs. It joins the cluster, the transport, the workload, the faults and the
 // history, and moves them through time. phases.cpp decides how long.
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -10,11 +11,11 @@
 #include <utility>
 
 #include "checks/checks.hpp"
-#include "checks/excusing.hpp"
 #include "faults/cuts.hpp"
 #include "history/json_lines.hpp"
 #include "programs/control.hpp"
 #include "programs/cues.hpp"
+#include "programs/second_runs.hpp"
 #include "programs/timeline.hpp"
 #include "programs/transport.hpp"
 #include "programs/usage_meter.hpp"
@@ -49,11 +50,15 @@ class World final : private Cluster::Listener, private history::Observer {
   bool is_settling() const { return control_.is_settling(); }
   void end_round();
 
-  /// Whether the run would fail if it ended now.
-  bool would_fail();
-  /// Whether the gravest of what is wrong now has only signatures that the scenario has seen.
-  bool repeats_itself() const;
-  bool has_settled() { return !is_busy() && !would_fail(); }
+  /// Whether no failure is left that the rest of the quiet time might mend.
+  bool has_settled();
+
+  /// The quiet time is over, so the failures that are left count.
+  void give_up_round();
+
+  /// Whether so many nodes have crashed that the rest of the run would judge nothing.
+  bool has_fallen() const { return fell_at_ != kNever; }
+  bool has_lost_a_node() const { return has_lost_a_node_; }
 
   /// Lets the later faults and the clients go on. Returns by how much they are later than before.
   Duration begin_round();
@@ -96,7 +101,7 @@ class World final : private Cluster::Listener, private history::Observer {
   const workload::LastWrites& last_writes() const { return last_writes_; }
 
   /// Ends the run, and completes what it found. `why_broken_off` is empty if it has done all that it should.
-  void finish(const std::string& why_broken_off, const checks::RunWithout& run_without);
+  void finish(const std::string& why_broken_off, SecondRuns& second_runs);
 
  private:
   void note(const history::NodeChange& change);
@@ -121,8 +126,9 @@ class World final : private Cluster::Listener, private history::Observer {
   }
   void asserted_too_much(NodeId node, const std::string& limit) override;
   void woke(NodeId node) override { transport_->woke(node); }
-  void ended(NodeId node, const std::string& how, bool hangs) override;
-  void crashed_inside(NodeId node, const std::string& how) override;
+  void ended(NodeId node, const Ending& ending) override;
+  void crashed_inside(NodeId node, const Ending& ending) override;
+  bool is_panic(NodeId node, const Ending& ending, bool is_inside) const override;
 
   const scenario::Scenario& scenario_;
   run::Observer& observer_;
@@ -153,7 +159,9 @@ class World final : private Cluster::Listener, private history::Observer {
   Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
   bool is_in_stretch_ = false;
   bool has_unread_assertions_ = false;
-  std::set<NodeId> crashed_inside_;
+  std::map<NodeId, int> crashes_inside_;  // how many each node has had
+  bool has_lost_a_node_ = false;          // by a crash
+  Tick fell_at_ = kNever;
 };
 
 }  // namespace hearsay::programs

@@ -10,7 +10,6 @@
 #include "checks/flaws.hpp"
 #include "checks/signature.hpp"
 #include "faults/played.hpp"
-#include "questions/shrink/shrink.hpp"
 #include "report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
@@ -21,10 +20,6 @@ namespace {
 using measure::Journal;
 using report::markdown_block;
 using report::markdown_text;
-
-bool is_an_end(const measure::Finding& finding) {
-  return finding.flaw.kind == checks::kCrash.kind || finding.flaw.kind == checks::kHang.kind;
-}
 
 std::string as_block(const std::string& text) {
   return markdown_block(printable(text, "\t\n") + (text.ends_with('\n') ? "" : "\n"));
@@ -38,10 +33,10 @@ class BugReport {
         failure_(failure),
         finding_(failure.finding),
         journal_(*result.outcome.programs.value().journal),
-        end_(is_an_end(finding_) ? finding_.at : result.outcome.duration),
+        end_(finding_.ending ? finding_.at : result.outcome.duration),
         steps_(faults::instructions_for(journal_, scenario_, end_)) {}
 
-  std::string text(const std::vector<std::string>& stack, const std::string& hearsay) const {
+  std::string text(const std::string& hearsay) const {
     std::string text = fmt::format("# {}\n\n- Program: {}\n- Found by: {}, with seed {}\n",
                                    markdown_text(failure_.signature()), markdown_text(result_.program),
                                    markdown_text(hearsay), scenario_.seed);
@@ -50,9 +45,10 @@ class BugReport {
         markdown_text(capitalized(finding_.flaw.should.empty() ? "that " + failure_.expectation.that
                                                                : finding_.flaw.should)),
         markdown_text(capitalized(failure_.text())));
-    if (!stack.empty()) {
+    if (const std::vector<Frame> stack = finding_.ending ? finding_.ending->stack : std::vector<Frame>();
+        !stack.empty()) {
       std::string frames;
-      for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i]);
+      for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i].text());
       text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, as_block(frames));
     }
     return text + cluster() + steps() + logs() + repeat();
@@ -92,12 +88,12 @@ class BugReport {
       add(server.setup->on_first ? "setup, on the first node" : "setup, on each node", *server.setup);
     for (const auto& [name, action] : server.actions)
       if (std::ranges::any_of(scenario_.faults, [&, &own = name](const scenario::Fault& each) {
-            return each.has("do") && each.is("do", own);
+            return each.effect == scenario::Effect::asks && scenario::action_of(each) == own;
           }))
         add("the action " + quote(name), action);
-    for (const auto& [name, invariant] : server.invariants)
-      if (finding_.text.find("invariant " + quote(name)) != std::string::npos)
-        add("the invariant " + quote(name), invariant);
+    if (!finding_.request.empty())
+      add("the invariant " + quote(finding_.request),
+          scenario::server_of(scenario_.programs, finding_.node).invariants.at(finding_.request));
     if (server.agree && finding_.figure == checks::kDisagreements)
       add("what all nodes must answer alike", *server.agree);
     std::erase(lines, '\r');
@@ -112,19 +108,20 @@ class BugReport {
         "\n## Steps\n\nTimes count from the moment at which the cluster has formed.\n\n" +
         report::markdown_line({"time", "step", "its name"}) +
         report::markdown_rule({report::Align::right, report::Align::left, report::Align::left});
-    const scenario::Publish& publish = scenario_.publish;
-    if (publish.versions > 0)
-      text += report::markdown_line(
-          {shown_time(publish.interval),
-           fmt::format("Write {}, one every {}.", shown_count(publish.versions, "version"),
-                       format_duration(publish.interval)),
-           ""});
-    for (const faults::Instruction& step : steps_)
-      text += report::markdown_line({shown_time(step.at), step.text, step.name});
-    // A finding may name the moment at which its cause began.
-    const Tick at = finding_.at == kNever ? end_ : finding_.at;
-    if (!steps_.empty() && at < steps_.back().at) return text;
-    return text + report::markdown_line({shown_time(at), "The failure shows.", ""});
+    std::multimap<Tick, std::pair<std::string, std::string>> rows;
+    for (const faults::Instruction& step : steps_) rows.insert({step.at, {step.text, step.name}});
+    if (const scenario::Publish& publish = scenario_.publish; publish.versions > 0)
+      rows.insert({publish.interval,
+                   {fmt::format("Write {}, one every {}.", shown_count(publish.versions, "version"),
+                                format_duration(publish.interval)),
+                    ""}});
+    // What time may mend shows only in the end. Its moment is that of its cause.
+    const bool shows_late =
+        finding_.at == kNever || (failure_.figure != nullptr && failure_.figure->may_mend);
+    rows.insert(
+        {shows_late ? std::min(end_, finding_.scope.until) : finding_.at, {"The failure shows.", ""}});
+    for (const auto& [at, row] : rows) text += report::markdown_line({shown_time(at), row.first, row.second});
+    return text;
   }
 
   /// The node of the finding comes first. Of the others, those that steps act on matter most.
@@ -158,7 +155,7 @@ class BugReport {
     std::vector<std::string> earlier;
     std::vector<std::string> last;
     for (const Journal::Line& line : journal_.lines) {
-      const bool is_last = is_an_end(finding_) && node == finding_.node && line.at == end_;
+      const bool is_last = finding_.ending && node == finding_.node && line.at == end_;
       if (line.node != node || line.at > end_ || trimmed(line.text).empty() ||
           (!is_last && !steps_.empty() && line.at < steps_.front().at))
         continue;
@@ -190,25 +187,9 @@ class BugReport {
 
 }  // namespace
 
-std::vector<std::string> stack_of(runner::Runner& runner, scenario::Scenario scenario,
-                                  const verdict::Failure& failure) {
-  const measure::Finding& finding = failure.finding;
-  if (!is_an_end(finding) || finding.node == kInitiator) return {};
-  scenario::Programs& programs = scenario.programs;
-  programs.traced = {finding.node, finding.at == kNever ? 0 : finding.at};
-  programs.verifies_causes = false;
-  programs.logs.clear();
-  programs.stop.reset();
-  if (finding.flaw.kind == checks::kHang.kind) programs.hangs_after /= kShorterHang;
-  runner::Watch watch;
-  const runner::Runs run = runner.run({std::move(scenario)}, watch);
-  const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
-  return outcome == nullptr ? std::vector<std::string>() : outcome->programs.value().stack;
-}
-
 std::string report_on(const report::Result& result, const verdict::Failure& failure,
-                      const std::vector<std::string>& stack, const std::string& hearsay) {
-  return BugReport(result, failure).text(stack, hearsay);
+                      const std::string& hearsay) {
+  return BugReport(result, failure).text(hearsay);
 }
 
 }  // namespace hearsay::questions

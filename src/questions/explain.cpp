@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "checks/kinds.hpp"
+#include "checks/judge.hpp"
 #include "questions/remedies.hpp"
 #include "questions/shrink/shrink.hpp"
 #include "questions/story.hpp"
@@ -61,7 +61,7 @@ class Witness final : public measure::EventSink {
 /// What a program did wrong with a version.
 std::string wrong_with(Version version, const measure::Outcome& outcome) {
   if (outcome.programs)
-    for (const measure::Finding& finding : checks::failures_in(*outcome.programs))
+    for (const measure::Finding& finding : checks::mistakes_in(*outcome.programs))
       if (finding.version == version) return finding.text;
   return "";
 }
@@ -99,7 +99,7 @@ OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
   if (!outcome) return {};
   const auto lost = std::ranges::find(outcome->versions, measure::End::lost, &measure::VersionRecord::end);
   if (lost != outcome->versions.end()) return {lost->run, scenario.seed + lost->run};
-  const std::vector<measure::Finding> mistakes = checks::failures_in(outcome->programs.value());
+  const std::vector<measure::Finding> mistakes = checks::mistakes_in(outcome->programs.value());
   if (mistakes.empty()) return {kSeeds};
   return {mistakes.front().run, scenario.seed + mistakes.front().run};
 }
@@ -115,7 +115,7 @@ std::vector<verdict::Failure> failures_to_tell(const Scenario& scenario, const m
 
 Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::Failure& failure) {
   search::TestCase test = search::TestCase::of(scenario);
- test.expectations = {failure.expectation};
+  test.expectations = {failure.expectation};
   Cause cause;
   std::vector<Scenario> fewer;
   std::vector<std::string> left_out;

@@ -14,6 +14,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/kinds.hpp"
 #include "questions/limit_of_runs.hpp"
 #include "questions/remedies.hpp"
 #include "report/comparison_cells.hpp"
@@ -24,7 +25,6 @@
 #include "verdict/demand.hpp"
 #include "verdict/stretches.hpp"
 #include "verdict/unchecked.hpp"
-#include "checks/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -52,7 +52,8 @@ constexpr std::size_t kNear = 3;  // strides between the ends of the answer: 4 p
 struct Interruption {};
 
 verdict::Condition condition_of(const std::string& until, const scenario::Scenario& scenario) {
-  verdict::Condition condition = scenario::parse_condition(until, {"--until", 1, 1}, names(scenario.faults), checks::figures());
+  verdict::Condition condition =
+      scenario::parse_condition(until, {"--until", 1, 1}, names(scenario.faults), checks::figures());
   if (condition.is_rate() && scenario.publish.versions == 0)
     throw InputError(
         "the scenario has no versions; give --until a condition on its members, such as 'false_deaths == 0'");

@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "base/errors.hpp"
+#include "checks/kinds.hpp"
 #include "report/comparison_cells.hpp"
 #include "verdict/stretches.hpp"
-#include "checks/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -117,7 +117,8 @@ class SearchOfRuns {
 }  // namespace
 
 scenario::Scenario expecting_only(const std::string& until, scenario::Scenario scenario) {
-  scenario.expectations = {scenario::expectation_that(until, {"--until", 1, 1}, names(scenario.faults), checks::figures())};
+  scenario.expectations = {
+      scenario::expectation_that(until, {"--until", 1, 1}, names(scenario.faults), checks::figures())};
   return scenario;
 }
 

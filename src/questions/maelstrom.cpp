@@ -12,7 +12,7 @@
 #include "base/random.hpp"
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
+#include "checks/judge.hpp"
 #include "scenario/written.hpp"
 #include "workload/kinds.hpp"
 
@@ -163,7 +163,7 @@ double ok_fraction(const measure::MaelstromFigures& figures) {
 }
 
 std::vector<measure::Finding> objections(const MaelstromTest& test, const measure::Programs& found) {
-  std::vector<measure::Finding> all = checks::failures_in(found);
+  std::vector<measure::Finding> all = checks::mistakes_in(found);
   for (const measure::Finding& warning : found.findings)
     if (warning.flaw.kind == checks::kMalformed.kind) all.push_back(warning);
   const measure::MaelstromFigures& figures = found.maelstrom;

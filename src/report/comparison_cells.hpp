@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "checks/kinds.hpp"
 #include "report/comparison.hpp"
 #include "report/table.hpp"
-#include "checks/kinds.hpp"
 
 namespace hearsay::report {
 

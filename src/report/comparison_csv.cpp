@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
+#include "checks/kinds.hpp"
 #include "report/comparison.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/csv_field.hpp"
 #include "verdict/rates.hpp"
-#include "checks/kinds.hpp"
 
 namespace hearsay::report {
 namespace {

@@ -10,6 +10,7 @@
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
+#include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "report/figures.hpp"
 #include "report/report.hpp"
@@ -204,8 +205,9 @@ void add_checks(const measure::Programs& programs, const scenario::Scenario& sce
   for (const checks::Figure* figure : checks::figures()) {
     const std::optional<measure::Tally> tally = programs.tally_of(figure->name);
     if (!figure->is_compared() || !tally) continue;
-    std::string text = figure->unit == checks::Figure::Unit::time ? times(*figure, *tally, scenario)
-                                                                  : fmt::to_string(checks::value_of(*figure, *tally));
+    std::string text = figure->unit == checks::Figure::Unit::time
+                           ? times(*figure, *tally, scenario)
+                           : fmt::to_string(checks::value_of(*figure, *tally));
     if (const std::optional<measure::Tally> per = programs.tally_of(figure->per))
       text += " in " + rounded_duration(per->sum);
     if (!text.empty()) table.add({std::string(figure->label), text});
@@ -274,7 +276,7 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
 
 std::string first_crash(const Outcome& outcome) {
   if (!outcome.programs) return "";
-  const std::vector<measure::Finding> failures = checks::failures_in(*outcome.programs);
+  const std::vector<measure::Finding> failures = checks::mistakes_in(*outcome.programs);
   return failures.empty() ? "" : end_of_log(failures.front());
 }
 

@@ -55,8 +55,16 @@ std::string text_of_coverage(const Tried::Coverage& coverage, std::size_t width)
       wrapped(fmt::format("Faults: {}. Checks: {}.", faults, fmt::join(coverage.checks, "; ")), 0, width) +
       '\n';
   if (!coverage.gaps.empty()) text += "Not tested:\n";
-  for (const Tried::Coverage::Gap& gap : coverage.gaps)
-    text += "  " + wrapped(fmt::format("{}: needs {}", gap.what, gap.needs), 4, width) + '\n';
+  std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
+  for (const Tried::Coverage::Gap& gap : coverage.gaps) {
+    const auto same = std::ranges::find(by_need, gap.needs, &decltype(by_need)::value_type::first);
+    (same == by_need.end() ? by_need.emplace_back(gap.needs, std::vector<std::string>()) : *same)
+        .second.push_back(gap.what);
+  }
+  for (const auto& [needs, all] : by_need)
+    text +=
+        "  " + wrapped(printable(fmt::format("{}: needs {}", fmt::join(all, "; "), needs)), 4, width) + '\n';
+
   return text;
 }
 
@@ -128,6 +136,8 @@ void Tried::add(const Tried& other) {
   if (!coverage) coverage = other.coverage;
   if (!coverage || !other.coverage) return;
   coverage->faults.insert(other.coverage->faults.begin(), other.coverage->faults.end());
+  for (const std::string& check : other.coverage->checks)
+    if (std::ranges::count(coverage->checks, check) == 0) coverage->checks.push_back(check);
   intersect(coverage->gaps, other.coverage->gaps);
   intersect(coverage->undecided, other.coverage->undecided);
 }

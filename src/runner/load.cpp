@@ -31,7 +31,7 @@ scenario::Known make_known() {
   };
   known.figures = checks::figures();
 
-for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
+  for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
   return known;
 }
 
@@ -50,7 +50,7 @@ std::optional<std::string> unseen_recovery(const scenario::Scenario& scenario) {
 
 void check(const scenario::Scenario& scenario, const scenario::Expectation& expectation,
            std::vector<Problem>& problems) {
- const verdict::Condition& condition = expectation.condition;
+  const verdict::Condition& condition = expectation.condition;
   if (const auto why = verdict::not_of_a_phase(condition); why && expectation.during_at)
     problems.push_back({*expectation.during_at, *why});
   const bool is_of_values =
@@ -85,9 +85,10 @@ scenario::Scenario load_text(const std::string& text, const std::string& file,
 
 void validate(const scenario::Scenario& scenario) {
   std::vector<Problem> problems = faults::problems(scenario);
-  for (const scenario::Expectation& expectation : scenario.expectations) check(scenario, expectation, problems);
+  for (const scenario::Expectation& expectation : scenario.expectations)
+    check(scenario, expectation, problems);
 
-if (!problems.empty()) throw InputError(std::move(problems));
+  if (!problems.empty()) throw InputError(std::move(problems));
 }
 
 }  // namespace hearsay::runner

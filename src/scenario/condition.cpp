@@ -92,8 +92,17 @@ struct FieldName {
   std::string_view name;
 };
 
-constexpr std::array<FieldName, 11> kFieldsOfMessages = {{{"sent"}, {"delivered"}, {"dropped"}, {"failed"}, {"in_flight"},
-  {"duplicated"}, {"delayed"}, {"rejected"}, {"foreign"}, {"per_version"}, {"redundancy"}}};
+constexpr std::array<FieldName, 11> kFieldsOfMessages = {{{"sent"},
+                                                          {"delivered"},
+                                                          {"dropped"},
+                                                          {"failed"},
+                                                          {"in_flight"},
+                                                          {"duplicated"},
+                                                          {"delayed"},
+                                                          {"rejected"},
+                                                          {"foreign"},
+                                                          {"per_version"},
+                                                          {"redundancy"}}};
 constexpr std::array<FieldName, 2> kFieldsOfFaults = {{{"hit"}, {"eligible"}}};
 constexpr std::array<FieldName, 3> kFieldsOfStaleness = {{{"p50"}, {"p99"}, {"max"}}};
 
@@ -164,13 +173,14 @@ void read_within(Cursor& cursor, Condition& condition) {
 void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   if (word.find('.') != std::string_view::npos) return;
-  const auto meant =
-      std::ranges::find(metrics, word_meant(word, names_in(metrics)), &MetricName::name);
+  const auto meant = std::ranges::find(metrics, word_meant(word, names_in(metrics)), &MetricName::name);
   if (meant != metrics.end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
 }
 
-void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::string>& faults, const std::vector<MetricName>& metrics) { refuse_without_field(cursor, metrics);
+void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::string>& faults,
+                 const std::vector<MetricName>& metrics) {
+  refuse_without_field(cursor, metrics);
   const MetricName& metric = take_name(cursor, metrics, "metric");
   condition.metric = metric.metric;
   condition.figure = metric.figure;
@@ -280,12 +290,12 @@ bool Condition::holds(double observed) const {
 }
 
 Condition parse_condition(std::string_view text, const Location& where,
-                          const std::vector<std::string>& faults, std::span<const Figure* const> figures) { Cursor cursor(text, where);
+                          const std::vector<std::string>& faults, std::span<const Figure* const> figures) {
+  Cursor cursor(text, where);
   Condition condition;
   read_metric(cursor, condition, faults, metrics_with(figures));
   if (condition.metric == Metric::converged) {
-    
-    condition.comparison = Comparison::equal;                    // it holds if nodes differ in no key
+    condition.comparison = Comparison::equal;  // it holds if nodes differ in no key
     if (!cursor.until("").empty()) cursor.expected("nothing more");
     return condition;
   }

@@ -35,10 +35,10 @@ enum class Comparison { at_least, at_most, above, below, equal };
 /// A condition on the outcome, read from a text such as `commit_rate(within = "5s") >= 99%`.
 struct Condition {
   Metric metric = Metric::lost;
-  std::string field;  ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
-  std::string fault;  ///< the name, for Metric::fault
+  std::string field;               ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
+  std::string fault;               ///< the name, for Metric::fault
   const Figure* figure = nullptr;  ///< for Metric::figure
-  double quantile = 0;                     ///< 0.99 for p99; 0: no quantile
+  double quantile = 0;             ///< 0.99 for p99; 0: no quantile
   std::optional<Duration> within;
   Comparison comparison = Comparison::at_least;
   double bound = 0;  ///< shares as 0..1, durations in microseconds, counts as they are
@@ -65,7 +65,8 @@ struct Condition {
 /// Reads the text of an expectation. `where` is the place of its first character. Throws an InputError that
 /// has the place of the wrong character, and says what is allowed there. Rates take only >= and <=. `faults`
 /// are the names allowed in fault.NAME, and `figures` those of the checks.
-Condition parse_condition(std::string_view text, const Location& where, const std::vector<std::string>& faults,
+Condition parse_condition(std::string_view text, const Location& where,
+                          const std::vector<std::string>& faults,
                           std::span<const Figure* const> figures = {});
 
 }  // namespace hearsay::scenario

@@ -10,10 +10,10 @@
 #include "base/text.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/parameter_reader.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/ramp_reader.hpp"
 #include "scenario/window_reader.hpp"
-#include "scenario/pattern.hpp"
 
 namespace hearsay::scenario {
 namespace {

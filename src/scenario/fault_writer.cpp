@@ -20,7 +20,9 @@ Node share_node(double share) {
   return parse_share(format_share(share)) == share ? node_of(format_share(share)) : Node{{}, share};
 }
 
-void put(Table& table, std::string_view key, Node node) { table.put({std::string(key), {}, std::move(node)}); }
+void put(Table& table, std::string_view key, Node node) {
+  table.put({std::string(key), {}, std::move(node)});
+}
 
 Node node_of_ids(const Selector& selector) {
   Array parts;
@@ -38,14 +40,17 @@ Node node_of_sides(const std::vector<Sides>& all) {
   Array pairs;
   for (const Sides& sides : all) pairs.push_back({{}, Array{node_of(sides.a), node_of(sides.b)}});
   const auto is_array = [](const Node& side) { return side.as<Array>() != nullptr; };
-  return pairs.size() == 1 && !std::ranges::all_of(*pairs.front().as<Array>(), is_array) ? pairs.front()
-                                                                                          : Node{{}, std::move(pairs)};
+  return pairs.size() == 1 && !std::ranges::all_of(*pairs.front().as<Array>(), is_array)
+             ? pairs.front()
+             : Node{{}, std::move(pairs)};
 }
 
 struct NodeOfValue {
   ParameterType type;
 
-  Node operator()(double number) const { return type == ParameterType::share ? share_node(number) : Node{{}, number}; }
+  Node operator()(double number) const {
+    return type == ParameterType::share ? share_node(number) : Node{{}, number};
+  }
   Node operator()(Duration time) const { return time_node(time); }
   Node operator()(std::uint64_t count) const { return number_node(count); }
   Node operator()(const std::vector<Sides>& sides) const { return node_of_sides(sides); }
@@ -59,7 +64,8 @@ struct NodeOfValue {
 
 Node node_of_ramp(const Ramp& ramp, const FaultKind& kind) {
   const bool is_share =
-      std::ranges::find(kind.declaration.parameters, ramp.parameter, &Parameter::name)->type == ParameterType::share;
+      std::ranges::find(kind.declaration.parameters, ramp.parameter, &Parameter::name)->type ==
+      ParameterType::share;
   Table table;
   put(table, "of", node_of(ramp.parameter));
   for (const auto& [key, strength] : {std::pair("from", ramp.from), {"to", ramp.to}})
@@ -96,7 +102,8 @@ Node node_of(const Selector& selector) {
 Node node_of(const DurationModel& model) {
   constexpr std::array kDistributions = {"", "normal", "lognormal", "exponential", "pareto"};
   if (model.shape == DurationModel::Shape::uniform)
-    return node_of(format_duration(model.low) + (model.high == model.low ? "" : ".." + format_duration(model.high)));
+    return node_of(format_duration(model.low) +
+                   (model.high == model.low ? "" : ".." + format_duration(model.high)));
   Table table;
   put(table, "distribution", node_of(kDistributions.at(static_cast<std::size_t>(model.shape))));
   for (const auto& [key, time] :
@@ -113,7 +120,8 @@ Table table_of(const Fault& fault, const FaultKind& kind, Tick opens) {
     if (const auto own = fault.parameters.find(declared.name);
         own != fault.parameters.end() && own->second != default_of(declared))
       put(table, declared.name, std::visit(NodeOfValue{declared.type}, own->second));
-  for (const auto& [key, nodes] : {std::pair("from", &fault.from), {"to", &fault.to}, {"opened_by", &fault.opened_by}})
+  for (const auto& [key, nodes] :
+       {std::pair("from", &fault.from), {"to", &fault.to}, {"opened_by", &fault.opened_by}})
     if (*nodes != Selector()) put(table, key, node_of(*nodes));
   if (fault.window.at != opens) put(table, "at", time_node(fault.window.at));
   if (fault.window.length != kNever) put(table, "for", time_node(fault.window.length));

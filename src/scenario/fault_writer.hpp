@@ -9,8 +9,8 @@
 
 namespace hearsay::scenario {
 
-/// The table that the reader takes for this fault. It leaves out defaults. A time that the seed has drawn from a
-/// range becomes a fixed one. `opens` is when a fault without `at` opens.
+/// The table that the reader takes for this fault. It leaves out defaults. A time that the seed has drawn
+/// from a range becomes a fixed one. `opens` is when a fault without `at` opens.
 Table table_of(const Fault& fault, const FaultKind& kind, Tick opens = 0);
 
 Node node_of(std::string text);

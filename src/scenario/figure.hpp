@@ -5,7 +5,6 @@
 #include <string_view>
 #include "base/time.hpp"
 
-
 namespace hearsay::scenario {
 
 struct Scenario;
@@ -54,14 +53,20 @@ struct Figure {
   std::string_view none = {};      ///< why a run may not show it
   std::string_view censored = {};  ///< why all of its times may be broken off
   std::string_view per = {};       ///< the figure that has the time in which a count was taken
-  Duration (*precision)(const Scenario& scenario) =
-      nullptr;  ///< by how much a time may be too long
+  Duration (*precision)(const Scenario& scenario) = nullptr;  ///< by how much a time may be too long
 
   std::string_view word = {};  ///< an expectation that says alone that it is 0: "converged"
   bool may_pay = false;        ///< more of it is not worse if versions spread better
 
   /// No key of a description asks for it. So its default expectation counts only if the run can judge it.
   bool is_optional = false;
+
+  /// Many bugs show in its findings alike. So their signatures also say whether they need a fault.
+  bool is_symptom = false;
+
+  /// Whether it judges what the cluster knows. A run of `try` has a verdict only if it has such a figure, and
+  /// each one that a key of the description has `asked` for.
+  enum class State : std::uint8_t { none, seen, asked } state = State::none;
 
   /// The expectation that it is 0.
   std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }

@@ -15,6 +15,7 @@
 #include "base/unicode.hpp"
 #include "scenario/decode.hpp"
 #include "scenario/gossip_reader.hpp"
+#include "scenario/included.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/types.hpp"
 
@@ -26,16 +27,17 @@ namespace fs = std::filesystem;
 constexpr std::size_t kMostBytes = std::size_t{1} << 20;
 constexpr std::size_t kMostFiles = 8;
 
-/// What `extends` says, and where.
+/// The path that `extends` or `file` has, and where.
 struct Extension {
   std::string text;
   Location where;
+  std::string_view verb = "extend";  ///< what is done with that file
 };
 
 /// Throws with `why` at the file itself, or, for a base, where it is named.
 [[noreturn]] void refuse(const fs::path& path, const std::optional<Extension>& from, const std::string& why) {
   if (!from) fail({path.string()}, why);
-  fail(from->where, fmt::format("cannot extend {}: {}", quote(from->text), why));
+  fail(from->where, fmt::format("cannot {} {}: {}", from->verb, quote(from->text), why));
 }
 
 /// Why a file is not even to be opened: a pipe or a device may never end. Empty for a regular file.
@@ -101,7 +103,7 @@ fs::path extended_by(const fs::path& file, const std::string& extends) {
 
 /// `chain` holds the files that led here.
 Table load(const fs::path& path, const Known& known, const std::optional<Extension>& from,
-           std::vector<fs::path>& chain) {
+           std::vector<fs::path>& chain, std::vector<fs::path>& included) {
   if (chain.size() == kMostFiles) refuse(path, from, "files extend each other in a chain of more than 8");
   const fs::path self = identity(path);
   if (std::find(chain.begin(), chain.end(), self) != chain.end()) {
@@ -109,9 +111,13 @@ Table load(const fs::path& path, const Known& known, const std::optional<Extensi
   }
   chain.push_back(self);
   Table tree = parse_toml(read_text_file(path, from), path.string());
+  include_files(tree, [&](const std::string& file, const Location& where) {
+    included.push_back(identity(extended_by(path, file)));
+    return read_text_file(included.back(), Extension{file, where, "include"});
+  });
   const std::optional<Extension> extension = take_extension(tree);
   if (!extension) return tree;
-  Table base = load(extended_by(path, extension->text), known, extension, chain);
+  Table base = load(extended_by(path, extension->text), known, extension, chain, included);
   base.erase("name");
   drop_overruled(base, tree, known);
   merge(base, std::move(tree));
@@ -131,7 +137,9 @@ void refuse_yaml(const fs::path& path) {
 Loaded load(const fs::path& path, const Known& known) {
   refuse_yaml(path);
   Loaded loaded;
-  loaded.tree = load(path, known, {}, loaded.files);
+  std::vector<fs::path> included;
+  loaded.tree = load(path, known, {}, loaded.files, included);
+  loaded.files.insert(loaded.files.end(), included.begin(), included.end());
   return loaded;
 }
 

@@ -22,7 +22,6 @@ bool is_written(const Parameter& declared, Fields& fields) {
   return !means_none(declared.fallback) || text == nullptr || lower_case(text->text) != declared.fallback;
 }
 
-
 }  // namespace
 
 std::optional<Value> default_of(const Parameter& declared, const Members& members) {

@@ -97,6 +97,16 @@ std::vector<std::vector<std::string_view>> Pattern::groups_in(std::string_view l
   return all;
 }
 
+std::string Pattern::replaced(std::string_view text, std::string_view by) const {
+  std::string result;
+  const char* done = text.data();
+  for (const std::string_view match : all_in(text)) {
+    result.append(done, match.data()).append(by);
+    done = match.data() + match.size();
+  }
+  return result.append(done, text.data() + text.size());
+}
+
 std::size_t Pattern::end_in(std::string_view text) const {
   const re2::RE2& compiled = compiled_for(text);
   std::size_t end = std::string_view::npos;

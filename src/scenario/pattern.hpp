@@ -33,6 +33,9 @@ class Pattern {
   /// For each match in the line: all groups, or the whole match if there is no group.
   std::vector<std::vector<std::string_view>> groups_in(std::string_view line) const;
 
+  /// The text with `by` in the place of each part that `all_in` finds.
+  std::string replaced(std::string_view text, std::string_view by) const;
+
   /// Whether it can only fit a text with a line end. Then ^ and $ fit at each line.
   bool spans_lines() const { return spans_lines_; }
 

@@ -2,6 +2,7 @@
 
 // The tables [nodes] and [clients] of a scenario: the programs that nodes run, and what their clients do.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -83,21 +84,36 @@ struct Programs {
   // Commands set these for one run. No file does, and they change no verdict.
   bool keeps_journal = false;
   std::optional<Stop> stop = {};
-  bool verifies_causes = true;  ///< a finding names a fault only if a run without that fault lacks it
   bool meters_usage = false;
+  bool is_second_run = false;  ///< it only answers a question about another run
 
-  /// The run ends as soon as the cluster has settled, as a round does. It misses what only comes later.
-  bool ends_once_settled = false;
+  /// How a run of a search or of the minimizer may save work. It may end early, but never goes another way.
+  struct Haste {
+    bool trusts_causes = false;    ///< no second run tests the faults that a finding names
+    bool has_short_hangs = false;  ///< a twentieth of `hangs_after` stands in for it, but at least a second
 
-  /// Signatures that are known already. A run that shows only these does not wait out its quiet time.
-  std::set<std::string> seen = {};
+    /// The run ends as soon as the cluster has settled, as a round does. It misses what only comes later.
+    bool ends_once_settled = false;
 
-  /// The run takes the stack of this node if it crashes or hangs from this time on.
+    /// The run ends at the failure `wanted`. If that is empty, it ends at any that is neither known nor
+    /// `seen`.
+    bool ends_at_failure = false;
+    std::string wanted = {};
+
+    /// Signatures that earlier runs have shown. A run does not wait out its quiet time for them.
+    std::set<std::string> seen = {};
+  } haste = {};
+
+  /// The run takes the stacks of these crashes or hangs, and ends after the last one.
   struct Traced {
     NodeId node;
     Tick at;
   };
-  std::optional<Traced> traced = {};
+  std::vector<Traced> traced = {};
+
+  Duration bound_of_hang() const {
+    return haste.has_short_hangs ? std::min(hangs_after, std::max(hangs_after / 20, kSecond)) : hangs_after;
+  }
 };
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].

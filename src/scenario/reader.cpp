@@ -102,8 +102,10 @@ class ScenarioReader {
 
   void read_expectations() {
     for (Node& node : top_.tables("expect", "expect")) try {
-        Expectation& read = scenario_.expectations.emplace_back(read_expectation(node, names_of_phases(), problems_));
-        if (!read.that.empty()) read.condition = parse_condition(read.that, read.where, names(scenario_.faults), known_.figures);
+        Expectation& read =
+            scenario_.expectations.emplace_back(read_expectation(node, names_of_phases(), problems_));
+        if (!read.that.empty())
+          read.condition = parse_condition(read.that, read.where, names(scenario_.faults), known_.figures);
       } catch (const InputError& error) {
         problems_.insert(problems_.end(), error.problems().begin(), error.problems().end());
       }

@@ -20,7 +20,6 @@ struct KnownWorkload {
   std::uint64_t most_distinct = 0;  ///< how many distinct deltas it has; 0: it has no deltas
 };
 
-
 /// What a scenario may name.
 struct Known {
   std::vector<FaultKind> faults;

@@ -12,7 +12,8 @@ namespace hearsay::scenario {
 namespace {
 
 bool asks(const Scenario& scenario, Metric metric) {
-  return std::ranges::any_of(scenario.expectations, [metric](const Expectation& each) { return each.condition.metric == metric; });
+  return std::ranges::any_of(scenario.expectations,
+                             [metric](const Expectation& each) { return each.condition.metric == metric; });
 }
 
 /// When the first window of a fault closes at the latest, or when it opens if it never closes. Then its nodes
@@ -151,6 +152,11 @@ bool never_rests(const Scenario& scenario) { return scenario.programs.server.has
 bool knows_only_listed_peers(const Programs& programs) {
   return programs.server && !programs.server->join &&
          (starts_with_placeholder(programs, "peer") || starts_with_placeholder(programs, "count"));
+}
+
+bool has_restart_policy(const Programs& programs) {
+  return std::ranges::any_of(servers_in(programs),
+                             [](const Server* each) { return each->restart != Restart::never; });
 }
 
 bool has_one_contact(const Programs& programs) {

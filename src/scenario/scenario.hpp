@@ -18,12 +18,12 @@
 #include "base/ids.hpp"
 #include "base/random_duration.hpp"
 #include "base/time.hpp"
+#include "scenario/condition.hpp"
 #include "scenario/parameters.hpp"
 #include "scenario/programs.hpp"
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
 #include "scenario/tree.hpp"
-#include "scenario/condition.hpp"
 
 namespace hearsay::scenario {
 
@@ -216,7 +216,7 @@ enum class Severity {
 
 /// One [[expect]]. `after_heal = "10s"` is `recovery <= 10s`.
 struct Expectation {
-  std::string that;  ///< as written; it is only shown and saved
+  std::string that;                        ///< as written; it is only shown and saved
   Location where;                          ///< where the text of `that`, or the value of `after_heal`, begins
   std::string during = {};                 ///< the name of one of the phases; empty: all of the run
   std::optional<Location> during_at = {};  ///< where `during` is written, if it is
@@ -228,7 +228,8 @@ struct Expectation {
 };
 
 /// The expectation with this text. Throws as `parse_condition` does.
-Expectation expectation_that(std::string that, const Location& where = {}, const std::vector<std::string>& faults = {},
+Expectation expectation_that(std::string that, const Location& where = {},
+                             const std::vector<std::string>& faults = {},
                              std::span<const Figure* const> figures = {});
 
 /// The expectation that a figure is 0.
@@ -298,6 +299,9 @@ bool knows_only_listed_peers(const Programs& programs);
 
 /// Whether nodes join the first one, or only that takes writes.
 bool has_one_contact(const Programs& programs);
+
+/// Whether some server is started again when it exits.
+bool has_restart_policy(const Programs& programs);
 
 /// The key of `read` in [nodes] that says how it asks, such as "log". Empty if there is none.
 std::string_view form_of_read(const Scenario& scenario);

@@ -48,6 +48,8 @@ struct Ask {
       false;  ///< of an invariant: it must hold at any time, not only when the cluster has settled
   std::string until = {};  ///< a pattern for the last line of an answer that has no other end
   std::string role = {};   ///< of an action: its node must have this role
+  bool repeats =
+      false;  ///< of `join`: after the faults, the operator repeats it for a node that is still outside
 };
 
 using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name

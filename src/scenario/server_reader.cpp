@@ -120,6 +120,7 @@ class AskReader {
       fields_.read("every", duration(1, "500ms"), ask_.every);
     if (is_invariant()) fields_.read("always", yes_or_no(), ask_.is_always);
     if (key_.starts_with("actions.")) fields_.read("role", plain_text("replica"), ask_.role);
+    if (key_ == "join") fields_.read("repeat", yes_or_no(), ask_.repeats);
     std::string on;
     if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
     ask_.on_first = on == "first";

@@ -31,31 +31,38 @@ std::string written_real(double value) {
   return text.find_first_of(".en") == std::string::npos ? text + ".0" : text;
 }
 
-std::string written(const Node& node);
+std::string written(const Node& node, bool keeps_lines);
 
-std::string written(const Member& member) {
-  return fmt::format("{} = {}", written_key(member.key), written(member.node));
+std::string written(const Member& member, bool keeps_lines) {
+  return fmt::format("{} = {}", written_key(member.key), written(member.node, keeps_lines));
 }
 
 /// Joins parts on one line, between `opening` and `closing`.
 template <typename Parts>
-std::string joined(const Parts& parts, std::string_view opening, std::string_view closing) {
+std::string joined(const Parts& parts, std::string_view opening, std::string_view closing, bool keeps_lines) {
   std::string text(opening);
-  for (const auto& part : parts) text += (&part == &parts.front() ? "" : ", ") + written(part);
+  for (const auto& part : parts) text += (&part == &parts.front() ? "" : ", ") + written(part, keeps_lines);
   return text.append(closing);
 }
 
 struct Write {
+  bool keeps_lines;
+
   std::string operator()(std::int64_t value) const { return fmt::to_string(value); }
   std::string operator()(double value) const { return written_real(value); }
   std::string operator()(bool value) const { return value ? "true" : "false"; }
-  std::string operator()(const Text& value) const { return toml_string(value.text); }
+  std::string operator()(const Text& value) const {
+    const std::string& text = value.text;
+    const bool is_script = keeps_lines && text.ends_with('\n') && std::ranges::count(text, '\n') > 1 &&
+                           text.find("'''") == std::string::npos && printable(text, "\n\t") == text;
+    return is_script ? "'''\n" + text + "'''" : toml_string(text);
+  }
   std::string operator()(const Date& value) const { return value.text; }
-  std::string operator()(const Array& value) const { return joined(value, "[", "]"); }
-  std::string operator()(const Table& value) const { return joined(value.members, "{ ", " }"); }
+  std::string operator()(const Array& value) const { return joined(value, "[", "]", keeps_lines); }
+  std::string operator()(const Table& value) const { return joined(value.members, "{ ", " }", keeps_lines); }
 };
 
-std::string written(const Node& node) { return std::visit(Write{}, node.value); }
+std::string written(const Node& node, bool keeps_lines) { return std::visit(Write{keeps_lines}, node.value); }
 
 bool is_tables(const Node& node) {
   const auto* array = node.as<Array>();
@@ -64,32 +71,33 @@ bool is_tables(const Node& node) {
                      [](const Node& each) { return each.as<Table>() != nullptr; });
 }
 
-std::string section(const std::string& heading, const Table& table) {
-  return "\n" + heading + "\n" + toml_lines(table);
-}
-
-}  // namespace
-
-std::string toml_lines(const Table& table) {
+std::string lines_of(const Table& table, bool keeps_lines) {
   std::string text;
-  for (const Member& member : table.members) text += written(member) + "\n";
+  for (const Member& member : table.members) text += written(member, keeps_lines) + "\n";
   return text;
 }
 
-std::string to_toml(const Table& tree) {
+std::string file_of(const Table& tree, bool keeps_lines) {
   std::string values;
   std::string sections;
   for (const Member& member : tree.members) {
     if (const auto* table = member.node.as<Table>()) {
-      sections += section(fmt::format("[{}]", written_key(member.key)), *table);
+      sections += fmt::format("\n[{}]\n{}", written_key(member.key), lines_of(*table, keeps_lines));
     } else if (is_tables(member.node)) {
       for (const Node& each : *member.node.as<Array>())
-        sections += section(fmt::format("[[{}]]", written_key(member.key)), *each.as<Table>());
+        sections +=
+            fmt::format("\n[[{}]]\n{}", written_key(member.key), lines_of(*each.as<Table>(), keeps_lines));
     } else {
-      values += written(member) + "\n";
+      values += written(member, keeps_lines) + "\n";
     }
   }
   return values + sections;
 }
+
+}  // namespace
+
+std::string toml_lines(const Table& table) { return lines_of(table, false); }
+std::string to_toml(const Table& tree) { return file_of(tree, false); }
+std::string to_readable_toml(const Table& tree) { return file_of(tree, true); }
 
 }  // namespace hearsay::scenario

@@ -11,6 +11,9 @@ namespace hearsay::scenario {
 /// Equal trees give equal texts. The tree must not have dates: no scenario has any.
 std::string to_toml(const Table& tree);
 
+/// The same for people to read: a script or a configuration keeps its lines.
+std::string to_readable_toml(const Table& tree);
+
 /// The keys of one table, a line for each.
 std::string toml_lines(const Table& table);
 

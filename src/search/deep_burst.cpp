@@ -6,7 +6,6 @@
 #include <map>
 #include <utility>
 
-
 namespace hearsay::search {
 namespace {
 
@@ -15,7 +14,8 @@ using scenario::Effect;
 
 /// 0 for the effects that share one weight.
 std::uint64_t weight_of(Effect effect, const Menu& menu) {
-  const std::uint64_t actions = effect == Effect::asks ? menu.program.programs.server.value().actions.size() : 0;
+  const std::uint64_t actions =
+      effect == Effect::asks ? menu.program.programs.server.value().actions.size() : 0;
   for (const auto& [each, weight] : odds().effects)
     if (each == effect) return weight + odds().each_action * actions;
   return 0;
@@ -44,14 +44,16 @@ class DeepDrawing {
       if (way.drawing->place == faults::Drawing::Place::prelude) preludes_.push_back(&way);
       if (way.drawing->place != faults::Drawing::Place::anywhere) continue;
       Ways& own = weight_of(effect, sketch.menu) > 0 ? by_effect_[effect] : others;
-      own.insert(own.end(), std::size_t{way.drawing->weight} * (way.drawing->is_narrow ? odds().narrow_ways : 1), &way);
+      own.insert(own.end(),
+                 std::size_t{way.drawing->weight} * (way.drawing->is_narrow ? odds().narrow_ways : 1), &way);
       if (effect == Effect::separates && way.drawing->may_last)
         cuts_.insert(cuts_.end(), way.drawing->weight, &way);
     }
     std::vector<Ways> all;
     for (const auto& [effect, ways] : by_effect_) all.insert(all.end(), weight_of(effect, sketch.menu), ways);
     if (!others.empty()) all.insert(all.end(), odds().other_effects, others);
-    if (!aftermaths_.empty() && by_effect_.contains(Effect::stops)) all.insert(all.end(), odds().aftermaths, aftermaths_);
+    if (!aftermaths_.empty() && by_effect_.contains(Effect::stops))
+      all.insert(all.end(), odds().aftermaths, aftermaths_);
     for (std::uint64_t i = 0; i < burst.variety && !all.empty(); ++i)
       kinds_.push_back(any_of(all, burst.kinds, fmt::format("kind {}", i)));
   }
@@ -59,18 +61,21 @@ class DeepDrawing {
   void run(const Draw& draw) {
     for (std::uint64_t i = 0; i < burst_.steps && !kinds_.empty(); ++i)
       draw_step(draw.of(fmt::format("step {}", i)));
-    if (by_effect_.contains(Effect::asks) && !odds().no_work.comes(burst_.kinds, "no work")) draw_work(draw.of("work"));
+    if (by_effect_.contains(Effect::asks) && !odds().no_work.comes(burst_.kinds, "no work"))
+      draw_work(draw.of("work"));
   }
 
  private:
   Duration length(const Draw& draw) const {
-    return odds().long_step.comes(draw, "long") ? draw.time("length", burst_.longest / 2, burst_.longest)
-                                  : draw.any_time("length", burst_.longest / 32, burst_.longest);
+    return odds().long_step.comes(draw, "long")
+               ? draw.time("length", burst_.longest / 2, burst_.longest)
+               : draw.any_time("length", burst_.longest / 32, burst_.longest);
   }
   Duration soon(const Draw& draw) const { return draw.time("soon", kMillisecond, sketch_.exchange); }
   Duration gap(const Draw& draw) const {
-    return odds().at_once.comes(draw, "at once") ? soon(draw)
-                                     : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
+    return odds().at_once.comes(draw, "at once")
+               ? soon(draw)
+               : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
   }
 
   NodeId any_node(const Draw& draw) const {
@@ -78,14 +83,18 @@ class DeepDrawing {
   }
   NodeId other_than(NodeId node) const { return node == burst_.focus ? burst_.peer : burst_.focus; }
   NodeId node(const Draw& draw) const {
-    const std::uint64_t which = draw.number("which node", 1, odds().on_focus + odds().on_peer + odds().on_any);
-    return which <= odds().on_focus ? burst_.focus : which <= odds().on_focus + odds().on_peer ? burst_.peer : any_node(draw);
+    const std::uint64_t which =
+        draw.number("which node", 1, odds().on_focus + odds().on_peer + odds().on_any);
+    return which <= odds().on_focus                    ? burst_.focus
+           : which <= odds().on_focus + odds().on_peer ? burst_.peer
+                                                       : any_node(draw);
   }
 
   /// Just after the start of an earlier step, amid it, or after its end. Mostly that step is the last one.
   Duration moment(const Draw& draw) const {
     if (made_.empty()) return begin_ + soon(draw);
-    const Choice& earlier = odds().aims_at_any.comes(draw, "any step") ? any_of(made_, draw, "step") : made_.back();
+    const Choice& earlier =
+        odds().aims_at_any.comes(draw, "any step") ? any_of(made_, draw, "step") : made_.back();
     const std::uint64_t where = draw.number("where", 1, 4);
     if (where == 1) return earlier.at + soon(draw);
     if (where == 2 && earlier.length > kMillisecond)
@@ -116,14 +125,17 @@ class DeepDrawing {
     const Choice* const last =
         made_.empty() || made_.back().way->drawing->place != faults::Drawing::Place::anywhere ? nullptr
                                                                                               : &made_.back();
-    if (last != nullptr && last->way->kind->known.effect == Effect::asks && odds().rival.comes(draw, "rival")) {
+    if (last != nullptr && last->way->kind->known.effect == Effect::asks &&
+        odds().rival.comes(draw, "rival")) {
       choice = {last->way, last->draw, other_than(last->node),
                 last->at + draw.any_time("rival at", sketch_.exchange), 0};
-    } else if (last != nullptr && odds().waits_for_line.comes(draw, "waits") && wait_for_line(step_of(choice), *last, draw)) {
+    } else if (last != nullptr && odds().waits_for_line.comes(draw, "waits") &&
+               wait_for_line(step_of(choice), *last, draw)) {
       return;
     }
     add(choice);
-    if (odds().has_preludes.comes(burst_.kinds, "has preludes") && odds().prelude.comes(draw, "prelude")) draw_prelude(draw.of("prelude"));
+    if (odds().has_preludes.comes(burst_.kinds, "has preludes") && odds().prelude.comes(draw, "prelude"))
+      draw_prelude(draw.of("prelude"));
   }
 
   /// A fault on what a node sends just before it goes down, and while it does. It takes effect after the
@@ -143,10 +155,12 @@ class DeepDrawing {
   bool wait_for_line(Step step, const Choice& last, const Draw& draw) {
     const auto lines = sketch_.menu.rare_lines.find(last.way->kind->known.effect);
     if (lines == sketch_.menu.rare_lines.end() || lines->second.empty()) return false;
-    step.when = {.log = any_of(lines->second, draw, "line"), .after = draw.any_time("after", burst_.longest / 8), .within = last.length + kSecond};
+    step.when = {.log = any_of(lines->second, draw, "line"),
+                 .after = draw.any_time("after", burst_.longest / 8),
+                 .within = last.length + kSecond};
     sketch_.add(step.set_at(last.at));
 
-return true;
+    return true;
   }
 
   /// A node is down for long, and meanwhile the step is about it.

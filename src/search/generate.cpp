@@ -20,26 +20,34 @@ constexpr Duration kToAnswer = 150 * kMillisecond;  // until the next tick of a 
 constexpr Duration kTripsOfHandshake = 7;
 bool joins(const Way* way) { return way->kind->known.effect == scenario::Effect::joins; }
 
-bool crashes_many_programs(const Step& step) { return step.drawing != nullptr && step.drawing->crashes_many_programs; }
+bool crashes_many_programs(const Step& step) {
+  return step.drawing != nullptr && step.drawing->crashes_many_programs;
+}
 
 class Generator {
  public:
   Generator(const Menu& menu, std::uint64_t seed)
-      : menu_(menu), scale_(menu.scale), turn_(turn_of(scale_, number_of_run(seed))), draw_(Key(seed, "search")), sketch_{menu, menu.blank} {
+      : menu_(menu),
+        scale_(menu.scale),
+        turn_(turn_of(scale_, number_of_run(seed))),
+        draw_(Key(seed, "search")),
+        sketch_{menu, menu.blank} {
     test_.seed = seed;
     test_.shape = &shape_;
   }
 
   TestCase run() {
     const Ways lasting = ways([](const Way* way) { return way->drawing->may_last; }, false);
-    if (shape_.steps == Steps::long_fault && !lasting.empty()) return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
+    if (shape_.steps == Steps::long_fault && !lasting.empty())
+      return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
     draw_cluster();
     draw_knobs();
     if (shape_.steps == Steps::bursts)
       draw_bursts();
     else if (shape_.steps != Steps::none)
       draw_rounds_of_chains();
-    if (Chance{menu_.writes_one_in}.comes(draw_, "has writes")) shape_.load == Load::steady ? draw_steady_load() : draw_load();
+    if (Chance{menu_.writes_one_in}.comes(draw_, "has writes"))
+      shape_.load == Load::steady ? draw_steady_load() : draw_load();
     if (number_of_run(test_.seed) < odds().gentle_runs) std::erase_if(test_.steps, crashes_many_programs);
     std::ranges::stable_sort(test_.steps, {}, &Step::at);
     return std::move(test_);
@@ -49,7 +57,7 @@ class Generator {
   using Steps = Shape::Steps;
   using Load = Shape::Load;
 
-/// Some ways of the menu, in an order that stays for the whole search.
+  /// Some ways of the menu, in an order that stays for the whole search.
   Ways ways(auto is_wanted, bool is_weighted = true) const {
     Ways all;
     for (const Way& way : menu_.ways)
@@ -83,12 +91,14 @@ class Generator {
     longest_ = any_of(shape_.tempos, draw_, "tempo");
     Duration begin = 0;
     NodeId focus = 0;
-    for (Duration round = 0; end_ + round * scale_.turn / 2 < time && test_.steps.size() < kEnoughSteps; ++round) {
+    for (Duration round = 0; end_ + round * scale_.turn / 2 < time && test_.steps.size() < kEnoughSteps;
+         ++round) {
       const Draw own = draw_.of(fmt::format("round {}", round));
       if (round > 0) end_round();
       begin = end_ + kAroundBurst;
       if (members_ < test_.nodes) draw_chain(own.of("join"), *ways(joins).front(), members_++, begin);
-      const std::vector<NodeId> order = (odds().keeps_focus.comes(draw_, "keeps its focus") ? draw_ : own).shuffled(members_);
+      const std::vector<NodeId> order =
+          (odds().keeps_focus.comes(draw_, "keeps its focus") ? draw_ : own).shuffled(members_);
       focus = order.front();
       draw_deep_burst(sketch_,
                       {.kinds = odds().keeps_kinds.comes(draw_, "keeps its kinds") ? draw_ : own,
@@ -105,11 +115,13 @@ class Generator {
     end_ = test_.steps_end();
   }
 
-/// Each knob that the description leaves open gets one of its choices.
+  /// Each knob that the description leaves open gets one of its choices.
   void draw_knobs() {
-    for (const scenario::Member& knob : test_.knobs().members)
-      if (test_.value_of(knob.key) == nullptr)
-        test_.pin(knob.key, any_of(*knob.node.as<scenario::Array>(), draw_.of("knobs"), knob.key));
+    for (const Knob& knob : test_.knobs())
+      if (test_.choice_of(knob) == nullptr)
+        test_.pin(knob, any_of(knob.choices,
+                               draw_.of(knob.group ? fmt::format("knobs of {}", *knob.group) : "knobs"),
+                               knob.name));
   }
 
   TestCase draw_long_fault(const Way& way) {
@@ -129,7 +141,8 @@ class Generator {
     const std::optional<scenario::Server>& server = menu_.program.programs.server;
     const bool has_roles = server && !server->roles.empty() && shape_.nodes.least < shape_.nodes.most;
     Between nodes = {shape_.nodes.least + (has_roles ? 2 : 0), shape_.nodes.most + (has_roles ? 1 : 0)};
-    if (shape_.large.comes(draw_, "large")) nodes.most = std::max<std::uint64_t>(turn_.lap->nodes, nodes.most + (has_roles ? 1 : 0));
+    if (shape_.large.comes(draw_, "large"))
+      nodes.most = std::max<std::uint64_t>(turn_.lap->nodes, nodes.most + (has_roles ? 1 : 0));
     test_.nodes = menu_.nodes.value_or(nodes.drawn(draw_, "nodes"));
     const NodeId late = ways(joins).empty() ? 0 : std::min(shape_.late, test_.nodes - 1);
     members_ = std::max(std::min(kToForm, test_.nodes - std::min<NodeId>(late, 1)), test_.nodes - late);
@@ -138,7 +151,8 @@ class Generator {
     if (!scale_.topologies.empty() && test_.find("nodes", "topology") == nullptr)
       if (const std::string_view topology = any_of(scale_.topologies, draw_, "topology"); !topology.empty())
         test_.set_text("nodes", "topology", std::string(topology));
-    sketch_.exchange = kToAnswer + kTripsOfHandshake * test_.latency.emplace(any_of(odds().latencies, draw_, "latency")).high;
+    sketch_.exchange = kToAnswer + kTripsOfHandshake *
+                                       test_.latency.emplace(any_of(odds().latencies, draw_, "latency")).high;
 
     const Ways ordinary = placed(Place::anywhere);
     next_lead_ = turn_.count * ((shape_.rounds.most * shape_.chains.most + 1) / 2);
@@ -160,14 +174,15 @@ class Generator {
     for (std::uint64_t i = std::min<std::uint64_t>(chains, std::uint64_t{2} * late); i < chains; ++i) {
       const Draw own = draw.of(fmt::format("chain {}", i));
       const Way& lead = *leads[next_lead_++ % leads.size()];
-      if (lead.kind->takes_down != nullptr && scale_.quick_kills.comes(own, "dense")) longest_ = scale_.turn / 2;
+      if (lead.kind->takes_down != nullptr && scale_.quick_kills.comes(own, "dense"))
+        longest_ = scale_.turn / 2;
       draw_chain(own, lead, static_cast<NodeId>(own.number("focus", 0, members_ - 1)), begin);
     }
     if (rounds_left == 0) draw_ending(draw, begin);
     end_ = test_.steps_end() + scale_.pause_after;
   }
 
-/// The steps that give an excuse come last. A node that all others need to join keeps its address and its
+  /// The steps that give an excuse come last. A node that all others need to join keeps its address and its
   /// data.
   void draw_ending(const Draw& draw, Duration begin, std::optional<NodeId> victim = {}) {
     const bool is_death = shape_.steps == Steps::bursts && destroys_ > 0 && odds().death.comes(draw, "death");
@@ -177,14 +192,17 @@ class Generator {
                  : way->drawing->place == Place::last_round && !is_death;
     });
     const NodeId first = scenario::has_one_contact(menu_.program.programs) ? 1 : 0;
-    for (std::uint64_t i = 0;
-         !all.empty() && first < members_ && i < (destroys_ > 1 && odds().two_endings.comes(draw, "two") ? 2 : 1); ++i) {
+    for (std::uint64_t i = 0; !all.empty() && first < members_ &&
+                              i < (destroys_ > 1 && odds().two_endings.comes(draw, "two") ? 2 : 1);
+         ++i) {
       const Draw own = draw.of(fmt::format("ending {}", i));
-      const Way& lead = i == 0 && shape_.steps == Steps::chains ? *all[turn_.count % all.size()] : *any_of(all, own, "way");
-      const auto focus = i == 0 && victim >= first
-                             ? *victim
-                             : static_cast<NodeId>(
-                                   own.number("focus", first, odds().ending_on_first.comes(own, "first") ? first : members_ - 1));
+      const Way& lead =
+          i == 0 && shape_.steps == Steps::chains ? *all[turn_.count % all.size()] : *any_of(all, own, "way");
+      const auto focus =
+          i == 0 && victim >= first
+              ? *victim
+              : static_cast<NodeId>(own.number(
+                    "focus", first, odds().ending_on_first.comes(own, "first") ? first : members_ - 1));
       const Duration at = draw_chain(own, lead, focus, begin);
       draw_companion(own.of("companion"), lead, focus, at);
       if (const Ways after = placed(Place::aftermath); lead.drawing->place == Place::destruction &&
@@ -202,13 +220,13 @@ class Generator {
       return way->drawing->place == Place::companion && way->drawing->has_length == lead.drawing->has_length;
     });
     if (!all.empty() && !odds().no_companion.comes(draw, "none"))
-      sketch_.add(
-          any_of(all, draw, "way")->step(draw, sketch_.stage(focus, longest_ + scale_.turn), at));
+      sketch_.add(any_of(all, draw, "way")->step(draw, sketch_.stage(focus, longest_ + scale_.turn), at));
   }
 
   /// Returns when the lead begins. Nothing can happen to a node before it joins.
   Duration draw_chain(const Draw& draw, const Way& lead, NodeId focus, Duration begin) {
-    const std::uint64_t steps = joins(&lead) ? shape_.steps_of_chain.most : shape_.steps_of_chain.drawn(draw, "steps");
+    const std::uint64_t steps =
+        joins(&lead) ? shape_.steps_of_chain.most : shape_.steps_of_chain.drawn(draw, "steps");
     const std::uint64_t place = joins(&lead) ? 0 : draw.number("place", 0, steps - 1);
     Duration at = begin + draw.any_time("at", longest_ / scale_.start_part);
     Duration lead_at = at;
@@ -239,7 +257,8 @@ class Generator {
 
   void draw_steady_load() {
     const Duration writing = end_ + scale_.turn;
-    const auto wanted = static_cast<Duration>(draw_.number("writes", turn_.lap->writes / 2, turn_.lap->writes));
+    const auto wanted =
+        static_cast<Duration>(draw_.number("writes", turn_.lap->writes / 2, turn_.lap->writes));
     test_.interval =
         std::clamp(writing / wanted / kMillisecond * kMillisecond, 100 * kMillisecond, 3 * kSecond);
     test_.versions = static_cast<std::uint64_t>(writing / test_.interval);
@@ -248,7 +267,8 @@ class Generator {
 
   void draw_load() {
     if (shape_.steps == Steps::none)
-      end_ = draw_.time("length", turn_.lap->fault / 24, turn_.lap->fault / (shape_.load == Load::many ? scale_.short_part : 1));
+      end_ = draw_.time("length", turn_.lap->fault / 24,
+                        turn_.lap->fault / (shape_.load == Load::many ? scale_.short_part : 1));
     test_.versions = shape_.load == Load::many
                          ? draw_.number("writes", turn_.lap->writes / 2, turn_.lap->writes)
                          : draw_.number("writes", 4 * std::min<std::uint64_t>(test_.nodes, 5), 40);
@@ -266,7 +286,8 @@ class Generator {
               odds().no_reads.comes(draw_, "no reads")
                   ? 0
                   : std::min<std::int64_t>(static_cast<std::int64_t>(test_.versions), 100));
-    if (shape_.steps == Steps::none || (turn_.lap >= &scale_.laps.at(3) && odds().long_quiet.comes(draw_, "waits")))
+    if (shape_.steps == Steps::none ||
+        (turn_.lap >= &scale_.laps.at(3) && odds().long_quiet.comes(draw_, "waits")))
       test_.quiet = draw_.time("quiet", turn_.lap->quiet / 2, turn_.lap->quiet) / kSecond * kSecond;
     aim_at_writes();
   }
@@ -280,7 +301,8 @@ class Generator {
       if (test_.interval > 0 && !odds().aims_at_write.comes(own, "aims")) continue;
       const Duration write = test_.interval == 0 ? 0 : (at / test_.interval + 1) * test_.interval;
       const Duration aimed = std::max<Duration>(
-          write + (odds().before_write.comes(own, "before") ? -1 : own.any_time("after", 200 * kMillisecond)), 0);
+          write + (odds().before_write.comes(own, "before") ? -1 : own.any_time("after", 200 * kMillisecond)),
+          0);
       for (Step& step : std::span(test_.steps).subspan(chains_[i], chains_[i + 1] - chains_[i]))
         if (step.effect != scenario::Effect::settles) step.set_at(step.at() + aimed - at);
     }
@@ -288,15 +310,15 @@ class Generator {
 
   const Menu& menu_;
   const Scale& scale_;
-Turn turn_;
-const Shape& shape_ = *turn_.shape;
+  Turn turn_;
+  const Shape& shape_ = *turn_.shape;
 
-Draw draw_;
+  Draw draw_;
   Sketch sketch_;
   TestCase& test_ = sketch_.test;
   NodeId& members_ = sketch_.members;
-  NodeId destroys_ = 0;              // how many it may
-  Ways half_;                        // for the steps that lead no chain
+  NodeId destroys_ = 0;  // how many it may
+  Ways half_;            // for the steps that lead no chain
   std::uint64_t next_lead_ = 0;
   Duration longest_ = 0;             // a step of this round
   Duration end_ = 0;                 // of the last round so far
@@ -311,7 +333,6 @@ std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number) {
 }
 
 std::uint64_t number_of_run(std::uint64_t seed) { return seed % kRunsOfSeed; }
-
 
 TestCase generate(const Menu& menu, std::uint64_t seed) { return Generator(menu, seed).run(); }
 

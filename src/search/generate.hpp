@@ -13,8 +13,6 @@ namespace hearsay::search {
 std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number);
 std::uint64_t number_of_run(std::uint64_t seed);
 
-
-
 /// Draws a run of the shape whose turn it is: see shapes.hpp.
 TestCase generate(const Menu& menu, std::uint64_t seed);
 

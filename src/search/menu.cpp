@@ -14,7 +14,7 @@ using faults::Drawing;
 std::vector<Way::Part> kinds_of_traffic(const Traffic& traffic) {
   constexpr std::uint16_t kFirstChosen = 32'768;
   std::vector<Way::Part> all;
-if (!traffic.udp.empty()) all = {{"udp"}, {"tcp"}};
+  if (!traffic.udp.empty()) all = {{"udp"}, {"tcp"}};
   std::set<std::uint16_t> numbers = traffic.udp;
   numbers.insert(traffic.tcp.begin(), traffic.tcp.end());
   for (const std::uint16_t port : numbers)
@@ -41,12 +41,11 @@ Way Way::named(std::string_view name) {
 }
 
 Step Way::step(const faults::Draw& draw, const faults::Stage& stage, Duration at) const {
-  Step step = step_of(std::string(drawing->name), kind->known.declaration.name, drawing->keys(draw, stage), at,
-                 drawing->has_length ? std::optional(stage.length) : std::nullopt, stage.program);
+  Step step = step_of(std::string(drawing->name), kind->known.declaration.name, drawing->keys(draw, stage),
+                      at, drawing->has_length ? std::optional(stage.length) : std::nullopt, stage.program);
   step.drawing = drawing;
   return step;
 }
-
 
 void add_ways(Menu& menu, const Traffic& traffic, const std::function<bool(const TestCase&)>& is_valid) {
   const faults::Stage stage = {menu.program.programs, menu.nodes.value_or(3), 0, kSecond, menu.is_durable};
@@ -68,9 +67,10 @@ void add_ways(Menu& menu, const Traffic& traffic, const std::function<bool(const
             takes([end](Step& own) { own.*end = scenario::Selector::of_nodes({0}); }))
           way.ends.push_back(end);
       for (const Way::Part& part : kinds_of_traffic(traffic))
-        if (kind.known.on_messages && takes([&](Step& own) { part.narrow(own); })) way.traffic.push_back(part);
+        if (kind.known.on_messages && takes([&](Step& own) { part.narrow(own); }))
+          way.traffic.push_back(part);
 
-if (!drawing.is_narrow || !way.traffic.empty()) menu.ways.push_back(std::move(way));
+      if (!drawing.is_narrow || !way.traffic.empty()) menu.ways.push_back(std::move(way));
     }
 }
 

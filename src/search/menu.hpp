@@ -10,8 +10,8 @@
 
 #include "faults/kinds.hpp"
 #include "measure/outcome.hpp"
-#include "search/test_case.hpp"
 #include "search/shapes.hpp"
+#include "search/test_case.hpp"
 
 namespace hearsay::search {
 
@@ -33,7 +33,7 @@ struct Way {
   std::vector<scenario::Selector scenario::Fault::*> ends = {};  ///< senders and receivers
   std::vector<Part> traffic = {};
 
-static Way named(std::string_view name);
+  static Way named(std::string_view name);
   Step step(const faults::Draw& draw, const faults::Stage& stage, Duration at) const;
 };
 

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "faults/kinds.hpp"
-#include "search/renumber.hpp"
 #include "scenario/groups.hpp"
+#include "search/renumber.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -150,7 +150,6 @@ class Minimizer {
     Duration saved = 0;
     Duration busy = 0;
     for (Step& step : sooner.steps) {
-      
       saved += std::max<Duration>((step.at() - busy) / kSecond - 2, 0) * kSecond;
       busy = std::max(busy, step.end(test.nodes));
       step.set_at(step.at() - saved);
@@ -166,12 +165,10 @@ class Minimizer {
 
   /// Tries the default of each knob.
   void reset_knobs() {
-    for (const scenario::Member& knob : test_.knobs().members) {
-      const scenario::Node& usual = knob.node.as<scenario::Array>()->front();
-      const scenario::Node* const pinned = test_.value_of(knob.key);
-      if (pinned != nullptr && take(TestCase(test_).pin(knob.key, usual)) == Result::passes)
-        thresholds_.push_back({.of = Of::knob, .passes = 0, .step = knob.key});
-    }
+    for (const Knob& knob : test_.knobs())
+      if (test_.choice_of(knob) != nullptr &&
+          take(TestCase(test_).pin(knob, knob.choices.front())) == Result::passes)
+        thresholds_.push_back({.of = Of::knob, .passes = 0, .knob = knob});
   }
 
   /// Tries what each kind calls milder, one node in the place of several or of a role, all traffic in the
@@ -179,7 +176,8 @@ class Minimizer {
   void make_milder() {
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
       for (const auto& milder : test_.steps[i].declaration->milder)
-        if (test_.steps[i].has(milder.first)) take_changed([&](TestCase& test) { test.steps[i].set(milder.first, milder.second); });
+        if (test_.steps[i].has(milder.first))
+          take_changed([&](TestCase& test) { test.steps[i].set(milder.first, milder.second); });
       if (test_.steps[i].limit > 1U) take_changed([i](TestCase& test) { test.steps[i].limit = 1; });
       take_changed([i](TestCase& test) {
         test.steps[i].protocol.clear();
@@ -195,15 +193,17 @@ class Minimizer {
   std::vector<TestCase> with_one_node(std::size_t step) const {
     constexpr NodeId kMostTried = 5;
     const auto& nodes = test_.steps[step].get<scenario::Selector>("nodes");
-    if (nodes.drawn_anew() || (nodes.ranges.size() == 1 && nodes.ranges[0].first == nodes.ranges[0].last)) return {};
+    if (nodes.drawn_anew() || (nodes.ranges.size() == 1 && nodes.ranges[0].first == nodes.ranges[0].last))
+      return {};
     std::vector<TestCase> fewer;
     for (NodeId i = 0; i < test_.nodes && fewer.size() < kMostTried; ++i)
-      if (const NodeId node = nodes.role.empty() ? i : test_.nodes - 1 - i; nodes.ranges.empty() || scenario::selects(nodes, node))
+      if (const NodeId node = nodes.role.empty() ? i : test_.nodes - 1 - i;
+          nodes.ranges.empty() || scenario::selects(nodes, node))
         fewer.emplace_back(test_).steps[step].set("nodes", scenario::Selector::of_nodes({node}));
     return fewer;
   }
 
-/// A fault that is open before the first write that it hits would seem to need more time than it does.
+  /// A fault that is open before the first write that it hits would seem to need more time than it does.
   void begin_at_once() {
     if (test_.steps.size() != 1 || test_.steps[0].window.length == kNever) return;
     TestCase sooner = test_;
@@ -220,9 +220,10 @@ class Minimizer {
       if (limited.steps[i].has("probability")) limited.steps[i].set("probability", 1.0);
       std::vector<TestCase> smaller;
       for (const std::uint64_t limit : {1U, 2U, 3U, 5U, 10U})
-        if (limit < limited.steps[i].limit.value_or(kNever)) smaller.emplace_back(limited).steps[i].limit = limit;
+        if (limit < limited.steps[i].limit.value_or(kNever))
+          smaller.emplace_back(limited).steps[i].limit = limit;
 
-take_first(smaller);
+      take_first(smaller);
     }
   }
 
@@ -255,7 +256,8 @@ take_first(smaller);
 
   void speed_up_links() {
     const Duration slowest = test_.latency.value_or(DurationModel()).high;
-    if (slowest > kFastLinks.high && take_changed([](TestCase& test) { test.latency = kFastLinks; }) == Result::passes)
+    if (slowest > kFastLinks.high &&
+        take_changed([](TestCase& test) { test.latency = kFastLinks; }) == Result::passes)
       thresholds_.push_back({.of = Of::latency, .fails = slowest, .passes = kFastLinks.high});
   }
 
@@ -271,7 +273,8 @@ take_first(smaller);
     std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
     if (limits_.is_expensive) values.erase(values.begin());
     if (!limits_.keeps_nodes && !limits_.needs_all_nodes)
-      find({Of::nodes, test_.nodes}, values, 1, [this](TestCase& test, std::int64_t nodes) { set_nodes(test, nodes); });
+      find({Of::nodes, test_.nodes}, values, 1,
+           [this](TestCase& test, std::int64_t nodes) { set_nodes(test, nodes); });
   }
 
   void shorten_steps() {
@@ -303,7 +306,8 @@ take_first(smaller);
     constexpr Duration kUsual = 10 * kSecond;
     const TestCase before = test_;
     const Duration quiet = test_.quiet.value_or(0);
-    if (quiet > kUsual && take_changed([](TestCase& test) { test.quiet = Duration{kUsual}; }) == Result::passes)
+    if (quiet > kUsual &&
+        take_changed([](TestCase& test) { test.quiet = Duration{kUsual}; }) == Result::passes)
       find({Of::quiet, quiet, kUsual}, {quiet}, kSecond,
            [](TestCase& test, Duration less) { test.quiet = less; });
     test_ = before;
@@ -311,7 +315,8 @@ take_first(smaller);
 
   /// With distinct deltas, a wrong sum shows which adds it lacks. Only a counter takes this key.
   void make_deltas_distinct() {
-    if (test_.versions <= 50 && take(TestCase(test_).set_text("clients", "deltas", "distinct")) == Result::passes)
+    if (test_.versions <= 50 &&
+        take(TestCase(test_).set_text("clients", "deltas", "distinct")) == Result::passes)
       thresholds_.push_back({.of = Of::deltas, .passes = 0});
   }
 
@@ -363,7 +368,7 @@ take_first(smaller);
     std::vector<TestCase> smaller;
     for (std::int64_t less = 1; less <= 3 && test_.versions > 3; ++less)
       for (Step& step : smaller.emplace_back(publishing(test_, less, kSlower * test_.writes_end())).steps)
-for (Duration* const time : {&step.window.at, &step.window.every}) *time *= kSlower;
+        for (Duration* const time : {&step.window.at, &step.window.every}) *time *= kSlower;
     take_first(smaller);
   }
 

@@ -40,7 +40,8 @@ struct Threshold {
   std::int64_t fails = 0;                   ///< the least value that was seen to fail
   std::optional<std::int64_t> passes = {};  ///< the greatest value below it that was seen to pass
   bool is_least = false;                    ///< the least value that is worth a try fails, too
-  std::string step = {};                    ///< whose length it is; or the knob, whose default passes
+  std::string step = {};                    ///< whose length it is
+  Knob knob = {};                           ///< whose default passes
 };
 
 struct Minimal {
@@ -54,7 +55,7 @@ struct Limits {
   bool keeps_nodes = false;   ///< while it finds the thresholds
   bool has_thresholds = true;
   bool only_thresholds = false;
-  bool needs_all_nodes = false;  ///< they have different jobs, so fewer may fail for another reason
+  bool needs_all_nodes = false;     ///< they have different jobs, so fewer may fail for another reason
   scenario::Programs program = {};  ///< for the names of nodes
 };
 

@@ -25,18 +25,21 @@ void visit_selector(scenario::Selector& selector, const Visit& visit) {
   for (const auto [first, last] : selector.ranges)
     for (NodeId node = first; node <= last; ++node) before.push_back(node);
   if (before.empty()) return;
-  if (const Nodes after = visit(before); after != before) selector.ranges = scenario::Selector::of_nodes(after).ranges;
+  if (const Nodes after = visit(before); after != before)
+    selector.ranges = scenario::Selector::of_nodes(after).ranges;
 }
 
 /// A name becomes the same sort of name of the new node. Names of no single node stay.
-void visit_names(std::vector<std::string>& names, NodeId nodes, const scenario::Programs& program, const Visit& visit) {
+void visit_names(std::vector<std::string>& names, NodeId nodes, const scenario::Programs& program,
+                 const Visit& visit) {
   for (std::string& name : names)
     for (NodeId node = 0; node < nodes; ++node) {
       const std::vector<std::string> own = scenario::own_names_of(program, node);
       const auto sort = static_cast<std::size_t>(std::ranges::find(own, name) - own.begin());
       if (sort == own.size()) continue;
       const Nodes after = visit({node});
-      const std::vector<std::string> others = scenario::own_names_of(program, after.empty() ? nodes : after.front());
+      const std::vector<std::string> others =
+          scenario::own_names_of(program, after.empty() ? nodes : after.front());
       if (sort < others.size()) name = others[sort];
       break;
     }
@@ -46,7 +49,8 @@ void visit_step(Step& step, NodeId nodes, const scenario::Programs& program, con
   for (scenario::Selector* selector : scenario::selectors_in(step)) visit_selector(*selector, visit);
   if (step.when) visit_selector(step.when->on, visit);
   for (auto& [parameter, value] : step.parameters)
-    if (auto* const names = std::get_if<std::vector<std::string>>(&value)) visit_names(*names, nodes, program, visit);
+    if (auto* const names = std::get_if<std::vector<std::string>>(&value))
+      visit_names(*names, nodes, program, visit);
 }
 
 /// The groups of nodes that run another release.
@@ -57,7 +61,8 @@ void visit_groups(TestCase& test, const Visit& visit) {
   const scenario::Members any;
   for (scenario::Node& group : groups) {
     scenario::Node& nodes = std::get<scenario::Table>(group.value).find("nodes")->node;
-    std::optional<scenario::Selector> selector = scenario::selector(scenario::Selects::nodes, any).read(nodes).value;
+    std::optional<scenario::Selector> selector =
+        scenario::selector(scenario::Selects::nodes, any).read(nodes).value;
     if (!selector) continue;  // it names a group of the cluster
     visit_selector(*selector, visit);
     nodes = scenario::node_of(*selector);
@@ -65,7 +70,8 @@ void visit_groups(TestCase& test, const Visit& visit) {
   test.set("nodes", "group", std::move(groups));
 }
 
-/// The nodes that matter most come first: the first that each value names, and one that each step leaves alone.
+/// The nodes that matter most come first: the first that each value names, and one that each step leaves
+/// alone.
 std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Programs& program) {
   Nodes wanted;
   Nodes others;

@@ -1,7 +1,7 @@
 #pragma once
 
-// The shapes of the runs of a search, and its odds, as data. generate.cpp and deep_burst.cpp have no numbers of
-// their own to tune.
+// The shapes of the runs of a search, and its odds, as data. generate.cpp and deep_burst.cpp have no numbers
+// of their own to tune.
 
 #include <cstdint>
 #include <string_view>
@@ -19,28 +19,32 @@ struct Between {
   std::uint64_t least = 0;
   std::uint64_t most = least;
 
-  std::uint64_t drawn(const faults::Draw& draw, std::string_view name) const { return draw.number(name, least, most); }
+  std::uint64_t drawn(const faults::Draw& draw, std::string_view name) const {
+    return draw.number(name, least, most);
+  }
 };
 
 /// A chance of one in so many; 0: never.
 struct Chance {
   std::uint64_t one_in = 0;
 
-  bool comes(const faults::Draw& draw, std::string_view name) const { return one_in > 0 && draw.one_in(one_in, name); }
+  bool comes(const faults::Draw& draw, std::string_view name) const {
+    return one_in > 0 && draw.one_in(one_in, name);
+  }
 };
 
 /// A sort of run.
 struct Shape {
   enum class Steps : std::uint8_t {
     none,
-    chains,      ///< a few steps around one node, each aimed at the one before. They take turns through the menu
-    bursts,      ///< many rounds with a few kinds of step: see deep_burst.hpp
+    chains,  ///< a few steps around one node, each aimed at the one before. They take turns through the menu
+    bursts,  ///< many rounds with a few kinds of step: see deep_burst.hpp
     long_fault,  ///< one node is away for far longer, or misses far more, than anybody has planned for
   };
   enum class Load : std::uint8_t {
-    steady,   ///< clients write until well after the last step: without a disk, only those versions count
-    few,      ///< the writes end during the steps, or after them: a later write may repair a loss, or reveal it
-    many,     ///< the same with as many writes as the lap allows
+    steady,  ///< clients write until well after the last step: without a disk, only those versions count
+    few,   ///< the writes end during the steps, or after them: a later write may repair a loss, or reveal it
+    many,  ///< the same with as many writes as the lap allows
     at_once,  ///< each of many clients writes at the same moment
   };
 
@@ -63,9 +67,9 @@ struct Shape {
 
   // Of bursts.
   Between steps_of_burst = {};
-  Between variety = {};                ///< how many kinds of step a burst has
-  Between turns = {};                  ///< all bursts together take about so many turns of a node
-  std::vector<Duration> tempos = {};   ///< the longest step of a run is one of these
+  Between variety = {};               ///< how many kinds of step a burst has
+  Between turns = {};                 ///< all bursts together take about so many turns of a node
+  std::vector<Duration> tempos = {};  ///< the longest step of a run is one of these
 
   // Of a long fault.
   Between seconds = {};
@@ -119,12 +123,12 @@ struct Odds {
   Chance one_traffic = {5};  ///< or only one protocol or port
 
   // Of a chain.
-  Chance way_in_run = {2};       ///< a way is among those that a run uses beside the first steps of its chains
+  Chance way_in_run = {2};  ///< a way is among those that a run uses beside the first steps of its chains
   Chance short_step = {3};
   Chance short_after_join = {8};
-  Chance other_node = {4};       ///< a step is not about the node of its chain
+  Chance other_node = {4};  ///< a step is not about the node of its chain
   Chance aims_at_write = {2};
-  Chance before_write = {2};     ///< else it begins while the write spreads
+  Chance before_write = {2};  ///< else it begins while the write spreads
 
   // Of the steps that end a run, since they give an excuse.
   Chance death = {2};  ///< after bursts

@@ -13,20 +13,21 @@ faults::Stage Sketch::stage(NodeId focus, Duration length) const {
 Step Sketch::narrowed(const Way& way, const faults::Draw& draw, const faults::Stage& stage, Duration at) {
   Step step = way.step(draw, stage, at);
   std::vector<NodeId> order = stage.order(draw.of("link"));
-  std::size_t used = step.from != scenario::Selector() || step.to != scenario::Selector() ? 1 : 0;  // that is the focus
+  std::size_t used =
+      step.from != scenario::Selector() || step.to != scenario::Selector() ? 1 : 0;  // that is the focus
   for (const auto end : way.ends)
     if (used < order.size() && odds().one_end.comes(draw, end == &scenario::Fault::from ? "from" : "to"))
       step.*end = scenario::Selector::of_nodes({order[used++]});
   if (!way.traffic.empty() && (way.drawing->is_narrow || odds().one_traffic.comes(draw, "narrow")))
     any_of(way.traffic, draw, "traffic").narrow(step);
 
-return step;
+  return step;
 }
 
 void Sketch::add(Step step) {
   if (const int count = ++names[step.name]; count > 1) step.name += fmt::format(" {}", count);
   step.is_optional = true;
-test.steps.push_back(std::move(step));
+  test.steps.push_back(std::move(step));
 }
 
 }  // namespace hearsay::search

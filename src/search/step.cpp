@@ -27,7 +27,8 @@ std::optional<Duration> fixed_time(const Step& step, std::string_view parameter)
 Step Step::of(scenario::Fault fault) {
   const faults::Kind& kind = faults::kind_of(fault);
   const std::vector<faults::Drawing>& all = kind.drawings;
-  const auto named = std::ranges::find_if(all, [&](const faults::Drawing& each) { return fault.name.starts_with(each.name); });
+  const auto named = std::ranges::find_if(
+      all, [&](const faults::Drawing& each) { return fault.name.starts_with(each.name); });
   fault.written = {};
   return {std::move(fault), &kind, named != all.end() ? &*named : all.empty() ? nullptr : &all.front()};
 }
@@ -46,8 +47,9 @@ Step& Step::set_length(Duration length) {
   if (declaration->length_key == kLengthOfWindow && faults::is_lasting(*this)) window.length = length;
   for (const Parameter& parameter : declaration->known.declaration.parameters)
     if (parameter.name == declaration->length_key)
-      set(parameter.name, parameter.type == ParameterType::duration ? scenario::Value(length)
-                                                                    : DurationModel{.low = length, .high = length});
+      set(parameter.name, parameter.type == ParameterType::duration
+                              ? scenario::Value(length)
+                              : DurationModel{.low = length, .high = length});
   return *this;
 }
 
@@ -75,8 +77,8 @@ Step step_of(std::string name, std::string_view kind, std::string_view lines, Du
     table.put({std::string(declared.length_key), {}, scenario::node_of(format_duration(*length))});
   scenario::Node node = {{}, std::move(table)};
   std::vector<Problem> problems;
-  std::vector<scenario::Fault> read =
-      scenario::read_faults({&node, 1}, {{declared.known}, {.roles = scenario::roles_of(program)}, {}}, problems);
+  std::vector<scenario::Fault> read = scenario::read_faults(
+      {&node, 1}, {{declared.known}, {.roles = scenario::roles_of(program)}, {}}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   return Step::of(std::move(read.front())).set_at(at);
 }

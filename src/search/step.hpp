@@ -14,7 +14,8 @@ namespace hearsay::search {
 
 struct Step : scenario::Fault {
   const faults::Kind* declaration = nullptr;
-  const faults::Drawing* drawing = nullptr;  ///< the way in which a search draws such a step; null: it draws none
+  const faults::Drawing* drawing =
+      nullptr;  ///< the way in which a search draws such a step; null: it draws none
 
   /// A fault of a scenario. Its drawing is the one that its name begins with, or else the first of its kind.
   static Step of(scenario::Fault fault);

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "scenario/written.hpp"
 #include "scenario/fault_writer.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -50,9 +50,18 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
   if (test.find("network", "latency") != nullptr) test.latency = scenario.network.latency;
   if (test.find("publish", "deadline") != nullptr) test.deadline = scenario.publish.deadline;
   if (test.find("run", "length") != nullptr) test.length = scenario.run.length;
-  for (const auto& [section, key] : {std::pair("", "fault"), {"", "expect"}, {"", "seed"}, {"cluster", "nodes"},
-        {"publish", "versions"}, {"publish", "interval"}, {"publish", "deadline"}, {"network", "latency"}, {"run", "length"},
-        {"clients", "quiet"}, {"clients", "budget"}, {"clients", "count"}})
+  for (const auto& [section, key] : {std::pair("", "fault"),
+                                     {"", "expect"},
+                                     {"", "seed"},
+                                     {"cluster", "nodes"},
+                                     {"publish", "versions"},
+                                     {"publish", "interval"},
+                                     {"publish", "deadline"},
+                                     {"network", "latency"},
+                                     {"run", "length"},
+                                     {"clients", "quiet"},
+                                     {"clients", "budget"},
+                                     {"clients", "count"}})
     test.erase(section, key);
   return scenario.programs.command.empty() ? test.set_text("", "world", "sim") : test.erase("", "world");
 }
@@ -84,7 +93,7 @@ std::string TestCase::toml() const {
   scenario::Array expected;
   for (const scenario::Expectation& each : expectations) expected.push_back({{}, table_of_expectation(each)});
   if (!expected.empty()) file.set("", "expect", std::move(expected));
-  return scenario::to_toml(file.rest);
+  return scenario::to_readable_toml(file.rest);
 }
 
 TestCase& TestCase::set(const std::string& section, const std::string& key, Value value) {
@@ -95,7 +104,6 @@ TestCase& TestCase::set(const std::string& section, const std::string& key, Valu
 TestCase& TestCase::set_text(const std::string& section, const std::string& key, std::string text) {
   return set(section, key, as_text(std::move(text)));
 }
-
 
 TestCase& TestCase::erase(const std::string& section, std::string_view key) {
   if (find(section, key) == nullptr) return *this;
@@ -113,24 +121,38 @@ const scenario::Node* TestCase::find(const std::string& section, std::string_vie
   return member == nullptr ? nullptr : &member->node;
 }
 
-
-
-scenario::Table TestCase::knobs() const {
-  const scenario::Node* const all = find("nodes", "knobs");
-  return all == nullptr ? scenario::Table() : *all->as<scenario::Table>();
+std::vector<Knob> TestCase::knobs() const {
+  std::vector<Knob> all;
+  const auto add = [&](const scenario::Member* knobs, std::optional<std::size_t> group) {
+    if (knobs == nullptr) return;
+    for (const scenario::Member& knob : knobs->node.as<scenario::Table>()->members)
+      all.push_back({knob.key, *knob.node.as<scenario::Array>(), group});
+  };
+  if (const scenario::Node* const of_all = find("", "nodes"))
+    add(of_all->as<scenario::Table>()->find("knobs"), {});
+  if (const scenario::Node* const groups = find("nodes", "group"))
+    for (std::size_t i = 0; i < groups->as<scenario::Array>()->size(); ++i)
+      add(groups->as<scenario::Array>()->at(i).as<scenario::Table>()->find("knobs"), i);
+  return all;
 }
 
-const scenario::Node* TestCase::value_of(std::string_view name) const {
-  const scenario::Node* const all = find("nodes", "values");
-  const scenario::Member* const own = all == nullptr ? nullptr : all->as<scenario::Table>()->find(name);
+const scenario::Node* TestCase::choice_of(const Knob& knob) const {
+  const scenario::Node& owner =
+      knob.group ? find("nodes", "group")->as<scenario::Array>()->at(*knob.group) : *find("", "nodes");
+  const scenario::Member* const values = owner.as<scenario::Table>()->find("values");
+  const scenario::Member* const own =
+      values == nullptr ? nullptr : values->node.as<scenario::Table>()->find(knob.name);
   return own == nullptr ? nullptr : &own->node;
 }
 
-TestCase& TestCase::pin(const std::string& knob, const scenario::Node& choice) {
-  put_key(section_of(section_of(rest, "nodes"), "values"), knob, choice.value);
+TestCase& TestCase::pin(const Knob& knob, const scenario::Node& choice) {
+  scenario::Table* owner = &section_of(rest, "nodes");
+  if (knob.group)
+    owner = &std::get<scenario::Table>(
+        std::get<scenario::Array>(owner->find("group")->node.value).at(*knob.group).value);
+  put_key(section_of(*owner, "values"), knob.name, choice.value);
   return *this;
 }
-
 
 Duration TestCase::steps_end() const {
   Duration end = 0;

@@ -10,14 +10,20 @@
 
 #include "scenario/scenario.hpp"
 #include "scenario/tree.hpp"
-#include "search/step.hpp"
 #include "search/shapes.hpp"
+#include "search/step.hpp"
 
 namespace hearsay::search {
 
 using Value = decltype(scenario::Node::value);
 
 inline constexpr DurationModel kFastLinks = {.low = kMillisecond, .high = 5 * kMillisecond};
+
+struct Knob {
+  std::string name;
+  scenario::Array choices;                ///< the first is its default
+  std::optional<std::size_t> group = {};  ///< the place of its group; nothing: it is one of all nodes
+};
 
 struct TestCase {
   std::uint64_t seed = 1;
@@ -36,8 +42,8 @@ struct TestCase {
   bool is_durable = true;
   std::vector<scenario::Expectation> expectations = {};  ///< those that it writes
 
-  scenario::Table rest = {};  ///< all other keys of the file
-  Tick warmup = 0;            ///< as `rest` has it
+  scenario::Table rest = {};     ///< all other keys of the file
+  Tick warmup = 0;               ///< as `rest` has it
   const Shape* shape = nullptr;  ///< in which a search has drawn it
 
   /// A model gets the world "sim".
@@ -51,10 +57,12 @@ struct TestCase {
   TestCase& set_text(const std::string& section, const std::string& key, std::string text);
   TestCase& erase(const std::string& section, std::string_view key);
   const scenario::Node* find(const std::string& section, std::string_view key) const;
-  /// [nodes.knobs], and the value of [nodes.values] with a name; null: there is none.
-  scenario::Table knobs() const;
-  const scenario::Node* value_of(std::string_view name) const;
-  TestCase& pin(const std::string& knob, const scenario::Node& choice);
+  /// Those of [nodes] and of its groups.
+  std::vector<Knob> knobs() const;
+
+  /// The value that pins a knob; null: there is none.
+  const scenario::Node* choice_of(const Knob& knob) const;
+  TestCase& pin(const Knob& knob, const scenario::Node& choice);
 
   Duration writes_end() const { return interval * static_cast<Duration>(versions); }
   Duration steps_end() const;

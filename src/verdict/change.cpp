@@ -32,7 +32,7 @@ constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90", 0.9}, 
 std::vector<Duration> judged_bounds(const scenario::Scenario& scenario) {
   std::vector<Duration> bounds;
   for (const scenario::Expectation& expectation : scenario.expectations) {
-const Condition& condition = expectation.condition;
+    const Condition& condition = expectation.condition;
     if (condition.quantile > 0 && condition.comparison == Comparison::at_most)
       bounds.push_back(static_cast<Duration>(condition.bound));
     if (condition.within && condition.comparison == Comparison::at_least) bounds.push_back(*condition.within);
@@ -373,7 +373,8 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
   const auto compare = [&](const measure::Outcome& outcome, Verdict held) {
     Figures after = figures_after(before, scenario, outcome, held);
     for (std::size_t i = 0; i < scenario.expectations.size(); ++i)  // `no_longer_judged` tells of these
-      if (scenario.expectations[i].condition.figure != nullptr && scenario.expectations[i].condition.figure->counts_findings() &&
+      if (scenario.expectations[i].condition.figure != nullptr &&
+          scenario.expectations[i].condition.figure->counts_findings() &&
           is_never_judged(*scenario.expectations[i].condition.figure, now))
         after.facts.erase(text_of(scenario.expectations[i].that, scenario.expectations[i].during));
     return changes(before, after, error, judge_messages && !scenario::never_rests(scenario));

@@ -56,7 +56,8 @@ std::optional<double> observed_figure(const Condition& condition, const Outcome&
       outcome.programs ? outcome.programs->tally_of(condition.figure->name) : std::nullopt;
   if (!tally) return {};
   if (condition.is_share()) return checks::share_of(*tally);
-  const double value = or_infinite(std::max(checks::value_of(*condition.figure, *tally), tally->greatest_censored));
+  const double value =
+      or_infinite(std::max(checks::value_of(*condition.figure, *tally), tally->greatest_censored));
   return tally->count > 0 || value > condition.bound ? std::optional(value) : std::nullopt;
 }
 

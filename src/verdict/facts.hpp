@@ -17,7 +17,7 @@ enum class Course { rising, falling, free };
 /// One figure of `messages`.
 struct MessageField {
   std::string_view name;
-  
+
   Course course;
   bool by_phase;  ///< also known for each phase of a run
   double (*value)(const measure::Messages& messages, const measure::Summary& summary);

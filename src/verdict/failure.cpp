@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <set>
 #include <tuple>
 
+#include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 
@@ -23,7 +26,7 @@ bool is_about_loss(const Condition& condition) {
 /// A check of programs may know why a version is lost.
 measure::Finding first_loss(const measure::Outcome& outcome) {
   if (outcome.programs)
-    for (const measure::Finding& finding : checks::failures_in(*outcome.programs))
+    for (const measure::Finding& finding : checks::mistakes_in(*outcome.programs))
       if (checks::figure_named(finding.figure)->is_loss) return finding;
   const auto lost = std::ranges::find(outcome.versions, measure::End::lost, &measure::VersionRecord::end);
   if (lost == outcome.versions.end()) return {};
@@ -65,7 +68,8 @@ std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Sce
   std::vector<Failure> all;
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
     if (judgement.expectations[i].verdict == Verdict::fail)
-      all.push_back({scenario.expectations[i], outcome.programs ? scenario.expectations[i].condition.figure : nullptr,
+      all.push_back({scenario.expectations[i],
+                     outcome.programs ? scenario.expectations[i].condition.figure : nullptr,
                      is_about_loss(scenario.expectations[i].condition), judgement.expectations[i].why,
                      finding_for(scenario.expectations[i].condition, outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
@@ -74,21 +78,38 @@ std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Sce
   return all;
 }
 
-std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const measure::Outcome& outcome) {
-  if (failures.empty() || failures.front().warns()) return {};
-  const Failure& gravest = failures.front();
-  std::vector<Failure> all = {gravest};
-  if (gravest.figure == nullptr || !gravest.is_mistake()) return all;
-  for (Failure each : failures) {
-    if (each.warns() || each.figure == nullptr ||
-        (each.figure != gravest.figure && !(each.is_loss && gravest.is_loss)))
-      continue;
-    for (measure::Finding& finding : outcome.programs.value().findings_of(each.figure->name)) {
-      each.finding = std::move(finding);
-      if (std::ranges::count(all, each.signature(), &Failure::signature) == 0) all.push_back(each);
+/// A bound on lost versions adds nothing to a finding that tells of one.
+std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const scenario::Scenario& scenario,
+                                const measure::Outcome& outcome) {
+  const checks::Rulings rulings = checks::judge(scenario, outcome);
+  const bool has_loss = std::ranges::any_of(rulings.all, [](const checks::Ruling& each) {
+    return each.figure->is_loss && each.standing <= checks::Standing::follows;
+  });
+  std::vector<Failure> bugs;
+  std::set<std::string> signatures;
+  for (Failure failure : failures) {
+    if (failure.warns() || (failure.figure == nullptr && failure.is_loss && has_loss)) continue;
+    bool has_findings = false;
+    for (const checks::Ruling& ruling : rulings.all) {
+      if (ruling.figure != failure.figure || ruling.standing > checks::Standing::follows) continue;
+      has_findings = true;
+      if (ruling.standing == checks::Standing::follows ||
+          !signatures.insert(checks::signature_of(ruling.finding)).second)
+        continue;
+      failure.finding = ruling.finding;
+      failure.entry = ruling.entry;
+      bugs.push_back(failure);
     }
+    if (has_findings || !signatures.insert(failure.signature()).second) continue;
+    if (scenario.search.known.contains(failure.signature())) failure.entry = failure.signature();
+    bugs.push_back(failure);
   }
-  return all;
+  std::stable_partition(bugs.begin(), bugs.end(), std::mem_fn(&Failure::is_new));
+  return bugs;
+}
+
+std::vector<Failure> bugs_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
+  return bugs_among(failures_of(scenario, outcome), scenario, outcome);
 }
 
 std::vector<Failure> failures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {

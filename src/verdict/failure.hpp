@@ -22,6 +22,9 @@ struct Failure {
   /// The first finding that the expectation counts, or the worst case of its figure. It may have no text.
   measure::Finding finding = {};
 
+  std::string entry = {};  ///< the signature of the entry of [[known]] that accepts it; empty: it is new
+
+  bool is_new() const { return entry.empty(); }
   bool warns() const { return expectation.severity == scenario::Severity::warn; }
 
   /// Whether the finding is a mistake by itself, and not only a figure beyond a bound.
@@ -38,9 +41,13 @@ struct Failure {
 std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Scenario& scenario,
                                  const measure::Outcome& outcome);
 
-/// The gravest of these failures, once for each signature among its findings. Lesser ones may only follow
-/// from it. Empty if all only warn.
-std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const measure::Outcome& outcome);
+/// The bugs that these failures show, once for each signature. New ones come first, and the gravest of them
+/// first of all. What only warns, or follows from another failure, is left out.
+std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const scenario::Scenario& scenario,
+                                const measure::Outcome& outcome);
+
+/// Judges the outcome, and returns its bugs.
+std::vector<Failure> bugs_of(const scenario::Scenario& scenario, const measure::Outcome& outcome);
 
 /// Judges the outcome, and returns its failures.
 std::vector<Failure> failures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome);

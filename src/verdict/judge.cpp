@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/units.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/during.hpp"
@@ -31,8 +32,7 @@ void judge_rate(const Condition& condition, const Outcome& outcome, double wrong
   judged.why = explain(demanded, wrong_fail, outcome, judged.verdict);
 }
 
-Judged judge_one(const Scenario& scenario, std::size_t index,
-                 const Outcome& outcome, std::size_t rates) {
+Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome, std::size_t rates) {
   const Expectation& expectation = scenario.expectations[index];
   const Condition& condition = expectation.condition;
   Judged judged{.that = expectation.that,
@@ -82,9 +82,9 @@ std::string_view to_string(Verdict verdict) {
   return "inconclusive";
 }
 
-
 std::size_t count_rates(const Scenario& scenario) {
-  return static_cast<std::size_t>(std::ranges::count_if(scenario.expectations, &Condition::is_rate, &Expectation::condition));
+  return static_cast<std::size_t>(
+      std::ranges::count_if(scenario.expectations, &Condition::is_rate, &Expectation::condition));
 }
 
 bool rates_decided(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
@@ -106,6 +106,10 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.reasons.push_back("nothing was judged: " + why_no_version(outcome));
   else if (outcome.programs && outcome.programs->cut_short)
     judgement.reasons.push_back("not all was judged: " + why_no_version(outcome));
+  if (outcome.programs && outcome.programs->unjudged_steps > 0)
+    judgement.reasons.push_back(
+        fmt::format("not all was judged: the cluster could not go on, and {} came after that",
+                    shown_count(outcome.programs->unjudged_steps, "step")));
   for (std::string& reason : faults_without_hit(scenario, outcome))
     judgement.reasons.push_back(std::move(reason));
   judgement.bugs = faults_off_their_chance(outcome);

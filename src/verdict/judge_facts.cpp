@@ -12,10 +12,10 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "verdict/doubt.hpp"
 #include "verdict/during.hpp"
 #include "verdict/facts.hpp"
-#include "checks/kinds.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -224,7 +224,8 @@ std::vector<Fact> facts_of(const Scenario& scenario, const Outcome& run) {
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
     if (scenario.expectations[i].condition.is_rate()) continue;
     const auto value = [&](const Outcome& outcome) {
-      return observed(scenario, scenario.expectations[i], scenario.expectations[i].condition, outcome).value_or(kNotSeen);
+      return observed(scenario, scenario.expectations[i], scenario.expectations[i].condition, outcome)
+          .value_or(kNotSeen);
     };
     const double seen = value(run);
     facts[i] = {seen, seen};

@@ -17,7 +17,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
+#include "checks/judge.hpp"
 #include "checks/signature.hpp"
 #include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
@@ -189,7 +189,7 @@ class Tests {
 
   void judge(const measure::Outcome& outcome) {
     const measure::Programs& found = outcome.programs.value();
-    if (found.cut_short && checks::failures_in(found).empty())
+    if (found.cut_short && checks::mistakes_in(found).empty())
       return give_up(
           fmt::format("the nodes work more than Hearsay can follow, and had sent {} messages when "
                       "it gave up. Do they answer answers? To go on, add --print-scenario, raise the "

@@ -24,6 +24,7 @@
 #include "questions/try/try.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -101,7 +102,8 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   if (!shards.shard && !shards.on_slurm)
     return try_here(plan, options, {"try", command, options.seed}, nullptr);
   report::Search search = {command, options_of(options), options.seed,
-                           maker_of(hearsay, {command, subject.command, subject.from}),
+                           maker_of(hearsay, {command, subject.command, subject.from}, "",
+                                    subject.file.written ? scenario::to_toml(*subject.file.written) : ""),
                            shards.shard ? shards.shard->count : shards.tasks.value_or(kUsualTasksOfSearch)};
   if (!options.store.empty()) open_search(search, options.store);
   return shards.shard ? try_shard(plan, options, search) : try_on_slurm(options, std::move(search));

@@ -51,7 +51,8 @@ void MaelstromClient::take(const history::NodeChange& change) {
   if (history_.is_virtual() && change.last_words.find("no new privileges") != std::string::npos)
     throw host::NotVirtual("it runs sudo");
   if (!history_.has_formed() && !change.was_up && !change.is_killed())
-    throw CannotRun(fmt::format("node {} {} before it answered \"{}\"{}", node, change.how, rpc_.owed(node),
+    throw CannotRun(fmt::format("node {} {} before it answered \"{}\"{}", node,
+                                change.ending ? change.ending->words : "", rpc_.owed(node),
                                 change.last_words));
   for (const Operation& open : rpc_.forget(node)) complete(open, Operation::Result::unknown);
 }

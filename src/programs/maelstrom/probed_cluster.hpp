@@ -57,7 +57,7 @@ class ProbedCluster final : public Candidate, private Cluster::Listener {
   bool await(const std::string& type, Duration most);
   void flow(Duration most);
   void wrote(NodeId node, std::string&& line) override;
-  void ended(NodeId node, const std::string& how, bool) override { nodes_[node].symptoms.ended = how; }
+  void ended(NodeId node, const Ending& ending) override { nodes_[node].symptoms.ended = ending.words; }
   void hear_answer(NodeId node, const Json& body);
   void hear_nonsense(NodeId node, const std::string& line);
   void carry(NodeId to, std::string line);

@@ -80,12 +80,13 @@ void ServerClient::take(const history::NodeChange& change) {
 }
 
 Tick ServerClient::next() const {
-  Tick next = std::min(requests_.next(), startup_.next());
+  Tick next = std::min({requests_.next(), startup_.next(), operator_.next()});
   for (const Watcher* watcher : watchers_) next = std::min(next, watcher->next());
   return next == kNever ? kNever : next - cluster_.began();
 }
 
 std::uint64_t ServerClient::work() {
+  operator_.repeat_joins();
   for (Watcher* watcher : watchers_) watcher->act();
   return requests_.work();
 }
@@ -106,11 +107,11 @@ std::string ServerClient::outside() const {
 }
 
 void ServerClient::refuse_start(const history::NodeChange& crash) const {
-  const bool is_missing = crash.how == "exited with status 127" || crash.how == "exited with status 126";
-  throw CannotRun(fmt::format("{}node {} {} before {}{}{}",
-                              is_missing ? "\"command\" in [nodes] cannot be started: " : "", crash.node,
-                              crash.how, crash.was_up ? "the cluster had formed" : "it was ready", outside(),
-                              cluster_.log(crash.node).tail()));
+  const bool is_missing = crash.ending && crash.ending->could_not_start();
+  throw CannotRun(fmt::format(
+      "{}node {} {} before {}{}{}", is_missing ? "\"command\" in [nodes] cannot be started: " : "",
+      crash.node, crash.ending ? crash.ending->words : "",
+      crash.was_up ? "the cluster had formed" : "it was ready", outside(), cluster_.log(crash.node).tail()));
 }
 
 Tick ServerClient::forms() const {

@@ -47,7 +47,7 @@ class Look final : Cluster::Listener {
   Listening to_its_end() {
     cluster_.start(0);
     pass(kSecond);
-    return seen_.end.starts_with(fmt::format("node 0 {}", host::Node::kSucceeded)) ? seen_ : Listening();
+    return has_succeeded_ ? seen_ : Listening();
   }
 
   Listening with_others() {
@@ -73,9 +73,10 @@ class Look final : Cluster::Listener {
     if (node == 0 && seen_.log.size() < kMostLines) seen_.log.emplace_back(line);
   }
 
-  void ended(NodeId node, const std::string& how, bool) override {
-    if (seen_.end.empty())
-      seen_.end = fmt::format("node {} {}{}", node, how, cluster_.log(node).last_words());
+  void ended(NodeId node, const Ending& ending) override {
+    if (!seen_.end.empty()) return;
+    seen_.end = fmt::format("node {} {}{}", node, ending.words, cluster_.log(node).last_words());
+    has_succeeded_ = ending.has_status(0);
   }
 
   void pass(Duration time) {
@@ -143,6 +144,7 @@ class Look final : Cluster::Listener {
   Cluster cluster_;
   Listening seen_;
   bool speaks_maelstrom_ = false;
+  bool has_succeeded_ = false;  // the first node that ended
 };
 
 Listening look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted,

@@ -50,6 +50,7 @@ bool Operator::welcome(NodeId node) {
   if (join_of(node) == nullptr || !life.needs_join || (!cluster_.server(node).join && life.entered == kNever))
     return false;
   told_.insert(node);
+  touched_.insert(node);
   join(node, "is told to join");
   return true;
 }
@@ -70,7 +71,37 @@ void Operator::join(NodeId node, std::string words) {
        });
 }
 
+/// A node is outside if it knows nobody, or if it was removed and somebody does not know it.
+bool Operator::is_outside(NodeId node) const {
+  NodeId others = 0;
+  NodeId known = 0;
+  NodeId knowing = 0;
+  for (NodeId other = 0; other < cluster_.nodes(); ++other) {
+    if (other == node || !history_.is_up(other) || !history_.duties(other).tells_members) continue;
+    ++others;
+    known += history_.believes_alive(node, other) ? 1U : 0U;
+    knowing += history_.believes_alive(other, node) ? 1U : 0U;
+  }
+  return others > 0 &&
+         ((touched_.contains(node) && known == 0) || (removed_.contains(node) && knowing < others));
+}
+
+void Operator::repeat_joins() {
+  constexpr Duration kBetweenLooks = 20 * kSecond;
+  if (next() > cluster_.now()) return;
+  next_look_ = cluster_.now() + kBetweenLooks;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const std::optional<scenario::Ask>& ask = cluster_.server(node).join;
+        ask && ask->repeats && history_.takes_writes(node) && history_.duties(node).tells_members &&
+        is_outside(node))
+      join(node, "is still outside, and is told to join");
+}
+
 void Operator::join_again() {
+  constexpr Duration kToComeBack = 5 * kSecond;
+  const auto repeats = [](const scenario::Server* each) { return each->join && each->join->repeats; };
+  if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
+    next_look_ = cluster_.now() + kToComeBack;
   for (const NodeId node : told_)
     if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lives().of(node).has_trace)
       join(node, "is told again to join");
@@ -87,6 +118,10 @@ bool Operator::ask_to_leave(NodeId node) {
 
 void Operator::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
   const auto& [name, ask] = *cluster_.server(node).actions.find(action);
+  if (name == scenario::kRemove)
+    removed_.insert(target.value());
+  else
+    touched_.insert(node);
   tell(name, ask, node, {.target = target}, scenario_.programs.start_within, [](bool) {});
 }
 

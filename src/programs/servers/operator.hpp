@@ -28,6 +28,12 @@ class Operator {
   /// The faults are over. A join that has left no trace is given again.
   void join_again();
 
+  /// When it next looks for nodes that are still outside, in the time of the cluster; kNever: it does not.
+  Tick next() const { return history_.is_waiting() ? next_look_ : kNever; }
+
+  /// Call this after each step. Tells those nodes to join, if the description says that `join` repeats.
+  void repeat_joins();
+
   /// Returns false if the description has no `leave`. If that fails, the node gets SIGTERM.
   bool ask_to_leave(NodeId node);
 
@@ -40,6 +46,7 @@ class Operator {
   /// Null: the node joins by itself.
   const scenario::Ask* join_of(NodeId node) const;
   void join(NodeId node, std::string words);
+  bool is_outside(NodeId node) const;
   void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
             Duration timeout, std::function<void(bool has_succeeded)> done);
 
@@ -47,7 +54,10 @@ class Operator {
   Cluster& cluster_;
   Requests& requests_;
   history::History& history_;
-  std::set<NodeId> told_;  // to join, since they last started
+  std::set<NodeId> told_;     // to join, since they last started
+  std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
+  std::set<NodeId> removed_;
+  Tick next_look_ = kNever;
   std::map<std::string_view, std::optional<measure::Finding>>
       failures_;  // the first of each key; nothing: it has succeeded
 };

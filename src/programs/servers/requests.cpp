@@ -111,11 +111,12 @@ void Requests::work_on_command(Request& request, bool has_run) {
   ++steps_;
   while (const std::optional<std::string> line = command.standard().take_line()) hear(request, *line);
   request.partial = command.standard().untaken();
-  const std::string how = command.ending();
-  if (how.empty()) return;
-  request.says_no = how == "exited with status 1";
-  end(request, how == host::Node::kSucceeded ? "" : "it " + how);
-  if (how == "exited with status 127" || how == "exited with status 126")
+  const std::optional<Ending> ending = command.ending();
+  if (!ending) return;
+  request.says_no = ending->has_status(1);
+  end(request, ending->has_status(0) ? "" : "it " + ending->words);
+  if (ending->could_not_start())
+
     throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
                                 request.failure));
 }

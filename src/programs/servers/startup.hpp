@@ -27,7 +27,7 @@ class Startup {
   void started(NodeId node) { nodes_[node] = {.is_starting = true, .due = cluster_.now()}; }
   void went_down(const history::NodeChange& end) {
     nodes_[end.node] = {};
-    if (end.is_supervised_exit()) exits_[end.node] = end.how;
+    if (end.is_supervised_exit()) exits_[end.node] = end.ending.value().words;
   }
 
   /// A line of the node's log.

@@ -12,7 +12,7 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
+#include "checks/judge.hpp"
 #include "checks/signature.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/client.hpp"
@@ -84,7 +84,7 @@ class Packets final : public Transport {
     client_.conclude(found);
     found.phrases.insert(phrases_.begin(), phrases_.end());
     add_traffic(found.traffic);
-    if (checks::failures_in(found).empty()) return;
+    if (checks::mistakes_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
   }

@@ -15,15 +15,17 @@
 namespace hearsay::questions {
 namespace {
 
-bool is_of_hang(const std::string& signature) { return signature.starts_with(checks::kHang.kind); }
+bool is_hang(const verdict::Failure& failure) { return failure.finding.flaw.kind == checks::kHang.kind; }
 
-/// A run that only looks for one signature. A shorter bound stands in for that of a hang. If the result is
-/// checked later with all patience, the run need not wait out its quiet time.
+/// A run that only looks for one failure. If the result is checked later with all patience, the run need not
+/// wait out its quiet time.
 scenario::Scenario hurried(scenario::Scenario scenario, const ShrinkPlan& plan) {
-  scenario.programs.verifies_causes = false;
-  if (is_of_hang(plan.signature)) scenario.programs.hangs_after /= kShorterHang;
-  if (plan.patience) scenario.programs.seen = {plan.signature};
-  scenario.programs.ends_once_settled = plan.ends_once_settled && scenario.programs.server;
+  scenario.programs.haste = {.trusts_causes = true,
+                             .has_short_hangs = plan.is_of_hang,
+                             .ends_once_settled = plan.ends_once_settled && scenario.programs.server,
+                             .ends_at_failure = !plan.signature.empty(),
+                             .wanted = plan.signature};
+  if (plan.patience) scenario.programs.haste.seen = {plan.signature};
   return scenario;
 }
 
@@ -33,7 +35,8 @@ class Runs final : public search::Oracle {
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
        verdict::Failure target, const ShrinkPlan& plan)
       : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {
-    if (plan_.signature.empty()) plan_.signature = target_.signature();
+    plan_.signature = target_.signature();
+    plan_.is_of_hang = is_hang(target_);
   }
 
   std::uint32_t count() const { return count_; }
@@ -43,10 +46,11 @@ class Runs final : public search::Oracle {
   /// The failure of a run, if it is the same bug.
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const measure::Outcome& outcome) const {
-    for (const verdict::Failure& each : verdict::bugs_among(verdict::failures_of(scenario, outcome), outcome))
+    for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
       if (each.signature() == plan_.signature ||
           (each.is_loss && target_.is_loss && (plan_.only_thresholds || target_.figure == nullptr)))
         return each;
+
     return {};
   }
 
@@ -70,7 +74,7 @@ class Runs final : public search::Oracle {
       if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
       work_ += kWorkOfStart * scenarios[i].cluster.nodes +
                (outcome != nullptr && outcome->programs ? outcome->programs->work : 0);
-      if (is_of_hang(plan_.signature) && results[places[i]] == Result::fails) work_ += kWorkOfHang;
+      if (plan_.is_of_hang && results[places[i]] == Result::fails) work_ += kWorkOfHang;
       return results[places[i]] != Result::fails && !is_spent();
     };
     runner::Watch watch;
@@ -93,10 +97,15 @@ class Runs final : public search::Oracle {
       return Result::fails;
     }
     const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+    const std::vector<verdict::Failure> bugs =
+        verdict::bugs_among(verdict::failures_in(judgement, scenario, outcome), scenario, outcome);
     const auto own =
         std::ranges::find(judgement.expectations, target_.expectation.that, &verdict::Judged::that);
-    const bool holds = own != judgement.expectations.end() && own->verdict == verdict::Verdict::pass;
-    return holds && judgement.verdict != verdict::Verdict::fail ? Result::passes : Result::unknown;
+    const bool is_judged = own != judgement.expectations.end() &&
+                           own->verdict != verdict::Verdict::inconclusive &&
+                           (!outcome.programs || outcome.programs->unjudged_steps == 0);
+    return is_judged && std::ranges::none_of(bugs, &verdict::Failure::is_new) ? Result::passes
+                                                                              : Result::unknown;
   }
 
   runner::Runner& runner_;
@@ -123,18 +132,24 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener, const ShrinkPlan& plan) {
   search::TestCase test = search::TestCase::of(scenario);
-  const scenario::Scenario first = hurried(variant_of(scenario, test).value(), plan);
+  scenario::Scenario first = hurried(variant_of(scenario, test).value(), plan);
+  first.programs.haste.trusts_causes = plan.only_thresholds;
   const measure::Outcome outcome = runner::run_once(runner, first);
-  const std::optional<verdict::Failure> target =
-      runner.interrupted() ? std::nullopt : target_of(first, outcome);
-  const auto is_wanted = [&](const verdict::Failure& each) { return each.signature() == plan.signature; };
-  if (first.programs.ends_once_settled && !runner.interrupted() &&
-      std::ranges::none_of(verdict::failures_of(first, outcome), is_wanted)) {  // the failure comes late
+  if (runner.interrupted()) return {};
+  const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
+  const bool is_wanted = target && (plan.signature.empty() || target->signature() == plan.signature);
+  if (first.programs.haste.ends_once_settled && !is_wanted) {  // the failure comes late
     ShrinkPlan whole = plan;
     whole.ends_once_settled = false;
     return shrink(runner, scenario, listener, whole);
   }
-  if (!target) return {};
+  if (!is_wanted) return {};
+  if (target->finding.needs_a_fault == false) {
+    if (scenario.programs.server && !test.steps.empty())
+      test.length = std::max(test.length.value_or(0), test.steps_end());
+    test.steps.clear();
+  }
+
   test.expectations = expectations_for(*target, first);
   Runs runs(runner, listener, scenario, *target, plan);
   search::TestCase busy = test;  // without the steps that hit nothing, or that follow the failure
@@ -155,8 +170,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   };
   if (plan.patience) be_patient(minimal.test);
   scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
-  if (is_of_hang(plan.signature))
-    smallest = hurried(smallest, {.signature = plan.signature});  // the run that is kept has the full bound
+  smallest.programs.haste.has_short_hangs = is_hang(*target);  // the run that is kept has the full bound
   Story story;
   const std::optional<verdict::Failure> failure =
       runs.same_in(smallest, runner::run_once(runner, smallest, &story));

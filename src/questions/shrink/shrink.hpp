@@ -12,9 +12,6 @@
 
 namespace hearsay::questions {
 
-/// Where a hang is only counted or shrunk, this part of its bound stands in for all of it.
-inline constexpr Duration kShorterHang = 20;
-
 struct Smallest {
   std::string toml = {};                ///< the scenario
   std::vector<std::string> story = {};  ///< what happens in it, in lines of at most 76 characters
@@ -29,7 +26,7 @@ struct ShrinkPlan {
   std::optional<std::uint64_t> most = {};  ///< steps of work; it stops then, even if a smaller run may exist
   bool keeps_nodes = false;                ///< while it finds the thresholds
   bool only_thresholds = false;            ///< the result has no story
-  std::string signature = {};              ///< of the failure that must remain; empty: of the first one
+  std::string signature = {};              ///< of the failure that must remain; empty: of the first new one
 
   /// The quiet time after which the failure was still there. The result has it, though most runs have a
   /// shorter one.
@@ -37,6 +34,8 @@ struct ShrinkPlan {
 
   /// Servers that have settled pass at once, unless the failure shows only after that.
   bool ends_once_settled = false;
+
+  bool is_of_hang = false;  ///< so a short bound for a hang will do
 };
 
 /// The scenario of a test case, with the file and the command of the one that it comes from. Nothing if it is

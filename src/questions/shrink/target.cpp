@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/units.hpp"
+#include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::questions {
@@ -12,38 +13,43 @@ namespace {
 
 using scenario::Expectation;
 
-
 /// Adds an expectation, or what stands for a rate in a single run.
 void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
   const verdict::Condition condition = expectation.condition;
 
-expectation.severity = scenario::Severity::fail;
+  expectation.severity = scenario::Severity::fail;
   if (!condition.is_rate()) return all.push_back(expectation);
   const bool is_quantile = condition.quantile > 0;
   if (condition.comparison != (is_quantile ? verdict::Comparison::at_most : verdict::Comparison::at_least))
     return;
   all.push_back(scenario::expectation_that("lost == 0"));
   if (!is_quantile && !condition.within) return;
-  all.push_back(scenario::expectation_that("commit_latency.max <= " +
-                     format_duration(condition.within.value_or(static_cast<Duration>(condition.bound)))));
+  all.push_back(scenario::expectation_that(
+      "commit_latency.max <= " +
+      format_duration(condition.within.value_or(static_cast<Duration>(condition.bound)))));
   all.back().during = expectation.during;
 }
 
 }  // namespace
 
-std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario,
-                                          const measure::Outcome& outcome) {
+std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, const measure::Outcome& outcome,
+                                          const std::string& signature) {
   const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+  const std::vector<verdict::Failure> failures = verdict::failures_in(judgement, scenario, outcome);
+  const std::vector<verdict::Failure> bugs = verdict::bugs_among(failures, scenario, outcome);
+  for (const verdict::Failure& bug : bugs)
+    if (bug.signature() == signature) return bug;
+  if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().figure != nullptr) return bugs.front();
   std::vector<Expectation> candidates;
-  for (const verdict::Failure& failure : verdict::failures_in(judgement, scenario, outcome))
-    add_as_facts(failure.expectation, candidates);
+  for (const verdict::Failure& failure : failures) add_as_facts(failure.expectation, candidates);
   if (outcome.programs)
-    for (const measure::Finding& finding : checks::failures_in(*outcome.programs))
+    for (const measure::Finding& finding : checks::mistakes_in(*outcome.programs))
       candidates.push_back(scenario::expectation_of_none(*checks::figure_named(finding.figure)));
   else
     candidates.push_back(scenario::expectation_that("lost == 0"));
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    if (scenario.expectations[i].condition.is_rate() && judgement.expectations[i].verdict != verdict::Verdict::pass)
+    if (scenario.expectations[i].condition.is_rate() &&
+        judgement.expectations[i].verdict != verdict::Verdict::pass)
       add_as_facts(scenario.expectations[i], candidates);
 
   scenario::Scenario single = scenario;
@@ -51,7 +57,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario,
   bare.facts.clear();  // they belong to the old expectations
   for (const Expectation& candidate : candidates) {
     single.expectations = {candidate};
-    if (const auto failures = verdict::failures_of(single, bare); !failures.empty()) return failures.front();
+    if (const auto own = verdict::failures_of(single, bare); !own.empty()) return own.front();
   }
   return {};
 }

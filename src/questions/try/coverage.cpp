@@ -2,12 +2,17 @@
 
 #include <fmt/format.h>
 
-#include <array>
+#include <algorithm>
+#include <functional>
 #include <string_view>
 #include <utility>
 
+#include "base/text.hpp"
+#include "checks/kinds.hpp"
 #include "faults/drawing.hpp"
 #include "questions/try/profile.hpp"
+#include "questions/try/try.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::questions {
 
@@ -15,22 +20,37 @@ namespace {
 
 using Gap = report::Tried::Coverage::Gap;
 
-std::vector<std::string> checks_of(const Subject& subject) {
-  const std::array<std::pair<bool, std::string_view>, 9> checks = {
-      {{true, "crashes"},
-       {subject.has_versions() && !subject.is_map(),
-        subject.promises_delivery() ? "lost versions" : "lost versions, which only warn"},
-       {subject.is_map(), "keys that differ or come back"},
-       {subject.has_members(), "who is believed alive"},
-       {subject.has_agree(), "agreement"},
-       {subject.has_invariants(), "invariants"},
-       {subject.server().has_value(), "storms"},
-       {subject.keys.find("forbid") != nullptr, "forbidden lines"},
-       {subject.keys.find("check") != nullptr, "your checker"}}};
-  std::vector<std::string> names;
-  for (const auto& [applies, name] : checks)
-    if (applies) names.emplace_back(name);
-  return names;
+constexpr const char* kMoreRuns = "more --runs";
+
+std::string text_of(const search::Knob& knob, const scenario::Node& choice) {
+  return fmt::format("{} = {}", knob.name, scenario::describe(choice));
+}
+
+/// What the description has, but no run has used.
+void add_unused(const Trial& trial, const Subject& subject, std::vector<Gap>& gaps) {
+  const Reached& reached = trial.reached;
+  const auto add = [&](std::string what, std::string needs) {
+    if (Gap gap = {std::move(what), std::move(needs)}; std::ranges::count(gaps, gap) == 0)
+      gaps.push_back(std::move(gap));
+  };
+  const bool draws_actions = std::ranges::count(subject.file.search.without, "action") == 0;
+  for (const scenario::Server* server : scenario::servers_in(subject.file.programs)) {
+    for (const auto& [name, action] : server->actions)
+      if (!reached.actions.contains(name) && draws_actions && name != scenario::kRemove)
+        add("the action " + quote(name),
+            action.role.empty() || reached.roles.contains(action.role)
+                ? kMoreRuns
+                : fmt::format("{}, and a node with the role {}", kMoreRuns, quote(action.role)));
+    for (const auto& [name, role] : server->roles)
+      if (!reached.roles.contains(name)) add("faults on the role " + quote(name), kMoreRuns);
+  }
+  const search::TestCase blank = blank_test(subject, 1);
+  for (const search::Knob& knob : blank.knobs())
+    for (const scenario::Node& choice : knob.choices)
+      if (blank.choice_of(knob) == nullptr && !reached.choices.contains(text_of(knob, choice)))
+        add(text_of(knob, choice), kMoreRuns);
+  for (const std::string& kind : trial.drawn_kinds)
+    if (!reached.faults.contains(kind)) add("the fault " + quote(kind), kMoreRuns);
 }
 
 std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
@@ -68,14 +88,51 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
   add(has_machines && scenario::has_one_contact(subject.file.programs),
       "node 0 alone dies for good, is emptied or moves", "nodes that can join and write without it");
   add(has_machines && scenario::has_one_host(subject.file), "a new address", R"(no "one_host")");
-  add(trial.has_virtual_time && !trial.had_marathon, "a partition of 20 minutes", "more --runs");
+  add(trial.has_virtual_time && !trial.had_marathon, "a partition of 20 minutes", kMoreRuns);
+  if (trial.has_virtual_time) add_unused(trial, subject, gaps);
   return gaps;
 }
 
 }  // namespace
 
+void Reached::add(const Row& row, const TestResult& result) {
+  for (std::size_t i = 0; i < result.outcome.faults.size(); ++i) {
+    const scenario::Fault& step = result.scenario.faults.at(i);
+    if (result.outcome.faults[i].hit == 0 || step.effect == scenario::Effect::settles) continue;
+    faults.insert(step.kind);
+    if (step.effect == scenario::Effect::asks) actions.insert(scenario::action_of(step));
+    roles.merge(scenario::roles_in(step));
+  }
+  for (const search::Knob& knob : row.test.knobs()) {
+    const scenario::Node* const pinned = row.test.choice_of(knob);
+    choices.insert(text_of(knob, pinned == nullptr ? knob.choices.front() : *pinned));
+  }
+  for (const checks::Kind& kind : checks::kinds()) {
+    if (kind.subject.empty() || !checks::applies(kind, result.scenario)) continue;
+    const checks::Figure& figure = *std::ranges::find_if(kind.figures, &checks::Figure::counts_findings);
+    const auto why = result.found().unjudged.find(figure.name);
+    if (result.found().tally_of(figure.name))
+      checks[&kind].clear();
+    else if (why != result.found().unjudged.end() && !figure.is_optional)
+      checks.try_emplace(&kind, why->second);
+  }
+}
+
+/// The gravest checks come first.
 report::Tried::Coverage coverage_of(const Trial& trial, const Subject& subject) {
-  return {trial.faults, checks_of(subject), gaps_of(trial, subject), trial.untested};
+  report::Tried::Coverage coverage = {trial.reached.faults, {}, gaps_of(trial, subject), trial.untested};
+  std::multimap<int, std::string, std::greater<>> judged;
+  for (const auto& [kind, why_not] : trial.reached.checks) {
+    const checks::Figure& figure = *std::ranges::find_if(kind->figures, &checks::Figure::counts_findings);
+    if (!why_not.empty())
+      coverage.gaps.push_back({std::string(kind->subject), "a run that can judge it; here " + why_not});
+    else
+      judged.emplace(figure.gravity,
+                     std::string(kind->subject) +
+                         (figure.is_loss && !subject.promises_delivery() ? ", which only warn" : ""));
+  }
+  for (const auto& [gravity, name] : judged) coverage.checks.push_back(name);
+  return coverage;
 }
 
 }  // namespace hearsay::questions

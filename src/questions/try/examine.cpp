@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/units.hpp"
-#include "checks/signature.hpp"
+#include "checks/flaws.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/tester.hpp"
 #include "scenario/fault_writer.hpp"
@@ -37,16 +37,17 @@ std::string in_words(const Threshold& threshold, const search::TestCase& test, s
   if (!threshold.passes) return "";
   switch (threshold.of) {
     case Threshold::Of::latency:
-      return fmt::format("survives a latency of {}, {} with {}", scenario::describe(scenario::node_of(search::kFastLinks)), verb,
- scenario::describe(scenario::node_of(test.latency.value())));
+      return fmt::format("survives a latency of {}, {} with {}",
+                         scenario::describe(scenario::node_of(search::kFastLinks)), verb,
+                         scenario::describe(scenario::node_of(test.latency.value())));
     case Threshold::Of::quiet:
       return fmt::format("survives a quiet time of {}, {} from {} on", format_duration(*threshold.passes),
                          verb, format_duration(threshold.fails));
     case Threshold::Of::knob:
-      return fmt::format(
-          "survives {0} = {1}, {2} with {0} = {3}", threshold.step,
-          scenario::describe(test.knobs().find(threshold.step)->node.as<scenario::Array>()->front()), verb,
-          scenario::describe(*test.value_of(threshold.step)));
+      return fmt::format("survives {0} = {1}, {2} with {0} = {3}", threshold.knob.name,
+                         scenario::describe(threshold.knob.choices.front()), verb,
+                         scenario::describe(*test.choice_of(threshold.knob)));
+
     case Threshold::Of::deltas:
       return fmt::format("survives deltas that all differ, {} with 0 to 4", verb);
     case Threshold::Of::nodes:
@@ -77,8 +78,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
              std::uint64_t work) {
   Row row = failure.row;
   row.test.quiet = row.quiet();
-  if (failure.waited && !subject.server())
-    row.test.is_timed = false;  // else only the timed run may fail
+  if (failure.waited && !subject.server()) row.test.is_timed = false;  // else only the timed run may fail
   row.test.budget = 2 * failure.work + kWorkToWaitAgain;
   if (failure.can_shrink)
     failure.smallest = shrink(runner, scenario_of(row, subject), listener,
@@ -86,7 +86,8 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
                                .keeps_nodes = subject.nodes.has_value(),
                                .signature = failure.signature,
                                .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
-                               .ends_once_settled = true});
+                               .ends_once_settled = true,
+                               .is_of_hang = failure.kind == checks::kHang.kind});
   if (runner.interrupted()) return;
   if (failure.smallest) {
     failure.thresholds = thresholds_in_words(*failure.smallest, row.test, "fails");
@@ -113,7 +114,6 @@ void examine_loss(Tester& tester, Counterexample& loss) {
                                 {.most = kToExplain,
                                  .keeps_nodes = tester.subject.nodes.has_value(),
                                  .only_thresholds = true,
-                                 .signature = checks::kLostVersion,
                                  .ends_once_settled = true}))
     loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses versions");
 }

@@ -60,8 +60,7 @@ class FixedRows {
         row.test.deadline = deadline_for(*calm);
       } else if (!subject_.server()) {
         row.test.quiet = tester_.quiet;
-        if (row.test.latency == search::kFastLinks)
-          row.test.is_timed = false;  // timing takes a second run
+        if (row.test.latency == search::kFastLinks) row.test.is_timed = false;  // timing takes a second run
       }
     }
     for (const Row& row : rows)
@@ -72,7 +71,7 @@ class FixedRows {
     const auto others = rows.begin() + (subject_.from.empty() ? 0 : kRowsOfReleases);
     const auto extras = std::ranges::find(rows, true, &Row::is_extra);
     run_all({rows.begin(), others});
-    if (trial_.first_new() != nullptr) return false;  // all others would fail for the same reason
+    if (tester_.must_stop()) return false;  // all others would fail for the same reason
     const auto later = std::find_if_not(others, extras, std::mem_fn(&Row::is_early));
     run_all({others, later});
     if (later != others && trial_.has_virtual_time && !tester_.must_stop()) search_early();
@@ -104,7 +103,7 @@ class FixedRows {
       return {};
     }
     judge(row, calm);
-    if (trial_.first_new() != nullptr) return {};
+    if (tester_.must_stop()) return {};
     if (const std::string waste = waste_in(row, outcome); !waste.empty() && !subject_.server())
       tester_.tell(Kind::warning, "", waste);
     return outcome;
@@ -223,64 +222,72 @@ class FixedRows {
     }
     row.test.budget = 4 * std::max(row.test.budget.value_or(0), missed.found().work);
     row.test.quiet = std::max(row.quiet(), tester_.quiet);
-    for (search::Step& step : row.test.steps)
-      step.set_length(std::max(step.length().value_or(0), length));
+    for (search::Step& step : row.test.steps) step.set_length(std::max(step.length().value_or(0), length));
     std::optional<TestResult> result = run_row(tester_.runner, subject_, row);
     if (result) original = std::move(row);
     return result;
   }
 
-  void judge(Row row, TestResult result) {
+  static bool needs_aim(const Row& row, const TestResult& result) {
+    const bool has_other_traffic =
+        !row.if_idle.empty() &&
+        result.outcome.messages.sent >= static_cast<std::uint64_t>(result.outcome.duration / kSecond);
+    return (misses(row, result) && !has_other_traffic) || is_too_short(row, result);
+  }
+
+  void judge(Row row, const TestResult& result) {
     ++trial_.runs;
-    std::optional<Waited> waited;
-    for (const bool may_aim : {true, false}) {
-      waited.reset();
-      if (result.fails() && trial_.has_virtual_time)
-        result = waited.emplace(tester_.wait_for(row, result)).result;
-      const bool has_other_traffic =
-          !row.if_idle.empty() &&
-          result.outcome.messages.sent >= static_cast<std::uint64_t>(result.outcome.duration / kSecond);
-      const bool needs_more = (misses(row, result) && !has_other_traffic) || is_too_short(row, result);
-      if (!may_aim || !trial_.has_virtual_time || result.fails() || !needs_more) break;
-      std::optional<TestResult> aimed = run_aimed(row, result);
-      if (!aimed) break;
-      result = *std::move(aimed);
-    }
+    Waited waited = tester_.wait_for(row, result);
+    if (trial_.has_virtual_time && !waited.result.fails() && needs_aim(row, waited.result))
+      if (const std::optional<TestResult> aimed = run_aimed(row, waited.result))
+        waited = tester_.wait_for(row, *aimed);
     if (tester_.runner.interrupted()) return;  // more time might have mended it
-    tester_.note_rare_lines(row, result);
-    if (!result.fails()) {
-      judge_held(row, result, waited);
-    } else if (waited && waited->end == Waited::End::unknown && waited->has_progress) {
+    const TestResult& last = waited.result;
+    tester_.note_rare_lines(row, last);
+    const bool has_only_state = std::ranges::none_of(
+        last.bugs, [](const verdict::Failure& bug) { return bug.is_new() && !may_mend(bug); });
+    if (!last.fails()) {
+      judge_held(row, waited);
+    } else if (has_only_state && waited.end == Waited::End::unknown && waited.has_progress) {
       tester_.tell(Kind::untested, row.name,
                    fmt::format("not tested: after {} without faults, nodes were still catching up",
-                               format_duration(waited->quiet)));
+                               format_duration(waited.quiet)));
       if (!row.only_warns) tester_.undecided.push_back(row);
-    } else if (row.only_warns && !result.is_grave()) {
-      tester_.tell(Kind::warning, row.name,
-                   fmt::format("with {} nodes in all, {}", row.test.nodes,
-                               what_failed(result.failures.front(), result)));
-    } else if (!result.is_grave() && passes_if_listed(row)) {
-      return tester_.tell(
+    } else if (row.only_warns && !last.is_grave()) {
+      tester_.tell(
           Kind::warning, row.name,
-          "the nodes take in only peers that they were started with: " + result.failures.front().text());
+          fmt::format("with {} nodes in all, {}", row.test.nodes, what_failed(last.bugs.front(), last)),
+          last.bugs.front().signature());
+      ++trial_.warnings[last.bugs.front().signature()];
+    } else if (!last.is_grave() && passes_if_listed(row)) {
+      tester_.tell(Kind::warning, row.name,
+                   "the nodes take in only peers that they were started with: " + last.bugs.front().text(),
+                   last.bugs.front().signature());
+      ++trial_.warnings[last.bugs.front().signature()];
+      return;
     } else {
-      tester_.note_failure(
-          row, waited.value_or(Waited{Waited::End::fails, row.quiet(), row.quiet(), false, result}));
+      if (has_only_state) waited.end = Waited::End::fails;  // a wait that was too dear has shown no progress
+      tester_.note_bugs(row, waited);
     }
-    tester_.warn(row, result);
+    tester_.warn(row, last);
   }
 
   /// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
-  void judge_held(Row row, const TestResult& result, const std::optional<Waited>& waited) {
+  void judge_held(Row row, const Waited& waited) {
+    const TestResult& result = waited.result;
+    const bool is_late = waited.runs > 0;
     const std::vector<measure::Evidence>& faults = result.outcome.faults;
     const bool has_hit =
         std::ranges::any_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
-    if (waited) row.test.quiet = waited->quiet;
+    if (is_late) row.test.quiet = waited.quiet;
+    tester_.note_bugs(row, waited);
     if (!result.is_judged() || result.found().busy) {
       tester_.tell(Kind::untested, row.name,
                    "not tested: " + why_untested(result.judgement) + refusals_in(result));
-      if (result.found().cut_short || (row.name != kMixed && !row.may_not_apply))
+      if (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply))
         tester_.undecided.push_back(row);
+    } else if (!result.bugs.empty()) {
+      tester_.note_pass(row, result);
     } else if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
       const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
       tester_.tell(Kind::untested, row.name,
@@ -292,9 +299,9 @@ class FixedRows {
       tester_.tell(result.loses_versions() ? Kind::warning
                    : is_idle               ? Kind::untested
                                            : Kind::passed,
-                   row.name, (waited ? how_it_held_late(row, *waited) : what_held(row, result)) + row.remark);
+                   row.name, (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark);
 
-      if (waited || result.loses_versions()) tester_.note_pass(row, result);
+      if (is_late || result.loses_versions()) tester_.note_pass(row, result);
     }
   }
 

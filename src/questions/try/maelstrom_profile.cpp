@@ -65,7 +65,7 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
   at_once.clients = static_cast<std::uint32_t>(blank.versions);
   at_once.interval = 0;
 
-add(kMixed, "Several random faults.", mixture(blank, subject));
+  add(kMixed, "Several random faults.", mixture(blank, subject));
   return rows;
 }
 
@@ -74,7 +74,8 @@ std::string beyond_maelstrom(const std::vector<search::Step>& steps) {
   constexpr Duration kLongestPartition = 20 * kSecond;
   for (const search::Step& step : steps) {
     if (step.drawing == nullptr) continue;
-    if (!step.drawing->maelstrom_has_it) return fmt::format("Maelstrom has no fault like {}", quote(step.name));
+    if (!step.drawing->maelstrom_has_it)
+      return fmt::format("Maelstrom has no fault like {}", quote(step.name));
     if (step.length() > kLongestPartition) return "Maelstrom's partitions last about 10s";
   }
   return "";
@@ -91,7 +92,7 @@ Profile maelstrom_profile() {
           .quiet = kUsualQuiet,
           .scale = search::scale_of_maelstrom,
 
-.work = 300'000,
+          .work = 300'000,
           .beyond = beyond_maelstrom};
 }
 

@@ -30,9 +30,10 @@ void roll(search::TestCase& test, const Subject& subject, bool back, Duration at
   const Duration fifth = std::max<Duration>(length / test.nodes / 5 / kMillisecond, 1) * kMillisecond;
   if (!back) begin_old(test, test.nodes, subject);
   test.steps.push_back(search::step_of(back ? "rollback" : "upgrade", "upgrade",
- command_key(back ? subject.from : subject.command) + (is_graceful ? "\nby = \"stop\"\nwait = \"ready\"" : ""), at));
+                                       command_key(back ? subject.from : subject.command) +
+                                           (is_graceful ? "\nby = \"stop\"\nwait = \"ready\"" : ""),
+                                       at));
   test.steps.back().set_length(fifth).set("gap", 4 * fifth);
-
 }
 
 /// Clients write during the whole upgrade.
@@ -89,9 +90,8 @@ std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, 
     std::optional<TestResult> result = run_row(runner, subject, alone);
     if (!result) return "has no verdict";
     if (!result->fails()) return result->is_judged() ? "passes" : "has no verdict";
-    const bool is_slow =
-        !result->outcome.lag &&
-        wait_longer(runner, subject, alone, *result, kWorkToWaitAlone).end == Waited::End::agrees;
+    const bool is_slow = !result->outcome.lag &&
+                         !wait_longer(runner, subject, alone, *result, kWorkToWaitAlone).result.fails();
     return is_slow ? "passes" : "fails";
   };
   const std::string before = does(subject.from);

@@ -39,7 +39,7 @@ struct Row {
 
   Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
 
-bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
+  bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
 
   /// About when the writes are over, and all faults have healed.
   Duration busy_until() const;
@@ -58,6 +58,9 @@ search::Step drawn_step(std::string_view way, const search::TestCase& test, cons
 /// For sentences: "a one-way partition".
 std::string noun_of(const search::Step& step);
 
+/// Whether more time might mend a bug.
+bool may_mend(const verdict::Failure& bug);
+
 /// The text of its scenario file, with the expectations and a deadline that its faults need.
 std::string toml_of(const Row& row, const Subject& subject);
 
@@ -68,26 +71,31 @@ struct TestResult {
   TestResult(const Row& row, const Subject& subject, measure::Outcome of_run);
 
   const measure::Programs& found() const { return outcome.programs.value(); }
-  bool fails() const { return judgement.verdict == verdict::Verdict::fail; }
-  std::vector<verdict::Failure> bugs() const { return verdict::bugs_among(failures, outcome); }
+  /// Whether it shows a bug that [[known]] does not accept.
+  bool fails() const { return std::ranges::any_of(bugs, &verdict::Failure::is_new); }
 
   /// Whether it fails by what no correct program does in any cluster, such as a fatal signal.
   bool is_grave() const;
 
-  /// Whether the run had something to judge: versions, beliefs, or answers to `agree`.
+  /// Whether the run has judged the state of the cluster, and all that the description asks for.
   bool is_judged() const;
   bool has_judged_versions() const;
+
+  /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
+  bool lacks_verdict() const;
 
   /// Whether an acknowledged version did not reach all nodes. For some programs that is no failure.
   bool loses_versions() const;
 
-  /// How many mistakes make the run fail, if more time might mend them all. Else 0.
+  /// How many of the mistakes that make the run fail more time might mend.
   std::uint64_t lacking() const;
 
+  hearsay::scenario::Scenario scenario;
   measure::Outcome outcome;
-  bool is_durable;
+
   verdict::Judgement judgement;
-  std::vector<verdict::Failure> failures;
+  std::vector<verdict::Failure> failures;  ///< one for each expectation that is broken
+  std::vector<verdict::Failure> bugs;
 };
 
 }  // namespace hearsay::questions

@@ -13,6 +13,7 @@
 #include "checks/beliefs.hpp"
 #include "checks/flaws.hpp"
 #include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 #include "faults/kinds.hpp"
 #include "report/result_tables.hpp"
 
@@ -47,8 +48,7 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const auto median = measure::latency(summary, 0.5);
   if (!row.test.is_timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
-  return text + ", half of them within " +
-         (row.test.length ? rounded_up(*median) : format_duration(rounded));
+  return text + ", half of them within " + (row.test.length ? rounded_up(*median) : format_duration(rounded));
 }
 
 /// "all see the kill after 6s", or "2 false deaths". Empty if the run does not show the figure.
@@ -118,7 +118,8 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
   if (!failure.is_mistake()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
   std::set<std::string> different;
   for (const measure::Finding& finding : result.found().findings_of(first.figure))
-    different.insert(finding.text);
+    if (may_mend(failure) || checks::signature_of(finding) == failure.signature())
+      different.insert(finding.text);
   const bool advises = failure.figure->story == checks::Figure::Story::members;
   return first.text +
          (different.size() == 1
@@ -132,7 +133,7 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
 std::string why_untested(const verdict::Judgement& judgement) {
   constexpr std::string_view kNot = "not judged: ";
   for (const verdict::Judged& judged : judgement.expectations)
-    if (judged.verdict != verdict::Verdict::pass)
+    if (judged.verdict == verdict::Verdict::inconclusive)
       return judged.why.substr(judged.why.starts_with(kNot) ? kNot.size() : 0);
   return judgement.reasons.empty() ? "" : judgement.reasons.front();
 }

@@ -41,6 +41,8 @@ bool Search::interrupted() {
 
 void Search::run_until(std::uint64_t most) {
   if (!menu_) menu_.emplace(menu_of(tester_.subject, tester_.traffic)).rare_lines = tester_.rare_lines;
+  for (const search::Way& way : menu_->ways)
+    tester_.trial.drawn_kinds.emplace(way.kind->known.declaration.name);
   while (rounds_done_ < most && !tester_.must_stop() && !interrupted() && !tester_.runner.interrupted()) {
     run_some(most);
     if (half_) tester_.examine_new_failures();
@@ -58,22 +60,24 @@ void Search::tell_progress() {
 std::vector<scenario::Scenario> Search::scenarios_of(const std::vector<Row>& rows) const {
   std::vector<scenario::Scenario> scenarios = tester_.scenarios_of(rows);
   for (scenario::Scenario& scenario : scenarios) {
-    for (const Counterexample& failure : tester_.trial.failures)
-      scenario.programs.seen.insert(failure.signature);
-    if (scenario.programs.server && !computes_long_) scenario.programs.hangs_after /= kShorterHang;
+    scenario::Programs::Haste& haste = scenario.programs.haste;
+    for (const Counterexample& failure : tester_.trial.failures) haste.seen.insert(failure.signature);
+    haste.has_short_hangs = scenario.programs.server && !computes_long_;
+    haste.ends_at_failure = true;
   }
   return scenarios;
 }
 
 /// The first hang must also outlast the full bound. Nothing if that run has no result.
 std::optional<TestResult> Search::result_of(const Row& row, measure::Outcome outcome) {
-  const auto hangs = [](const TestResult& result) {
-    return std::ranges::any_of(result.found().findings, [](const measure::Finding& each) {
-      return each.flaw.kind == checks::kHang.kind;
+  const auto hangs = [this](const TestResult& result) {
+    return std::ranges::any_of(result.bugs, [this](const verdict::Failure& each) {
+      return each.finding.flaw.kind == checks::kHang.kind && !tester_.has_seen(each);
     });
   };
   TestResult result(row, tester_.subject, std::move(outcome));
-  if (!tester_.subject.server() || !hangs(result) || tester_.is_old(result)) return result;
+  if (!tester_.subject.server() || !hangs(result)) return result;
+
   std::optional<TestResult> patient = run_row(tester_.runner, tester_.subject, row);
   computes_long_ |= patient && !hangs(*patient);
   return patient;
@@ -105,7 +109,7 @@ void Search::run_some(std::uint64_t most) {
     return !failed;
   };
   tester_.runner.run_each(scenarios_of(rows), take, *this);
-  if (failed) judge_failed(failed->first, failed->second);
+  if (failed) note(failed->first, tester_.wait_for(failed->first, failed->second));
   tell_progress();
 }
 
@@ -115,11 +119,12 @@ Row Search::row_of(std::uint64_t round) const {
   Row row = drawn_row(tester_.subject, menu_.value(),
                       search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
   row.test.quiet = std::max(row.quiet(), tester_.quiet);
-  const std::uint64_t budget = search::turn_of(menu_->scale, search::number_of_run(row.test.seed)).lap->budget;
+  const std::uint64_t budget =
+      search::turn_of(menu_->scale, search::number_of_run(row.test.seed)).lap->budget;
   const std::uint64_t most =
       std::max(usual_work(), 8 * tester_.calm_work) * (row.is_extra ? 100 : 1 + round / kLeastRuns);
   row.test.budget = budget == 0 ? std::min(most, tester_.budget_by_time(row))
-                             : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work;
+                                : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work;
   return row;
 }
 
@@ -146,36 +151,29 @@ std::optional<TestResult> Search::note_unless_news(const Row& row, runner::Runs 
   if (!whole) return {};
   TestResult& result = *whole;
   if (result.fails() && row.has_late_nodes() && result.outcome.duration == 0 && !result.is_grave()) return {};
-  if (result.fails() && !tester_.is_old(result)) return whole;
-  if (result.fails())
-    note_failure(row, {Waited::End::fails, row.quiet(), row.quiet(), false, std::move(result)});
-  else if (result.is_judged())
-    note_pass(row, result);
-  else if (!row.may_not_apply || result.found().cut_short)
-    reach_.add_unjudged();
+  if (!std::ranges::all_of(result.bugs, [this](const auto& bug) { return tester_.has_seen(bug); }))
+    return whole;
+  note(row, Waited::not_at_all(row, std::move(result)));
   return {};
 }
 
-void Search::note_pass(const Row& row, const TestResult& result) {
-  ++tester_.trial.runs;
-  ++tester_.trial.survived;
-  tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
-  reach_.add(row, result);
-  tester_.note_pass(row, result);
-  tester_.warn(row, result);
-}
-
-void Search::note_failure(const Row& row, const Waited& waited) {
-  ++tester_.trial.runs;
-  tester_.note_failure(row, waited);
-}
-
-void Search::judge_failed(const Row& row, const TestResult& result) {
-  const Waited waited = tester_.wait_for(row, result);
-  if (waited.end == Waited::End::unknown) return reach_.add_unjudged();
-  if (waited.end == Waited::End::fails) return note_failure(row, waited);
-  slowest_ = how_late(waited);
-  note_pass(row, waited.result);
+/// A run that shows only known failures has passed.
+void Search::note(const Row& row, const Waited& waited) {
+  const TestResult& result = waited.result;
+  if (tester_.note_bugs(row, waited)) {
+    ++tester_.trial.runs;
+    tester_.trial.reached.add(row, result);
+  } else if (!result.fails() && result.is_judged()) {
+    ++tester_.trial.runs;
+    ++tester_.trial.survived;
+    tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
+    if (waited.runs > 0) slowest_ = how_late(waited);
+    reach_.add(row, result);
+    tester_.note_pass(row, result);
+    tester_.warn(row, result);
+  } else if (result.fails() || !row.may_not_apply || result.lacks_verdict()) {
+    reach_.add_unjudged();
+  }
 }
 
 }  // namespace hearsay::questions

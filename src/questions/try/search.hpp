@@ -34,9 +34,8 @@ class Search final : private runner::Watch {
   bool is_affordable(const Row& row, std::uint64_t round) const;
   std::optional<TestResult> result_of(const Row& row, measure::Outcome outcome);
   std::optional<TestResult> note_unless_news(const Row& row, runner::Runs run);
-  void note_pass(const Row& row, const TestResult& result);
-  void note_failure(const Row& row, const Waited& waited);
-  void judge_failed(const Row& row, const TestResult& result);
+
+  void note(const Row& row, const Waited& waited);
 
   Tester& tester_;
   const TryPlan& plan_;

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "questions/try/profile.hpp"
 #include "scenario/groups.hpp"
-#include "checks/kinds.hpp"
-#include "checks/flaws.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -53,8 +53,7 @@ class ServerRows {
     add("copies", "Every datagram arrives twice.", 10 * kSecond,
         {step_of("copies", "duplicate", "probability = \"100%\"", kSecond, 10 * kSecond)})
         .if_idle = "no datagrams";
-    add("slow links", "Every packet takes 100 ms.", 10 * kSecond)
-        .test.latency = kSlowLinks;
+    add("slow links", "Every packet takes 100 ms.", 10 * kSecond).test.latency = kSlowLinks;
     add_mixture();
     if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
       add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
@@ -83,7 +82,7 @@ class ServerRows {
            Duration writes = 20) {
     search::TestCase& test = rows_.emplace_back(Row{std::string(name), about, blank_}).test;
     test.length = during;
- test.steps = std::move(steps);
+    test.steps = std::move(steps);
     test.versions = subject_.has_versions() ? static_cast<std::uint64_t>(writes) : 0;
     test.interval = during / std::max<Duration>(writes, 1) / kMillisecond * kMillisecond;
     return rows_.back();
@@ -115,10 +114,12 @@ class ServerRows {
     constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // between two writes
     const std::string names =
         fmt::format("{}", fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \""));
-    Row& row = add("lost name", "A machine loses power for good, and lookups of its name are slow to fail.",
-                   kHalfMinute,
-                   {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kAt),
-                    step_of("lost name", "dns", fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true", names), kAt)});
+    Row& row = add(
+        "lost name", "A machine loses power for good, and lookups of its name are slow to fail.", kHalfMinute,
+        {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kAt),
+         step_of("lost name", "dns",
+                 fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true", names),
+                 kAt)});
     row.may_not_apply = true;
     if (!subject_.crash) row.test.is_durable = false;
   }
@@ -187,11 +188,10 @@ class ServerRows {
     constexpr NodeId kGuests = 14;
     constexpr NodeId kMostWithGuests = 50;
     Step flap = subject_.has_one_process()
-                          ? step_of("flap", "drop", "probability = \"100%\"\nto = 1", kSecond, 12 * kSecond)
-                          : step_of("flap", "partition", "between = [1, \"*\"]", kSecond, 12 * kSecond);
+                    ? step_of("flap", "drop", "probability = \"100%\"\nto = 1", kSecond, 12 * kSecond)
+                    : step_of("flap", "partition", "between = [1, \"*\"]", kSecond, 12 * kSecond);
     flap.window.every = 20 * kSecond;
- Row& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute,
-                        {flap}, 24);
+    Row& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute, {flap}, 24);
     flapping.test.interval -= kSecond / 3;
     flapping.is_extra = true;
     if (!subject_.has_members() || !can_join() || blank_.nodes > kMostWithGuests ||
@@ -245,7 +245,7 @@ Profile server_profile() {
           .quiet = kQuietOfTry,
           .scale = search::scale_of_servers,
 
-.work = 120'000};
+          .work = 120'000};
 }
 
 }  // namespace hearsay::questions

@@ -21,7 +21,6 @@ const scenario::Table* table_in(const scenario::Table& table, std::string_view k
   return member == nullptr ? nullptr : member->node.as<scenario::Table>();
 }
 
-
 void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
   std::vector<const checks::Figure*> of_calm = checks::figures_that_are(Zero::without_faults, scenario);
   for (const scenario::Expectation& each : scenario.expectations) {
@@ -31,8 +30,8 @@ void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
     std::erase(of_calm, figure);
     if (each.source == scenario::Expectation::Source::written) subject.expectations.push_back(each);
   }
-  for (const checks::Figure* figure : of_calm) subject.expectations.push_back(scenario::expectation_of_none(*figure));
-
+  for (const checks::Figure* figure : of_calm)
+    subject.expectations.push_back(scenario::expectation_of_none(*figure));
 }
 
 }  // namespace

@@ -41,9 +41,9 @@ std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
 /// node.
 search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
   const bool needs_writes = subject.promises_delivery() || !subject.has_members();
-  search::Menu menu = {blank_test(subject, 1),  subject.file,
-                       subject.profile().scale(), subject.nodes,
-                       subject.crash,           !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
+  search::Menu menu = {
+      blank_test(subject, 1), subject.file,  subject.profile().scale(),
+      subject.nodes,          subject.crash, !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
   menu.blank.quiet = subject.profile().quiet;
   if (!subject.server()) menu.blank.is_timed = false;
   if (!subject.server() && subject.keys.find("time") == nullptr)
@@ -64,7 +64,7 @@ Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t se
   Row row = {std::string(kSearch), "A run of the search of `hearsay try`.", search::generate(menu, seed)};
   row.is_extra = row.test.shape->steps == search::Shape::Steps::long_fault;
 
-row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
+  row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
   if (!subject.crash && row.test.has(scenario::Effect::stops)) row.test.is_durable = false;
   if (!subject.from.empty()) mix_releases(row, subject);
   return row;

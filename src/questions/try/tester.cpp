@@ -19,7 +19,7 @@ std::vector<scenario::Scenario> Tester::scenarios_of(const std::vector<Row>& row
   std::vector<scenario::Scenario> scenarios;
   scenarios.reserve(rows.size());
   for (const Row& row : rows)  // the run that waits longer verifies the causes
-    scenarios.emplace_back(scenario_of(row, subject)).programs.verifies_causes = false;
+    scenarios.emplace_back(scenario_of(row, subject)).programs.haste.trusts_causes = true;
   return scenarios;
 }
 
@@ -41,9 +41,8 @@ void Tester::tell(TryLine::Kind kind, std::string_view name, const std::string& 
 /// The row itself tells of lost versions.
 void Tester::warn(const Row& row, const TestResult& result) {
   for (const auto& [message, has_held] : result.found().sometimes) sometimes[message] |= has_held;
-  for (const measure::Evidence& fault : result.outcome.faults)
-    if (fault.hit > 0 && faults::kind_named(fault.kind).known.effect != scenario::Effect::settles)
-      trial.faults.insert(fault.kind);
+  trial.reached.add(row, result);
+
   std::set<std::string> counted;
   const auto count = [&](const std::string& signature, const std::string& text) {
     if (counted.insert(signature).second && ++trial.warnings[signature] == 1)
@@ -57,7 +56,7 @@ void Tester::warn(const Row& row, const TestResult& result) {
 
 void Tester::tell_what_never_came() const {
   for (const auto& [signature, why] : subject.file.search.known)
-    if (std::ranges::count(trial.failures, signature, &Counterexample::signature) == 0 &&
+    if (std::ranges::count(trial.failures, signature, &Counterexample::entry) == 0 &&
         !trial.warnings.contains(signature))
       tell(TryLine::Kind::warning, "known",
            fmt::format("no run showed {}, so this entry of [[known]] may be out of date",
@@ -79,6 +78,11 @@ void Tester::tell_what_never_came() const {
 
 Waited Tester::wait_for(const Row& row, const TestResult& failed) {
   constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Python program
+  const auto ends_trial = [this](const verdict::Failure& bug) {
+    return bug.is_new() && !may_mend(bug) && !plan.keeps_going;
+  };
+  if (failed.lacking() == 0 || !trial.has_virtual_time || std::ranges::any_of(failed.bugs, ends_trial))
+    return Waited::not_at_all(row, failed);
   runner::ProgressLine line(listener);
   line.say(row.name + ": waiting longer");
   Waited waited = wait_longer(runner, subject, row, failed,
@@ -101,37 +105,55 @@ void Tester::note_rare_lines(const Row& row, const TestResult& result) {
     if (!calm_phrases.contains(phrase) && std::ranges::count(lines, phrase) == 0) lines.push_back(phrase);
 }
 
-bool Tester::is_old(const TestResult& result) const {
-  return std::ranges::all_of(result.bugs(), [this](const verdict::Failure& bug) {
-    return std::ranges::count(trial.failures, bug.signature(), &Counterexample::signature) > 0;
-  });
+bool Tester::has_seen(const verdict::Failure& bug) const {
+  return std::ranges::count(trial.failures, bug.signature(), &Counterexample::signature) > 0;
 }
 
 /// The runs that examine a failure keep the short quiet time, unless the program has shown that it is slow.
+Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row& row,
+                                         const Waited& waited) const {
+  Counterexample failure = {.row = row,
+                            .signature = bug.signature(),
+                            .kind = bug.finding.flaw.kind,
+                            .text = lead_of(row) + what_failed(bug, waited.result),
+                            .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry),
+                            .entry = bug.entry,
+                            .names_a_symptom = checks::names_only_a_symptom(bug.finding),
+                            .work = waited.result.found().work};
+  if (waited.runs > 0 && (waited.has_progress || quiet > kUsualQuiet || !may_mend(bug)))
+    failure.row.test.quiet = waited.quiet;
+  if (waited.runs > 0 && may_mend(bug)) failure.waited = waited.quiet;
+  failure.row.test.budget.reset();
+  return failure;
+}
+
 /// With two releases, the first failure says how each does alone.
-void Tester::note_failure(const Row& row, const Waited& waited) {
+bool Tester::note_bugs(const Row& row, const Waited& waited) {
+  std::vector<verdict::Failure> bugs = waited.result.bugs;
+  const bool has_waited = waited.end == Waited::End::fails || !trial.has_virtual_time;
+  std::erase_if(bugs, [&](const verdict::Failure& bug) {
+    return may_mend(bug) && bug.is_new() && !has_seen(bug) && !has_waited;
+  });
   const auto beyond = subject.profile().beyond;
-  if (Counterexample* const first = trial.first_new();
-      first != nullptr && first->also.empty() && beyond != nullptr && beyond(row.test.steps).empty())
+  if (Counterexample* const first = trial.first_new(); first != nullptr && waited.result.fails() &&
+                                                       first->also.empty() && beyond != nullptr &&
+                                                       beyond(row.test.steps).empty())
     first->also = row.name;
-  const bool may_mend = waited.result.lacking() > 0;
-  bool must_tell = row.name != kSearch && is_old(waited.result);
-  for (const verdict::Failure& bug : waited.result.bugs()) {
-    const auto known = subject.file.search.known.find(bug.signature());
-    Counterexample failure = {row, bug.signature(), bug.finding.flaw.kind,
-                              lead_of(row) + what_failed(bug, waited.result),
-                              known == subject.file.search.known.end() ? "" : known->second};
+  bool must_tell =
+      row.name != kSearch && std::ranges::all_of(bugs, [this](const auto& bug) { return has_seen(bug); });
+  for (const verdict::Failure& bug : bugs) {
+    Counterexample failure = counterexample_of(bug, row, waited);
     const auto earlier = std::ranges::find(trial.failures, failure.signature, &Counterexample::signature);
-    if (earlier != trial.failures.end()) ++earlier->count;
-    if (earlier != trial.failures.end() && !std::exchange(must_tell, false)) continue;
-    if (!subject.from.empty() && trial.failures.empty())
-      failure.text += "; " + how_each_does_alone(runner, subject, row);
-    if (earlier == trial.failures.end()) {
-      if (waited.runs > 0 && (waited.has_progress || quiet > kUsualQuiet || !may_mend))
-        failure.row.test.quiet = waited.quiet;
-      if (waited.runs > 0 && may_mend) failure.waited = waited.quiet;
-      failure.row.test.budget.reset();
-      failure.work = waited.result.found().work;
+    if (earlier != trial.failures.end()) {
+      ++earlier->count;
+      if (!std::exchange(must_tell, false)) continue;
+    } else {
+      if (!subject.from.empty() && trial.failures.empty())
+        failure.text += "; " + how_each_does_alone(runner, subject, row);
+      if (!failure.is_new() && failure.entry != failure.signature && !bug.finding.lacks_frame())
+        failure.text +=
+            fmt::format(". Its entry may also accept other bugs; a narrower one is: signature = {}",
+                        scenario::toml_string(failure.signature));
       trial.failures.push_back(failure);
       listener.failed(trial);
     }
@@ -139,6 +161,7 @@ void Tester::note_failure(const Row& row, const Waited& waited) {
          failure.is_new() ? failure.text : fmt::format("known ({}): {}", failure.why_known, failure.text),
          failure.signature);
   }
+  return std::ranges::any_of(bugs, &verdict::Failure::is_new);
 }
 
 void Tester::examine_new_failures() {

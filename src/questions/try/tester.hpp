@@ -49,7 +49,8 @@ struct Tester {
   /// Counts the warnings of a run, and tells each signature once.
   void warn(const Row& row, const TestResult& result);
 
-  /// If the program is only slow, later runs wait as long from the start.
+  /// Waits longer for what time may mend, unless the run has another new bug that ends the trial. If the
+  /// program is only slow, later runs wait as long from the start.
   Waited wait_for(const Row& row, const TestResult& failed);
 
   void note_pass(const Row& row, const TestResult& result);
@@ -57,17 +58,20 @@ struct Tester {
   /// Notes the lines that a row with one fault has logged, and the run without faults has not.
   void note_rare_lines(const Row& row, const TestResult& result);
 
-  /// Whether a failed run shows only signatures that came before.
-  bool is_old(const TestResult& result) const;
+  bool has_seen(const verdict::Failure& bug) const;
 
-  /// Counts the signatures of a failed run. Tells those that are new; of a fixed row, at least one.
-  void note_failure(const Row& row, const Waited& waited);
+  /// Counts the bugs of a run. Tells those that have not come before; of a fixed row, at least one. Those
+  /// that time may mend count only if they are known, have come before, or have outlasted the wait. Returns
+  /// whether one that counts is new.
+  bool note_bugs(const Row& row, const Waited& waited);
 
   /// Examines the first new failure. If the search keeps going, all.
   void examine_new_failures();
 
   /// Names the assertions that should hold some time and never did, and the known failures that never came.
   void tell_what_never_came() const;
+
+  Counterexample counterexample_of(const verdict::Failure& bug, const Row& row, const Waited& waited) const;
 };
 
 /// Runs each fixed row once, but only the first one if the program fails even there. Calls `search_early`

@@ -10,6 +10,7 @@
 
 #include "base/shard.hpp"
 #include "questions/shrink/shrink.hpp"
+#include "questions/try/coverage.hpp"
 #include "questions/try/row.hpp"
 #include "runner/progress.hpp"
 #include "runner/runner.hpp"
@@ -49,6 +50,8 @@ struct Counterexample {
   std::string text = {};                ///< of its row
   std::string why_known = {};           ///< from [[known]]; empty: it is new
   std::uint64_t count = 1;              ///< of the runs that showed it
+  std::string entry = {};               ///< the signature of that entry
+  bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
   std::string also = {};                ///< a later row that fails, too, and that Maelstrom can do
   std::uint64_t work = 0;               ///< of the run that failed
@@ -87,12 +90,13 @@ struct Trial {
   std::uint64_t runs = 0;         ///< that were judged
   bool has_virtual_time = false;  ///< else each run takes seconds, and there is no search
   std::vector<std::string> untested =
-      {};                             ///< rows without a verdict, whose faults the search did not test either
-  std::uint64_t rounds = 0;           ///< how many runs the search has made, with those before
-  std::uint64_t survived = 0;         ///< how many of its own passed
-  bool has_stopped = false;           ///< at a failure, so the other runs were not made
-  bool had_marathon = false;          ///< one of them had a very long fault
-  std::set<std::string> faults = {};  ///< the kinds that hit in some run
+      {};                      ///< rows without a verdict, whose faults the search did not test either
+  std::uint64_t rounds = 0;    ///< how many runs the search has made, with those before
+  std::uint64_t survived = 0;  ///< how many of its own passed
+  bool has_stopped = false;    ///< at a failure, so the other runs were not made
+  bool had_marathon = false;   ///< one of them had a very long fault
+  Reached reached = {};
+  std::set<std::string> drawn_kinds = {};  ///< of fault, that the search may draw
 
   std::vector<Counterexample> failures = {};           ///< in the order in which they came
   std::map<std::string, std::uint64_t> warnings = {};  ///< how many runs showed each, by signature

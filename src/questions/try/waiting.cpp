@@ -37,9 +37,8 @@ class Waiting {
       waited_.has_progress |= is_progressing;
       waited_.result = *std::move(result);
       waited_.quiet = *quiet;
-      if (!waited_.result.fails()) return agreed();
+      if (lacking() == 0) return agreed();
       waited_.too_short = *quiet;
-      if (lacking() == 0) return std::move(waited_);
     }
     if (is_progressing || waited_.quiet == first_ || runner_.interrupted())
       waited_.end = Waited::End::unknown;
@@ -86,11 +85,11 @@ class Waiting {
   /// Finds out how long it takes, within a factor of two.
   Waited agreed() {
     waited_.end = Waited::End::agrees;
-    while (2 * waited_.too_short < waited_.quiet) {
+    while (!waited_.result.fails() && 2 * waited_.too_short < waited_.quiet) {
       const Duration quiet = 2 * waited_.too_short;
       const std::optional<TestResult> result = run_with(quiet);
       if (!result) break;
-      (result->fails() ? waited_.too_short : waited_.quiet) = quiet;
+      (result->lacking() > 0 ? waited_.too_short : waited_.quiet) = quiet;
     }
     return std::move(waited_);
   }

@@ -17,8 +17,8 @@ std::optional<TestResult> run_row(runner::Runner& runner, const Subject& subject
 struct Waited {
   enum class End {
     fails,    ///< more time does not help, as far as the budget shows
-    agrees,   ///< after `quiet`, all nodes have all versions
-    unknown,  ///< the budget ended too early, or the user interrupted
+    agrees,   ///< after `quiet`, nothing is left that time may mend
+    unknown,  ///< there was no longer wait, the budget ended too early, or the user interrupted
   };
 
   End end;
@@ -27,6 +27,10 @@ struct Waited {
   bool has_progress;   ///< more time brought more versions
   TestResult result;   ///< of the run that decided
   std::uint64_t runs = 0;
+
+  static Waited not_at_all(const Row& row, TestResult result) {
+    return {End::unknown, row.quiet(), row.quiet(), false, std::move(result)};
+  }
 };
 
 /// `failed` is the result of `row`, in virtual time. Waits five minutes where `budget` allows, and
