@@ -67,23 +67,23 @@ function(optimise target level)
 endfunction()
 
 # All presets but `debug` compile the rooms as a few files, since most of the time goes into the headers of
-# libraries. `engine`, `worlds` and `calls` handle every message. `front` reads the input and writes the results.
+# libraries. `core`, `worlds` and `calls` handle every message. `front` reads the input and writes the results.
 # `asking` and `commands` change most often, and only call the others.
 if(CMAKE_UNITY_BUILD)
-  foreach(group engine calls worlds front asking commands)
+  foreach(group core calls worlds front asking commands)
     add_library(hearsay_${group} STATIC)
     # Fuzzers need to know which branches were taken. Tracing comparisons as well would slow down all tests.
     if(HEARSAY_FUZZ)
       target_compile_options(hearsay_${group} PRIVATE -fsanitize-coverage=inline-8bit-counters,pc-table)
     endif()
   endforeach()
-  target_link_libraries(hearsay_engine PUBLIC hearsay_worlds)
-  target_link_libraries(hearsay_calls PUBLIC hearsay_engine)
+  target_link_libraries(hearsay_core PUBLIC hearsay_worlds)
+  target_link_libraries(hearsay_calls PUBLIC hearsay_core)
   target_link_libraries(hearsay_worlds PUBLIC hearsay_front hearsay_calls)
   target_link_libraries(hearsay_asking PUBLIC hearsay_front)
   target_link_libraries(hearsay_commands PUBLIC hearsay_asking)
-  set_property(TARGET hearsay_engine PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
-  target_link_libraries(hearsay_front PUBLIC hearsay_engine)
+  set_property(TARGET hearsay_core PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
+  target_link_libraries(hearsay_front PUBLIC hearsay_core)
   optimise(hearsay_calls -O2)
   optimise(hearsay_worlds -O2)
   optimise(hearsay_front -O1)
@@ -91,19 +91,24 @@ if(CMAKE_UNITY_BUILD)
   optimise(hearsay_commands -Og)
   # Without this, tests under the address sanitizer take twice as long.
   if(HEARSAY_SANITIZE MATCHES address)
-    set_property(TARGET hearsay_engine hearsay_calls hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)
+    set_property(TARGET hearsay_core hearsay_calls hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)
   endif()
   # The linker keeps the first copy of each inline function. So programs list these objects first.
-  set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_engine> $<TARGET_OBJECTS:hearsay_calls>
+  set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_core> $<TARGET_OBJECTS:hearsay_calls>
                           $<TARGET_OBJECTS:hearsay_worlds>)
 endif()
 
-# room(NAME IN group FOLDER dir USES rooms... OWNS libraries...): the static library hearsay_NAME of the .cpp
-# files of `dir`. Rooms that use this one may not include a library that it owns. Most presets compile its
+# room(NAME IN group FOLDER dirs... WITHOUT subfolders... USES rooms... OWNS libraries...): the static library
+# hearsay_NAME of the .cpp files of `dirs`, without the subfolders that are other rooms.
+# Rooms that use this one may not include a library that it owns. Most presets compile its
 # files together, so no two of them may have helpers with the same name.
 function(room name)
-  cmake_parse_arguments(ROOM "" "IN;FOLDER" "USES;OWNS" ${ARGN})
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${ROOM_FOLDER}/*.cpp)
+  cmake_parse_arguments(ROOM "" "IN" "FOLDER;WITHOUT;USES;OWNS" ${ARGN})
+  list(TRANSFORM ROOM_FOLDER REPLACE "(.+)" "${PROJECT_SOURCE_DIR}/\\1/*.cpp" OUTPUT_VARIABLE patterns)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${patterns})
+  foreach(inner IN LISTS ROOM_WITHOUT)
+    list(FILTER sources EXCLUDE REGEX /${ROOM_FOLDER}/${inner}/)
+  endforeach()
   list(FILTER sources EXCLUDE REGEX /main.cpp$)
   if(CMAKE_UNITY_BUILD)
     set(library hearsay_${ROOM_IN})

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "measure/journal.hpp"
+#include "results/measure/journal.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::faults {

@@ -12,15 +12,15 @@
 
 #include "base/errors.hpp"
 #include "base/memory.hpp"
-#include "cli/annotate.hpp"
-#include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/examples.hpp"
-#include "cli/help.hpp"
+#include "cli/help/help.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/examples.hpp"
+#include "cli/input/unknown_word.hpp"
+#include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
-#include "cli/unknown_word.hpp"
 #include "faults/kinds.hpp"
-#include "protocol/protocols.hpp"
+#include "models/protocol/protocols.hpp"
 #include "runner/memory.hpp"
 
 namespace hearsay::cli {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "verdict/verdict.hpp"
+#include "results/verdict/verdict.hpp"
 
 namespace hearsay::cli {
 

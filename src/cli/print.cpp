@@ -13,7 +13,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
-#include "report/table.hpp"
+#include "results/report/table.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
-#include "host/own_files.hpp"
-#include "host/virtual_clock.hpp"
+#include "programs/host/own_files.hpp"
+#include "programs/host/virtual_clock.hpp"
 
 namespace hearsay::programs {
 namespace {

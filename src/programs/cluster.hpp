@@ -15,18 +15,18 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "host/disk.hpp"
-#include "host/folder.hpp"
-#include "host/guard.hpp"
-#include "host/net/directory.hpp"
-#include "host/net/stack.hpp"
-#include "host/node.hpp"
-#include "host/node_folder.hpp"
-#include "measure/journal.hpp"
+#include "engine/nodes.hpp"
 #include "programs/assertion_file.hpp"
 #include "programs/colours.hpp"
+#include "programs/host/disk.hpp"
+#include "programs/host/folder.hpp"
+#include "programs/host/guard.hpp"
+#include "programs/host/net/directory.hpp"
+#include "programs/host/net/stack.hpp"
+#include "programs/host/node.hpp"
+#include "programs/host/node_folder.hpp"
 #include "programs/log.hpp"
-#include "run/nodes.hpp"
+#include "results/measure/journal.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/scenario.hpp"
@@ -134,8 +134,8 @@ class Cluster {
 
   /// What faults did to the nodes. A pause stops only the node's program. A skew changes the clock of its
   /// commands, too, and works only in virtual time.
-  run::Nodes& faults() { return faults_; }
-  const run::Nodes& faults() const { return faults_; }
+  engine::Nodes& faults() { return faults_; }
+  const engine::Nodes& faults() const { return faults_; }
   void pause(NodeId node);
   void resume(NodeId node);
 
@@ -255,7 +255,7 @@ class Cluster {
   int at_once_ = 0;  // how often programs have run since time last advanced
   std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
   host::Folder folder_;
-  run::Nodes faults_;
+  engine::Nodes faults_;
   host::net::Directory directory_;
   host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;

@@ -17,10 +17,10 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "host/disk.hpp"
-#include "host/errors.hpp"
-#include "host/limits.hpp"
 #include "programs/cluster.hpp"
+#include "programs/host/disk.hpp"
+#include "programs/host/errors.hpp"
+#include "programs/host/limits.hpp"
 
 namespace hearsay::programs {
 

@@ -8,8 +8,8 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "checks/flaws.hpp"
 #include "faults/kinds.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/commands.hpp"
 
 namespace hearsay::programs {

@@ -10,8 +10,8 @@
 
 #include "faults/layer.hpp"
 #include "faults/node_control.hpp"
-#include "history/history.hpp"
 #include "programs/cluster.hpp"
+#include "programs/history/history.hpp"
 #include "programs/orchestrator.hpp"
 #include "programs/transport.hpp"
 #include "scenario/scenario.hpp"

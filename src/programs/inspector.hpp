@@ -13,9 +13,9 @@
 
 #include "base/batch.hpp"
 #include "base/time.hpp"
-#include "history/json_lines.hpp"
-#include "host/node.hpp"
-#include "measure/journal.hpp"
+#include "programs/history/json_lines.hpp"
+#include "programs/host/node.hpp"
+#include "results/measure/journal.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "run/finish.hpp"
-#include "workload/kinds.hpp"
+#include "engine/finish.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -18,7 +18,7 @@ class Replay {
       : spread_(spread),
         books_(books),
         ledger_(books.ledger),
-        healed_(run::heal_of(scenario)),
+        healed_(engine::heal_of(scenario)),
         is_timed_(workload::is_timed(workload::kind_of(scenario), scenario)),
         states_(scenario.cluster.nodes, What::is_ready) {}
 
@@ -149,7 +149,7 @@ Duration add_doubt(const Spread& spread, const measure::Ledger& ledger, Duration
 measure::Outcome outcome_of(const scenario::Scenario& scenario, const Spread& spread, const Books& books,
                             Tick end, bool interrupted, measure::Programs found) {
   Replay(scenario, spread, books).run(end);
-  measure::Outcome outcome = run::finish(scenario, books.network, books.ledger, end, interrupted);
+  measure::Outcome outcome = engine::finish(scenario, books.network, books.ledger, end, interrupted);
   std::erase_if(outcome.versions, [&](const measure::VersionRecord& version) {
     const auto slot = static_cast<Slot>(version.version - 1);
     return found.cut_short || !spread.acknowledged[slot] ||

@@ -4,20 +4,20 @@
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
-#include "measure/ledger.hpp"
-#include "measure/outcome.hpp"
+#include "engine/network.hpp"
+#include "engine/observer.hpp"
 #include "programs/event_log.hpp"
 #include "programs/timeline.hpp"
-#include "run/network.hpp"
-#include "run/observer.hpp"
+#include "results/measure/ledger.hpp"
+#include "results/measure/outcome.hpp"
 
 namespace hearsay::programs {
 
 /// What keeps the account of a run.
 struct Books {
-  const run::Network& network;
+  const engine::Network& network;
   measure::Ledger& ledger;
-  run::Observer& observer;
+  engine::Observer& observer;
   EventLog& events;
 };
 

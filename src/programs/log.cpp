@@ -11,7 +11,7 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
-#include "host/last_words.hpp"
+#include "programs/host/last_words.hpp"
 
 namespace hearsay::programs {
 

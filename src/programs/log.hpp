@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "host/descriptor.hpp"
+#include "programs/host/descriptor.hpp"
 
 namespace hearsay::programs {
 

@@ -4,7 +4,7 @@
 // models. Nobody sees the stamps of a program. So they follow the times of the writes, unless reads show that
 // an earlier one has won. No check rests on them.
 
-#include "history/history.hpp"
+#include "programs/history/history.hpp"
 #include "programs/timeline.hpp"
 
 namespace hearsay::programs {

@@ -15,13 +15,13 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
-#include "checks/judge.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
 #include "programs/phases.hpp"
 #include "programs/second_runs.hpp"
 #include "programs/time_modes.hpp"
 #include "programs/transport.hpp"
-#include "workload/kinds.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -29,10 +29,11 @@ namespace {
 constexpr NodeId kMostSideBySide = 50;  // each node needs some open files
 
 /// One run that may or may not be reported. It keeps what the observer would get, except for progress.
-class BufferedRun final : private run::Observer, private measure::EventSink {
+class BufferedRun final : private engine::Observer, private measure::EventSink {
  public:
   /// `sink` is that of the observer.
-  BufferedRun(scenario::Scenario scenario, run::Observer& observer, measure::EventSink* sink, Tick open_until)
+  BufferedRun(scenario::Scenario scenario, engine::Observer& observer, measure::EventSink* sink,
+              Tick open_until)
       : scenario_(std::move(scenario)), observer_(&observer), sink_(sink), open_until_(open_until) {}
 
   void start(bool is_virtual) {
@@ -55,7 +56,7 @@ class BufferedRun final : private run::Observer, private measure::EventSink {
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
   /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
-  void repeat(run::Observer& observer, const std::string& logs, bool notes) {
+  void repeat(engine::Observer& observer, const std::string& logs, bool notes) {
     BufferedRun second(scenario_, observer, nullptr, open_until_);
     second.scenario_.programs.logs = logs;
     second.scenario_.programs.keeps_journal = false;
@@ -68,7 +69,7 @@ class BufferedRun final : private run::Observer, private measure::EventSink {
   }
 
   /// Runs it again in virtual time, until the user lets it go on.
-  void repeat_with_stop(run::Observer& observer, const scenario::Stop& stop) {
+  void repeat_with_stop(engine::Observer& observer, const scenario::Stop& stop) {
     BufferedRun second(scenario_, observer, nullptr, open_until_);
     second.scenario_.programs.logs.clear();
     second.scenario_.programs.stop = stop;
@@ -76,14 +77,14 @@ class BufferedRun final : private run::Observer, private measure::EventSink {
   }
 
   /// Completes the signatures of its findings, and tests their blame.
-  void explain(run::Observer& observer) {
+  void explain(engine::Observer& observer) {
     SecondRuns second_runs(scenario_, observer, true, open_until_);
     second_runs.add_stacks(found().findings);
     if (!scenario_.programs.haste.trusts_causes) second_runs.verify_causes(found().findings);
   }
 
   /// Tells the observer what happened.
-  measure::Outcome report(run::Observer& observer) {
+  measure::Outcome report(engine::Observer& observer) {
     observer.ready({});
     for (const Version version : published_) observer.published(version);
     for (const Learned& each : learned_) observer.learned(each.version, each.at, each.holders, each.commits);
@@ -106,14 +107,14 @@ class BufferedRun final : private run::Observer, private measure::EventSink {
   void learned(Version version, Tick at, NodeId holders, bool commits) override {
     learned_.push_back({version, at, holders, commits});
   }
-  void progress(const run::Progress& progress) override { observer_->progress(progress); }
+  void progress(const engine::Progress& progress) override { observer_->progress(progress); }
   bool interrupted() override { return observer_->interrupted(); }
   measure::EventSink* events() override { return sink_ == nullptr ? nullptr : this; }
   void happened(const measure::Event& event) override { events_.push_back(event); }
   void reached(Tick) override {}
 
   scenario::Scenario scenario_;
-  run::Observer* observer_;
+  engine::Observer* observer_;
   measure::EventSink* sink_;
   Tick open_until_;
   Transcript transcript_;
@@ -133,7 +134,7 @@ void add_warnings(const measure::Programs& from, measure::Programs& to) {
 }
 
 /// Observes a run on another thread, where the real observer must not be called.
-class Stoppable final : public run::Observer {
+class Stoppable final : public engine::Observer {
  public:
   bool interrupted() override { return is_stopped_; }
   void stop() { is_stopped_ = true; }
@@ -144,7 +145,7 @@ class Stoppable final : public run::Observer {
 
 class OneSeed {
  public:
-  OneSeed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting)
+  OneSeed(const scenario::Scenario& scenario, engine::Observer& observer, Setting setting)
       : scenario_(scenario),
         pace_(transport_of(scenario).pace(scenario)),
         stop_(has_one_run() ? std::nullopt : std::exchange(scenario_.programs.stop, {})),
@@ -188,7 +189,7 @@ class OneSeed {
     if (!why.empty()) throw CannotRun(why);
   }
 
-  BufferedRun attempt(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
+  BufferedRun attempt(scenario::Scenario scenario, engine::Observer& observer, Tick open_until) const {
     BufferedRun made(std::move(scenario), observer, sink_, open_until);
     made.start(is_virtual_);
     return made;
@@ -222,7 +223,7 @@ class OneSeed {
   }
 
   /// Slow is not wrong: unless the scenario sets the quiet time, nodes get as long as in a timed run.
-  BufferedRun quiet(scenario::Scenario scenario, run::Observer& observer, Tick open_until) const {
+  BufferedRun quiet(scenario::Scenario scenario, engine::Observer& observer, Tick open_until) const {
     BufferedRun first = attempt(scenario, observer, open_until);
     const Duration longer = 2 * scenario.publish.deadline;
     if (has_one_run() || first.found().lacking == 0 || first.found().count_of(checks::kCrashes) > 0 ||
@@ -244,7 +245,7 @@ class OneSeed {
   scenario::Scenario scenario_;
   Pace pace_;
   std::optional<scenario::Stop> stop_;  // for a repeat, once it is known which run is reported
-  run::Observer& observer_;
+  engine::Observer& observer_;
   measure::EventSink* sink_;
   bool is_virtual_;
   bool has_second_processor_;
@@ -253,7 +254,7 @@ class OneSeed {
 
 }  // namespace
 
-measure::Outcome run_seed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting) {
+measure::Outcome run_seed(const scenario::Scenario& scenario, engine::Observer& observer, Setting setting) {
   return OneSeed(scenario, observer, setting).run();
 }
 

@@ -3,8 +3,8 @@
 // The runs of one seed. Reads that measure latency may also make a program converge. So the timed run gives
 // the figures, and a run without those reads must pass, too. The first failure in virtual time is repeated.
 
-#include "measure/outcome.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
@@ -16,6 +16,6 @@ struct Setting {
 
 /// The observer, and the logs of nodes, get the run whose outcome this returns. Throws what `run_once`
 /// throws.
-measure::Outcome run_seed(const scenario::Scenario& scenario, run::Observer& observer, Setting setting);
+measure::Outcome run_seed(const scenario::Scenario& scenario, engine::Observer& observer, Setting setting);
 
 }  // namespace hearsay::programs

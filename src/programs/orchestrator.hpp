@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "history/history.hpp"
 #include "programs/cluster.hpp"
+#include "programs/history/history.hpp"
 
 namespace hearsay::programs {
 

@@ -10,15 +10,15 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "checks/flaws.hpp"
-#include "checks/judge.hpp"
-#include "checks/signature.hpp"
+#include "engine/finish.hpp"
 #include "faults/heal.hpp"
-#include "host/errors.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/signature.hpp"
+#include "programs/host/errors.hpp"
 #include "programs/second_runs.hpp"
 #include "programs/timeout.hpp"
 #include "programs/world.hpp"
-#include "run/finish.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -31,7 +31,8 @@ constexpr Duration kStretchOfRound = 3 * kSecond;
 
 class Phases {
  public:
-  Phases(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript, Tick open_until)
+  Phases(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
+         Tick open_until)
       : scenario_(scenario),
         observer_(observer),
         pace_(transport_of(scenario).pace(scenario)),
@@ -172,7 +173,7 @@ class Phases {
     const auto real = std::chrono::steady_clock::now();
     if (real < next_progress_) return;
     next_progress_ = real + std::chrono::milliseconds(100);
-    observer_.progress(run::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
+    observer_.progress(engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
   }
 
   /// Whether a run in haste has shown what it was made for.
@@ -391,7 +392,7 @@ class Phases {
 
   const scenario::Scenario& scenario_;
   const scenario::Programs::Haste& haste_ = scenario_.programs.haste;
-  run::Observer& observer_;
+  engine::Observer& observer_;
   Pace pace_;
 
   Tick last_;  // the load ends then at the latest
@@ -410,17 +411,17 @@ class Phases {
 
 }  // namespace
 
-OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
+OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
                 Tick open_until) {
   return Phases(scenario, observer, transcript, open_until).run();
 }
 
-std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, run::Observer& observer) {
+std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, engine::Observer& observer) {
   Transcript unused;
   return Phases(scenario, observer, &unused, kNever).measure_calm();
 }
 
-NodeId count_writers(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual) {
+NodeId count_writers(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) {
   Transcript unused;
   return Phases(scenario, observer, is_virtual ? &unused : nullptr, kNever).count_writers();
 }

@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "history/record.hpp"
-#include "measure/outcome.hpp"
+#include "engine/observer.hpp"
+#include "programs/history/record.hpp"
 #include "programs/transcript.hpp"
-#include "run/observer.hpp"
+#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
@@ -26,15 +26,15 @@ struct OneRun {
 /// gets what nodes write, and this throws host::NotVirtual if a program cannot have virtual time. Throws
 /// CannotRun if the cluster does not form. Faults that have no end stay open until `open_until`, unless the
 /// run can end once all versions are everywhere.
-OneRun run_once(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript,
+OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
                 Tick open_until = kNever);
 
 // These two are for a scenario without faults.
 
 /// What the cluster does at rest, in virtual time. Nothing if the run is interrupted or broken off.
-std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, run::Observer& observer);
+std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, engine::Observer& observer);
 
 /// How many nodes take a write.
-NodeId count_writers(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual);
+NodeId count_writers(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);
 
 }  // namespace hearsay::programs

@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "base/errors.hpp"
-#include "host/errors.hpp"
-#include "host/guard.hpp"
+#include "programs/host/errors.hpp"
+#include "programs/host/guard.hpp"
 #include "programs/one_seed.hpp"
 #include "programs/time_modes.hpp"
 #include "programs/transport.hpp"
@@ -20,7 +20,7 @@ namespace hearsay::programs {
 
 /// Runs in virtual time go in parallel, since each depends only on its seed. A run in real time has the
 /// machine for itself. So has the first run of a program, which shows whether virtual time is possible.
-measure::Outcome run(const scenario::Scenario& scenario, run::Observer& observer) {
+measure::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer) {
   const std::string_view needs_virtual_time = transport_of(scenario).needs_virtual_time;
   static std::shared_mutex machine;
   std::shared_lock beside_others(machine, std::defer_lock);

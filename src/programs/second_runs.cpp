@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "base/errors.hpp"
-#include "checks/crash_report.hpp"
-#include "checks/excusing.hpp"
-#include "checks/judge.hpp"
-#include "checks/signature.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
+#include "programs/checks/crash_report.hpp"
+#include "programs/checks/excusing.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/signature.hpp"
 #include "programs/phases.hpp"
 #include "programs/transcript.hpp"
 #include "scenario/written.hpp"
@@ -69,7 +69,7 @@ Duration length_with_faults(const Scenario& scenario) {
 
 }  // namespace
 
-SecondRuns::SecondRuns(const Scenario& scenario, run::Observer& observer, bool is_virtual, Tick open_until)
+SecondRuns::SecondRuns(const Scenario& scenario, engine::Observer& observer, bool is_virtual, Tick open_until)
     : scenario_(scenario), unseen_(observer), is_virtual_(is_virtual), open_until_(open_until) {}
 
 // ---- Yardsticks.

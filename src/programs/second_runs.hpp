@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "history/excuses.hpp"
-#include "history/record.hpp"
-#include "measure/outcome.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "programs/history/excuses.hpp"
+#include "programs/history/record.hpp"
+#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
@@ -21,7 +21,8 @@ namespace hearsay::programs {
 class SecondRuns {
  public:
   /// The scenario and the observer must outlive this object. See `run_once` for `open_until`.
-  SecondRuns(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual, Tick open_until);
+  SecondRuns(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual,
+             Tick open_until);
 
   // ---- Yardsticks.
 
@@ -54,13 +55,13 @@ class SecondRuns {
   using Changes = std::pair<std::set<Fate>, std::set<Fate>>;
 
   /// Passes on nothing but an interruption.
-  class Unseen final : public run::Observer {
+  class Unseen final : public engine::Observer {
    public:
-    explicit Unseen(run::Observer& of_run) : outer_(&of_run) {}
+    explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
     bool interrupted() override { return outer_->interrupted(); }
 
    private:
-    run::Observer* outer_;
+    engine::Observer* outer_;
   };
 
   std::optional<std::vector<measure::Finding>> findings_of(const scenario::Scenario& other);

@@ -4,9 +4,9 @@
 #include <utility>
 #include <variant>
 
-#include "checks/excusing.hpp"
+#include "programs/checks/excusing.hpp"
 #include "programs/map_timeline.hpp"
-#include "workload/kinds.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 

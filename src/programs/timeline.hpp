@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/write.hpp"
-#include "history/history.hpp"
+#include "programs/history/history.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/flaws.hpp"
+#include "programs/checks/flaws.hpp"
 
 namespace hearsay::programs {
 

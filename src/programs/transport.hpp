@@ -11,16 +11,16 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/network.hpp"
 #include "faults/node_control.hpp"
-#include "history/history.hpp"
-#include "measure/ledger.hpp"
 #include "programs/cluster.hpp"
 #include "programs/event_log.hpp"
+#include "programs/history/history.hpp"
 #include "programs/inspector.hpp"
 #include "programs/transcript.hpp"
-#include "run/network.hpp"
-#include "workload/client.hpp"
-#include "workload/generator.hpp"
+#include "programs/workload/client.hpp"
+#include "programs/workload/generator.hpp"
+#include "results/measure/ledger.hpp"
 
 namespace hearsay::programs {
 
@@ -30,7 +30,7 @@ struct Parts {
   Cluster& cluster;
   history::History& history;
   const workload::Generator& generator;
-  run::Network& network;
+  engine::Network& network;
   measure::Ledger& ledger;
   EventLog& events;
   Inspector& inspector;

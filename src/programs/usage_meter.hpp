@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "history/history.hpp"
 #include "programs/cluster.hpp"
+#include "programs/history/history.hpp"
 
 namespace hearsay::programs {
 

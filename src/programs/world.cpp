@@ -7,23 +7,23 @@
 #include <fmt/format.h>
 
 #include "base/shown.hpp"
-#include "checks/crash_report.hpp"
-#include "checks/crashes.hpp"
-#include "checks/excusing.hpp"
-#include "checks/flaws.hpp"
-#include "checks/judge.hpp"
+#include "engine/finish.hpp"
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"
 #include "faults/restarts.hpp"
 #include "programs/checker.hpp"
+#include "programs/checks/crash_report.hpp"
+#include "programs/checks/crashes.hpp"
+#include "programs/checks/excusing.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
 #include "programs/learnings.hpp"
 #include "programs/time_modes.hpp"
-#include "run/finish.hpp"
 
 namespace hearsay::programs {
 namespace {
 
-Cluster::Options options_of(const scenario::Scenario& scenario, run::Observer& observer, bool is_virtual) {
+Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) {
   Cluster::Options options = {.is_abandoned = [&observer] { return observer.interrupted(); },
                               .may_hang = time_modes().is_virtual(scenario.programs)};
   for (const scenario::Fault& fault : scenario.faults) {
@@ -44,12 +44,12 @@ using history::NodeChange;
 using history::Phase;
 using history::PhaseChange;
 
-World::World(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript)
+World::World(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
     : scenario_(scenario),
       observer_(observer),
       events_(observer.events()),
       network_(scenario, {}),
-      ledger_(run::make_ledger(scenario)),
+      ledger_(engine::make_ledger(scenario)),
       cluster_(scenario.programs, scenario.cluster.nodes,
                options_of(scenario, observer, transcript != nullptr)),
       inspector_(scenario.programs, [this] { return cluster_.programs(); }),

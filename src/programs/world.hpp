@@ -10,17 +10,17 @@
 #include <string_view>
 #include <utility>
 
-#include "checks/checks.hpp"
+#include "engine/observer.hpp"
 #include "faults/cuts.hpp"
-#include "history/json_lines.hpp"
+#include "programs/checks/checks.hpp"
 #include "programs/control.hpp"
 #include "programs/cues.hpp"
+#include "programs/history/json_lines.hpp"
 #include "programs/second_runs.hpp"
 #include "programs/timeline.hpp"
 #include "programs/transport.hpp"
 #include "programs/usage_meter.hpp"
-#include "run/observer.hpp"
-#include "workload/last_writes.hpp"
+#include "programs/workload/last_writes.hpp"
 
 namespace hearsay::programs {
 
@@ -28,7 +28,7 @@ class World final : private Cluster::Listener, private history::Observer {
  public:
   /// If `transcript` is not null, time is virtual, and `transcript` gets what nodes write. Then every
   /// function that lets nodes run may throw host::NotVirtual. All arguments must outlive the world.
-  World(const scenario::Scenario& scenario, run::Observer& observer, Transcript* transcript);
+  World(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript);
 
   /// Starts the programs. In virtual time, each starts at a moment within kStartsWithin that the seed draws.
   /// When the cluster has formed, call `begin`: that instant is time 0. Until then, times count from the
@@ -131,9 +131,9 @@ class World final : private Cluster::Listener, private history::Observer {
   bool is_panic(NodeId node, const Ending& ending, bool is_inside) const override;
 
   const scenario::Scenario& scenario_;
-  run::Observer& observer_;
+  engine::Observer& observer_;
   EventLog events_;
-  run::Network network_;
+  engine::Network network_;
   measure::Ledger ledger_;
   Cluster cluster_;
   Inspector inspector_;

@@ -7,10 +7,10 @@
 #include <set>
 
 #include "base/shown.hpp"
-#include "checks/flaws.hpp"
-#include "checks/signature.hpp"
 #include "faults/played.hpp"
-#include "report/markdown.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/signature.hpp"
+#include "results/report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "report/report.hpp"
-#include "verdict/failure.hpp"
+#include "results/report/report.hpp"
+#include "results/verdict/failure.hpp"
 
 namespace hearsay::questions {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "report/report.hpp"
+#include "results/report/report.hpp"
+#include "results/verdict/change.hpp"
 #include "scenario/scenario.hpp"
-#include "verdict/change.hpp"
 
 namespace hearsay::questions {
 

@@ -11,12 +11,12 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "questions/earlier_presets.hpp"
-#include "report/result_tables.hpp"
+#include "results/report/result_tables.hpp"
+#include "results/verdict/change.hpp"
+#include "results/verdict/comparable.hpp"
+#include "results/verdict/doubt.hpp"
+#include "results/verdict/verdict.hpp"
 #include "runner/runs_at_once.hpp"
-#include "verdict/change.hpp"
-#include "verdict/comparable.hpp"
-#include "verdict/doubt.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::questions {
 namespace {

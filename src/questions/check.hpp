@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "baseline/baseline.hpp"
 #include "questions/changes.hpp"
-#include "report/check.hpp"
+#include "results/baseline/baseline.hpp"
+#include "results/report/check.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 

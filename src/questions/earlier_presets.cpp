@@ -7,7 +7,7 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "protocol/protocols.hpp"
+#include "models/protocol/protocols.hpp"
 #include "scenario/keys.hpp"
 
 namespace hearsay::questions {

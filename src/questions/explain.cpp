@@ -4,10 +4,10 @@
 #include <map>
 #include <utility>
 
-#include "checks/judge.hpp"
+#include "programs/checks/judge.hpp"
 #include "questions/remedies.hpp"
-#include "questions/shrink/shrink.hpp"
 #include "questions/story.hpp"
+#include "search/shrink/shrink.hpp"
 
 namespace hearsay::questions {
 namespace {

@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "measure/event.hpp"
-#include "measure/outcome.hpp"
-#include "page/recording.hpp"
+#include "results/measure/event.hpp"
+#include "results/measure/outcome.hpp"
+#include "results/page/recording.hpp"
+#include "results/verdict/failure.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
-#include "verdict/failure.hpp"
 
 namespace hearsay::questions {
 

@@ -14,17 +14,17 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/kinds.hpp"
+#include "programs/checks/kinds.hpp"
 #include "questions/limit_of_runs.hpp"
 #include "questions/remedies.hpp"
-#include "report/comparison_cells.hpp"
+#include "results/report/comparison_cells.hpp"
+#include "results/verdict/beta.hpp"
+#include "results/verdict/demand.hpp"
+#include "results/verdict/stretches.hpp"
+#include "results/verdict/unchecked.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "runner/runner.hpp"
-#include "verdict/beta.hpp"
-#include "verdict/demand.hpp"
-#include "verdict/stretches.hpp"
-#include "verdict/unchecked.hpp"
 
 namespace hearsay::questions {
 namespace {

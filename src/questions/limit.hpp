@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "questions/variant.hpp"
-#include "report/limit.hpp"
+#include "results/report/limit.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {

@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "base/errors.hpp"
-#include "checks/kinds.hpp"
-#include "report/comparison_cells.hpp"
-#include "verdict/stretches.hpp"
+#include "programs/checks/kinds.hpp"
+#include "results/report/comparison_cells.hpp"
+#include "results/verdict/stretches.hpp"
 
 namespace hearsay::questions {
 namespace {

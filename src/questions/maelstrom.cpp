@@ -11,10 +11,10 @@
 #include "base/errors.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
-#include "checks/judge.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/workload/kinds.hpp"
 #include "scenario/written.hpp"
-#include "workload/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {

@@ -17,11 +17,11 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/kinds.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/workload/kinds.hpp"
+#include "programs/workload/map.hpp"
 #include "questions/story.hpp"
-#include "report/table.hpp"
-#include "workload/kinds.hpp"
-#include "workload/map.hpp"
+#include "results/report/table.hpp"
 
 namespace hearsay::questions {
 namespace {

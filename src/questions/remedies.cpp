@@ -11,12 +11,12 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
-#include "protocol/protocols.hpp"
+#include "models/protocol/protocols.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/workload/kinds.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "scenario/written.hpp"
-#include "workload/kinds.hpp"
 
 namespace hearsay::questions {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "measure/outcome.hpp"
-#include "page/recording.hpp"
+#include "results/measure/outcome.hpp"
+#include "results/page/recording.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 

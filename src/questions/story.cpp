@@ -10,8 +10,8 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "questions/narration.hpp"
-#include "report/characters.hpp"
-#include "report/table.hpp"
+#include "results/report/characters.hpp"
+#include "results/report/table.hpp"
 
 namespace hearsay::questions {
 

@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
-#include "measure/event.hpp"
-#include "measure/outcome.hpp"
+#include "results/measure/event.hpp"
+#include "results/measure/outcome.hpp"
+#include "results/verdict/failure.hpp"
 #include "scenario/scenario.hpp"
-#include "verdict/failure.hpp"
 
 namespace hearsay::questions {
 

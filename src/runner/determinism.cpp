@@ -14,9 +14,9 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "measure/event_digest.hpp"
-#include "measure/journal.hpp"
-#include "report/trace.hpp"
+#include "results/measure/event_digest.hpp"
+#include "results/measure/journal.hpp"
+#include "results/report/trace.hpp"
 #include "runner/listening.hpp"
 
 namespace hearsay::runner {
@@ -71,7 +71,7 @@ File trace_of(const scenario::Scenario& scenario, const std::function<void(measu
 std::string shown(const std::string& line) { return line.empty() ? "(the trace has ended)" : line; }
 
 /// Runs the scenario twice more, and says how the two traces differ.
-std::string explanation(const Run& run, const scenario::Scenario& scenario, run::Observer& observer) {
+std::string explanation(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
   bool interrupted = false;
   const auto once = [&](measure::EventSink& sink) {
     Listening listening(observer, sink);
@@ -86,7 +86,7 @@ std::string explanation(const Run& run, const scenario::Scenario& scenario, run:
 }
 
 /// The outcome of a run, with the digest of its events.
-measure::Outcome digested(const Run& run, const scenario::Scenario& scenario, run::Observer& observer) {
+measure::Outcome digested(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
   measure::EventDigest digest;
   Listening listening(observer, digest);
   measure::Outcome outcome = run(scenario, listening);
@@ -102,7 +102,7 @@ std::string shown(const measure::Journal::Message& message) {
 /// Events do not have the bytes of messages, and a journal does. A program is no part of Hearsay, so a
 /// difference is no bug of Hearsay's.
 measure::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
-                                  run::Observer& observer) {
+                                  engine::Observer& observer) {
   scenario.programs.keeps_journal = true;
   measure::Outcome outcome = run(scenario, observer);
   if (outcome.lag)
@@ -137,7 +137,7 @@ std::optional<Difference> first_difference(const scenario::Scenario& scenario,
 
 Run checked(Run run, Run again) {
   return [run = std::move(run), again = std::move(again)](const scenario::Scenario& scenario,
-                                                          run::Observer& observer) {
+                                                          engine::Observer& observer) {
     if (!scenario.programs.command.empty()) return checked_programs(run, again, scenario, observer);
     measure::Outcome outcome = digested(run, scenario, observer);
     if (outcome.interrupted) return outcome;

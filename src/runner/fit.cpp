@@ -19,10 +19,10 @@
 
 #include "base/errors.hpp"
 #include "base/free_memory.hpp"
+#include "models/sim/simulation.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/memory.hpp"
 #include "runner/progress.hpp"
-#include "sim/simulation.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -132,7 +132,7 @@ scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
   if (getppid() != parent) _exit(1);
   std::set_new_handler([] { _exit(1); });  // the real run reports any error
   std::set_terminate([] { _exit(1); });
-  run::Observer observer;
+  engine::Observer observer;
   (with_events ? sim::run_event_by_event : sim::run)(scenario, observer);
   _exit(0);
 }

@@ -5,23 +5,23 @@
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
-#include "measure/event.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "results/measure/event.hpp"
 
 namespace hearsay::runner {
 
 /// An observer that passes the events of a run to a sink, and everything to another observer.
-class Listening : public run::Observer, private measure::EventSink {
+class Listening : public engine::Observer, private measure::EventSink {
  public:
   /// `observer` and `sink` must outlive this object.
-  Listening(run::Observer& observer, measure::EventSink& sink) : observer_(observer), sink_(sink) {}
+  Listening(engine::Observer& observer, measure::EventSink& sink) : observer_(observer), sink_(sink) {}
 
   void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
   void published(Version version) override { observer_.published(version); }
   void learned(Version version, Tick at, NodeId holders, bool commits) override {
     observer_.learned(version, at, holders, commits);
   }
-  void progress(const run::Progress& progress) override { observer_.progress(progress); }
+  void progress(const engine::Progress& progress) override { observer_.progress(progress); }
   bool interrupted() override { return observer_.interrupted(); }
 
   measure::EventSink* events() override {
@@ -39,7 +39,7 @@ class Listening : public run::Observer, private measure::EventSink {
     if (its_sink_ != nullptr) its_sink_->reached(now);
   }
 
-  run::Observer& observer_;
+  engine::Observer& observer_;
   measure::EventSink& sink_;
   measure::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
 };

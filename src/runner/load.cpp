@@ -6,14 +6,14 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "checks/kinds.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
-#include "protocol/protocols.hpp"
+#include "models/protocol/protocols.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/workload/kinds.hpp"
+#include "results/verdict/during.hpp"
+#include "results/verdict/verdict.hpp"
 #include "runner/worlds.hpp"
-#include "verdict/during.hpp"
-#include "verdict/verdict.hpp"
-#include "workload/kinds.hpp"
 
 namespace hearsay::runner {
 namespace {

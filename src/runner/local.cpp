@@ -6,10 +6,10 @@
 #include <mutex>
 #include <utility>
 
+#include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/runs_at_once.hpp"
 #include "runner/worlds.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -24,7 +24,7 @@ class SignalWatch final : public Watch {
   void learned(Version version, Tick at, NodeId holders, bool commits) override {
     watch_.learned(version, at, holders, commits);
   }
-  void progress(const run::Progress& progress) override { watch_.progress(progress); }
+  void progress(const engine::Progress& progress) override { watch_.progress(progress); }
   measure::EventSink* events() override { return watch_.events(); }
   void done(std::uint32_t runs) override { watch_.done(runs); }
 
@@ -45,7 +45,7 @@ class SignalRowWatch final : public RowWatch {
   RowWatch& watch_;
 };
 
-measure::Outcome run_in_its_world(const scenario::Scenario& scenario, run::Observer& observer) {
+measure::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
   measure::Outcome outcome = world_named(scenario.world).run(scenario, observer);
   outcome.facts = verdict::facts_of(scenario, outcome);
   return outcome;

@@ -47,7 +47,7 @@ Progress::Progress(Listener& listener, std::optional<Duration> limit, std::uint3
   if (runs > 1) done(0);
 }
 
-void Progress::progress(const run::Progress& progress) {
+void Progress::progress(const engine::Progress& progress) {
   if (runs_ > 1) return;
   line_.say(fmt::format("{}{:.1f} s of at most {:.1f} s, {} versions published, {} committed, {} messages",
                         what_, seconds(progress.now), seconds(progress.end), progress.published,

@@ -88,7 +88,7 @@ class Progress final : public TimeLimit {
   Progress(Listener& listener, std::optional<Duration> limit, std::uint32_t runs,
            const std::string& what = "");
 
-  void progress(const run::Progress& progress) override;
+  void progress(const engine::Progress& progress) override;
   void done(std::uint32_t runs) override;
 
  private:

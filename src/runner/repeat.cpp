@@ -67,7 +67,7 @@ class Repeater {
     scenario::set_seed(scenario, scenario.seed + index);
     // A run that no longer counts is cut short.
     Share share([this, index] { return index >= limit_ || watch_.interrupted(); });
-    run::Observer& observer = jobs_ == 1 ? static_cast<run::Observer&>(watch_) : share;
+    engine::Observer& observer = jobs_ == 1 ? static_cast<engine::Observer&>(watch_) : share;
     try {
       return {.outcome = run_(scenario, observer)};
     } catch (...) {

@@ -7,18 +7,18 @@
 #include <functional>
 #include <optional>
 
-#include "measure/outcome.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::runner {
 
 /// Runs a scenario once, from start to end.
-using Run = std::function<measure::Outcome(const scenario::Scenario& scenario, run::Observer& observer)>;
+using Run = std::function<measure::Outcome(const scenario::Scenario& scenario, engine::Observer& observer)>;
 
 /// Watches over all runs of a scenario. With one job, each run reports to it as to any observer. With several
 /// jobs, runs only call `interrupted`, from their threads.
-class Watch : public run::Observer {
+class Watch : public engine::Observer {
  public:
   /// Reports how many runs are done. Calls never overlap.
   virtual void done(std::uint32_t /*runs*/) {}

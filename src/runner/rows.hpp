@@ -8,7 +8,7 @@
 #include <functional>
 #include <vector>
 
-#include "measure/outcome.hpp"
+#include "results/measure/outcome.hpp"
 #include "runner/repeat.hpp"
 #include "scenario/scenario.hpp"
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -33,7 +33,7 @@ const measure::Outcome* outcome_unless_refused(const Runs& run) {
 
 Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t asked) {
   return [run = std::move(run), first = scenario.seed, asked](const scenario::Scenario& one,
-                                                              run::Observer& observer) {
+                                                              engine::Observer& observer) {
     measure::Outcome outcome = run(one, observer);
     outcome.facts = verdict::facts_of(one, outcome);
     outcome.added = one.seed - first < asked ? 0 : 1;

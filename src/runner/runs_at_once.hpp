@@ -8,8 +8,8 @@
 #include <optional>
 #include <utility>
 
-#include "measure/outcome.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "results/measure/outcome.hpp"
 
 namespace hearsay::runner {
 
@@ -47,7 +47,7 @@ inline void merge_next(std::optional<measure::Outcome>& merged, measure::Outcome
 }
 
 /// The observer of one of several runs at once. It only says whether the run is to end.
-class Share final : public run::Observer {
+class Share final : public engine::Observer {
  public:
   explicit Share(std::function<bool()> interrupted) : interrupted_(std::move(interrupted)) {}
   bool interrupted() override { return interrupted_(); }

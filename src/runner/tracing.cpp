@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "report/trace.hpp"
+#include "results/report/trace.hpp"
 #include "runner/listening.hpp"
 
 namespace hearsay::runner {
@@ -11,7 +11,7 @@ namespace {
 /// Ends a run whose trace cannot be written.
 class Tracing final : public Listening {
  public:
-  Tracing(run::Observer& observer, report::TraceWriter& writer)
+  Tracing(engine::Observer& observer, report::TraceWriter& writer)
       : Listening(observer, writer), writer_(writer) {}
 
   bool interrupted() override { return writer_.failed() || Listening::interrupted(); }
@@ -20,7 +20,7 @@ class Tracing final : public Listening {
   report::TraceWriter& writer_;
 };
 
-measure::Outcome run_tracing(const Run& run, const scenario::Scenario& scenario, run::Observer& observer,
+measure::Outcome run_tracing(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer,
                              report::TraceWriter& writer) {
   Tracing tracing(observer, writer);
   try {
@@ -35,7 +35,7 @@ measure::Outcome run_tracing(const Run& run, const scenario::Scenario& scenario,
 
 Run traced(Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
   return [run = std::move(run), trace = std::move(trace), first_seed](const scenario::Scenario& scenario,
-                                                                      run::Observer& observer) {
+                                                                      engine::Observer& observer) {
     std::optional<std::uint32_t> number;
     if (first_seed) number = static_cast<std::uint32_t>(scenario.seed - *first_seed);
     report::TraceWriter writer(trace.file, trace.name, scenario, number);

@@ -5,9 +5,9 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
+#include "models/sim/simulation.hpp"
 #include "programs/programs.hpp"
-#include "sim/simulation.hpp"
 
 namespace hearsay::runner {
 const std::vector<WorldKind>& worlds() {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "measure/outcome.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "results/measure/outcome.hpp"
 #include "runner/fit.hpp"
 #include "scenario/scenario.hpp"
 
@@ -16,7 +16,7 @@ namespace hearsay::runner {
 
 struct WorldKind {
   std::string_view name;
-  measure::Outcome (*run)(const scenario::Scenario& scenario, run::Observer& observer);
+  measure::Outcome (*run)(const scenario::Scenario& scenario, engine::Observer& observer);
   bool deterministic;  ///< one scenario and seed always give one trace, and its digest
 };
 

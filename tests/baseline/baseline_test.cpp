@@ -1,4 +1,4 @@
-#include "baseline/baseline.hpp"
+#include "results/baseline/baseline.hpp"
 
 #include <gtest/gtest.h>
 

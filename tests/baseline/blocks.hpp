@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "baseline/baseline.hpp"
+#include "results/baseline/baseline.hpp"
 
 namespace hearsay::baseline {
 

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "baseline/baseline.hpp"
-#include "baseline/rows.hpp"
+#include "results/baseline/baseline.hpp"
+#include "results/baseline/rows.hpp"
 #include "tests/baseline/blocks.hpp"
 
 namespace hearsay::baseline {

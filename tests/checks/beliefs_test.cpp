@@ -1,9 +1,9 @@
-#include "checks/beliefs.hpp"
+#include "programs/checks/beliefs.hpp"
 
 #include <gtest/gtest.h>
 
-#include "checks/flaws.hpp"
-#include "checks/kinds.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
 
 namespace hearsay::checks {
 namespace {

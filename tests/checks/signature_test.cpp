@@ -1,4 +1,4 @@
-#include "checks/signature.hpp"
+#include "programs/checks/signature.hpp"
 
 #include <gtest/gtest.h>
 

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "checks/checks.hpp"
-#include "checks/excusing.hpp"
-#include "checks/flaws.hpp"
+#include "programs/checks/checks.hpp"
+#include "programs/checks/excusing.hpp"
+#include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <tuple>
 
-#include "host/private_paths.hpp"
+#include "programs/host/private_paths.hpp"
 #include "tests/cli/servers.hpp"
 #include "tests/support/build.hpp"
 

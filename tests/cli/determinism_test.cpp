@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/check.hpp"
-#include "measure/event_digest.hpp"
+#include "results/measure/event_digest.hpp"
 #include "runner/worlds.hpp"
 #include "tests/cli/process.hpp"
 
@@ -79,7 +79,7 @@ class Planned {
   explicit Planned(std::vector<One> runs) : runs_(std::move(runs)) {}
 
   runner::Run run() {
-    return [this](const scenario::Scenario& scenario, run::Observer& observer) {
+    return [this](const scenario::Scenario& scenario, engine::Observer& observer) {
       const One& one = runs_.at(done_++);
       one.tell(*observer.events());
       measure::Outcome outcome;
@@ -99,7 +99,7 @@ class Planned {
 measure::Outcome check(Planned& world) {
   scenario::Scenario scenario;
   scenario.seed = 7;
-  run::Observer observer;
+  engine::Observer observer;
   return runner::checked(world.run(), world.run())(scenario, observer);
 }
 

@@ -1,6 +1,6 @@
 // What `hearsay list` says about keys and faults is complete and true.
 
-#include "cli/keys.hpp"
+#include "cli/help/keys.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -26,7 +26,7 @@ TEST(ListedKeys, EachHasAMeaningADefaultAndValues) {
   for (const KeysOfTable& table : keys_of_scenarios())
     for (const Key& key : table.keys) {
       if (!key.is_listed) continue;
-      SCOPED_TRACE(table.table + '.' + key.name + ": explain it in src/cli/key_meanings.cpp");
+      SCOPED_TRACE(table.table + '.' + key.name + ": explain it in src/cli/help/key_meanings.cpp");
       EXPECT_THAT(key.takes, Not(IsEmpty()));
       EXPECT_THAT(key.meanings, Not(IsEmpty()));
       for (const Meaning& meaning : key.meanings) {

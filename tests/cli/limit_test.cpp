@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "models/theory/push_law.hpp"
 #include "tests/cli/process.hpp"
-#include "theory/push_law.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "store/sqlite.hpp"
+#include "results/store/sqlite.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

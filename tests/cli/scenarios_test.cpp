@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/load.hpp"
+#include "cli/input/load.hpp"
 #include "tests/cli/process.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/scenario_folder.hpp"

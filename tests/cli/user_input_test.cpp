@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/unicode.hpp"
+#include "cli/input/shell_command.hpp"
 #include "cli/print.hpp"
-#include "cli/shell_command.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

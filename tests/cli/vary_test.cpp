@@ -1,10 +1,10 @@
-#include "cli/vary.hpp"
+#include "cli/input/vary.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "base/errors.hpp"
-#include "cli/variants.hpp"
+#include "cli/input/variants.hpp"
 
 namespace hearsay::cli {
 namespace {

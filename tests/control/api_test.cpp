@@ -1,4 +1,4 @@
-#include "control/api.hpp"
+#include "models/control/api.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "faults/kinds.hpp"
-#include "protocol/protocols.hpp"
+#include "models/protocol/protocols.hpp"
 #include "tests/control/fake_cluster.hpp"
 
 namespace hearsay::control {

@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
-#include "control/api.hpp"
-#include "control/json_tree.hpp"
+#include "models/control/api.hpp"
+#include "models/control/json_tree.hpp"
 #include "scenario/toml.hpp"
 #include "tests/control/fake_cluster.hpp"
 #include "tests/support/bad_faults.hpp"

@@ -3,7 +3,7 @@
 #include <set>
 #include <vector>
 
-#include "control/controlled.hpp"
+#include "models/control/controlled.hpp"
 
 namespace hearsay::control {
 

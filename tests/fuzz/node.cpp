@@ -17,8 +17,8 @@
 #include <string_view>
 #include <vector>
 
-#include "live/loop.hpp"
-#include "live/node_server.hpp"
+#include "models/live/loop.hpp"
+#include "models/live/node_server.hpp"
 
 namespace {
 

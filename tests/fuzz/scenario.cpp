@@ -10,9 +10,9 @@
 
 #include "base/errors.hpp"
 #include "faults/kinds.hpp"
+#include "results/verdict/verdict.hpp"
 #include "scenario/reader.hpp"
 #include "tests/support/written.hpp"
-#include "verdict/verdict.hpp"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "host/net/directory.hpp"
+#include "programs/host/net/directory.hpp"
 
 #include <gtest/gtest.h>
 

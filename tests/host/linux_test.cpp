@@ -9,7 +9,7 @@
 #include <random>
 #include <string>
 
-#include "host/guard.hpp"
+#include "programs/host/guard.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "host/errors.hpp"
+#include "programs/host/errors.hpp"
 #include "tests/host/written.hpp"
 
 namespace hearsay::host {

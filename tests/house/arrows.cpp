@@ -134,22 +134,22 @@ const Arrows& designed_arrows() {
       {"wire", {"base", "protocol"}},
       {"measure", {"base"}},
       {"faults", {"base", "scenario", "measure"}},
-      {"run", {"base", "scenario", "measure", "faults", "protocol", "wire"}},
-      {"columns", {"base", "scenario", "measure", "faults", "run"}},
-      {"sim", {"run", "columns"}},
+      {"engine", {"base", "scenario", "measure", "faults", "protocol", "wire"}},
+      {"columns", {"base", "scenario", "measure", "faults", "engine"}},
+      {"sim", {"engine", "columns"}},
       {"control", {"base", "scenario", "measure", "faults"}},
-      {"live", {"run", "control", "page"}},
+      {"live", {"engine", "control", "page"}},
       {"host", {"base"}},
       {"history", {"base", "scenario", "measure"}},
       {"workload", {"history"}},
       {"checks", {"history", "workload"}},
-      {"programs", {"host", "checks", "faults", "run"}},
+      {"programs", {"host", "checks", "faults", "engine"}},
       {"theory", {"base", "scenario"}},
       {"verdict", {"base", "scenario", "measure", "checks"}},
       {"baseline", {"base", "scenario", "measure", "verdict"}},
       {"store", {"base", "measure"}},
       {"report", {"base", "scenario", "measure", "checks", "verdict"}},
-      {"page", {"base", "scenario", "measure", "faults", "run", "report"}},
+      {"page", {"base", "scenario", "measure", "faults", "engine", "report"}},
       {"runner", {"sim", "live", "programs", "verdict", "report"}},
       {"search", {"base", "scenario", "measure", "faults"}},
       {"questions", {"runner", "baseline", "page", "search"}},
@@ -162,7 +162,10 @@ const Arrows& designed_arrows() {
 }
 
 std::string room_of(const std::string& path) {
-  static const std::regex folders(R"(^(?:src/|tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
+  static const std::regex folders(
+      R"(^(?:src/(?:models/|results/|programs/(?=host/|history/|workload/|checks/))?|)"
+      R"(tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
+  if (path.starts_with("src/search/try/") || path.starts_with("src/search/shrink/")) return "questions";
   std::smatch match;
   return std::regex_match(path, match, folders) ? match[1].str() : "";
 }
@@ -181,7 +184,7 @@ Arrows arrows_of_cmake(const std::string& text) {
     std::istringstream words((*match)[2]);
     bool using_rooms = false;
     for (std::string word; words >> word;) {
-      if (word == "USES" || word == "OWNS" || word == "FOLDER")
+      if (word == "USES" || word == "OWNS" || word == "FOLDER" || word == "WITHOUT")
         using_rooms = word == "USES";
       else if (using_rooms && word.find_first_of(":$") == std::string::npos)
         uses.insert(word);

@@ -21,14 +21,14 @@ using Arrows = std::map<std::string, std::set<std::string>>;
 /// The arrows of the design. A room may include the rooms that it uses, directly or through others.
 const Arrows& designed_arrows();
 
-/// The room that a file belongs to: "live" for src/live/server.cpp, "faults"; "bench" for
+/// The room that a file belongs to: "live" for src/models/live/server.cpp, "faults"; "bench" for
 /// tools/bench/, "study" for tools/study/.
 std::string room_of(const std::string& path);
 
 /// Every include that breaks the arrows, uses a library that another room owns, or brings Boost into a header
-/// or a second file: "src/protocol/push.cpp:3: protocol may not include run/engine.hpp". `sources` must hold
-/// all files that could be included: any other include counts as one of a library. Also every file of
-/// `questions` that could print, or start a run without its runner.
+/// or a second file: "src/models/protocol/push.cpp:3: protocol may not include run/engine.hpp". `sources`
+/// must hold all files that could be included: any other include counts as one of a library. Also every file
+/// of `questions` that could print, or start a run without its runner.
 std::vector<std::string> violations(const std::vector<Source>& sources);
 
 /// The arrows in the room(...) lines of a CMakeLists.txt.

@@ -38,16 +38,17 @@ const std::vector<Source>& tree() {
 /// A small source tree without violations.
 const std::vector<Source> kHouse = {
     {"src/base/ids.hpp", ""},
-    {"src/protocol/push.hpp", "#pragma once\n#include \"base/ids.hpp\"\n"},
-    {"src/measure/ledger.hpp", "#include <base/ids.hpp>\n"},
-    {"faults/drop.hpp", "#include \"measure/ledger.hpp\"\n"},
-    {"src/run/engine.hpp", "#include \"faults/drop.hpp\"\n"},
-    {"src/live/server.hpp", "#include \"run/engine.hpp\"\n#include \"base/ids.hpp\"\n"},
-    {"src/live/server.cpp", "#include \"server.hpp\"\n#include <curl/curl.h>\n#include <event2/http.h>\n"},
+    {"src/models/protocol/push.hpp", "#pragma once\n#include \"base/ids.hpp\"\n"},
+    {"src/results/measure/ledger.hpp", "#include <base/ids.hpp>\n"},
+    {"faults/drop.hpp", "#include \"results/measure/ledger.hpp\"\n"},
+    {"src/engine/engine.hpp", "#include \"faults/drop.hpp\"\n"},
+    {"src/models/live/server.hpp", "#include \"engine/engine.hpp\"\n#include \"base/ids.hpp\"\n"},
+    {"src/models/live/server.cpp",
+     "#include \"server.hpp\"\n#include <curl/curl.h>\n#include <event2/http.h>\n"},
     {"src/scenario/toml.cpp", "#include <toml++/toml.h>\n"},
-    {"src/verdict/intervals.cpp", "#include <boost/math/distributions/beta.hpp>\n"},
-    {"tools/bench/bare.cpp", "#include <curl/curl.h>\n#include \"live/server.hpp\"\n"},
-    {"src/cli/main.cpp", "#include \"live/server.hpp\"\n#include <vector>\n"},
+    {"src/results/verdict/intervals.cpp", "#include <boost/math/distributions/beta.hpp>\n"},
+    {"tools/bench/bare.cpp", "#include <curl/curl.h>\n#include \"models/live/server.hpp\"\n"},
+    {"src/cli/main.cpp", "#include \"models/live/server.hpp\"\n#include <vector>\n"},
 };
 
 std::vector<std::string> violations_with(const Source& added) {
@@ -73,7 +74,7 @@ TEST(Arrows, TheBuildSaysTheSame) {
 TEST(Arrows, BuildLinesAreUnderstood) {
   const Arrows arrows = arrows_of_cmake(
       "# room(old FOLDER src/old)\nroom(base FOLDER src/base USES fmt::fmt)\n"
-      "room(run FOLDER src/run\n     USES base protocol OWNS Some::library)\nroom(rest FOLDER rest OWNS "
+      "room(run FOLDER src/engine\n     USES base protocol OWNS Some::library)\nroom(rest FOLDER rest OWNS "
       "thing)\n");
   EXPECT_EQ(arrows, (Arrows{{"base", {}}, {"run", {"base", "protocol"}}, {"rest", {}}}));
 }
@@ -81,7 +82,7 @@ TEST(Arrows, BuildLinesAreUnderstood) {
 TEST(Arrows, AGoodHouseIsAccepted) { EXPECT_THAT(violations(kHouse), IsEmpty()); }
 
 TEST(Arrows, RoomsOfFiles) {
-  EXPECT_EQ(room_of("src/live/server.cpp"), "live");
+  EXPECT_EQ(room_of("src/models/live/server.cpp"), "live");
   EXPECT_EQ(room_of("faults/drop.cpp"), "faults");
   EXPECT_EQ(room_of("src/cli/main.cpp"), "cli");
   EXPECT_EQ(room_of("tools/bench/bare.cpp"), "bench");
@@ -89,25 +90,28 @@ TEST(Arrows, RoomsOfFiles) {
 }
 
 TEST(Arrows, AnArrowBackIsReported) {
-  EXPECT_THAT(violations_with({"src/protocol/bad.cpp", "\n#include <vector>\n#include \"run/engine.hpp\"\n"}),
-              ElementsAre("src/protocol/bad.cpp:3: protocol may not include run/engine.hpp"));
+  EXPECT_THAT(violations_with(
+                  {"src/models/protocol/bad.cpp", "\n#include <vector>\n#include \"engine/engine.hpp\"\n"}),
+              ElementsAre("src/models/protocol/bad.cpp:3: protocol may not include engine/engine.hpp"));
 }
 
 TEST(Arrows, EveryWayToWriteAnIncludeIsReported) {
-  for (const char* text : {"#include \"run/engine.hpp\"", "  #  include <run/engine.hpp>",
-                           "#include\"../run/engine.hpp\"", "#include \"src/run/engine.hpp\" // why"})
-    EXPECT_THAT(violations_with({"src/measure/bad.hpp", text}), SizeIs(1)) << text;
+  for (const char* text :
+       {"#include \"engine/engine.hpp\"", "  #  include <engine/engine.hpp>",
+        "#include\"../../engine/engine.hpp\"", "#include \"src/engine/engine.hpp\" // why"})
+    EXPECT_THAT(violations_with({"src/results/measure/bad.hpp", text}), SizeIs(1)) << text;
 }
 
 TEST(Arrows, NeighboursMayNotMeet) {
-  EXPECT_THAT(violations_with({"src/measure/bad.hpp", "#include \"protocol/push.hpp\""}), SizeIs(1));
-  EXPECT_THAT(violations_with({"src/verdict/bad.hpp", "#include \"faults/drop.hpp\""}), SizeIs(1));
+  EXPECT_THAT(violations_with({"src/results/measure/bad.hpp", "#include \"models/protocol/push.hpp\""}),
+              SizeIs(1));
+  EXPECT_THAT(violations_with({"src/results/verdict/bad.hpp", "#include \"faults/drop.hpp\""}), SizeIs(1));
   EXPECT_THAT(violations_with({"src/cli/bad.hpp", "#include \"tools/bench/bare.cpp\""}), SizeIs(1));
 }
 
 TEST(Arrows, AQuestionThatPrintsOrStartsRunsIsReported) {
   for (const char* text : {"#include <cstdio>", "#include <iostream>", "#include \"cli/main.cpp\"",
-                           "void f() { fmt::print(\"x\"); }", "#include \"live/server.hpp\""})
+                           "void f() { fmt::print(\"x\"); }", "#include \"models/live/server.hpp\""})
     EXPECT_THAT(violations_with({"src/questions/bad.cpp", text}), SizeIs(1)) << text;
   EXPECT_THAT(violations_with({"src/questions/good.cpp", "#include <fmt/format.h>"}), IsEmpty());
 }
@@ -120,16 +124,18 @@ TEST(Arrows, AnUnknownRoomIsReported) {
 TEST(Arrows, ABorrowedLibraryIsReported) {
   for (const char* header : {"event2/event.h", "event.h", "evhttp.h", "curl/curl.h", "toml++/toml.h",
                              "sqlite3.h", "pugixml.hpp", "boost/math/tools/roots.hpp"})
-    EXPECT_FALSE(violations_with({"src/run/bad.cpp", "#include <" + std::string(header) + ">"}).empty())
+    EXPECT_FALSE(violations_with({"src/engine/bad.cpp", "#include <" + std::string(header) + ">"}).empty())
         << header;
 }
 
 TEST(Arrows, BoostInASecondFileOrAHeaderIsReported) {
-  EXPECT_THAT(violations_with({"src/verdict/more.cpp", "#include <boost/math/tools/roots.hpp>"}),
-              ElementsAre("src/verdict/more.cpp:1: src/verdict/intervals.cpp alone may include "
-                          "boost/math/tools/roots.hpp"));
-  EXPECT_THAT(violations({{"src/verdict/limits.hpp", "#include <boost/math/tools/roots.hpp>"}}),
-              ElementsAre("src/verdict/limits.hpp:1: a header may not include boost/math/tools/roots.hpp"));
+  EXPECT_THAT(
+      violations_with({"src/results/verdict/more.cpp", "#include <boost/math/tools/roots.hpp>"}),
+      ElementsAre("src/results/verdict/more.cpp:1: src/results/verdict/intervals.cpp alone may include "
+                  "boost/math/tools/roots.hpp"));
+  EXPECT_THAT(
+      violations({{"src/results/verdict/limits.hpp", "#include <boost/math/tools/roots.hpp>"}}),
+      ElementsAre("src/results/verdict/limits.hpp:1: a header may not include boost/math/tools/roots.hpp"));
 }
 
 }  // namespace

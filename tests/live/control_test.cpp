@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "live/http.hpp"
+#include "models/live/http.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 

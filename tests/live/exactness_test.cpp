@@ -7,10 +7,10 @@
 
 #include <string>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
+#include "models/theory/push_law.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/exact_binomial.hpp"
-#include "theory/push_law.hpp"
 
 namespace hearsay::live {
 namespace {
@@ -41,7 +41,7 @@ measure::Outcome run_setting(const Setting& setting) {
                   "publish = {{ versions = {}, interval = \"3ms\", deadline = \"1h\", retry = false }}\n"
                   "fault = [{{ name = \"loss\", kind = \"drop\", probability = {} }}]\n",
                   setting.nodes, setting.fanout, setting.rounds, kVersions, setting.loss));
-  run::Observer observer;
+  engine::Observer observer;
   return run(scenario, observer);
 }
 
@@ -88,7 +88,7 @@ TEST(PushLive, AVersionCostsWhatItsBatchesSend) {
   const scenario::Scenario scenario = scenario_of(
       "cluster.nodes = 9\ngossip = { fanout = 4, rounds = 3, interval = \"10ms\" }\n"
       "publish = { versions = 20, interval = \"3ms\", fanout = 2, deadline = \"1h\" }");
-  run::Observer observer;
+  engine::Observer observer;
   const measure::Outcome outcome = run(scenario, observer);
   ASSERT_EQ(outcome.versions.size(), 20U);
   for (const measure::VersionRecord& version : outcome.versions) {
@@ -105,7 +105,7 @@ TEST(PushLive, OneSeedDrawsTheSameWhateverTheTiming) {
                     "cluster.nodes = 10\ngossip = { fanout = 2, rounds = 2, interval = \"5ms\" }\n"
                     "publish = { versions = 30, interval = \"2ms\", deadline = \"1h\" }\n"
                     "fault = [{ name = \"loss\", kind = \"drop\", probability = \"50%\" }]");
-    run::Observer observer;
+    engine::Observer observer;
     const measure::Outcome outcome = run(scenario, observer);
     return to_string(outcome.learned_digest) + fmt::format(" {}", outcome.messages.dropped);
   };

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "live/node_server.hpp"
+#include "models/live/node_server.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 

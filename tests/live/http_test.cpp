@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "live/http.hpp"
-#include "live/node_server.hpp"
+#include "models/live/http.hpp"
+#include "models/live/node_server.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 

@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "live/node_server.hpp"
+#include "models/live/node_server.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 

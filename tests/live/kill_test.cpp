@@ -10,7 +10,7 @@
 #include <system_error>
 #include <thread>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
@@ -90,7 +90,7 @@ TEST(Kill, WhatIsSentToADeadNodeFails) {
       "cluster.nodes = 1\ngossip.rounds = 0\npublish = { versions = 3, interval = \"20ms\", deadline = "
       "\"1h\", retry = false }\n"
       "fault = [{ name = \"crash\", kind = \"kill\", nodes = 0 }]");
-  run::Observer observer;
+  engine::Observer observer;
   const measure::Outcome outcome = run(scenario, observer);
   EXPECT_EQ(outcome.messages.sent, 3U);
   EXPECT_EQ(outcome.messages.failed, 3U);
@@ -99,7 +99,7 @@ TEST(Kill, WhatIsSentToADeadNodeFails) {
 }
 
 /// Counts learnings as they happen.
-class Counter final : public run::Observer {
+class Counter final : public engine::Observer {
  public:
   void learned(Version, Tick, NodeId, bool) override { ++learnings; }
 

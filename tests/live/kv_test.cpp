@@ -15,10 +15,10 @@
 #include <thread>
 #include <vector>
 
+#include "models/wire/body.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/socket.hpp"
-#include "wire/body.hpp"
 
 namespace hearsay::live {
 namespace {

@@ -1,6 +1,6 @@
 // Exceptions must not pass through the C code of the event loop.
 
-#include "live/loop.hpp"
+#include "models/live/loop.hpp"
 
 #include <event2/event.h>
 #include <gmock/gmock.h>
@@ -9,7 +9,7 @@
 #include <functional>
 #include <stdexcept>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/live/running.hpp"
 
 namespace hearsay::live {
@@ -37,7 +37,7 @@ TEST(Loop, WhatIsThrownOutsideATurnEndsTheNextOne) {
 }
 
 /// Throws at the first learning, while the node's server handles a request.
-class Failing final : public run::Observer {
+class Failing final : public engine::Observer {
  public:
   void learned(Version, Tick, NodeId, bool) override { throw Failure("of the observer"); }
 };

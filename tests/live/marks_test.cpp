@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/live/running.hpp"
 
 namespace hearsay::live {
@@ -26,7 +26,7 @@ Result run_with(const std::string& fault, std::uint64_t versions = 40) {
                               "publish = {{ versions = {}, interval = \"2ms\", deadline = \"100ms\" }}\n"
                               "fault = [{{ name = \"it\", {} }}]\n",
                               kNodes, versions, fault));
-  run::Observer observer;
+  engine::Observer observer;
   Cluster cluster(scenario, observer);
   Result result{cluster.run()};
   result.connections = cluster.connections();

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
@@ -25,7 +25,7 @@ std::string paused(const std::string& nodes, const std::string& more) {
 }
 
 /// Keeps the learnings of a run, in order.
-class Learnings final : public run::Observer, private measure::EventSink {
+class Learnings final : public engine::Observer, private measure::EventSink {
  public:
   std::vector<Event> all;
 
@@ -88,7 +88,7 @@ TEST(Pause, WhatWaitsAtANodeThatDiesFails) {
       "publish = { versions = 4, interval = \"5ms\", deadline = \"1h\", retry = false }\n"
       "fault = [{ name = \"nap\", kind = \"pause\", nodes = 0, for = \"350ms\" }, "
       "{ name = \"crash\", kind = \"kill\", nodes = 0, at = \"300ms\", restart_after = \"0s\" }]");
-  run::Observer observer;
+  engine::Observer observer;
   const measure::Outcome outcome = run(scenario, observer);
   expect_balanced(outcome);
   EXPECT_EQ(outcome.messages.failed, 4U);

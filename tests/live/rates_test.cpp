@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/chi_square.hpp"
 #include "tests/support/duration_laws.hpp"
@@ -36,7 +36,7 @@ class RatesLiveStatistics : public ::testing::TestWithParam<std::string> {};
 // 2,000 messages refute a rate that is off by 0.07.
 TEST_P(RatesLiveStatistics, AreThoseThatAreWritten) {
   const scenario::Scenario scenario = published_only("probability = \"30%\", kind = " + GetParam());
-  run::Observer observer;
+  engine::Observer observer;
   const measure::Outcome outcome = run(scenario, observer);
   const measure::Evidence& evidence = outcome.faults.at(0);
   EXPECT_EQ(evidence.eligible, 2'000U);
@@ -53,7 +53,7 @@ INSTANTIATE_TEST_SUITE_P(Kinds, RatesLiveStatistics,
                                            "\"reorder\", behind = 2, at_most = \"20ms\""));
 
 /// Keeps what became of every message, in the order in which they were sent.
-class Sends final : public run::Observer, public measure::EventSink {
+class Sends final : public engine::Observer, public measure::EventSink {
  public:
   measure::EventSink* events() override { return this; }
   void happened(const measure::Event& event) override {

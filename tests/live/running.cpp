@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/support/written.hpp"
 
 // Only the thread sanitizer calls this function. libevent takes a descriptor out of epoll only after it was

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "measure/outcome.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::live {
@@ -26,7 +26,7 @@ scenario::Scenario idle_scenario(std::string_view toml);
 
 using Ports = std::vector<std::uint16_t>;
 
-class RunningCluster final : private run::Observer {
+class RunningCluster final : private engine::Observer {
  public:
   /// Returns when all nodes are ready. Throws if they cannot start. `at_ready` is called first in the
   /// cluster's thread, so nodes read what it sends before anything else. With a token, the cluster has a

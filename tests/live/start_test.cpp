@@ -11,7 +11,7 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/socket.hpp"
@@ -32,7 +32,7 @@ scenario::Scenario on_ports_from(std::uint16_t first, NodeId nodes) {
 
 TEST(Start, NodesListenOnThePortsAskedFor) {
   const std::uint16_t first = free_ports(3);
-  run::Observer observer;
+  engine::Observer observer;
   const scenario::Scenario scenario = on_ports_from(first, 3);
   const Cluster cluster(scenario, observer);
   EXPECT_THAT(cluster.ports(), ElementsAre(first, first + 1, first + 2));
@@ -49,7 +49,7 @@ TEST(Start, ATakenPortIsNamed) {
   const std::uint16_t first = free_ports(3);
   const auto taken = static_cast<std::uint16_t>(first + 2);
   const Descriptor other = occupy(taken);
-  run::Observer observer;
+  engine::Observer observer;
   const scenario::Scenario scenario = on_ports_from(first, 3);
   try {
     const Cluster cluster(scenario, observer);
@@ -66,7 +66,7 @@ TEST(Start, ATakenPortIsNamed) {
 TEST(Start, APortThatListensIsTakenToo) {
   const std::uint16_t first = free_ports(2);
   const RunningCluster cluster(on_ports_from(first, 2));
-  run::Observer observer;
+  engine::Observer observer;
   const scenario::Scenario scenario = on_ports_from(first, 2);
   EXPECT_THROW(Cluster(scenario, observer), CannotRun);
 }
@@ -76,7 +76,7 @@ TEST(Start, APortThatListensIsTakenToo) {
   const rlimit limit = {soft, hard};
   setrlimit(RLIMIT_NOFILE, &limit);
   if (geteuid() == 0 && setuid(65534) != 0) std::_Exit(EXIT_FAILURE);
-  run::Observer observer;
+  engine::Observer observer;
   const scenario::Scenario scenario = on_ports_from(0, nodes);
   try {
     const Cluster cluster(scenario, observer);
@@ -108,7 +108,7 @@ TEST(Start, AThousandNodesRunInOneProcess) {
   const scenario::Scenario scenario = scenario_of(
       "cluster.nodes = 1000\ngossip.interval = \"50ms\"\n"
       "publish = { versions = 1, interval = \"10ms\", deadline = \"1h\" }");
-  run::Observer observer;
+  engine::Observer observer;
   const measure::Outcome outcome = run(scenario, observer);
   EXPECT_EQ(outcome.versions.at(0).end, measure::End::committed);
   EXPECT_EQ(outcome.messages.delivered, 1000U * 5 * 3 + 3);

@@ -7,7 +7,7 @@
 #include <map>
 #include <string>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "tests/live/running.hpp"
 
 namespace hearsay::live {
@@ -29,12 +29,12 @@ std::string delayed_by(const std::string& delay) {
 
 measure::Outcome run_quietly(const std::string& toml) {
   const scenario::Scenario scenario = scenario_of(toml);
-  run::Observer observer;
+  engine::Observer observer;
   return run(scenario, observer);
 }
 
 /// Measures, by its own clock, the shortest time from publishing to learning.
-class Stopwatch final : public run::Observer {
+class Stopwatch final : public engine::Observer {
  public:
   void published(Version version) override { published_[version] = Clock::now(); }
   void learned(Version version, Tick, NodeId, bool) override {
@@ -114,7 +114,7 @@ void spin(Clock::duration time) {
 }
 
 /// Keeps the thread busy after each publish, before its messages are sent.
-class Burden final : public run::Observer {
+class Burden final : public engine::Observer {
  public:
   void published(Version) override { spin(milliseconds(50)); }
 };
@@ -137,15 +137,15 @@ TEST(Lag, IsNotTheDelayOfFaults) {
 }
 
 /// Interrupts the run after so many versions were published. Keeps the last progress report.
-class Interrupter final : public run::Observer {
+class Interrupter final : public engine::Observer {
  public:
   explicit Interrupter(int after) : left_(after) {}
 
   void published(Version) override { --left_; }
-  void progress(const run::Progress& progress) override { last = progress; }
+  void progress(const engine::Progress& progress) override { last = progress; }
   bool interrupted() override { return left_ <= 0; }
 
-  run::Progress last;
+  engine::Progress last;
 
  private:
   int left_;

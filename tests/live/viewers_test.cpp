@@ -1,6 +1,6 @@
 // Browsers that watch a running cluster.
 
-#include "live/viewers.hpp"
+#include "models/live/viewers.hpp"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
@@ -8,9 +8,9 @@
 
 #include <string>
 
-#include "live/http.hpp"
-#include "live/listener.hpp"
-#include "live/loop.hpp"
+#include "models/live/http.hpp"
+#include "models/live/listener.hpp"
+#include "models/live/loop.hpp"
 #include "tests/support/socket.hpp"
 
 namespace hearsay::live {

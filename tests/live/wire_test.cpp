@@ -1,4 +1,4 @@
-#include "wire/body.hpp"
+#include "models/wire/body.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "measure/ledger.hpp"
+#include "results/measure/ledger.hpp"
 
 namespace hearsay::measure {
 namespace {

@@ -1,6 +1,6 @@
 // The commit counter.
 
-#include "measure/ledger.hpp"
+#include "results/measure/ledger.hpp"
 
 #include <gtest/gtest.h>
 

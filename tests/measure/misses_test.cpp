@@ -1,4 +1,4 @@
-#include "measure/misses.hpp"
+#include "results/measure/misses.hpp"
 
 #include <gtest/gtest.h>
 

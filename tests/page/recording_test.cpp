@@ -1,6 +1,6 @@
 // The data of a page must agree with what the run measured.
 
-#include "page/recording.hpp"
+#include "results/page/recording.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -13,13 +13,13 @@
 #include <string>
 
 #include "faults/kinds.hpp"
-#include "measure/journal.hpp"
-#include "page/feed.hpp"
-#include "page/file.hpp"
-#include "page/traffic.hpp"
-#include "protocol/protocols.hpp"
+#include "models/protocol/protocols.hpp"
+#include "models/sim/simulation.hpp"
+#include "results/measure/journal.hpp"
+#include "results/page/feed.hpp"
+#include "results/page/file.hpp"
+#include "results/page/traffic.hpp"
 #include "scenario/reader.hpp"
-#include "sim/simulation.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -38,7 +38,7 @@ scenario::Scenario read(const std::string& text) {
 /// A simulated run, and what the page shows of it.
 struct Shown {
   explicit Shown(const std::string& text) : scenario(read(text)) {
-    run::Observer nobody;
+    engine::Observer nobody;
     Recorder recorder(nobody, scenario.cluster.nodes);
     outcome = sim::run(scenario, recorder);
     const report::Result result = {scenario, outcome, verdict::judge(scenario, outcome, 1)};
@@ -187,7 +187,7 @@ versions = 400
 entries = 1
 keys = 60
 )");
-  run::Observer nobody;
+  engine::Observer nobody;
   Recorder recorder(nobody, 5);
   const measure::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
@@ -217,7 +217,7 @@ nodes = 2
 at = "1500ms"
 restart_after = "100ms"
 )");
-  run::Observer nobody;
+  engine::Observer nobody;
   Recorder recorder(nobody, 5);
   const measure::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
@@ -232,7 +232,7 @@ restart_after = "100ms"
 TEST(Feed, ShowsAVersionBeforeItSettles) {
   const scenario::Scenario scenario =
       read("cluster.nodes = 5\npublish = { versions = 5, interval = \"1s\" }\n");
-  run::Observer nobody;
+  engine::Observer nobody;
   Recorder recorder(nobody, 5);
   const measure::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
@@ -247,7 +247,7 @@ TEST(Feed, ShowsAVersionBeforeItSettles) {
 TEST(Feed, HasNoNewsOfWhatItForgot) {
   const scenario::Scenario scenario =
       read("cluster.nodes = 5\npublish = { versions = 400, entries = 1, keys = 1 }\n");
-  run::Observer nobody;
+  engine::Observer nobody;
   Recorder recorder(nobody, 5);
   const measure::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
@@ -263,7 +263,7 @@ TEST(Feed, HasNoNewsOfWhatItForgot) {
 Json traffic_with(const std::string& scenario, measure::Journal journal) {
   Shown shown(scenario);
   shown.outcome.programs.emplace().journal = std::make_shared<measure::Journal>(std::move(journal));
-  run::Observer nobody;
+  engine::Observer nobody;
   return Json::parse(traffic_of(shown.scenario, shown.outcome, Recorder(nobody, 5)).dump());
 }
 

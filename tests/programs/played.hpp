@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "checks/checks.hpp"
-#include "checks/flaws.hpp"
+#include "programs/checks/checks.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/maelstrom/client.hpp"
 #include "programs/maelstrom/hints.hpp"
 #include "programs/maelstrom/protocol.hpp"

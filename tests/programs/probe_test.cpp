@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/text.hpp"
-#include "host/last_words.hpp"
+#include "programs/host/last_words.hpp"
 
 namespace hearsay::programs {
 namespace {

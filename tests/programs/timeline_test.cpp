@@ -12,23 +12,23 @@
 #include <utility>
 #include <vector>
 
+#include "engine/finish.hpp"
+#include "models/sim/simulation.hpp"
 #include "programs/learnings.hpp"
-#include "run/finish.hpp"
 #include "runner/load.hpp"
-#include "sim/simulation.hpp"
 
 namespace hearsay::programs {
 namespace {
 
 /// Tells what happens in a model as the history of a program whose nodes are read after each change.
-class AsProgram final : public run::Observer, measure::EventSink {
+class AsProgram final : public engine::Observer, measure::EventSink {
  public:
   /// `writes` are the versions of an earlier run of a model with keys.
   explicit AsProgram(const scenario::Scenario& scenario, std::vector<measure::VersionRecord> writes = {})
       : scenario_(scenario),
         writes_(std::move(writes)),
         network_(scenario, {}),
-        ledger_(run::make_ledger(scenario)),
+        ledger_(engine::make_ledger(scenario)),
         held_(scenario.cluster.nodes),
         lives_(scenario.cluster.nodes) {
     history_.tell(timeline_);
@@ -37,7 +37,7 @@ class AsProgram final : public run::Observer, measure::EventSink {
   }
 
   measure::Outcome outcome(Tick end) {
-    run::Observer nobody;
+    engine::Observer nobody;
     EventLog unused(nullptr);
     return outcome_of(scenario_, timeline_.spread(), {network_, ledger_, nobody, unused}, end, false, {});
   }
@@ -105,7 +105,7 @@ class AsProgram final : public run::Observer, measure::EventSink {
   std::vector<measure::VersionRecord> writes_;
   history::History history_{scenario_, true};
   Timeline timeline_{scenario_, history_};
-  run::Network network_;
+  engine::Network network_;
   measure::Ledger ledger_;
   std::vector<std::vector<Slot>> held_;
   std::vector<Life> lives_;
@@ -163,7 +163,7 @@ TEST(Timeline, GivesTheCommitsAndTheStalenessOfAModelWithKeys) {
             "fault = [{{ name = 'loss', kind = 'drop', probability = 0.4 }}]\n",
             seed),
         "model.toml", {});
-    run::Observer nobody;
+    engine::Observer nobody;
     scenario::Scenario map = model;
     map.programs.workload = scenario::kWorkloadOfMaps;
     AsProgram program(map, sim::run_event_by_event(model, nobody).versions);

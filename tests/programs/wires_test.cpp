@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/finish.hpp"
 #include "faults/kinds.hpp"
-#include "run/finish.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::programs {
@@ -48,7 +48,7 @@ class TwoMachines {
         first_(0, directory_, one_process),
         second_(1, directory_),
         network_(scenario_, {}),
-        ledger_(run::make_ledger(scenario_)),
+        ledger_(engine::make_ledger(scenario_)),
         events_(nullptr),
         wires(scenario_, one_process ? std::vector{&first_} : std::vector{&first_, &second_}, network_,
               ledger_, events_,
@@ -112,7 +112,7 @@ class TwoMachines {
   host::net::Directory directory_ = host::net::Directory({"n0", "n1"});
   host::net::Stack first_;
   host::net::Stack second_;
-  run::Network network_;
+  engine::Network network_;
   measure::Ledger ledger_;
   EventLog events_;
 

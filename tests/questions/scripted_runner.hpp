@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "results/verdict/verdict.hpp"
 #include "runner/runner.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::questions {
 
@@ -44,7 +44,7 @@ class ScriptedRunner final : public runner::Runner {
 
  private:
   runner::Run one_run() {
-    return [this](const scenario::Scenario& scenario, run::Observer&) {
+    return [this](const scenario::Scenario& scenario, engine::Observer&) {
       started.push_back(scenario);
       measure::Outcome outcome = script_(scenario);
       outcome.facts = verdict::facts_of(scenario, outcome);

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "report/test_suite.hpp"
+#include "results/report/test_suite.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {

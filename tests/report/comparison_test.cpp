@@ -1,4 +1,4 @@
-#include "report/comparison.hpp"
+#include "results/report/comparison.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "report/limit.hpp"
+#include "results/report/limit.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

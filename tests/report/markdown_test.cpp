@@ -1,4 +1,4 @@
-#include "report/markdown.hpp"
+#include "results/report/markdown.hpp"
 
 #include <gmock/gmock.h>
 

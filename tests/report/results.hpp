@@ -2,7 +2,7 @@
 
 // Hand-made results to show.
 
-#include "report/report.hpp"
+#include "results/report/report.hpp"
 
 namespace hearsay::report {
 

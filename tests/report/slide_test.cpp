@@ -1,6 +1,6 @@
 // The picture of a comparison or a search: its headline must be true of what was measured.
 
-#include "report/slide.hpp"
+#include "results/report/slide.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

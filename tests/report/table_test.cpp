@@ -1,16 +1,16 @@
 // Tables, and the width of all texts.
 
-#include "report/table.hpp"
+#include "results/report/table.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
 
-#include "report/characters.hpp"
-#include "report/check.hpp"
-#include "report/comparison.hpp"
-#include "report/limit.hpp"
+#include "results/report/characters.hpp"
+#include "results/report/check.hpp"
+#include "results/report/comparison.hpp"
+#include "results/report/limit.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {

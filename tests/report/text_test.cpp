@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "report/table.hpp"
+#include "results/report/table.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {

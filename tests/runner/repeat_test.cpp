@@ -76,11 +76,12 @@ class RunsTest : public ::testing::TestWithParam<std::uint32_t> {
 
 TEST_P(RunsTest, AreMergedInTheOrderOfTheirSeeds) {
   const std::uint32_t repeat = 100;
-  const measure::Outcome all = runs(repeat, jobs(), [](const scenario::Scenario& scenario, run::Observer&) {
-    // Some later runs end before earlier ones.
-    for (std::uint64_t i = scenario.seed % 7; i > 0; --i) std::this_thread::yield();
-    return outcome_of(scenario.seed);
-  });
+  const measure::Outcome all =
+      runs(repeat, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
+        // Some later runs end before earlier ones.
+        for (std::uint64_t i = scenario.seed % 7; i > 0; --i) std::this_thread::yield();
+        return outcome_of(scenario.seed);
+      });
   measure::Outcome expected = outcome_of(kFirstSeed);
   for (std::uint64_t seed = kFirstSeed + 1; seed < kFirstSeed + repeat; ++seed)
     measure::merge(expected, outcome_of(seed));
@@ -95,7 +96,7 @@ TEST_P(RunsTest, AreMergedInTheOrderOfTheirSeeds) {
 }
 
 TEST_P(RunsTest, EndWhenTheyAreEnoughHoweverManyAtOnce) {
-  const runner::Run run = [](const scenario::Scenario& scenario, run::Observer&) {
+  const runner::Run run = [](const scenario::Scenario& scenario, engine::Observer&) {
     return outcome_of(scenario.seed);
   };
   std::vector<std::uint32_t> looks;
@@ -115,7 +116,7 @@ TEST_P(RunsTest, EndWhenTheyAreEnoughHoweverManyAtOnce) {
 }
 
 TEST_P(RunsTest, ThatAreNeverEnoughAreAll) {
-  const runner::Run run = [](const scenario::Scenario& scenario, run::Observer&) {
+  const runner::Run run = [](const scenario::Scenario& scenario, engine::Observer&) {
     return outcome_of(scenario.seed);
   };
   Told watch;
@@ -131,14 +132,14 @@ TEST_P(RunsTest, AreAllTold) {
   Told watch;
   run_all(
       some_scenario(), 20, jobs(),
-      [](const scenario::Scenario& scenario, run::Observer&) { return outcome_of(scenario.seed); }, watch);
+      [](const scenario::Scenario& scenario, engine::Observer&) { return outcome_of(scenario.seed); }, watch);
   EXPECT_EQ(watch.dones.size(), 20U);
   EXPECT_TRUE(std::is_sorted(watch.dones.begin(), watch.dones.end()));
   EXPECT_EQ(watch.dones.back(), 20U);
 }
 
 TEST_P(RunsTest, TheFirstThatIsInterruptedIsTheLastThatCounts) {
-  const measure::Outcome all = runs(50, jobs(), [](const scenario::Scenario& scenario, run::Observer&) {
+  const measure::Outcome all = runs(50, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
     measure::Outcome outcome = outcome_of(scenario.seed);
     outcome.interrupted = scenario.seed == kFirstSeed + 3 || scenario.seed == kFirstSeed + 5;
     return outcome;
@@ -151,7 +152,7 @@ TEST_P(RunsTest, AnInterruptionBetweenTwoLeavesThoseThatAreDone) {
   Told watch;
   const auto [all, thrown] = run_all(
       some_scenario(), 1'000, jobs(),
-      [&](const scenario::Scenario& scenario, run::Observer&) {
+      [&](const scenario::Scenario& scenario, engine::Observer&) {
         if (scenario.seed == kFirstSeed + 4) watch.stop = true;
         return outcome_of(scenario.seed);
       },
@@ -167,7 +168,7 @@ TEST_P(RunsTest, AnInterruptionEndsAllThatRun) {
   std::atomic<std::uint32_t> running = 0;
   const auto [all, thrown] = run_all(
       some_scenario(), 1'000, jobs(),
-      [&](const scenario::Scenario& scenario, run::Observer& observer) {
+      [&](const scenario::Scenario& scenario, engine::Observer& observer) {
         if (++running == jobs()) watch.stop = true;
         measure::Outcome outcome = outcome_of(scenario.seed);
         outcome.interrupted = wait_until([&] { return observer.interrupted(); });
@@ -180,7 +181,7 @@ TEST_P(RunsTest, AnInterruptionEndsAllThatRun) {
 }
 
 TEST_P(RunsTest, OneRunIsWhole) {
-  const measure::Outcome one = runs(1, jobs(), [](const scenario::Scenario& scenario, run::Observer&) {
+  const measure::Outcome one = runs(1, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
     return outcome_of(scenario.seed);
   });
   EXPECT_EQ(one.runs, 1U);
@@ -188,7 +189,7 @@ TEST_P(RunsTest, OneRunIsWhole) {
 }
 
 TEST_P(RunsTest, TheFirstExceptionInTheOrderOfSeedsIsThrown) {
-  const auto run = [](const scenario::Scenario& scenario, run::Observer&) -> measure::Outcome {
+  const auto run = [](const scenario::Scenario& scenario, engine::Observer&) -> measure::Outcome {
     if (scenario.seed == kFirstSeed + 3) {
       for (int i = 0; i < 1'000; ++i) std::this_thread::yield();
       throw std::runtime_error("of run 3");
@@ -203,7 +204,7 @@ TEST_P(RunsTest, WhatEndedBeforeAnExceptionIsKept) {
   Told watch;
   const auto [all, thrown] = run_all(
       some_scenario(), 50, jobs(),
-      [](const scenario::Scenario& scenario, run::Observer&) {
+      [](const scenario::Scenario& scenario, engine::Observer&) {
         if (scenario.seed == kFirstSeed + 3) throw std::runtime_error("of run 3");
         return outcome_of(scenario.seed);
       },
@@ -215,7 +216,7 @@ TEST_P(RunsTest, WhatEndedBeforeAnExceptionIsKept) {
 
 TEST_P(RunsTest, WhatIsInterruptedBeforeAnExceptionDecides) {
   const measure::Outcome all =
-      runs(50, jobs(), [](const scenario::Scenario& scenario, run::Observer&) -> measure::Outcome {
+      runs(50, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) -> measure::Outcome {
         if (scenario.seed > kFirstSeed + 2) throw std::runtime_error("of a later run");
         measure::Outcome outcome = outcome_of(scenario.seed);
         outcome.interrupted = scenario.seed == kFirstSeed + 2;
@@ -226,7 +227,7 @@ TEST_P(RunsTest, WhatIsInterruptedBeforeAnExceptionDecides) {
 }
 
 TEST_P(RunsTest, WhatCannotBeMergedIsThrown) {
-  const auto run = [](const scenario::Scenario& scenario, run::Observer&) {
+  const auto run = [](const scenario::Scenario& scenario, engine::Observer&) {
     measure::Outcome outcome = outcome_of(scenario.seed);
     if (scenario.seed == kFirstSeed + 9) outcome.faults.resize(1);
     return outcome;
@@ -238,7 +239,7 @@ INSTANTIATE_TEST_SUITE_P(Jobs, RunsTest, ::testing::Values(1, 2, 7), ::testing::
 
 TEST(RunsAtOnce, AreAsManyAsAskedFor) {
   std::atomic<std::uint32_t> running = 0;
-  const measure::Outcome all = runs(3, 3, [&](const scenario::Scenario& scenario, run::Observer&) {
+  const measure::Outcome all = runs(3, 3, [&](const scenario::Scenario& scenario, engine::Observer&) {
     ++running;
     EXPECT_TRUE(wait_until([&] { return running == 3; }));
     return outcome_of(scenario.seed);
@@ -253,7 +254,7 @@ TEST(RunsAtOnce, DoNotGoFarAheadOfTheSlowest) {
   constexpr std::uint32_t kMostAhead = 4 * kJobs;
   std::atomic<std::uint32_t> begun = 0;
   std::atomic<std::uint32_t> begun_before_the_first_ended = 0;
-  const measure::Outcome all = runs(100, kJobs, [&](const scenario::Scenario& scenario, run::Observer&) {
+  const measure::Outcome all = runs(100, kJobs, [&](const scenario::Scenario& scenario, engine::Observer&) {
     ++begun;
     if (scenario.seed == kFirstSeed) {
       EXPECT_TRUE(wait_until([&] { return begun == kMostAhead; }));
@@ -270,7 +271,7 @@ TEST(RunsAtOnce, DoNotGoFarAheadOfTheSlowest) {
 TEST(RunsAtOnce, ThoseAfterAnExceptionAreCutShortThoseBeforeItAreNot) {
   std::atomic<bool> cut_short = false;
   std::atomic<std::uint32_t> running = 0;
-  const auto run = [&](const scenario::Scenario& scenario, run::Observer& observer) {
+  const auto run = [&](const scenario::Scenario& scenario, engine::Observer& observer) {
     ++running;
     EXPECT_TRUE(wait_until([&] { return running == 3; }));
     if (scenario.seed == kFirstSeed + 1) throw std::runtime_error("of run 1");
@@ -291,13 +292,13 @@ TEST(RunsAtOnce, ThoseAfterAnExceptionAreCutShortThoseBeforeItAreNot) {
 TEST(RunsOneAfterTheOther, StayOnTheThreadOfTheCallerAndReportToTheWatch) {
   class Counting final : public Watch {
    public:
-    void progress(const run::Progress&) override { ++reports; }
+    void progress(const engine::Progress&) override { ++reports; }
     int reports = 0;
   } watch;
   std::set<std::thread::id> threads;
   run_all(
       some_scenario(), 3, 1,
-      [&](const scenario::Scenario& scenario, run::Observer& observer) {
+      [&](const scenario::Scenario& scenario, engine::Observer& observer) {
         threads.insert(std::this_thread::get_id());
         observer.progress({});
         return outcome_of(scenario.seed);

@@ -31,7 +31,7 @@ class NeverEnds final : public RowWatch {
 };
 
 /// A fake run. Its outcome contains its seed, also as the number of messages.
-measure::Outcome seeded(const scenario::Scenario& scenario, run::Observer&) {
+measure::Outcome seeded(const scenario::Scenario& scenario, engine::Observer&) {
   measure::Outcome outcome;
   outcome.seed = scenario.seed;
   outcome.messages.sent = scenario.seed;
@@ -78,7 +78,7 @@ TEST_F(RowRunsAtOnce, MergeInTheOrderOfSeeds) {
 }
 
 TEST_F(RowRunsAtOnce, EndWithWhatARunThrows) {
-  const runner::Run throwing = [](const scenario::Scenario& scenario, run::Observer& observer) {
+  const runner::Run throwing = [](const scenario::Scenario& scenario, engine::Observer& observer) {
     if (scenario.seed == 201) throw std::runtime_error("201");
     return seeded(scenario, observer);
   };
@@ -89,7 +89,7 @@ TEST_F(RowRunsAtOnce, EndWithWhatARunThrows) {
 
 // A row with an interrupted run is dropped, however many of its runs are done.
 TEST_F(RowRunsAtOnce, ForgetRowsThatAreInterrupted) {
-  const runner::Run ending = [](const scenario::Scenario& scenario, run::Observer& observer) {
+  const runner::Run ending = [](const scenario::Scenario& scenario, engine::Observer& observer) {
     measure::Outcome outcome = seeded(scenario, observer);
     outcome.interrupted = scenario.seed == 302;
     return outcome;
@@ -105,7 +105,8 @@ TEST_F(RowRunsAtOnce, DoNotGoFarAheadOfTheSlowest) {
   constexpr std::uint32_t kMostAhead = 4 * kJobs;
   std::atomic<std::uint32_t> begun = 0;
   std::atomic<std::uint32_t> others = 0;
-  const runner::Run run_with_a_slow_one = [&](const scenario::Scenario& scenario, run::Observer& observer) {
+  const runner::Run run_with_a_slow_one = [&](const scenario::Scenario& scenario,
+                                              engine::Observer& observer) {
     ++(scenario.seed < 100 ? begun : others);
     if (scenario.seed == 0) {
       EXPECT_TRUE(testing::wait_until([&] { return others == 600 && begun >= kMostAhead; }));

@@ -7,9 +7,9 @@
 #include <set>
 #include <string>
 
-#include "columns/columns.hpp"
+#include "models/columns/columns.hpp"
+#include "models/sim/simulation.hpp"
 #include "scenario/reader.hpp"
-#include "sim/simulation.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/told.hpp"
 #include "tests/support/build.hpp"
@@ -19,12 +19,12 @@
 namespace hearsay::sim {
 namespace {
 
-constexpr run::World kWorld = {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
-                               .least_latency = kMicrosecond};
+constexpr engine::World kWorld = {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
+                                  .least_latency = kMicrosecond};
 
 /// Whether the accelerator supports the scenario. If it does, both results must be equal.
 [[nodiscard]] bool takes_and_agrees(const scenario::Scenario& scenario, const std::string& text) {
-  run::Observer observer;
+  engine::Observer observer;
   const std::optional<measure::Outcome> outcome = columns::run(scenario, kWorld, observer);
   if (!outcome) return false;
   EXPECT_EQ(told(*outcome), told(run_event_by_event(scenario, observer))) << text;
@@ -71,7 +71,7 @@ TEST(VersionsThatWriteKeys, HaveTheSameResultsWhetherOrNotSomebodyListens) {
   const scenario::Scenario scenario = testing::written(
       "cluster.nodes = 20\npublish = { versions = 20, entries = 1, keys = 3 }\n"
       "[[fault]]\nname = \"loss\"\nkind = \"drop\"\nprobability = \"30%\"\n");
-  run::Observer observer;
+  engine::Observer observer;
   EXPECT_EQ(told(run(scenario, observer)), told(run_event_by_event(scenario, observer)));
 }
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/simulation.hpp"
+#include "models/sim/simulation.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
 #include "tests/sim/told.hpp"
@@ -31,7 +31,7 @@ TEST(SimDeterminism, TheSameScenarioIsTheSameRun) {
 TEST(SimDeterminism, WhoeverListensChangesNothing) {
   for (std::uint64_t number = 0; number < kScenariosTwice; ++number) {
     const scenario::Scenario scenario = any_protocol(number);
-    run::Observer nobody;
+    engine::Observer nobody;
     ASSERT_EQ(told(listen(scenario).outcome), told(run(scenario, nobody))) << number;
   }
 }
@@ -56,12 +56,12 @@ TEST(SimDeterminism, TheOrderOfFaultsChangesNoDraw) {
 }
 
 /// Ends a run at the first opportunity.
-class Impatient final : public run::Observer {
+class Impatient final : public engine::Observer {
  public:
-  run::Progress last;
+  engine::Progress last;
 
  private:
-  void progress(const run::Progress& progress) override { last = progress; }
+  void progress(const engine::Progress& progress) override { last = progress; }
   bool interrupted() override { return true; }
 };
 

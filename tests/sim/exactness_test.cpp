@@ -12,11 +12,11 @@
 #include <algorithm>
 #include <vector>
 
-#include "sim/simulation.hpp"
+#include "models/sim/simulation.hpp"
+#include "models/theory/commit_chance.hpp"
+#include "models/theory/push_law.hpp"
 #include "tests/support/exact_binomial.hpp"
 #include "tests/support/written.hpp"
-#include "theory/commit_chance.hpp"
-#include "theory/push_law.hpp"
 
 namespace hearsay::sim {
 namespace {
@@ -48,7 +48,7 @@ measure::Outcome run_setting(const Setting& setting, bool retry = false) {
       "publish = {{ versions = {}, interval = \"30ms\", deadline = \"1h\", retry = {} }}\n"
       "fault = [{{ name = \"loss\", kind = \"drop\", probability = {} }}]\n",
       setting.nodes, setting.fanout, setting.rounds, setting.first, kVersions, retry, setting.loss));
-  run::Observer observer;
+  engine::Observer observer;
   return run(scenario, observer);
 }
 
@@ -142,7 +142,7 @@ TEST(ExactnessStatistics, WithTheShortestDeadlineThatIsTaken) {
     };
     while (!theory::commit_chance(with_deadline())) ++seconds;
     const scenario::Scenario scenario = with_deadline();
-    run::Observer observer;
+    engine::Observer observer;
     const measure::Summary summary = measure::summarize(run(scenario, observer));
     const double chance = *theory::commit_chance(scenario);
     EXPECT_GE(two_sided_p_value(summary.committed, kVersions, chance), kAlpha)

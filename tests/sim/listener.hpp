@@ -6,15 +6,15 @@
 #include <tuple>
 #include <vector>
 
-#include "measure/event.hpp"
-#include "run/observer.hpp"
+#include "engine/observer.hpp"
+#include "models/sim/simulation.hpp"
+#include "results/measure/event.hpp"
 #include "scenario/scenario.hpp"
-#include "sim/simulation.hpp"
 
 namespace hearsay::sim {
 
 /// Keeps what happens in a run.
-class Listener final : public run::Observer, private measure::EventSink {
+class Listener final : public engine::Observer, private measure::EventSink {
  public:
   /// Version, sender, its life, round, index, copy.
   using Identity = std::tuple<Version, NodeId, Life, Round, std::uint32_t, std::uint32_t>;

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/simulation.hpp"
+#include "models/sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -19,7 +19,7 @@ std::size_t bytes_in_use() {
 }
 
 /// Measures the memory in use at each publish.
-class Scales final : public run::Observer {
+class Scales final : public engine::Observer {
  public:
   std::vector<std::size_t> bytes;
 

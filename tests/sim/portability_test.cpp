@@ -9,8 +9,8 @@
 
 #include "base/digest.hpp"
 #include "base/random_duration.hpp"
-#include "measure/event_digest.hpp"
-#include "sim/simulation.hpp"
+#include "models/sim/simulation.hpp"
+#include "results/measure/event_digest.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -123,7 +123,7 @@ fault = [{ name = "drop", kind = "drop", probability = 0.3 }]
 };
 
 /// Digests all events of a run.
-class Digester final : public run::Observer {
+class Digester final : public engine::Observer {
  public:
   measure::EventSink* events() override { return &digest_; }
   const Digest& digest() const { return digest_.digest(); }
@@ -138,7 +138,7 @@ TEST(Portability, RunsAreTheSameFromEveryBuild) {
     Digester digester;
     run(scenario, digester);
     EXPECT_EQ(to_string(digester.digest()), each.events) << each.name;
-    run::Observer nobody;
+    engine::Observer nobody;
     EXPECT_EQ(to_string(run(scenario, nobody).learned_digest), each.learned) << each.name;
   }
 }

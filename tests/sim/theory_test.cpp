@@ -7,9 +7,9 @@
 #include <cmath>
 #include <vector>
 
+#include "models/theory/push_law.hpp"
 #include "tests/sim/told.hpp"
 #include "tests/support/exact_binomial.hpp"
-#include "theory/push_law.hpp"
 
 namespace hearsay::sim {
 namespace {

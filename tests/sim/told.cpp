@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sim/simulation.hpp"
+#include "models/sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -36,7 +36,7 @@ std::string told(const measure::VersionRecord& version) {
 }  // namespace
 
 measure::Outcome run_text(const std::string& toml) {
-  run::Observer observer;
+  engine::Observer observer;
   return run(testing::written(toml), observer);
 }
 

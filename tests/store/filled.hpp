@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "store/store.hpp"
+#include "results/store/store.hpp"
 
 namespace hearsay::store {
 

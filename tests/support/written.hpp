@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "faults/kinds.hpp"
-#include "protocol/protocols.hpp"
+#include "models/protocol/protocols.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::testing {

@@ -1,11 +1,11 @@
-#include "theory/commit_chance.hpp"
+#include "models/theory/commit_chance.hpp"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
+#include "models/theory/push_law.hpp"
 #include "tests/support/written.hpp"
-#include "theory/push_law.hpp"
 
 namespace hearsay::theory {
 namespace {

@@ -1,4 +1,4 @@
-#include "theory/push_law.hpp"
+#include "models/theory/push_law.hpp"
 
 #include <gtest/gtest.h>
 

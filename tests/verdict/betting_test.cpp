@@ -1,4 +1,4 @@
-#include "verdict/betting.hpp"
+#include "results/verdict/betting.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

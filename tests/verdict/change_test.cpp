@@ -1,6 +1,6 @@
 // What counts as worse.
 
-#include "verdict/change.hpp"
+#include "results/verdict/change.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,9 +8,9 @@
 #include <functional>
 #include <random>
 
+#include "results/verdict/comparable.hpp"
+#include "results/verdict/differences.hpp"
 #include "tests/verdict/samples.hpp"
-#include "verdict/comparable.hpp"
-#include "verdict/differences.hpp"
 
 namespace hearsay::verdict {
 namespace {

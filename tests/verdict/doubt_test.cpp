@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "results/verdict/verdict.hpp"
 #include "tests/verdict/samples.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 namespace {

@@ -1,6 +1,6 @@
 // Expectations that are about a phase alone.
 
-#include "verdict/during.hpp"
+#include "results/verdict/during.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
+#include "results/verdict/verdict.hpp"
 #include "tests/verdict/samples.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "measure/outcome.hpp"
+#include "results/measure/outcome.hpp"
+#include "results/verdict/verdict.hpp"
 #include "scenario/scenario.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 

@@ -1,4 +1,4 @@
-#include "verdict/stretches.hpp"
+#include "results/verdict/stretches.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -8,8 +8,8 @@
 #include <tuple>
 #include <vector>
 
-#include "live/cluster.hpp"
-#include "sim/simulation.hpp"
+#include "models/live/cluster.hpp"
+#include "models/sim/simulation.hpp"
 #include "tests/support/fisher.hpp"
 #include "tests/support/written.hpp"
 
@@ -17,12 +17,12 @@ namespace hearsay {
 namespace {
 
 measure::Outcome live_outcome(const std::string& toml) {
-  run::Observer observer;
+  engine::Observer observer;
   return live::run(testing::written(toml), observer);
 }
 
 measure::Outcome sim_outcome(const std::string& toml) {
-  run::Observer observer;
+  engine::Observer observer;
   return sim::run(testing::written(toml), observer);
 }
 

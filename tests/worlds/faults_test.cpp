@@ -6,15 +6,15 @@
 #include <string>
 #include <vector>
 
-#include "live/cluster.hpp"
-#include "sim/simulation.hpp"
+#include "models/live/cluster.hpp"
+#include "models/sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay {
 namespace {
 
 measure::Outcome outcome_of(const std::string& world, const std::string& toml) {
-  run::Observer observer;
+  engine::Observer observer;
   const scenario::Scenario scenario = testing::written(toml);
   return world == "sim" ? sim::run(scenario, observer) : live::run(scenario, observer);
 }

@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "live/cluster.hpp"
-#include "sim/simulation.hpp"
+#include "models/live/cluster.hpp"
+#include "models/sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay {
@@ -39,7 +39,7 @@ kind = ")") + GetParam().kind +
 };
 
 TEST_P(FaultOnNodes, HasTheSameEvidenceInBothWorlds) {
-  run::Observer observer;
+  engine::Observer observer;
   const measure::Outcome sim = sim::run(scenario(), observer);
   const measure::Outcome live = live::run(scenario(), observer);
   const measure::Evidence& here = sim.faults.at(1);

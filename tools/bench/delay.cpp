@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "live/cluster.hpp"
-#include "measure/outcome.hpp"
+#include "models/live/cluster.hpp"
+#include "results/measure/outcome.hpp"
 #include "runner/load.hpp"
 
 namespace hearsay::bench {
@@ -25,7 +25,7 @@ fault = [{{ name = "constant", kind = "delay", delay = "{}us" }}]
 )";
 
 void measure_one(Duration delay) {
-  run::Observer nobody;
+  engine::Observer nobody;
   const scenario::Scenario scenario = runner::load_text(fmt::format(kOneMessageAVersion, delay), "delay", {});
   const measure::Summary summary = measure::summarize(live::run(scenario, nobody));
   std::vector<double> excess;

@@ -8,10 +8,10 @@
 #include <map>
 #include <vector>
 
-#include "checks/checks.hpp"
+#include "programs/checks/checks.hpp"
 #include "programs/timeline.hpp"
+#include "programs/workload/map.hpp"
 #include "runner/load.hpp"
-#include "workload/map.hpp"
 
 namespace hearsay::bench {
 namespace {

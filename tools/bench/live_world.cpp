@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "live/cluster.hpp"
+#include "models/live/cluster.hpp"
 #include "runner/load.hpp"
 #include "tools/bench/contestant.hpp"
 #include "tools/bench/exchange.hpp"
@@ -29,13 +29,13 @@ scenario::Scenario scenario_of(unsigned nodes, std::uint64_t messages) {
 }
 
 /// Takes the times when the warm-up is over and at the end.
-class Stopwatch final : public run::Observer {
+class Stopwatch final : public engine::Observer {
  public:
   explicit Stopwatch(std::uint64_t warm_up) : warm_up_(warm_up) {}
 
   void ready(const std::vector<std::uint16_t>&) override { ready_cpu_s_ = cpu_seconds(); }
 
-  void progress(const run::Progress& progress) override {
+  void progress(const engine::Progress& progress) override {
     const Reading now = {progress.sent - progress.in_flight, cpu_seconds(), wall_seconds(),
                          cluster->connections()};
     if (now.messages < warm_up_) return;

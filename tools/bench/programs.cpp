@@ -11,10 +11,10 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "cli/load.hpp"
-#include "host/calls/table.hpp"
-#include "host/folder.hpp"
-#include "host/guard.hpp"
+#include "cli/input/load.hpp"
+#include "programs/host/calls/table.hpp"
+#include "programs/host/folder.hpp"
+#include "programs/host/guard.hpp"
 #include "programs/programs.hpp"
 #include "tools/bench/process.hpp"
 #include "tools/bench/servers.hpp"
@@ -60,7 +60,7 @@ std::string calls_since(const std::vector<std::uint64_t>& before, std::uint64_t 
 void measure_shares(const ProgramsPlan& plan, const std::string& file) {
   scenario::Scenario scenario = cli::load({file}, plan.settings).at(0);
   scenario.programs.time = "virtual";
-  run::Observer nobody;
+  engine::Observer nobody;
   programs::run(scenario, nobody);  // fills caches, and finds the program behind a wrapper
   const std::vector<std::uint64_t> calls = counts_of_calls();
   std::vector<double> rates;

@@ -12,8 +12,8 @@
 
 #include "base/text.hpp"
 
-#include "host/folder.hpp"
-#include "host/guard.hpp"
+#include "programs/host/folder.hpp"
+#include "programs/host/guard.hpp"
 #include "search/generate.hpp"
 
 #include "tools/bench/process.hpp"

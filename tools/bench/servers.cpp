@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "base/errors.hpp"
-#include "cli/load.hpp"
+#include "cli/input/load.hpp"
 #include "programs/programs.hpp"
 #include "tools/bench/process.hpp"
 
@@ -22,7 +22,7 @@ struct CostOfRun {
 CostOfRun cost_of_run(scenario::Scenario scenario, Duration length) {
   const auto used = [] { return processor_seconds(RUSAGE_SELF) + processor_seconds(RUSAGE_CHILDREN); };
   scenario.run.length = length;
-  run::Observer nobody;
+  engine::Observer nobody;
   const double before = used();
   const Duration passed = programs::run(scenario, nobody).duration;
   return {used() - before, static_cast<double>(passed) / kSecond};

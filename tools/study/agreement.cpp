@@ -7,10 +7,10 @@
 #include <filesystem>
 #include <optional>
 
-#include "cli/load.hpp"
-#include "live/cluster.hpp"
-#include "report/figures.hpp"
-#include "report/table.hpp"
+#include "cli/input/load.hpp"
+#include "models/live/cluster.hpp"
+#include "results/report/figures.hpp"
+#include "results/report/table.hpp"
 #include "runner/load.hpp"
 #include "tools/study/pair.hpp"
 
@@ -86,7 +86,7 @@ void print_idle() {
   constexpr const char* kIdle =
       "cluster.nodes = 1\ngossip.rounds = 0\n"
       "publish = { versions = 200, interval = \"5ms\", deadline = \"1s\" }\n";
-  run::Observer nobody;
+  engine::Observer nobody;
   const measure::Summary summary =
       measure::summarize(live::run(runner::load_text(kIdle, "idle", {}), nobody));
   fmt::print("live's own cost of a message, idle: p50 {:.2f} ms, p99 {:.2f} ms\n",

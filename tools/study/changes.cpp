@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "cli/print.hpp"
+#include "results/verdict/beta.hpp"
+#include "results/verdict/change.hpp"
 #include "runner/at_once.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/runner.hpp"
-#include "verdict/beta.hpp"
-#include "verdict/change.hpp"
 
 namespace hearsay::study {
 namespace {

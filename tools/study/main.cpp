@@ -6,7 +6,7 @@
 #include <exception>
 
 #include "base/errors.hpp"
-#include "cli/arguments.hpp"
+#include "cli/input/arguments.hpp"
 #include "runner/at_once.hpp"
 #include "tools/study/agreement.hpp"
 #include "tools/study/changes.hpp"

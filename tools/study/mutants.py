@@ -40,7 +40,7 @@ def ends_well(words):
 
 def main():
     room, build = sys.argv[1], sys.argv[2]
-    folder = ROOT / "src" / room if (ROOT / "src" / room).is_dir() else ROOT / room
+    folder = next((ROOT / "src").glob(f"**/{room}"), ROOT / room)
     make = ["cmake", "--build", build, "--target", f"{room}_tests"]
     test = [f"{build}/bin/{room}_tests", "--gtest_brief=1", "--gtest_fail_fast"]
     if not ends_well(make) or not ends_well(test):

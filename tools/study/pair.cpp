@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "live/cluster.hpp"
-#include "sim/simulation.hpp"
+#include "models/live/cluster.hpp"
+#include "models/sim/simulation.hpp"
 
 namespace hearsay::study {
 namespace {
@@ -37,7 +37,7 @@ void add(measure::Outcome& all, measure::Outcome&& next) {
 }  // namespace
 
 Pair run_pair(const scenario::Scenario& scenario, std::uint32_t repeat) {
-  run::Observer nobody;
+  engine::Observer nobody;
   Pair pair = {.scenario = scenario, .live = {}, .sim = {}};
   scenario::Scenario seeded = scenario;
   for (std::uint32_t run = 0; run < repeat; ++run, ++seeded.seed) {

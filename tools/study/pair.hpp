@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "measure/outcome.hpp"
+#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::study {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "cli/print.hpp"
-#include "protocol/protocols.hpp"
-#include "report/table.hpp"
+#include "models/protocol/protocols.hpp"
+#include "results/report/table.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 

@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
+#include "cli/input/variants.hpp"
+#include "cli/input/vary.hpp"
 #include "cli/print.hpp"
-#include "cli/variants.hpp"
-#include "cli/vary.hpp"
+#include "models/theory/commit_chance.hpp"
 #include "questions/limit.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
-#include "theory/commit_chance.hpp"
 
 namespace hearsay::study {
 namespace {

@@ -8,10 +8,10 @@
 #include <optional>
 
 #include "cli/print.hpp"
-#include "host/guard.hpp"
+#include "programs/host/guard.hpp"
+#include "results/verdict/unchecked.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
-#include "verdict/unchecked.hpp"
 
 namespace hearsay::study {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "cli/print.hpp"
-#include "verdict/beta.hpp"
-#include "verdict/demand.hpp"
+#include "results/verdict/beta.hpp"
+#include "results/verdict/demand.hpp"
 
 namespace hearsay::study {
 namespace {

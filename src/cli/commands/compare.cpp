@@ -10,19 +10,19 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/variants.hpp"
 #include "cli/print.hpp"
-#include "cli/rows.hpp"
-#include "cli/variants.hpp"
-#include "report/comparison.hpp"
+#include "cli/runs/rows.hpp"
+#include "models/theory/commit_chance.hpp"
+#include "results/report/comparison.hpp"
+#include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/repeat.hpp"
 #include "runner/runner.hpp"
 #include "runner/worlds.hpp"
-#include "theory/commit_chance.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {

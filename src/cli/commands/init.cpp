@@ -12,16 +12,16 @@
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
-#include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/described.hpp"
-#include "cli/draft.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/shell_command.hpp"
 #include "cli/print.hpp"
-#include "cli/shell_command.hpp"
-#include "cli/subject.hpp"
-#include "protocol/protocols.hpp"
-#include "questions/try/suite.hpp"
+#include "cli/try/described.hpp"
+#include "cli/try/draft.hpp"
+#include "cli/try/subject.hpp"
+#include "models/protocol/protocols.hpp"
 #include "runner/interrupt.hpp"
+#include "search/try/suite.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -7,19 +7,19 @@
 #include <vector>
 
 #include "base/parameter.hpp"
-#include "checks/kinds.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/keys.hpp"
-#include "cli/output.hpp"
+#include "cli/help/keys.hpp"
+#include "cli/output/output.hpp"
+#include "cli/output/recorded.hpp"
 #include "cli/print.hpp"
-#include "cli/recorded.hpp"
 #include "faults/kinds.hpp"
-#include "protocol/protocols.hpp"
-#include "report/check.hpp"
-#include "report/comparison.hpp"
-#include "report/limit.hpp"
-#include "report/report.hpp"
-#include "report/table.hpp"
+#include "models/protocol/protocols.hpp"
+#include "programs/checks/kinds.hpp"
+#include "results/report/check.hpp"
+#include "results/report/comparison.hpp"
+#include "results/report/limit.hpp"
+#include "results/report/report.hpp"
+#include "results/report/table.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -12,14 +12,14 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "cli/annotate.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
-#include "cli/rows.hpp"
-#include "cli/search_parts.hpp"
-#include "cli/stored.hpp"
-#include "cli/sweep_parts.hpp"
-#include "report/search.hpp"
+#include "cli/runs/rows.hpp"
+#include "cli/runs/stored.hpp"
+#include "cli/shards/search_parts.hpp"
+#include "cli/shards/sweep_parts.hpp"
+#include "results/report/search.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cli/commands/commands.hpp"
-#include "cli/rows.hpp"
-#include "cli/stored.hpp"
+#include "cli/runs/rows.hpp"
+#include "cli/runs/stored.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -9,14 +9,14 @@
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
-#include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/load.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/load.hpp"
+#include "cli/input/variants.hpp"
 #include "cli/print.hpp"
-#include "cli/variants.hpp"
-#include "questions/shrink/shrink.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "search/shrink/shrink.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -17,16 +17,20 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/variants.hpp"
 #include "cli/print.hpp"
-#include "cli/rows.hpp"
-#include "cli/shards.hpp"
-#include "cli/stored.hpp"
-#include "cli/sweep_parts.hpp"
-#include "cli/variants.hpp"
+#include "cli/runs/rows.hpp"
+#include "cli/runs/stored.hpp"
+#include "cli/shards/shards.hpp"
+#include "cli/shards/sweep_parts.hpp"
+#include "models/theory/commit_chance.hpp"
 #include "questions/changes.hpp"
 #include "questions/earlier_presets.hpp"
+#include "results/store/checksum.hpp"
+#include "results/store/part.hpp"
+#include "results/store/store.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
@@ -34,10 +38,6 @@
 #include "runner/rows.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/reader.hpp"
-#include "store/checksum.hpp"
-#include "store/part.hpp"
-#include "store/store.hpp"
-#include "theory/commit_chance.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -11,20 +11,20 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/kept_run.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
-#include "cli/search_parts.hpp"
-#include "cli/shards.hpp"
-#include "cli/subject.hpp"
-#include "cli/try_printer.hpp"
-#include "questions/try/profile.hpp"
-#include "questions/try/try.hpp"
+#include "cli/shards/search_parts.hpp"
+#include "cli/shards/shards.hpp"
+#include "cli/try/subject.hpp"
+#include "cli/try/try_printer.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/written.hpp"
+#include "search/try/profile.hpp"
+#include "search/try/try.hpp"
 
 namespace hearsay::cli {
 namespace {

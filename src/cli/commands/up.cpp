@@ -15,12 +15,12 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "cli/arguments.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/input/arguments.hpp"
 #include "cli/print.hpp"
-#include "control/guard.hpp"
-#include "live/cluster.hpp"
-#include "page/recorder.hpp"
+#include "models/control/guard.hpp"
+#include "models/live/cluster.hpp"
+#include "results/page/recorder.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 
@@ -41,7 +41,7 @@ struct UpOptions {
 
 /// Prints the progress of versions in the same words as the original program, and also what faults do to the
 /// cluster.
-class Printer final : public run::Observer, private measure::EventSink {
+class Printer final : public engine::Observer, private measure::EventSink {
  public:
   /// `every_node`: a version commits only when all nodes have it, even those that are down.
   explicit Printer(bool every_node) : every_node_(every_node) {}
@@ -61,7 +61,7 @@ class Printer final : public run::Observer, private measure::EventSink {
     print(commits ? fmt::format("Committed version {} → count = {}\n", version, holders)
                   : fmt::format("Received for {} → count = {}\n", version, holders));
   }
-  void progress(const run::Progress& progress) override {
+  void progress(const engine::Progress& progress) override {
     warn_of_lag(progress.lag);
     if (progress.published < kMaxVersions || full_) return;
     full_ = true;

@@ -11,9 +11,9 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
-#include "host/errors.hpp"
-#include "workload/sums.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/host/errors.hpp"
+#include "programs/workload/sums.hpp"
 
 namespace hearsay::programs {
 

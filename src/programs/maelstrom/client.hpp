@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "history/history.hpp"
+#include "programs/history/history.hpp"
 #include "programs/maelstrom/rpc.hpp"
 #include "programs/maelstrom/sampler.hpp"
-#include "workload/client.hpp"
-#include "workload/generator.hpp"
+#include "programs/workload/client.hpp"
+#include "programs/workload/generator.hpp"
 
 namespace hearsay::programs {
 

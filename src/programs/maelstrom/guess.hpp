@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/ids.hpp"
-#include "workload/kinds.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 

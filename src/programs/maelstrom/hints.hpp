@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "history/holdings.hpp"
+#include "programs/history/holdings.hpp"
 #include "programs/maelstrom/protocol.hpp"
-#include "workload/kinds.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 

@@ -103,7 +103,7 @@ void Links::leave(const Batch& batch, Tick now) {
                  .node = batch.to()[i],
                  .what = batch.what(),
                  .number = ++departures_,
-                 .kind = run::Event::Kind::message});
+                 .kind = engine::Event::Kind::message});
     if (batch.garbled_by(i) != kGoesOn) garbled_by_[departures_] = batch.garbled_by(i);
     if (const auto held = numbers_of_held_.extract({batch.what(), batch.copy()}))
       numbers_[departures_] = held.mapped();
@@ -118,9 +118,9 @@ void Links::leave_late(const Batch& held, Tick now) {
 void Links::deliver(Tick now) {
   network_.faults().holds().pass(now);
   network_.release([&](const Batch& held) { leave_late(held, now); });
-  for (std::span<run::Event> due = queue_.take(now); !due.empty(); due = queue_.take(now)) {
-    std::ranges::sort(due, {}, &run::Event::number);
-    for (const run::Event& event : due) {
+  for (std::span<engine::Event> due = queue_.take(now); !due.empty(); due = queue_.take(now)) {
+    std::ranges::sort(due, {}, &engine::Event::number);
+    for (const engine::Event& event : due) {
       lag_.add(now - event.at);
       const bool is_up = history_.is_up(event.node);
       if (is_up && !cluster_.faults().attends(event.node))
@@ -129,10 +129,10 @@ void Links::deliver(Tick now) {
         take_in(event, now, is_up);
     }
   }
-  inbox_.serve(now, [&](NodeId, Tick, const run::Event& event) { take_in(event, now, true); });
+  inbox_.serve(now, [&](NodeId, Tick, const engine::Event& event) { take_in(event, now, true); });
 }
 
-void Links::take_in(const run::Event& event, Tick now, bool is_up) {
+void Links::take_in(const engine::Event& event, Tick now, bool is_up) {
   const Message& message = messages_[event.what];
   const auto garbled = garbled_by_.extract(event.number);
   const Fate by = garbled ? garbled.mapped() : kGoesOn;

@@ -13,15 +13,15 @@
 
 #include "base/batch.hpp"
 #include "base/kept.hpp"
-#include "measure/lag_meter.hpp"
-#include "measure/ledger.hpp"
+#include "engine/inbox.hpp"
+#include "engine/network.hpp"
+#include "engine/queue.hpp"
 #include "programs/cluster.hpp"
 #include "programs/event_log.hpp"
 #include "programs/inspector.hpp"
 #include "programs/transport.hpp"
-#include "run/inbox.hpp"
-#include "run/network.hpp"
-#include "run/queue.hpp"
+#include "results/measure/lag_meter.hpp"
+#include "results/measure/ledger.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
@@ -59,7 +59,7 @@ class Links {
 
   /// The node went down. The messages that waited there fail.
   void lose(NodeId node, Tick now) {
-    inbox_.clear(node, [&](const run::Event& event) { take_in(event, now, false); });
+    inbox_.clear(node, [&](const engine::Event& event) { take_in(event, now, false); });
   }
 
   /// How late messages were delivered.
@@ -71,13 +71,13 @@ class Links {
   void add_to_journal(const Batch& batch, Fate fate, Tick now);
   void leave(const Batch& batch, Tick now);
   void leave_late(const Batch& held, Tick now);
-  void take_in(const run::Event& event, Tick now, bool is_up);
+  void take_in(const engine::Event& event, Tick now, bool is_up);
 
   void tell(const Message& message, history::Message::What what, Fate by, Tick now);
 
   const Cluster& cluster_;
   history::History& history_;
-  run::Network& network_;
+  engine::Network& network_;
   measure::Ledger& ledger_;
   EventLog& events_;
   Inspector& inspector_;
@@ -85,8 +85,8 @@ class Links {
   std::vector<Round> sent_;  // how many, by link
   Tick last_arrival_ = 0;
   Kept<Message> messages_;
-  run::Queue queue_;
-  run::Inbox<run::Event> inbox_;
+  engine::Queue queue_;
+  engine::Inbox<engine::Event> inbox_;
   std::uint32_t departures_ = 0;
   // The numbers of messages in the journal: until they leave, by their place and copy; then by their
   // departure.

@@ -6,8 +6,8 @@
 #include <csignal>
 #include <utility>
 
-#include "host/errors.hpp"
-#include "host/guard.hpp"
+#include "programs/host/errors.hpp"
+#include "programs/host/guard.hpp"
 #include "programs/maelstrom/guess.hpp"
 #include "programs/maelstrom/probed_cluster.hpp"
 #include "programs/time_modes.hpp"

@@ -8,7 +8,7 @@
 #include "base/check.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
-#include "host/errors.hpp"
+#include "programs/host/errors.hpp"
 #include "programs/timeout.hpp"
 
 namespace hearsay::programs {

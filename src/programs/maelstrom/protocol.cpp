@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/maelstrom/services.hpp"
 #include "scenario/placeholders.hpp"
 

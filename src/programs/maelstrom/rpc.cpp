@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/maelstrom/protocol.hpp"
 
 namespace hearsay::programs {

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "history/record.hpp"
+#include "programs/history/record.hpp"
 #include "programs/maelstrom/protocol.hpp"
-#include "workload/kinds.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "workload/generator.hpp"
+#include "programs/workload/generator.hpp"
 
 namespace hearsay::programs {
 namespace {

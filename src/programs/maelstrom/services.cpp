@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checks/flaws.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/maelstrom/protocol.hpp"
 
 namespace hearsay::programs {

@@ -16,7 +16,7 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/maelstrom/client.hpp"
 #include "programs/maelstrom/hints.hpp"
 #include "programs/maelstrom/links.hpp"

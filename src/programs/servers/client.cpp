@@ -10,8 +10,8 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
-#include "host/errors.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/host/errors.hpp"
 
 namespace hearsay::programs {
 

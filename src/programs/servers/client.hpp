@@ -16,7 +16,7 @@
 #include "programs/servers/startup.hpp"
 #include "programs/servers/statements.hpp"
 #include "programs/servers/versions.hpp"
-#include "workload/client.hpp"
+#include "programs/workload/client.hpp"
 
 namespace hearsay::programs {
 

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <utility>
 
-#include "host/errors.hpp"
-#include "host/guard.hpp"
 #include "programs/cluster.hpp"
+#include "programs/host/errors.hpp"
+#include "programs/host/guard.hpp"
 #include "programs/maelstrom/protocol.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/http_client.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "history/views.hpp"
+#include "programs/history/views.hpp"
 #include "programs/servers/names.hpp"
 
 namespace hearsay::programs {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "history/history.hpp"
+#include "programs/history/history.hpp"
 #include "programs/servers/watcher.hpp"
 
 namespace hearsay::programs {

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "history/history.hpp"
 #include "programs/cluster.hpp"
+#include "programs/history/history.hpp"
 #include "programs/servers/requests.hpp"
 #include "scenario/scenario.hpp"
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/batch.hpp"
-#include "host/net/packet.hpp"
+#include "programs/host/net/packet.hpp"
 #include "programs/inspector.hpp"
 
 namespace hearsay::programs {

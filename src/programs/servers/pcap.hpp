@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/time.hpp"
-#include "host/net/packet.hpp"
+#include "programs/host/net/packet.hpp"
 
 namespace hearsay::programs {
 

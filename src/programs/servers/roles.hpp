@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "history/history.hpp"
+#include "programs/history/history.hpp"
 #include "programs/servers/requests.hpp"
+#include "programs/workload/client.hpp"
 #include "scenario/pattern.hpp"
-#include "workload/client.hpp"
 
 namespace hearsay::programs {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "history/history.hpp"
+#include "programs/history/history.hpp"
 #include "programs/servers/near_lines.hpp"
 #include "programs/servers/requests.hpp"
 

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/net/packet.hpp"
+#include "programs/host/net/packet.hpp"
 
 namespace hearsay::programs {
 

@@ -11,9 +11,9 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "checks/flaws.hpp"
-#include "checks/judge.hpp"
-#include "checks/signature.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/signature.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/client.hpp"
 #include "programs/servers/wires.hpp"

@@ -10,7 +10,7 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "programs/checks/flaws.hpp"
 
 namespace hearsay::programs {
 

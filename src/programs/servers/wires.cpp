@@ -40,7 +40,7 @@ std::uint64_t hash_of_packet(const host::net::Packet& packet) {
 }  // namespace
 
 Wires::Wires(const scenario::Scenario& scenario, std::vector<host::net::Stack*> machines,
-             run::Network& network, measure::Ledger& ledger, EventLog& events, Hooks hooks)
+             engine::Network& network, measure::Ledger& ledger, EventLog& events, Hooks hooks)
     : scenario_(scenario),
       machines_(std::move(machines)),
       network_(network),

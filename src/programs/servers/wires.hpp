@@ -18,14 +18,14 @@
 #include "base/batch.hpp"
 #include "base/digest.hpp"
 #include "base/kept.hpp"
+#include "engine/inbox.hpp"
+#include "engine/network.hpp"
 #include "faults/node_control.hpp"
-#include "host/net/stack.hpp"
-#include "measure/ledger.hpp"
 #include "programs/event_log.hpp"
+#include "programs/host/net/stack.hpp"
 #include "programs/servers/packet_journal.hpp"
 #include "programs/servers/streams.hpp"
-#include "run/inbox.hpp"
-#include "run/network.hpp"
+#include "results/measure/ledger.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
@@ -55,7 +55,7 @@ class Wires {
 
   /// `machines` has one stack for each node. With `one_process` it has one in all, which loops out. They and
   /// all other arguments must outlive this object.
-  Wires(const scenario::Scenario& scenario, std::vector<host::net::Stack*> machines, run::Network& network,
+  Wires(const scenario::Scenario& scenario, std::vector<host::net::Stack*> machines, engine::Network& network,
         measure::Ledger& ledger, EventLog& events, Hooks hooks);
 
   /// This instant is the run's time 0. Until then, packets have latency, but no fault or count sees them.
@@ -132,7 +132,7 @@ class Wires {
 
   const scenario::Scenario& scenario_;
   std::vector<host::net::Stack*> machines_;
-  run::Network& network_;
+  engine::Network& network_;
   measure::Ledger& ledger_;
   EventLog& events_;
   Hooks hooks_;
@@ -144,8 +144,8 @@ class Wires {
   Kept<Carried> carried_;
   std::multimap<Tick, Arrival> under_way_;  // those of one instant in the order in which they left
   std::map<Way, Tick> last_arrival_;        // of the packets of TCP that are under way
-  run::Nodes slow_;
-  run::Inbox<Arrival> inbox_;
+  engine::Nodes slow_;
+  engine::Inbox<Arrival> inbox_;
   std::vector<Round> sent_;  // how many, by link and series
   std::vector<std::uint64_t> sent_by_;
   std::vector<bool> is_addressed_;

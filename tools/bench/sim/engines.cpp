@@ -1,7 +1,7 @@
 // The engines of virtual time, called as a library.
 
-#include "cli/load.hpp"
-#include "sim/simulation.hpp"
+#include "cli/input/load.hpp"
+#include "models/sim/simulation.hpp"
 #include "tools/bench/exchange.hpp"
 #include "tools/bench/process.hpp"
 #include "tools/bench/sim/contestant.hpp"
@@ -12,7 +12,7 @@ namespace {
 template <typename Run>
 Sample measure_all(const Work& work, Run run) {
   scenario::Scenario scenario = cli::load({work.path()}, work.settings()).front();
-  run::Observer nobody;
+  engine::Observer nobody;
   Sample sample;
   const double begin = cpu_seconds();
   for (std::uint32_t seed = 0; seed < work.seeds; ++seed, ++scenario.seed)
@@ -25,7 +25,7 @@ Sample measure_all(const Work& work, Run run) {
 }  // namespace
 
 Sample run_sim(const Work& work) {
-  return measure_all(work, [](const scenario::Scenario& scenario, run::Observer& observer) {
+  return measure_all(work, [](const scenario::Scenario& scenario, engine::Observer& observer) {
     return hearsay::sim::run(scenario, observer);
   });
 }

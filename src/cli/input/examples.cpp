@@ -1,0 +1,39 @@
+#include "cli/input/examples.hpp"
+
+#include <fmt/format.h>
+#include <CLI/CLI.hpp>
+
+#include <filesystem>
+#include <mutex>
+#include <set>
+#include <system_error>
+
+#include "base/own_path.hpp"
+#include "cli/print.hpp"
+
+namespace hearsay::cli {
+
+std::string own_or_example(const std::string& path) {
+  namespace fs = std::filesystem;
+  const fs::path plain = fs::path(path).lexically_normal();
+  const std::string folder = plain.empty() ? "" : plain.begin()->string();
+  std::error_code error;
+  if ((folder != "scenarios" && folder != "examples") || fs::exists(fs::symlink_status(folder, error)))
+    return path;
+  const fs::path share = own_path().parent_path().parent_path() / "share/hearsay";
+  if (!fs::exists(share / plain, error)) return path;
+  static std::mutex mutex;
+  static std::set<std::string> told;
+  if (const std::scoped_lock lock(mutex); told.insert(folder).second)
+    tell(fmt::format("there is no folder \"{}\" here; using {}\n", folder, (share / folder).string()));
+  return (share / plain).string();
+}
+
+void find_examples(CLI::App& app) {
+  for (CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
+    for (CLI::Option* option : command->get_options())
+      if (option->get_positional() && option->get_name().starts_with("scenario"))
+        option->transform(own_or_example);
+}
+
+}  // namespace hearsay::cli

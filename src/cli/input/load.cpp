@@ -1,0 +1,73 @@
+#include "cli/input/load.hpp"
+#include "runner/load.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "base/unicode.hpp"
+#include "cli/input/shell_command.hpp"
+#include "cli/output/environment.hpp"
+#include "cli/shards/search_parts.hpp"
+#include "programs/host/guard.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<fs::path> files_of(const std::string& path) {
+  std::error_code error;
+  if ((path.starts_with("–") || path.starts_with("—")) && !fs::exists(path, error))
+    throw InputError(path + ": no such file; options begin with two hyphens, not with a dash");
+  if (!fs::is_directory(path, error)) return {path};
+  std::vector<fs::path> files;
+  fs::directory_iterator entries(path, error);
+  if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
+  for (const fs::directory_entry& entry : entries) {
+    const std::string name = lower_case(entry.path().filename().string());
+    if (name.ends_with(".toml") && !name.starts_with('.') && !entry.is_directory(error))
+      files.push_back(entry.path());
+  }
+  if (files.empty()) throw InputError(fmt::format("{}: there is no .toml file in this folder", path));
+  std::sort(files.begin(), files.end());
+  return files;
+}
+
+template <typename Work>
+void collect(std::vector<Problem>& problems, Work work) {
+  try {
+    work();
+  } catch (const InputError& error) {
+    problems.insert(problems.end(), error.problems().begin(), error.problems().end());
+  }
+}
+
+}  // namespace
+
+std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
+                                     const std::vector<std::string>& settings) {
+  std::vector<Problem> problems;
+  std::vector<scenario::Scenario> scenarios;
+  const auto load_one = [&](const fs::path& file) {
+    const std::optional<std::string> of_search = read_scenario_in_search(file);
+    scenarios.push_back(of_search ? runner::load_text(*of_search, file, settings)
+                                  : scenario::read(file, runner::known(), settings));
+    runner::validate(scenarios.back());
+    tell_of_other_environment(file);
+    for (std::string* command : scenario::commands_in(scenarios.back()))
+      *command = checked_command(*command, scenarios.back().programs.folder);
+  };
+  for (const std::string& path : paths)
+    collect(problems, [&] {
+      for (const fs::path& file : files_of(path)) collect(problems, [&] { load_one(file); });
+    });
+  if (!problems.empty()) throw InputError(std::move(problems));
+  if (std::ranges::any_of(scenarios, [](const auto& scenario) { return !scenario.programs.command.empty(); }))
+    host::be_guarded();
+  return scenarios;
+}
+
+}  // namespace hearsay::cli

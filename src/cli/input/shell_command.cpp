@@ -1,0 +1,180 @@
+#include "cli/input/shell_command.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <string_view>
+#include <system_error>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "cli/input/examples.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_file(const fs::path& path) {
+  std::error_code error;
+  return fs::is_regular_file(path, error);
+}
+
+/// Whether the word has the form NAME=VALUE.
+bool sets_variable(std::string_view word) {
+  const std::size_t end =
+      word.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_");
+  return end > 0 && end < word.size() && word[end] == '=';
+}
+
+/// The path of a program, quoted so that the shell does not take it for a variable either.
+std::string program_word(const std::string& path) {
+  const std::string word = shell_word(path);
+  return word == path && path.find('=') != std::string::npos ? "'" + path + "'" : word;
+}
+
+struct ShellWord {
+  std::string text;  ///< without its quotes
+  std::size_t begin;
+  std::size_t end;
+};
+
+/// The words of the first simple command in `command`, after those that set variables. Expands nothing.
+std::vector<ShellWord> words_of_command(std::string_view command) {
+  std::vector<ShellWord> words;
+  constexpr std::string_view kEnds = " \t;&|<>()\n";
+  for (std::size_t at = command.find_first_not_of(" \t"); at < command.size();
+       at = command.find_first_not_of(" \t", at)) {
+    ShellWord word{"", at, at};
+    for (char open = 0; at < command.size() && (open != 0 || kEnds.find(command[at]) == kEnds.npos); ++at) {
+      const char letter = command[at];
+      if (open == 0 ? letter == '\'' || letter == '"' : letter == open)
+        open = open == 0 ? letter : '\0';
+      else
+        word.text += letter == '\\' && open == 0 && at + 1 < command.size() ? command[++at] : letter;
+    }
+    if (at == word.begin) break;
+    word.end = at;
+    if (!words.empty() || !sets_variable(command.substr(word.begin))) words.push_back(word);
+  }
+  return words;
+}
+
+/// The first line of a file, with its carriage return, or as much of it as the kernel reads.
+std::string first_line_of(const fs::path& file) {
+  std::string line(256, '\0');
+  std::ifstream in(file, std::ios::binary);
+  in.read(line.data(), static_cast<std::streamsize>(line.size()));
+  line.resize(static_cast<std::size_t>(in.gcount()));
+  return line.substr(0, line.find('\n'));
+}
+
+constexpr std::string_view kMarkOfUtf8 = "\xEF\xBB\xBF";
+
+/// What an editor of Windows did to a script with this first line. Empty: nothing.
+std::string damage_in(std::string_view line, const std::string& script) {
+  const std::string file = shell_word(script);
+  if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF"))
+    return file + " is saved as UTF-16; save it as UTF-8 without a byte order mark";
+  const bool has_mark = line.starts_with(kMarkOfUtf8);
+  const bool has_returns = line.ends_with('\r');
+  if (!has_mark && !has_returns) return "";
+  return fmt::format("{} has {}{}{}; to mend it: sed -i '{}{}' {}", file, has_mark ? "a byte order mark" : "",
+                     has_mark && has_returns ? " and " : "", has_returns ? "Windows line ends (CRLF)" : "",
+                     has_mark ? R"(1s/^\xEF\xBB\xBF//;)" : "", has_returns ? R"(s/\r$//)" : "", file);
+}
+
+/// Some damaged scripts still run. After a byte order mark the kernel sees no "#!", so the shell runs the
+/// script itself. And some interpreters ignore a carriage return after an option.
+bool may_run_anyway(std::string_view line) {
+  if (line.starts_with(kMarkOfUtf8))
+    return line.ends_with("sh") || line.find("sh -") != std::string_view::npos ||
+           !line.substr(kMarkOfUtf8.size()).starts_with("#!");
+  return line.ends_with('\r') && (!line.starts_with("#!") || line.find(" -") != std::string_view::npos);
+}
+
+}  // namespace
+
+std::string joined_command(const std::vector<std::string>& words) {
+  if (words.size() == 1) return words[0];
+  std::vector<std::string> quoted;
+  bool has_program = false;
+  for (const std::string& word : words) {
+    if (!has_program && sets_variable(word) && !is_file(word)) {
+      const std::size_t value = word.find('=') + 1;
+      quoted.push_back(word.substr(0, value) + shell_word(word.substr(value)));
+    } else {
+      quoted.push_back(has_program ? shell_word(word) : program_word(word));
+      has_program = true;
+    }
+  }
+  return fmt::format("{}", fmt::join(quoted, " "));
+}
+
+std::string shell_command(const std::string& command, const std::string& folder) {
+  if (is_file(fs::path(folder) / command)) return program_word(command);
+  std::string changed = command;
+  const std::vector<ShellWord> words = folder.empty() ? words_of_command(command) : std::vector<ShellWord>();
+  for (auto word = words.rbegin(); word != words.rend(); ++word) {
+    const std::string path =
+        word->text.find('/') == std::string::npos ? word->text : own_or_example(word->text);
+    if (path != word->text) changed.replace(word->begin, word->end - word->begin, program_word(path));
+  }
+  return changed;
+}
+
+std::string checked_command(const std::string& command, const std::string& folder) {
+  std::string checked = shell_command(command, folder);
+  const std::vector<ShellWord> words = words_of_command(checked);
+  if (words.empty() || words[0].text.find('/') == std::string::npos) return checked;
+  const fs::path script = fs::path(folder) / words[0].text;
+  const std::string line = is_file(script) ? first_line_of(script) : "";
+  if (line.starts_with("\177ELF") || may_run_anyway(line)) return checked;
+  if (const std::string damage = damage_in(line, script.string()); !damage.empty())
+    throw InputError("the program cannot start: " + damage);
+  return checked;
+}
+
+ProgramInCommand program_in(const std::string& command) {
+  const std::vector<ShellWord> words = words_of_command(command);
+  if (words.empty()) return {command, "", ""};
+  return {command.substr(0, words[0].begin), words[0].text, command.substr(words[0].end)};
+}
+
+/// A word that is no file may be a command itself, as after `sh -c`.
+std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
+  std::vector<fs::path> files;
+  for (std::size_t at = 0; at < command.size();) {
+    const std::vector<ShellWord> words = words_of_command(std::string_view(command).substr(at));
+    for (const ShellWord& word : words) {
+      if (is_file(fs::path(folder) / word.text))
+        files.push_back(fs::path(folder) / word.text);
+      else if (word.text.size() < word.end - word.begin)
+        std::ranges::move(files_in(word.text, folder), std::back_inserter(files));
+    }
+    at = words.empty() ? command.find_first_of(";&|<>()\n", at) : at + words.back().end;
+    if (at != std::string::npos) ++at;
+  }
+  return files;
+}
+
+std::string why_it_may_not_start(const std::string& command) {
+  const std::vector<ShellWord> words = words_of_command(command);
+  if (words.empty()) return "";
+  const std::string& program = words[0].text;
+  const bool is_path = program.find('/') != std::string::npos;
+  if (!is_path && is_file(program))
+    return fmt::format("; did you mean {}?", std::string(command).insert(words[0].begin, "./"));
+  const bool is_shell = fs::path(program).filename().string().ends_with("sh") && !program.ends_with(".sh");
+  const std::string& script = is_shell && words.size() > 1 ? words[1].text : program;
+  const std::string line = is_file(script) ? first_line_of(script) : "\177ELF";
+  if (line.starts_with("\177ELF")) return "";
+  if (const std::string damage = damage_in(line, script); !damage.empty()) return "; " + damage;
+  if (line.starts_with("#!") || script != program) return "";
+  return "; a script needs a first line that names its interpreter, such as #!/usr/bin/env python3";
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,197 @@
+#include "cli/output/kept_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <exception>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/variants.hpp"
+#include "cli/output/annotate.hpp"
+#include "cli/output/environment.hpp"
+#include "cli/output/own_folder.hpp"
+#include "cli/output/program_version.hpp"
+#include "questions/bug_report.hpp"
+#include "results/measure/journal.hpp"
+#include "results/report/journal.hpp"
+#include "results/verdict/failure.hpp"
+#include "results/verdict/verdict.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+constexpr const char* kScenarioFile = "scenario.toml";
+
+std::string scenario_with_story(const report::Tried::Failure& failure) {
+  std::string story;
+  for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
+  return story + (story.empty() ? "" : "\n") + failure.scenario;
+}
+
+struct KeptRun {
+  std::vector<verdict::Failure> failures;
+  bool has_real_time;
+};
+
+/// Empty if the run shows no bug.
+std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
+                          const std::string& signature) {
+  const scenario::Scenario& scenario = judged.scenario;
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, run);
+  if (bugs.empty()) return "";
+  const auto same = std::ranges::find(bugs, signature, &verdict::Failure::signature);
+  const verdict::Failure& bug = same == bugs.end() ? bugs.front() : *same;
+  const report::Result result = {
+      .scenario = scenario,
+      .outcome = run,
+      .judgement = {},
+      .command = judged.command,
+      .program = program_with_version(scenario.programs.command, scenario.programs.folder)};
+  return questions::report_on(result, bug, own_release());
+}
+
+/// Returns nothing if the run did not end.
+std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string& toml,
+                                    const std::string& signature) {
+  const std::string file = folder + '/' + kScenarioFile;
+  const scenario::Scenario scenario = runner::load_text(toml, file, {});
+  Recorded recorded;
+  runner::LocalRunner local;
+  runner::Watch watch;
+  const runner::Runs run =
+      local.run({.scenario = scenario,
+                 .wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); }},
+                watch);
+  if (run.thrown) std::rethrow_exception(run.thrown);
+  if (!run.outcome || run.outcome->interrupted) return {};
+  keep_run(folder, toml,
+           {scenario, *run.outcome, verdict::judge(scenario, *run.outcome), command_to_run(file)}, recorded,
+           signature);
+  return KeptRun{verdict::failures_of(scenario, *run.outcome), run.outcome->lag.has_value()};
+}
+
+std::string in_format_of_trial(const report::Tried& tried, std::size_t format) {
+  return format == 0   ? report::to_json(tried)
+         : format == 1 ? report::junit_xml({report::test_suite(tried)})
+                       : report::to_markdown(tried);
+}
+
+void mind_interruption(report::Tried& tried) {
+  using End = report::Tried::Row::End;
+  if (!runner::interrupted()) return;
+  tried.rows.push_back({End::untested, "interrupted", "not all runs were made"});
+  if (tried.verdict == verdict::Verdict::pass) tried.verdict = verdict::Verdict::inconclusive;
+}
+
+}  // namespace
+
+std::string command_to_run(const std::string& file) { return program_name() + " run " + shell_file(file); }
+
+void add_keep(CLI::App& command, std::string& folder, const std::string& meaning) {
+  command.add_option("--keep", folder, meaning)
+      ->type_name("DIR")
+      ->group("Results")
+      ->check([](const std::string& path) {
+        return path.empty() ? "needs the name of a folder" : why_no_own_folder(path);
+      });
+}
+
+void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+              const Recorded& recorded, const std::string& signature) {
+  const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
+  std::map<std::string, std::string> files;
+  files[kScenarioFile] = toml;
+  for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
+    files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
+  files["messages.jsonl"] = report::message_lines(journal, result.scenario);
+  files["history.jsonl"] = journal.history;
+  if (!journal.pcap.empty()) files["traffic.pcap"] = journal.pcap;
+  files[kEnvironmentFile] = digest_of_environment();
+  files["result.json"] = report::to_json({result});
+  files["page.html"] = page_of(result, recorded);
+  if (std::string report = report_of_run(result, *recorded.outcome, signature); !report.empty())
+    files["report.md"] = std::move(report);
+  fill_own_folder(folder, std::move(files));
+  if (!journal.is_whole)
+    tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
+                     folder, measure::Journal::kMostBytes >> 20));
+}
+
+void TrialOutputs::add_to(CLI::App& command) {
+  outputs_.add_to(command, "json", "the rows, the verdict and the failure as JSON");
+  outputs_.add_to(command, "junit", "JUnit XML, with one case for each row");
+  outputs_.add_to(command, "markdown", "the rows and the story, for the summary of a CI job");
+  add_keep(
+      command, folder_,
+      "Where a failure leaves its scenario, logs, messages and page, in place of the last one; default: " +
+          folder_);
+}
+
+void TrialOutputs::keep_scenario(report::Tried::Failure& failure, const report::Tried& tried) const try {
+  std::set<std::string> taken;
+  for (const report::Tried::Failure& each : tried.failures) taken.insert(each.folder);
+  const bool is_first = !taken.contains(folder_);
+  const std::string path = is_first ? folder_ : free_subfolder(folder_, taken);
+  fill_own_folder(
+      path, {{kScenarioFile, scenario_with_story(failure)}, {kEnvironmentFile, digest_of_environment()}},
+      is_first ? Subfolders::replace : Subfolders::keep);
+  failure.folder = path;
+  failure.repeat = command_to_run(path + '/' + kScenarioFile);
+} catch (const CannotRun& error) {
+  complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
+}
+
+void TrialOutputs::keep_run_of(report::Tried::Failure& failure) const {
+  const std::string& path = failure.folder;
+  if (path.empty()) return;
+  std::optional<KeptRun> kept;
+  try {
+    const runner::Undisturbed undisturbed;
+    kept = run_and_keep(path, scenario_with_story(failure), failure.signature);
+  } catch (const CannotRun& error) {
+    complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
+  }
+
+  if (!kept) return;
+  if (!kept->failures.empty()) {
+    const measure::Finding& finding = kept->failures.front().finding;
+    if (failure.kind.empty()) failure.kind = finding.flaw.kind;
+    failure.log = finding.log;
+    say(report::end_of_log(finding));
+  }
+  say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", path));
+  if (!kept->failures.empty()) say(fmt::format("a report for its maintainers is in {}/report.md\n", path));
+  if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");
+}
+
+void TrialOutputs::save(report::Tried tried) const {
+  mind_interruption(tried);
+  outputs_.write([&](std::size_t format) {
+    return outputs_.is_regular(format) ? in_format_of_trial(tried, format) : "";
+  });
+}
+
+int TrialOutputs::conclude(report::Tried tried) const {
+  mind_interruption(tried);
+  const int written = outputs_.write([&](std::size_t format) { return in_format_of_trial(tried, format); });
+  outputs_.say(annotations_of({report::test_suite(tried)}));
+  if (runner::interrupted()) return kInterrupted;
+  return worse(tried.verdict == verdict::Verdict::pass   ? kPass
+               : tried.verdict == verdict::Verdict::fail ? kFailed
+                                                         : kInconclusive,
+               written);
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,59 @@
+#pragma once
+
+// One run of programs, kept in a folder: its scenario, logs, messages, result and page.
+
+#include <CLI/CLI.hpp>
+
+#include <string>
+#include <vector>
+
+#include "cli/output/output.hpp"
+#include "cli/output/recorded.hpp"
+#include "results/report/report.hpp"
+#include "results/report/tried.hpp"
+
+namespace hearsay::cli {
+
+/// "hearsay run FILE"
+std::string command_to_run(const std::string& file);
+
+/// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
+void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
+
+/// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure with
+/// this signature, or else about the gravest. Throws CannotRun.
+void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+              const Recorded& recorded, const std::string& signature = "");
+
+/// What `try` and `test` write besides their text.
+class TrialOutputs {
+ public:
+  void add_to(CLI::App& command);
+
+  /// Call this before anything starts. Throws InputError.
+  void check(const std::vector<std::string>& inputs = {}) const { outputs_.check(inputs); }
+
+  void say(const std::string& text) const { outputs_.say(text); }
+
+  /// Gives a failure its folder, and writes its scenario there. That takes no run. The first failure of
+  /// `tried` gets the folder of --keep, in place of all that an earlier search left. Each further one gets a
+  /// subfolder. If the folder cannot be written, only says so.
+  void keep_scenario(report::Tried::Failure& failure, const report::Tried& tried) const;
+
+  /// Runs the scenario of a failure again, and replaces the files in its folder by those of that run. Says
+  /// where, and shows the log of a crash. Does nothing if the failure has no folder.
+  void keep_run_of(report::Tried::Failure& failure) const;
+
+  /// Writes the formats that were asked for, and returns the exit code. After an interruption, nothing
+  /// passes.
+  int conclude(report::Tried tried) const;
+
+  /// Writes only those that go to regular files, in case there is no time left to conclude.
+  void save(report::Tried tried) const;
+
+ private:
+  Outputs outputs_;
+  std::string folder_ = "hearsay-failure";
+};
+
+}  // namespace hearsay::cli

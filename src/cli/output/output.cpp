@@ -1,0 +1,199 @@
+#include "cli/output/output.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <deque>
+#include <filesystem>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "base/unicode.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/output/precious.hpp"
+#include "cli/print.hpp"
+#include "results/report/table.hpp"
+#include "runner/interrupt.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kStdout = "-";
+
+std::string destination(const std::string& name) { return name == kStdout ? "to standard output" : name; }
+
+std::string why() { return std::generic_category().message(errno); }
+
+/// Opens a file. For a named pipe, waits for a reader, until ^C. Returns null and sets errno if it cannot be
+/// opened.
+File open_to_write(const std::string& name) {
+  if (name == kStdout) return {stdout, &std::fflush};
+  constexpr auto kLookAgain = std::chrono::milliseconds(20);
+  constexpr int kHow = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NONBLOCK;
+  int descriptor = -1;
+  while ((descriptor = ::open(name.c_str(), kHow, 0666)) < 0 && errno == ENXIO && !runner::interrupted())
+    std::this_thread::sleep_for(kLookAgain);
+  if (descriptor < 0) return {nullptr, &std::fclose};
+  fcntl(descriptor, F_SETFL, 0);
+  return {fdopen(descriptor, "w"), &std::fclose};
+}
+
+bool is_or_gets_regular(const std::string& name) {
+  std::error_code error;
+  const fs::file_type type = fs::status(name, error).type();
+  return type == fs::file_type::regular || type == fs::file_type::not_found;
+}
+
+/// Returns why the file could not be written; empty: it was. A regular file is replaced whole or not at all.
+std::string write_file(const std::string& name, const std::string& text) {
+  if (is_or_gets_regular(name)) return replace_file(name, text);
+  const File file = open_to_write(name);
+  const bool written = file != nullptr &&
+                       std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() &&
+                       std::fflush(file.get()) == 0;
+  return written ? "" : why();
+}
+
+/// Checks that a file can be written, without changing it. Throws InputError if it cannot. If the file does
+/// not exist, creates it, and the destructor removes it.
+class Trial {
+ public:
+  explicit Trial(const std::string& name) {
+    std::error_code error;
+    const fs::file_status status = fs::status(name, error);
+    const bool is_pipe = status.type() == fs::file_type::fifo;  // its reader would see an end of file
+    const File file(is_pipe ? nullptr : std::fopen(name.c_str(), "a"), &std::fclose);
+    if (is_pipe ? access(name.c_str(), W_OK) != 0 : file == nullptr)
+      throw InputError(fmt::format("{}: cannot be written: {}", name, why()));
+    if (status.type() == fs::file_type::not_found) made_ = fs::canonical(name, error);
+  }
+  ~Trial() {
+    std::error_code error;
+    if (!made_.empty()) fs::remove(made_, error);
+  }
+  Trial(const Trial&) = delete;
+  Trial& operator=(const Trial&) = delete;
+
+ private:
+  fs::path made_;
+};
+
+std::string named(const std::string& file) { return file.empty() ? "needs the name of a file, or -" : ""; }
+
+using Name = std::vector<std::string>::const_iterator;
+
+/// Whether one of the names is the same file as `file`, even by another path.
+bool any_is_same(Name begin, Name end, const std::string& file) {
+  std::error_code error;
+  return file != kStdout && std::any_of(begin, end, [&](const std::string& other) {
+           return fs::equivalent(file, other, error);
+         });
+}
+
+}  // namespace
+
+void Outputs::add_to(CLI::App& command, std::string_view format, std::string_view summary) {
+  command
+      .add_option(fmt::format("--{}", format), files_.emplace_back(),
+                  fmt::format("Write {}; - for standard output", summary))
+      ->type_name("FILE")
+      ->group("Results")
+      ->check(named);
+}
+
+void Outputs::add_trace_to(CLI::App& command) {
+  command.add_option("--trace", trace_, fmt::format("Write {}; - for standard output", kTraceSummary))
+      ->type_name("FILE")
+      ->group("Results")
+      ->check(named);
+}
+
+std::vector<std::string> Outputs::asked_for() const {
+  std::vector<std::string> names(files_.begin(), files_.end());
+  names.push_back(trace_);
+  std::erase(names, "");
+  return names;
+}
+
+void Outputs::check(const std::vector<std::string>& inputs) const {
+  const std::vector<std::string> names = asked_for();
+  if (std::count(names.begin(), names.end(), kStdout) > 1)
+    throw InputError("only one output can go to standard output (-)");
+  std::deque<Trial> trials;
+  for (auto name = names.begin(); name != names.end(); ++name) {
+    if (*name != kStdout) trials.emplace_back(*name);
+    if (any_is_same(inputs.begin(), inputs.end(), *name))
+      throw InputError(fmt::format(
+          "{}: this command needs this file, and the output would replace it; write to another file", *name));
+    if (const std::string_view kind = *name == kStdout ? "" : precious(*name); !kind.empty())
+      throw InputError(fmt::format(
+          "{}: is {}, and the output would replace it; write to another file, or delete this one first",
+          *name, kind));
+    if (any_is_same(names.begin(), name, *name))
+      throw InputError(fmt::format("{}: two outputs cannot go to the same file", *name));
+  }
+}
+
+bool Outputs::to_stdout() const {
+  const std::vector<std::string> names = asked_for();
+  return std::find(names.begin(), names.end(), kStdout) != names.end();
+}
+
+bool Outputs::is_regular(std::size_t format) const {
+  return files_.at(format) != kStdout && is_or_gets_regular(files_.at(format));
+}
+
+std::string Outputs::trace_name() const { return destination(trace_); }
+
+File Outputs::open_trace() const {
+  File file = open_to_write(trace_);
+  if (file == nullptr) throw CannotRun(fmt::format("cannot write {}: {}", trace_name(), why()));
+  return file;
+}
+
+void Outputs::say(const std::string& text) const { say(Verbatim{harmless(text, style().colour)}); }
+
+void Outputs::say(const Verbatim& verbatim) const { to_stdout() ? tell(verbatim) : print(verbatim); }
+
+void Outputs::say_line(const std::string& sentence) const {
+  say(report::wrapped(printable(sentence, "\n"), 2, style().width) + '\n');
+}
+
+int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
+  int exit_code = kPass;
+  for (std::size_t i = 0; i < files_.size(); ++i) {
+    if (files_[i].empty()) continue;
+    std::string written = text(i);
+    if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
+    if (files_[i] == kStdout) {
+      print(Verbatim{std::move(written)});
+    } else if (const std::string wrong = write_file(files_[i], written); !wrong.empty()) {
+      complain(fmt::format("cannot write {}: {}\n", files_[i], wrong));
+      exit_code = kCannotRun;
+    }
+  }
+  return exit_code;
+}
+
+int Outputs::for_people() const { return to_stdout() ? STDERR_FILENO : STDOUT_FILENO; }
+
+bool Outputs::on_terminal() const { return isatty(for_people()) == 1; }
+
+report::TextStyle Outputs::style() const {
+  report::TextStyle style = {.colour = on_terminal() && std::getenv("NO_COLOR") == nullptr};
+  style.width = std::max(style.width, columns_of(for_people()));
+  return style;
+}
+
+}  // namespace hearsay::cli

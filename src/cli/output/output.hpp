@@ -1,0 +1,82 @@
+#pragma once
+
+#include <CLI/CLI.hpp>
+
+#include <cstdio>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/print.hpp"
+#include "results/report/report.hpp"
+
+namespace hearsay::cli {
+
+using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
+
+/// What `--trace` writes: one line for `hearsay list formats` and the help.
+inline constexpr std::string_view kTraceSummary =
+    "every event of every run of one scenario, as JSON lines sorted by time";
+
+/// Where the results of a command go. There is one option for each format (`--json FILE`, `--csv FILE`, …),
+/// and perhaps `--trace`. `-` means stdout. Text for people goes to stdout, or to stderr if a result goes to
+/// stdout.
+class Outputs {
+ public:
+  /// Adds the option `--FORMAT FILE`.
+  void add_to(CLI::App& command, std::string_view format, std::string_view summary);
+
+  /// Adds `--trace FILE`.
+  void add_trace_to(CLI::App& command);
+
+  /// Whether any output was asked for.
+  bool any() const { return !asked_for().empty(); }
+
+  /// Whether a format was asked for. `format` is its index, in the order of `add_to`.
+  bool wants(std::size_t format) const { return !files_[format].empty(); }
+
+  /// Whether it goes to a regular file, which can be written again.
+  bool is_regular(std::size_t format) const;
+
+  /// Call this before anything starts. Throws InputError if a file cannot be written, is one of `inputs`, is
+  /// named twice, or is any scenario, baseline or store. Does not change existing files.
+  void check(const std::vector<std::string>& inputs) const;
+
+  /// Prints a text for people.
+  void say(const std::string& text) const;
+  void say(const Verbatim& verbatim) const;
+
+  /// Prints a sentence, wrapped into lines.
+  void say_line(const std::string& sentence) const;
+
+  bool has_trace() const { return !trace_.empty(); }
+
+  /// What the trace is called in errors.
+  std::string trace_name() const;
+
+  /// Opens the file of the trace, and empties it. Throws CannotRun.
+  File open_trace() const;
+
+  /// Writes all formats that were asked for. `text` returns the text of a format, given its index. If a file
+  /// cannot be written, says so, writes the others, and returns kCannotRun.
+  int write(const std::function<std::string(std::size_t)>& text) const;
+
+  /// Whether people read these texts on a terminal.
+  bool on_terminal() const;
+
+  /// The colours and width of texts for people.
+  report::TextStyle style() const;
+
+ private:
+  std::vector<std::string> asked_for() const;
+  bool to_stdout() const;
+  int for_people() const;
+
+  std::deque<std::string> files_;  // by format; empty: not asked for; options point to the elements
+  std::string trace_;              // empty: not asked for
+};
+
+}  // namespace hearsay::cli

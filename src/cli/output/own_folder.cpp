@@ -1,0 +1,234 @@
+#include "cli/output/own_folder.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "cli/print.hpp"
+#include "programs/host/descriptor.hpp"
+#include "programs/host/guard.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+constexpr const char* kListOfFiles = ".written-by-hearsay";
+
+std::string hash_of_text(std::string_view text) {
+  return fmt::format("{:016x}", XXH3_64bits(text.data(), text.size()));
+}
+
+bool has_hash(const std::filesystem::path& file, const std::string& hash) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(file, error))) return false;
+  std::ostringstream text;
+  text << std::ifstream(file, std::ios::binary).rdbuf();
+  return hash_of_text(text.view()) == hash;
+}
+
+bool is_there(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::exists(std::filesystem::symlink_status(path, error));
+}
+
+void remove_own_files(const std::filesystem::path& folder) {
+  std::error_code error;
+  std::ifstream list(folder / kListOfFiles);
+  for (std::string hash, name; list >> hash >> name;)
+    if (name.find('/') == std::string::npos && has_hash(folder / name, hash))
+      std::filesystem::remove(folder / name, error);
+}
+
+bool is_real_folder(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::is_directory(std::filesystem::symlink_status(path, error));
+}
+
+/// The subfolders with a number for a name, in which Hearsay has written.
+std::vector<std::filesystem::path> numbered_subfolders(const std::filesystem::path& folder) {
+  std::vector<std::filesystem::path> all;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, error))
+    if (entry.path().filename().string().find_first_not_of("0123456789") == std::string::npos &&
+        is_real_folder(entry.path()) && is_there(entry.path() / kListOfFiles))
+      all.push_back(entry.path());
+  return all;
+}
+
+/// Another Hearsay may put a stand-in at the path while this one waits.
+host::Descriptor locked(const std::string& path) {
+  for (;;) {
+    host::Descriptor lock(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    struct stat held = {};
+    struct stat named = {};
+    if (!lock || flock(lock.number(), LOCK_EX) != 0 || fstat(lock.number(), &held) != 0 ||
+        stat(path.c_str(), &named) != 0 || held.st_ino == named.st_ino)
+      return lock;
+  }
+}
+
+/// While this exists, a copy of a folder has its name, and the folder itself can change unseen. A shell may
+/// be in the folder, so it comes back in the end. If no copy can be made, as of a mount point, the folder
+/// stays.
+class StandIn {
+ public:
+  explicit StandIn(const std::filesystem::path& folder)
+      : folder_(folder), aside_(folder.parent_path() / (".hearsay-writes-" + folder.filename().string())) {
+    using Copy = std::filesystem::copy_options;
+    std::error_code error;
+    std::filesystem::remove_all(aside_, error);
+    trust_ = host::entrust_folder(aside_);
+    std::filesystem::copy(folder_, aside_, Copy::recursive | Copy::copy_symlinks | Copy::create_hard_links,
+                          error);
+    lock_ = locked(aside_);
+    stands_ = !error && exchange();
+  }
+  ~StandIn() {
+    std::error_code error;
+    if (stands_) exchange();
+    std::filesystem::remove_all(aside_, error);
+    unlink(trust_.c_str());
+  }
+  StandIn(const StandIn&) = delete;
+  StandIn& operator=(const StandIn&) = delete;
+
+  /// Where the folder itself is now.
+  const std::filesystem::path& place() const { return stands_ ? aside_ : folder_; }
+
+ private:
+  bool exchange() const {
+    return renameat2(AT_FDCWD, folder_.c_str(), AT_FDCWD, aside_.c_str(), RENAME_EXCHANGE) == 0;
+  }
+
+  std::filesystem::path folder_;
+  std::filesystem::path aside_;
+  std::string trust_;
+  host::Descriptor lock_;
+  bool stands_ = false;
+};
+
+/// New files that wait in a hidden subfolder until all are written. Moving them then needs no more room.
+class StagedFiles {
+ public:
+  explicit StagedFiles(const std::filesystem::path& folder)
+      : folder_(folder), stage_(folder / ".hearsay-stages") {
+    std::error_code error;
+    std::filesystem::remove_all(stage_, error);
+    trust_ = host::entrust_folder(stage_);
+    std::filesystem::create_directory(stage_, error);
+    if (error) why_not_ = error.message();
+  }
+  ~StagedFiles() {
+    std::error_code error;
+    std::filesystem::remove_all(stage_, error);
+    unlink(trust_.c_str());
+  }
+  StagedFiles(const StagedFiles&) = delete;
+  StagedFiles& operator=(const StagedFiles&) = delete;
+
+  // Both return why they failed; empty: they did not.
+  std::string write(const std::string& name, const std::string& text) const {
+    return why_not_.empty() ? replace_file(stage_ / name, text) : why_not_;
+  }
+  std::string move_in(const std::string& name) const {
+    std::error_code error;
+    std::filesystem::rename(stage_ / name, folder_ / name, error);
+    return error ? error.message() : "";
+  }
+
+ private:
+  std::filesystem::path folder_;
+  std::filesystem::path stage_;
+  std::string trust_;
+  std::string why_not_;
+};
+
+/// Users know the folder as `path`.
+void move_aside(const std::filesystem::path& folder, const std::string& name, const std::string& path) {
+  std::string aside = name;
+  for (int number = 1; is_there(folder / aside); ++number) aside = fmt::format("{}.{}", name, number);
+  std::error_code error;
+  std::filesystem::rename(folder / name, folder / aside, error);
+  if (error) throw CannotRun(fmt::format("cannot rename {}/{}: {}", path, name, error.message()));
+  tell(fmt::format("your {0}/{1} is now {0}/{2}\n", path, name, aside));
+}
+
+}  // namespace
+
+std::string why_no_own_folder(const std::string& path) {
+  std::error_code error;
+  std::filesystem::path nearest = std::filesystem::absolute(path, error);
+  while (!is_there(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
+  if (!std::filesystem::is_directory(nearest, error)) return fmt::format("{} is no folder", nearest.string());
+  if (access(nearest.c_str(), W_OK) != 0) return fmt::format("{} cannot be written", nearest.string());
+  // An artifact of a CI job may lack hidden files. All files are then moved aside, and none is deleted.
+  const bool is_ours = is_there(path + "/" + kListOfFiles) ||
+                       (is_there(path + "/messages.jsonl") && is_there(path + "/result.json"));
+  if (is_there(path) && !std::filesystem::is_empty(path, error) && !is_ours)
+    return "it has files that Hearsay did not write; name a new or an empty folder";
+  return "";
+}
+
+std::string free_subfolder(const std::string& path, const std::set<std::string>& taken) {
+  for (int number = 2;; ++number)
+    if (std::string subfolder = fmt::format("{}/{}", path, number);
+        !taken.contains(subfolder) && (!is_there(subfolder) || is_real_folder(subfolder)))
+      return subfolder;
+}
+
+std::string folder_for_run_of(const std::string& file, const std::string& path) {
+  std::error_code error;
+  for (const std::filesystem::path& subfolder : numbered_subfolders(path))
+    if (std::filesystem::equivalent(subfolder, std::filesystem::absolute(file, error).parent_path(), error))
+      return subfolder;
+  return path;
+}
+
+void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
+                     Subfolders subfolders) {
+  std::error_code error;
+  std::filesystem::create_directories(path, error);
+  if (error) throw CannotRun(fmt::format("cannot make the folder {}: {}", path, error.message()));
+  const host::Descriptor lock = locked(path);
+  const StandIn stand_in(std::filesystem::canonical(path));
+  const std::filesystem::path& folder = stand_in.place();
+
+  constexpr const char* kIgnoreFile = ".gitignore";
+  constexpr const char* kIgnoreAll = "*\n";
+  if (!is_there(folder / kIgnoreFile) || has_hash(folder / kIgnoreFile, hash_of_text(kIgnoreAll)))
+    files[kIgnoreFile] = kIgnoreAll;
+  std::string list;
+  for (const auto& [name, text] : files) list += fmt::format("{} {}\n", hash_of_text(text), name);
+  files[kListOfFiles] = list;
+  const auto check = [&](const std::string& name, const std::string& why_not) {
+    if (!why_not.empty()) throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, why_not));
+  };
+  const StagedFiles staged(folder);
+  for (const auto& [name, text] : files) check(name, staged.write(name, text));
+
+  if (subfolders == Subfolders::replace)
+    for (const std::filesystem::path& subfolder : numbered_subfolders(folder)) {
+      remove_own_files(subfolder);
+      std::filesystem::remove(subfolder / kListOfFiles, error);
+      std::filesystem::remove(subfolder, error);  // only if the user has nothing in it
+    }
+  remove_own_files(folder);
+  for (const auto& [name, text] : files) {
+    if (name != kListOfFiles && name != kIgnoreFile && is_there(folder / name))
+      move_aside(folder, name, path);
+    check(name, staged.move_in(name));
+  }
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,51 @@
+#include "cli/output/precious.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+
+#include "base/unicode.hpp"
+#include "scenario/load.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+constexpr std::uintmax_t kLookedAt = 4096;  // bytes at each end of a file
+
+std::string bytes_at(const std::string& path, std::uintmax_t offset) {
+  std::ifstream file(path, std::ios::binary);
+  std::string bytes(kLookedAt, '\0');
+  file.seekg(static_cast<std::streamoff>(offset));
+  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  bytes.resize(static_cast<std::size_t>(file.gcount()));
+  return bytes;
+}
+
+/// Beside a store, SQLite keeps its newest rows in files with these endings.
+bool is_of_a_store(std::string path) {
+  if (path.ends_with("-wal") || path.ends_with("-shm")) path.resize(path.rfind('-'));
+  std::error_code error;
+  return std::filesystem::is_regular_file(path, error) && bytes_at(path, 0).starts_with("SQLite format 3");
+}
+
+/// A baseline names its schema first or last. This also finds one that a merge left invalid.
+bool names_schema_of_baseline(std::string json) {
+  std::erase(json, ' ');
+  return json.find(R"("schema":"hearsay/baseline/)") != std::string::npos;
+}
+
+}  // namespace
+
+std::string_view precious(const std::string& path) {
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);  // an error unless it is regular
+  if (error || size == 0) return "";
+  if (is_of_a_store(path)) return "a store";
+  if (names_schema_of_baseline(bytes_at(path, 0) + bytes_at(path, size - std::min(size, kLookedAt))))
+    return "a baseline";
+  return lower_case(path).ends_with(".toml") || scenario::is_scenario(path) ? "a scenario" : "";
+}
+
+}  // namespace hearsay::cli

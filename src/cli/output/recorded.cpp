@@ -1,0 +1,67 @@
+#include "cli/output/recorded.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "cli/output/program_version.hpp"
+#include "cli/print.hpp"
+#include "models/control/guard.hpp"
+#include "models/live/cluster.hpp"
+#include "questions/remedies.hpp"
+#include "results/page/file.hpp"
+#include "results/page/recording.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// Remedies for the lost versions of a run. For a live run they come from the simulation, but only if that
+/// loses the same versions. For programs there are none in real time, since those runs do not repeat exactly.
+std::vector<page::Remedy> remedies_for(const scenario::Scenario& scenario, const measure::Outcome& run) {
+  constexpr std::uint64_t kMostToRepeat = 5'000'000;  // since the run is repeated for each remedy
+  if (questions::lost_in(run).empty() || run.interrupted || run.messages.sent > kMostToRepeat) return {};
+  const bool is_program = !scenario.programs.command.empty();
+  constexpr std::uint64_t kMostWork = 200'000;  // of all repeats of a program; `explain` has no such limit
+  if (is_program && (run.lag || run.programs.value().work * scenario.faults.size() > kMostWork)) return {};
+  runner::LocalRunner local;
+  if (is_program || run.world == "sim") return questions::remedies(local, scenario, run);
+  const measure::Outcome simulated = questions::run_again(local, scenario);
+  if (questions::lost_in(simulated) != questions::lost_in(run)) return {};
+  return questions::remedies(local, scenario, simulated);
+}
+
+}  // namespace
+
+runner::Run recording(runner::Run run, std::uint64_t seed, Recorded& recorded) {
+  return [run = std::move(run), seed, &recorded](const scenario::Scenario& scenario,
+                                                 engine::Observer& observer) {
+    if (scenario.seed != seed) return run(scenario, observer);
+    recorded.recorder = std::make_unique<page::Recorder>(observer, scenario.cluster.nodes);
+    scenario::Scenario with_journal = scenario;
+    with_journal.programs.keeps_journal = true;
+    recorded.outcome = run(with_journal, *recorded.recorder);
+    return *recorded.outcome;
+  };
+}
+
+/// The token is secret, so nobody can change a run that will be judged.
+measure::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer) {
+  page::Recorder recorder(observer, scenario.cluster.nodes);
+  live::Cluster cluster(scenario, recorder);
+  const std::uint16_t port = cluster.open_to_control(
+      {.token = control::make_token(), .known = runner::known(), .recorder = &recorder, .watch_only = true});
+  tell(fmt::format("Watch it on http://127.0.0.1:{}/\n", port));
+  return cluster.run();
+}
+
+std::string page_of(const report::Result& result, const Recorded& recorded) {
+  const std::vector<page::Remedy> remedies = remedies_for(result.scenario, *recorded.outcome);
+  report::Result named = result;
+  if (const scenario::Programs& programs = result.scenario.programs; !programs.command.empty())
+    named.program = program_with_version(programs.command, programs.folder);
+  return page::file_with(page::recording_of(named, *recorded.outcome, *recorded.recorder, remedies));
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,36 @@
+#pragma once
+
+// A run that is recorded for the page.
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "results/measure/outcome.hpp"
+#include "results/page/recorder.hpp"
+#include "results/report/report.hpp"
+#include "runner/repeat.hpp"
+
+namespace hearsay::cli {
+
+/// What `--html` writes: one line for `hearsay list formats` and the help.
+inline constexpr std::string_view kPageSummary =
+    "a page that shows how each version spread, and why some were lost";
+
+/// The run under the scenario's own seed.
+struct Recorded {
+  std::unique_ptr<page::Recorder> recorder = {};
+  std::optional<measure::Outcome> outcome = {};
+};
+
+/// Wraps `run` to record the run of this seed in `recorded`, which must outlive the runs.
+runner::Run recording(runner::Run run, std::uint64_t seed, Recorded& recorded);
+
+/// Runs a scenario in the live world, and serves a page that shows it meanwhile. Prints the address of the
+/// page.
+measure::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer);
+
+/// The page with the recorded run, as one file. `result` has the verdict.
+std::string page_of(const report::Result& result, const Recorded& recorded);
+
+}  // namespace hearsay::cli

@@ -1,0 +1,67 @@
+#include "cli/output/spreading.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace hearsay::cli {
+namespace {
+
+/// Passes everything on to another observer, and notes how versions spread.
+class SpreadObserver final : public engine::Observer {
+ public:
+  SpreadObserver(engine::Observer& observer, NodeId nodes, Spreading& spreading)
+      : observer_(observer), nodes_(nodes), spreading_(spreading) {}
+
+  void learned(Version version, Tick at, NodeId holders, bool commits) override {
+    constexpr Version kMost = 1'000;
+    observer_.learned(version, at, holders, commits);
+    if (version > kMost) return;
+    Eighths& eighths = spreading_.try_emplace(version, every(kNever)).first->second;
+    for (std::size_t i = std::size_t{holders} * eighths.size() / nodes_; i-- > 0 && eighths[i] == kNever;)
+      eighths[i] = at;
+  }
+  void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
+  void published(Version version) override { observer_.published(version); }
+  void progress(const engine::Progress& progress) override { observer_.progress(progress); }
+  measure::EventSink* events() override { return observer_.events(); }
+  bool interrupted() override { return observer_.interrupted(); }
+
+ private:
+  static Eighths every(Tick at) {
+    Eighths eighths;
+    eighths.fill(at);
+    return eighths;
+  }
+
+  engine::Observer& observer_;
+  NodeId nodes_;
+  Spreading& spreading_;
+};
+
+}  // namespace
+
+runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spreading) {
+  return
+      [run = std::move(run), seed, &spreading](const scenario::Scenario& scenario, engine::Observer& watch) {
+        if (scenario.seed != seed) return run(scenario, watch);
+        SpreadObserver observer(watch, scenario.cluster.nodes, spreading);
+        return run(scenario, observer);
+      };
+}
+
+std::vector<Duration> median_spread(const measure::Outcome& run, const Spreading& spreading) {
+  std::vector<const measure::VersionRecord*> committed;
+  for (const measure::VersionRecord& version : run.versions)
+    if (version.end == measure::End::committed && spreading.contains(version.version))
+      committed.push_back(&version);
+  if (committed.empty()) return {};
+  const auto median = committed.begin() + static_cast<std::ptrdiff_t>((committed.size() - 1) / 2);
+  std::ranges::nth_element(committed, median, {}, [](const auto* version) { return version->latency(); });
+  const Eighths& eighths = spreading.at((*median)->version);
+  if (eighths[eighths.size() / 2 - 1] == kNever) return {};
+  std::vector<Duration> spread;
+  for (const Tick at : eighths) spread.push_back(at == kNever ? kNever : at - (*median)->published);
+  return spread;
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,29 @@
+#pragma once
+
+// How versions spread in one run, for the small curve that `hearsay run` shows on a terminal.
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "results/measure/outcome.hpp"
+#include "runner/repeat.hpp"
+
+namespace hearsay::cli {
+
+/// When one eighth of the nodes held a version, when two eighths did, … and when all did. kNever: never in
+/// the run.
+using Eighths = std::array<Tick, 8>;
+
+/// By version. Has only the first thousand versions.
+using Spreading = std::map<Version, Eighths>;
+
+/// Wraps `run` to note in `spreading` how versions spread under this seed. `spreading` must outlive the runs.
+runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spreading);
+
+/// For the version of median latency: how long it took until one eighth, two eighths, … of the nodes held it.
+/// Empty if no version committed, or if fewer than half of the nodes held it.
+std::vector<Duration> median_spread(const measure::Outcome& run, const Spreading& spreading);
+
+}  // namespace hearsay::cli

@@ -1,0 +1,134 @@
+#include "cli/runs/other_hearsay.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/input/variants.hpp"
+#include "programs/host/guard.hpp"
+#include "runner/interrupt.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// One start of the other program. It has a temporary folder, which ends with this object.
+class OtherHearsay {
+ public:
+  OtherHearsay() : folder_(std::filesystem::temp_directory_path() / "hearsay-XXXXXX") {
+    if (mkdtemp(folder_.data()) == nullptr)
+      throw std::system_error(errno, std::generic_category(), "cannot make " + folder_);
+  }
+  ~OtherHearsay() {
+    std::error_code error;
+    std::filesystem::remove_all(folder_, error);
+  }
+  OtherHearsay(const OtherHearsay&) = delete;
+  OtherHearsay& operator=(const OtherHearsay&) = delete;
+
+  std::string baseline_file() const { return folder_ + "/baseline.json"; }
+
+  /// Runs the program `words[0]` to its end. Returns its exit code, or -1 if a signal ended it.
+  int run(std::vector<std::string> words) const {
+    const pid_t child = start(std::move(words));
+    int status = 0;
+    pid_t ended = 0;
+    while ((ended = waitpid(child, &status, WNOHANG)) == 0) {
+      if (runner::interrupted()) kill(child, SIGKILL);  // its results are of no use any more
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+    return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+  }
+
+  /// The beginning of what it printed.
+  std::string said() const {
+    constexpr std::streamsize kMostSaid = 1'000;
+    std::string text(kMostSaid, '\0');
+    std::ifstream file(output());
+    text.resize(static_cast<std::size_t>(file.read(text.data(), kMostSaid).gcount()));
+    return text.substr(0, text.find_last_not_of('\n') + 1);
+  }
+
+ private:
+  std::string output() const { return folder_ + "/output"; }
+
+  pid_t start(std::vector<std::string> words) const {
+    std::vector<char*> pointers;
+    pointers.reserve(words.size() + 1);
+    for (std::string& word : words) pointers.push_back(word.data());
+    pointers.push_back(nullptr);
+    const std::string log = output();
+    std::signal(SIGCHLD, SIG_DFL);  // if the signal is ignored, the exit code is lost
+    posix_spawn_file_actions_t files;
+    posix_spawn_file_actions_init(&files);
+    posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, log.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
+    posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO);
+    pid_t child = 0;
+    const int error = posix_spawn(&child, pointers[0], &files, nullptr, pointers.data(), environ);
+    posix_spawn_file_actions_destroy(&files);
+    if (error != 0)
+      throw InputError(
+          fmt::format("--against {}: cannot be started: {}; for a scenario without [nodes], give the path of "
+                      "another hearsay",
+                      words[0], std::generic_category().message(error)));
+    return child;
+  }
+
+  std::string folder_;
+};
+
+}  // namespace
+
+void need_hearsay(const std::string& path) {
+  host::be_guarded();  // so the other hearsay ends even if this one is killed
+  const OtherHearsay other;
+  if (other.run({path, "--version"}) != kPass || !other.said().starts_with("hearsay "))
+    throw InputError(fmt::format(
+        "--against {}: is not a hearsay; for a scenario without [nodes], give the path of another hearsay",
+        path));
+}
+
+// Every release must understand these words.
+std::optional<baseline::Block> measure_with(const std::string& path, const scenario::Scenario& scenario,
+                                            const Overrides& overrides, std::uint32_t runs,
+                                            std::uint32_t jobs) {
+  const OtherHearsay other;
+  std::vector<std::string> words = {path, "check", std::filesystem::absolute(scenario.file), "--update",
+                                    "--quiet"};
+  const auto add = [&](const char* option, const auto& value) {
+    words.insert(words.end(), {option, fmt::format("{}", value)});
+  };
+  add("--baseline", other.baseline_file());
+  add("--world", scenario.world);
+  add("--seed", scenario.seed);
+  add("--repeat", runs);
+  add("--jobs", jobs);
+  for (const std::string& setting : overrides.set) add("--set", setting);
+  if (overrides.loss) add("--set", fmt::format("{}={}", kLossKey, *overrides.loss));
+  const int exit_code = other.run(std::move(words));
+  if (runner::interrupted()) return {};
+  if (exit_code == kBadUsage)
+    throw InputError(fmt::format("{} refuses this scenario:\n{}", path, other.said()));
+  if (exit_code != kPass)
+    throw CannotRun(fmt::format("{} did not measure this scenario:\n{}", path, other.said()));
+  baseline::Baseline written = baseline::read(other.baseline_file());
+  if (written.size() != 1) throw CannotRun(path + " did not write a baseline of one scenario");
+  return std::move(written.begin()->second);
+}
+
+}  // namespace hearsay::cli

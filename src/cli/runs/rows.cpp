@@ -1,0 +1,160 @@
+#include "cli/runs/rows.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/output/annotate.hpp"
+#include "cli/print.hpp"
+#include "cli/runs/standing.hpp"
+#include "results/report/test_suite.hpp"
+#include "results/verdict/doubt.hpp"
+#include "results/verdict/verdict.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// The names that `--reference` takes for a row.
+std::vector<std::string> names_of(const Variant& variant) {
+  std::vector<std::string> all = {variant.scenario.file, variant.scenario.name};
+  for (const Setting& setting : variant.settings) all.push_back(setting.key + "=" + setting.value);
+  return all;
+}
+
+bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
+  const std::vector<std::string> own = names_of(variant);
+  return std::all_of(asked.begin(), asked.end(), [&](const std::string& name) {
+    return std::find(own.begin(), own.end(), name) != own.end();
+  });
+}
+
+std::string settings_of(const report::Row& row) {
+  std::string text = row.result.scenario.file;
+  for (const Setting& setting : row.settings) text += fmt::format(", {}={}", setting.key, setting.value);
+  return text;
+}
+
+int tell_bugs(const report::Comparison& comparison) {
+  int exit_code = kPass;
+  for (const report::Row& row : comparison.rows) {
+    for (const std::string& bug : row.result.judgement.bugs) {
+      complain(fmt::format("{}: {}\n", settings_of(row), bug));
+      exit_code = kBug;
+    }
+  }
+  return exit_code;
+}
+
+/// The exit code of --gate.
+int gate(const report::Comparison& comparison) {
+  int exit_code = kPass;
+  for (const report::Row& row : comparison.rows) {
+    const verdict::Verdict verdict = report::verdict_on(row);
+    if (verdict == verdict::Verdict::inconclusive) exit_code = worse(exit_code, kInconclusive);
+    if (verdict == verdict::Verdict::fail) exit_code = worse(exit_code, kFailed);
+  }
+  return exit_code;
+}
+
+/// Why it is not known yet for every row whether it is worse than the reference. Empty if it is known.
+std::string not_sure_yet(const report::Comparison& comparison) {
+  std::uint64_t runs = 0;
+  for (const report::Row& row : comparison.rows) {
+    if (!row.standing || row.standing->is == report::Standing::Is::worse) continue;
+    const std::vector<verdict::Change>& changes = row.standing->changes;
+    const double all = static_cast<double>((comparison.rows.size() - 1) * changes.size());
+    const std::uint64_t least = verdict::least_runs(verdict::kFalseAlarm / all);
+    if (row.result.outcome.runs < least) runs = std::max(runs, least);
+    for (const verdict::Change& change : changes) {
+      if (change.unsure && change.runs == 0) return verdict::why_unsure(row.result.outcome);
+      if (change.unsure) runs = std::max(runs, change.runs);
+    }
+  }
+  return runs == 0 ? ""
+                   : fmt::format("too few runs to tell better from worse: give --repeat {} or more", runs);
+}
+
+}  // namespace
+
+void GridMeasuring::add_measuring_to(CLI::App& command, std::string_view each) {
+  grid.add_to(command);
+  overrides.add_simulated_to(command);
+  add_repeat(command, repeat,
+             fmt::format("Run each {} N times, with seed, seed + 1, …, and merge the results", each));
+  add_jobs(command, jobs);
+  command.add_flag("--dry-run", dry_run, "Validate everything and start nothing");
+  command.add_flag("--quiet", quiet, "Do not show progress");
+  add_old_options(command, old);
+}
+
+std::string GridMeasuring::measuring() const {
+  return grid.options() + overrides.options() + (repeat ? fmt::format(" --repeat {}", *repeat) : "");
+}
+
+void RowOptions::add_to(CLI::App& command) {
+  add_repeatable(command, "--reference", reference,
+                 "The row that the others are compared with: its file, or its setting, gossip.fanout=3; "
+                 "default: the first row")
+      ->type_name("FILE|KEY=VALUE");
+  command.add_flag("--gate", gate,
+                   "End with exit code 1 if a row is worse than the reference or fails an expectation, or "
+                   "with 2 if it is not "
+                   "sure whether a row is worse. Without --gate, rows do not change the exit code");
+  for (const report::ComparisonFormat& format : report::comparison_formats())
+    outputs.add_to(command, format.name, format.summary);
+}
+
+std::string RowOptions::judging() const {
+  std::string options;
+  for (const std::string& row : reference) options += " --reference " + shell_file(row);
+  return options + (gate ? " --gate" : "");
+}
+
+std::size_t reference_of(const std::vector<Variant>& variants, const std::vector<std::string>& asked) {
+  if (asked.empty()) return 0;
+  const auto matches = [&](const Variant& variant) { return has_names(variant, asked); };
+  const auto found = std::find_if(variants.begin(), variants.end(), matches);
+  const auto count = std::count_if(variants.begin(), variants.end(), matches);
+  if (count == 1) return static_cast<std::size_t>(found - variants.begin());
+  const std::vector<std::string> allowed = names_of(variants.front());
+  throw InputError(fmt::format(
+      "--reference {}: {} rows have this name, and exactly one must have it; the first row has the names {}",
+      shortened(fmt::format("{}", fmt::join(asked, " "))), count == 0 ? "no" : fmt::to_string(count),
+      listed({allowed.begin(), allowed.end()}, "and")));
+}
+
+report::Row row_of(const Variant& variant, measure::Outcome outcome, std::optional<double> theory,
+                   const std::string& command) {
+  scenario::Scenario scenario = variant.scenario;
+  if (const std::size_t facts = outcome.facts.size() / std::max(outcome.runs, 1U);
+      facts > 0 && facts < scenario.expectations.size())
+    scenario.expectations.resize(facts);  // the release that stored the row lacked the later checks
+  verdict::Judgement judgement = verdict::judge(scenario, outcome);
+  return {.settings = variant.settings,
+          .result = {std::move(scenario), std::move(outcome), std::move(judgement), command},
+          .theory = theory};
+}
+
+int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options) {
+  if (reference) set_against(comparison.rows, *reference);
+  if (comparison.missing.empty() && options.outputs.any())
+    mark_winner(comparison.rows);  // only files show it
+  options.outputs.say(report::to_text(comparison, options.outputs.style()));
+  const std::string unsure = not_sure_yet(comparison);
+  if (!unsure.empty()) options.outputs.say(unsure + "\n");
+  const auto text = [&](std::size_t format) {
+    return report::comparison_formats()[format].write(comparison);
+  };
+  const int exit_code = worse(tell_bugs(comparison), options.outputs.write(text));
+  if (!options.gate) return exit_code;
+  for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
+  options.outputs.say(annotations_of(report::test_suites(comparison)));
+  return worse(exit_code, worse(gate(comparison), unsure.empty() ? kPass : kInconclusive));
+}
+
+}  // namespace hearsay::cli

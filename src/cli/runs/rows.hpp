@@ -1,0 +1,64 @@
+#pragma once
+
+// What compare, sweep and report share: the options, and how they show rows of results.
+
+#include <CLI/CLI.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/input/arguments.hpp"
+#include "cli/input/old_options.hpp"
+#include "cli/input/variants.hpp"
+#include "cli/output/output.hpp"
+#include "results/report/comparison.hpp"
+#include "runner/at_once.hpp"
+
+namespace hearsay::cli {
+
+/// The options of compare and sweep that say what to measure, and how.
+struct GridMeasuring {
+  Overrides overrides;
+  GridOptions grid;
+  std::optional<std::uint32_t> repeat;
+  std::uint32_t jobs = runner::processors();
+  bool dry_run = false;
+  bool quiet = false;
+  OldOptions old;
+
+  /// Adds these options to `command`. `each` is the command's word for one setting.
+  void add_measuring_to(CLI::App& command, std::string_view each);
+
+  /// The options that affect the figures, as text: " --vary gossip.fanout=2,3,4 --repeat 20".
+  std::string measuring() const;
+};
+
+struct RowOptions {
+  std::vector<std::string> reference;
+  bool gate = false;
+  Outputs outputs;
+
+  /// Adds --reference, --gate, and one option per format.
+  void add_to(CLI::App& command);
+
+  /// --reference and --gate as text: " --reference gossip.fanout=3 --gate".
+  std::string judging() const;
+};
+
+/// The index of the row that matches all of `asked`: names of files, scenarios or settings. The first row if
+/// `asked` is empty. Throws InputError unless exactly one row matches.
+std::size_t reference_of(const std::vector<Variant>& variants, const std::vector<std::string>& asked);
+
+/// A row that has not been compared with the reference yet. `command` repeats it.
+report::Row row_of(const Variant& variant, measure::Outcome outcome, std::optional<double> theory,
+                   const std::string& command);
+
+/// Compares the rows with the reference, and prints and writes the results. `reference` is its index, or
+/// nothing if it has not been measured. Returns the worst exit code of bugs found, of writing, and of --gate.
+int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options);
+
+}  // namespace hearsay::cli

@@ -1,0 +1,131 @@
+#include "cli/runs/stored.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/input/arguments.hpp"
+#include "questions/earlier_presets.hpp"
+#include "runner/at_once.hpp"
+
+namespace hearsay::cli {
+
+std::string to_this_folder() {
+  std::error_code error;
+  return "cd " + shell_word(std::filesystem::current_path(error).string()) + " && ";
+}
+
+std::vector<std::string> files_of_store(const std::string& path) {
+  return {path, path + "-wal", path + "-shm"};
+}
+
+std::string headline(const store::Plan& plan, const std::vector<Variant>& rows) {
+  return fmt::format("{}: {} {}{}", plan.file, rows.size(), rows.size() == 1 ? "row" : "rows",
+                     in_common(rows, plan.repeat));
+}
+
+std::vector<std::string> other_origins(store::Store& store, const std::string& program) {
+  std::map<std::pair<measure::Method, std::string>, std::size_t> rows;
+  for (const store::Origin& origin : store.origins())
+    if (origin.program != program) ++rows[{origin.method, origin.program}];
+  std::vector<std::string> lines;
+  for (const auto& [origin, count] : rows) {
+    const auto& [method, other] = origin;
+    lines.push_back(fmt::format("Another release, {}, measured {} of {} rows.", printable(other), count,
+                                store.plan().rows.size()));
+    if (method == measure::Method::first)
+      lines.back() += " So this sweep has publish.retry = false in all rows.";
+    if (method == measure::Method::third)
+      lines.back() += " Its commits and latencies of programs have another meaning than today.";
+    if (method < measure::Method::third)
+      lines.back() += " Its coverage, and its figures of programs, may have another meaning than today.";
+  }
+  return lines;
+}
+
+std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<Variant>& rows) {
+  if (plan.scenario.starts_with(kMarkOfPresets)) return {};
+  std::optional<std::string> told;
+  for (Variant& row : rows) {
+    if (!questions::uses_preset(row.scenario)) continue;
+    questions::use_earlier_preset(row.scenario);
+    told =
+        "This store began without today's model of Serf and Consul. So `like` means the simpler protocol "
+        "swim in "
+        "all rows. For today's model, sweep with another --store.";
+  }
+  return told;
+}
+
+namespace {
+
+std::string command_from_here(const store::Plan& plan) {
+  const std::string here = to_this_folder();
+  return plan.command.substr(plan.command.starts_with(here) ? here.size() : 0);
+}
+
+/// Makes a row of a stored result. Removes line numbers, since they belong to the text in the store, not to
+/// the user's file.
+report::Row row_of_stored(store::Measured measured, const store::Plan& plan, const Variant& variant) {
+  report::Row row = row_of(variant, std::move(measured.outcome), measured.theory, command_from_here(plan));
+  row.method = measured.origin.method;
+  for (scenario::Expectation& expectation : row.result.scenario.expectations) expectation.where = {plan.file};
+  return row;
+}
+
+/// Loads a few rows at a time: only one thread at once can read from a store.
+std::vector<report::Row> rows_of_stored(store::Store& store, std::span<const std::size_t> finished,
+                                        const std::vector<Variant>& rows) {
+  constexpr std::size_t kAtATime = 16;
+  std::vector<report::Row> loaded(finished.size());
+  runner::for_each_at_once((finished.size() + kAtATime - 1) / kAtATime, 1, [&](std::size_t part) {
+    const std::size_t first = part * kAtATime;
+    const auto some = finished.subspan(first, std::min(kAtATime, finished.size() - first));
+    std::vector<store::Measured> measured = store.load(some);
+    for (std::size_t i = 0; i < some.size(); ++i)
+      loaded[first + i] = row_of_stored(std::move(measured[i]), store.plan(), rows[some[i]]);
+  });
+  return loaded;
+}
+
+}  // namespace
+
+int show(store::Store& store, const std::vector<Variant>& rows, std::size_t reference,
+         const RowOptions& options) {
+  report::Comparison comparison;
+  std::vector<std::size_t> finished;
+  for (std::size_t row = 0; row < rows.size(); ++row) {
+    if (store.has(row))
+      finished.push_back(row);
+    else
+      comparison.missing.push_back({rows[row].scenario, command_from_here(store.plan())});
+  }
+  comparison.rows = rows_of_stored(store, finished, rows);
+  const auto found = std::find(finished.begin(), finished.end(), reference);
+  const auto reference_row = found == finished.end() ? std::nullopt : std::optional(found - finished.begin());
+  const int exit_code = conclude(std::move(comparison), reference_row, options);
+  if (finished.size() == rows.size()) return exit_code;
+  options.outputs.say(fmt::format("{} of {} rows are finished; to continue: {}\n", finished.size(),
+                                  rows.size(), command_from_here(store.plan())));
+  return options.gate ? worse(exit_code, kInconclusive) : exit_code;
+}
+
+int show_store(const std::string& path, const RowOptions& options, const std::string& program) {
+  store::Store store(path);
+  std::vector<Variant> rows = variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
+  const std::size_t reference = reference_of(rows, options.reference);
+  options.outputs.say_line(headline(store.plan(), rows));
+  for (const std::string& line : other_origins(store, program)) options.outputs.say_line(line);
+  if (const auto told = keep_presets_of(store.plan(), rows)) options.outputs.say_line(*told);
+  return show(store, rows, reference, options);
+}
+
+}  // namespace hearsay::cli

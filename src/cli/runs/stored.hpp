@@ -1,0 +1,44 @@
+#pragma once
+
+// Shows the results in a store.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/input/variants.hpp"
+#include "cli/runs/rows.hpp"
+#include "results/store/store.hpp"
+
+namespace hearsay::cli {
+
+/// "cd /home/me && ". The commands in a store begin with this, since they name files relative to that folder.
+/// `show` leaves it out if the user is in that folder.
+std::string to_this_folder();
+
+/// All files of an open store. No output may be one of them.
+std::vector<std::string> files_of_store(const std::string& path);
+
+/// "my.toml: 13 rows, seed 1, world sim, 10 versions, 20 runs each", without an end of line.
+std::string headline(const store::Plan& plan, const std::vector<Variant>& rows);
+
+/// One sentence for each program other than `program` that measured rows of the store.
+std::vector<std::string> other_origins(store::Store& store, const std::string& program);
+
+/// Prints and writes the finished rows of a store, as `compare` does. `reference` is the index of
+/// the row that the others are compared with. If rows are missing, says how to go on. The same store always
+/// gives the same text. Returns the exit code. Throws InputError if results are damaged.
+int show(store::Store& store, const std::vector<Variant>& rows, std::size_t reference,
+         const RowOptions& options);
+
+/// Opens a store, and shows it with its headline. `program` is this Hearsay's version.
+int show_store(const std::string& path, const RowOptions& options, const std::string& program);
+
+/// The first line of a stored scenario if a row uses a preset. Stores of the earlier presets lack it.
+inline constexpr std::string_view kMarkOfPresets = "# presets have the protocol memberlist\n";
+
+/// If the store began with the earlier presets, gives them to `rows`, and returns a sentence that says so.
+std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<Variant>& rows);
+
+}  // namespace hearsay::cli

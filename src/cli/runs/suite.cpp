@@ -1,0 +1,233 @@
+#include "cli/runs/suite.hpp"
+#include "cli/output/program_version.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <exception>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/units.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/output/annotate.hpp"
+#include "cli/output/kept_run.hpp"
+#include "cli/output/own_folder.hpp"
+#include "cli/output/recorded.hpp"
+#include "cli/output/spreading.hpp"
+#include "cli/print.hpp"
+#include "programs/checks/judge.hpp"
+#include "results/report/report.hpp"
+#include "results/report/test_suite.hpp"
+#include "results/verdict/verdict.hpp"
+#include "runner/determinism.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
+#include "runner/progress.hpp"
+#include "runner/repeat.hpp"
+#include "runner/runner.hpp"
+#include "runner/tracing.hpp"
+#include "runner/worlds.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// How many messages a command may send in all while it adds runs: 10 to 40 s of one processor. The limit is
+/// on work, not on time, so that every machine gives the same result.
+constexpr std::uint64_t kMostMessagesOfAll = 100'000'000;
+constexpr std::uint32_t kMostRunsOfOne = 1'000'000;
+constexpr std::uint32_t kMostRunsOfAuto = 10'000;  // --repeat auto has no limit on messages
+
+std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptions& options) {
+  Overrides alone = options.overrides;
+  if (scenario.programs.command.empty()) alone.world = scenario.world;
+  alone.seed = scenario.seed;
+  std::string command = program_name() + " run " + shell_file(scenario.file) + alone.options();
+  if (options.repeat) command += fmt::format(" --repeat {}", *options.repeat);
+  if (options.until_sure) command += " --repeat auto";
+  if (options.old.max_runs) command += fmt::format(" --max-runs {}", *options.old.max_runs);
+  if (options.check_determinism) command += " --check-determinism";
+  if (options.timeout) command += " --timeout " + format_duration(*options.timeout);
+  return command;
+}
+
+/// Whether an expectation on single runs, such as `converged`, passed in the only simulated run.
+bool may_be_luck(const report::Result& result) {
+  return result.judgement.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
+         runner::world_named(result.scenario.world).deterministic &&
+         verdict::count_rates(result.scenario) < result.scenario.expectations.size();
+}
+
+runner::Run stopping(runner::Run run, const scenario::Stop& stop) {
+  return [run = std::move(run), stop](scenario::Scenario scenario, engine::Observer& observer) {
+    scenario.programs.stop = stop;
+    return run(scenario, observer);
+  };
+}
+
+class Suite {
+ public:
+  Suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options)
+      : scenarios_(scenarios), options_(options) {
+    for (const scenario::Scenario& scenario : scenarios) rates_ += verdict::count_rates(scenario);
+    all_.several = scenarios.size() > 1;
+  }
+
+  int run() {
+    bool ended = false;
+    for (const scenario::Scenario& scenario : scenarios_) {
+      ended ? leave_out(scenario, "") : run_guarded(scenario);
+      ended |= runner::interrupted() || (options_.fail_fast && exit_code_ != kPass);
+    }
+    if (runner::interrupted()) exit_code_ = kInterrupted;
+    if ((all_.several || options_.quiet) && !all_.results.empty())
+      options_.outputs.say("\n" + report::summary_table(all_.results, options_.outputs.style()));
+    const auto text = [&](std::size_t format) {
+      return format < report::formats().size() ? report::formats()[format].write(all_) : page();
+    };
+    exit_code_ = worse(exit_code_, options_.outputs.write(text));
+    options_.outputs.say(annotations_of(report::test_suites(all_)));
+    for (const std::string& command : to_repeat_) options_.outputs.say("to repeat: " + command + "\n");
+    return exit_code_;
+  }
+
+ private:
+  void run_guarded(const scenario::Scenario& scenario) {
+    try {
+      run_one(scenario);
+    } catch (...) {
+      const Failure thrown = failure();
+      complain(fmt::format("{}: {}\n", scenario.file, thrown.why));
+      leave_out(scenario, thrown.why);
+      end(scenario, thrown.exit_code);
+    }
+  }
+
+  void run_one(const scenario::Scenario& scenario) {
+    options_.outputs.say_line(options_in_force(scenario, options_));
+    std::optional<runner::Progress> progress(std::in_place, progress_line(options_.quiet), options_.timeout,
+                                             options_.repeat.value_or(1));
+    runner::Runs merged = measure_all(scenario, *progress);
+    progress.reset();
+    if (merged.outcome) {
+      all_.results.push_back(
+          {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
+      if (const auto& found = all_.results.back().outcome.programs;
+          found && scenario.programs.server && !checks::mistakes_in(*found).empty())
+        all_.results.back().program =
+            program_with_version(scenario.programs.command, scenario.programs.folder);
+      conclude(all_.results.back());
+      if (!options_.keep.empty() && recorded_.outcome && !recorded_.outcome->interrupted)
+        keep(all_.results.back());
+    }
+    if (merged.thrown) std::rethrow_exception(merged.thrown);
+  }
+
+  void keep(const report::Result& result) const {
+    const std::string folder = folder_for_run_of(result.scenario.file, options_.keep);
+    keep_run(folder, scenario::to_toml(*result.scenario.written), result, recorded_);
+    options_.outputs.say_line(
+        fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", folder));
+  }
+
+  /// Empty if the run threw.
+  std::string page() const {
+    return recorded_.outcome && !all_.results.empty() ? page_of(all_.results.front(), recorded_) : "";
+  }
+
+  /// Adds to each run what the options ask for: a page, a curve, a trace, a second run.
+  runner::Run with_extras(const runner::Run& world, const scenario::Scenario& scenario) {
+    const std::uint32_t asked = options_.repeat.value_or(1);
+    runner::Run run = options_.page ? runner::noting_facts(run_on_a_page, scenario, asked) : world;
+    if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
+    if (options_.stop) run = stopping(run, *options_.stop);
+    if (options_.wants_page() || !options_.keep.empty()) run = recording(run, scenario.seed, recorded_);
+    if (options_.outputs.has_trace()) {
+      trace_ = options_.outputs.open_trace();
+      const auto first_seed = asked > 1 || options_.until_sure ? std::optional(scenario.seed) : std::nullopt;
+      run = runner::traced(run, {trace_.get(), options_.outputs.trace_name()}, first_seed);
+    }
+    return options_.check_determinism ? runner::checked(run, world) : run;
+  }
+
+  /// The runs of one scenario, merged.
+  runner::Runs measure_all(const scenario::Scenario& scenario, runner::Watch& watch) {
+    runner::Job job = {.scenario = scenario,
+                       .runs = options_.repeat.value_or(1),
+                       .with_events = options_.outputs.has_trace() || options_.check_determinism,
+                       .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
+    const bool is_cheap = runner::world_named(scenario.world).deterministic && !job.with_events;
+    if (!options_.repeat && (is_cheap || options_.until_sure) && verdict::count_rates(scenario) > 0) {
+      job.most_runs = options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
+      job.enough = [&](const measure::Outcome& merged) {
+        return (!options_.until_sure && merged.messages.sent >= kMostMessagesOfAll / scenarios_.size()) ||
+               verdict::rates_decided(scenario, merged, rates_);
+      };
+    }
+    spreading_.clear();
+    runner::Runs merged = runner_.run(job, watch);
+    trace_.reset();
+    return merged;
+  }
+
+  void conclude(report::Result& result) {
+    result.judgement = verdict::judge(result.scenario, result.outcome, std::max<std::size_t>(rates_, 1));
+    if (result.outcome.runs == 1) result.spread = median_spread(result.outcome, spreading_);
+    if (!options_.quiet) options_.outputs.say(report::to_text(result, options_.outputs.style()));
+    if (!options_.quiet && !options_.repeat && may_be_luck(result))
+      options_.outputs.say_line("This was one run, and other seeds may fail. To try them, add --repeat 50.");
+    const bool stopped = runner::interrupted() && result.outcome.interrupted;
+    end(result.scenario, stopped ? kInterrupted : exit_code_of(result.judgement));
+  }
+
+  void leave_out(const scenario::Scenario& scenario, const std::string& why) {
+    all_.missing.push_back({scenario, command_to_repeat(scenario, options_), why});
+  }
+
+  void end(const scenario::Scenario& scenario, int exit_code) {
+    exit_code_ = worse(exit_code_, exit_code);
+    if (exit_code != kPass && exit_code != kInterrupted)
+      to_repeat_.push_back(command_to_repeat(scenario, options_));
+  }
+
+  const std::vector<scenario::Scenario>& scenarios_;
+  const RunOptions& options_;
+  runner::LocalRunner runner_{options_.outputs.has_trace() ? 1 : options_.jobs,
+                              progress_line(options_.quiet)};
+  File trace_{nullptr, &std::fclose};  // of the current scenario
+  std::size_t rates_ = 0;              // expectations on rates in all scenarios
+  report::Results all_;
+  std::vector<std::string> to_repeat_;
+  Recorded recorded_;
+  Spreading spreading_;  // of the current scenario
+  int exit_code_ = kPass;
+};
+
+}  // namespace
+
+std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options) {
+  std::string line =
+      fmt::format("{}: seed {}, {}, {} nodes, {} versions", scenario.file, scenario.seed,
+                  scenario::what_runs(scenario), scenario.cluster.nodes, scenario.publish.versions);
+  if (options.repeat && *options.repeat > 1) line += fmt::format(", {} runs", *options.repeat);
+  if (options.check_determinism) line += ", checked for determinism";
+  if (options.timeout) line += ", timeout " + format_duration(*options.timeout);
+  if (options.overrides.loss) line += ", loss " + *options.overrides.loss;
+  for (const std::string& setting : options.overrides.set) line += fmt::format(", {}", setting);
+  return line;
+}
+
+void check_that_it_fits(const scenario::Scenario& scenario, const RunOptions& options) {
+  runner::jobs_for(scenario, 1,
+                   {.runs = options.repeat.value_or(1),
+                    .with_events = options.outputs.has_trace() || options.check_determinism,
+                    .listener = &progress_line(options.quiet)});
+}
+
+int run_suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options) {
+  return Suite(scenarios, options).run();
+}
+
+}  // namespace hearsay::cli

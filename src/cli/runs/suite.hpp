@@ -1,0 +1,49 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/old_options.hpp"
+#include "cli/output/output.hpp"
+#include "runner/at_once.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::cli {
+
+/// The options of `hearsay run`.
+struct RunOptions {
+  std::vector<std::string> paths;
+  Overrides overrides;
+  std::optional<std::uint32_t> repeat;  ///< nothing: in `sim`, runs are added until each rate is sure
+  bool until_sure = false;              ///< --repeat auto: runs are added in real time too, and with a trace
+  OldOptions old;
+  std::uint32_t jobs = runner::processors();
+  bool check_determinism = false;
+  bool dry_run = false;
+  bool fail_fast = false;
+  bool quiet = false;
+  bool page = false;
+  std::optional<Duration> timeout;
+  Outputs outputs;
+  std::string keep;  ///< a folder; empty: none
+  std::optional<scenario::Stop> stop;
+
+  /// In `outputs`, the page comes after all of report::formats().
+  bool wants_page() const { return outputs.wants(report::formats().size()); }
+};
+
+/// One line that names a scenario, its seed, and every option that affects the result.
+std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options);
+
+/// For dry runs: throws CannotRun if a simulation does not fit in memory.
+void check_that_it_fits(const scenario::Scenario& scenario, const RunOptions& options);
+
+/// Runs scenarios one after the other, prints and writes the results, and returns the exit code. If one
+/// throws, the others still run.
+int run_suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options);
+
+}  // namespace hearsay::cli

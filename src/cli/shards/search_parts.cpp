@@ -1,0 +1,180 @@
+#include "cli/shards/search_parts.hpp"
+
+#include <fmt/format.h>
+
+#include <xxhash.h>
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "base/text.hpp"
+#include "cli/output/kept_run.hpp"
+#include "cli/print.hpp"
+#include "results/report/table.hpp"
+#include "runner/slurm.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+class SearchTasks final : public runner::SlurmWork {
+ public:
+  explicit SearchTasks(report::Search& search) : search_(search) {}
+
+ private:
+  std::uint32_t count_shards() override { return search_.shards; }
+  bool is_done(Shard shard) override { return search_.has_finished(shard.number); }
+  bool collect(Shard /*shard*/, const std::string& part) override { return take_parts(search_, part); }
+
+  void notice(const std::string& sentence) override {
+    progress_line().progress("");
+    tell(sentence + "\n");
+  }
+
+  report::Search& search_;
+};
+
+std::string id_of_signature(std::string_view signature) {
+  return fmt::format("{:08x}", XXH32(signature.data(), signature.size(), 0));
+}
+
+/// Whether there is no file, or an empty one.
+bool holds_nothing(const std::string& path) {
+  std::error_code error;
+  return !std::filesystem::exists(path, error) || std::filesystem::file_size(path, error) == 0;
+}
+
+}  // namespace
+
+bool looks_like_search(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_regular_file(path, error) && std::ifstream(path).peek() == '{';
+}
+
+report::Search read_search(const std::string& path) {
+  constexpr std::uintmax_t kMostMebibytes = 256;
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
+  if (!looks_like_search(path)) throw InputError(path + ": is not a part of a search");
+  if (size > kMostMebibytes << 20)
+    throw InputError(fmt::format("{}: a part of a search has at most {} MiB", path, kMostMebibytes));
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  return report::parse_search(text.str(), path);
+}
+
+bool take_parts(report::Search& search, const std::string& path) {
+  const report::Search other = read_search(path);
+  if (const std::string why = search.difference(other); !why.empty())
+    throw InputError(fmt::format("{} belongs to another search: {}", path, why));
+  return search.take(other);
+}
+
+void open_search(report::Search& search, const std::string& path) {
+  if (!holds_nothing(path)) take_parts(search, path);
+  if (const std::string why = why_not_replaceable(path); !why.empty())
+    throw InputError(fmt::format("{}: cannot be written: {}", path, why));
+}
+
+void save_search(report::Search& search, const std::string& path) {
+  if (!holds_nothing(path)) take_parts(search, path);
+  if (const std::string why = replace_file(path, report::to_json(search)); !why.empty())
+    throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
+}
+
+ShardPart::ShardPart(report::Search search, Shard shard, std::string path)
+    : search_(std::move(search)),
+      number_(shard.number),
+      path_(std::move(path)),
+      earlier_(search_.parts[number_]) {}
+
+bool ShardPart::is_due() const { return stopwatch_.passed() >= next_save_; }
+
+void ShardPart::note(std::uint64_t rounds, std::uint64_t survived) {
+  search_.parts[number_].rounds = rounds;
+  search_.parts[number_].survived = earlier_.survived + survived;
+}
+
+void ShardPart::save(const report::Tried& tried, bool is_finished) {
+  constexpr Duration kBetweenSaves = 10 * kSecond;
+  next_save_ = stopwatch_.passed() + kBetweenSaves;
+  report::SearchPart& part = search_.parts[number_];
+  part.spent = earlier_.spent + stopwatch_.passed();
+  part.tried = tried;
+  part.is_finished = is_finished;
+  save_search(search_, path_);
+}
+
+std::string scenario_in(const std::string& path, std::string_view signature) {
+  return path + '#' + id_of_signature(signature);
+}
+
+std::optional<std::string> read_scenario_in_search(const std::string& name) {
+  const std::string path = name.substr(0, name.rfind('#'));
+  if (path == name || !looks_like_search(path)) return {};
+  std::string names;
+  const report::Tried merged = read_search(path).merged();
+  for (const report::Tried::Failure& failure : merged.failures) {
+    if (scenario_in(path, failure.signature) == name) return failure.scenario;
+    names += fmt::format("\n  {}  {}", scenario_in(path, failure.signature), failure.signature);
+  }
+  throw InputError(fmt::format("{}: this search has no such failure; it has{}", name,
+                               names.empty() ? " none" : ":" + names));
+}
+
+report::Tried merged_in(const report::Search& search, const std::string& path) {
+  report::Tried merged = search.merged();
+  for (report::Tried::Failure& failure : merged.failures)
+    if (!path.empty() && !failure.scenario.empty())
+      failure.repeat = command_to_run(scenario_in(path, failure.signature));
+  return merged;
+}
+
+std::string text_of_row(const report::Tried::Row& row) {
+  constexpr std::array kSigns = {"✓", "✗", "–", "!"};
+  return fmt::format("  {}  {:<17}{}\n", kSigns.at(static_cast<std::size_t>(row.end)), row.name,
+                     report::wrapped(row.text, 22, columns_of(1)));
+}
+
+std::string text_of_search(const report::Search& search, const report::Tried& merged) {
+  std::string text;
+  for (const report::Tried::Row& row : merged.rows) text += text_of_row(row);
+
+  for (const report::Tried::Failure& failure : merged.failures) {
+    if (!failure.is_new()) continue;
+    const auto shards = std::ranges::count_if(search.parts, [&](const auto& part) {
+      return std::ranges::count(part.second.tried.failures, failure.signature,
+                                &report::Tried::Failure::signature) > 0;
+    });
+    text += fmt::format("\n{} of {} shards found a failure with the signature {}:\n", shards, search.shards,
+                        quote(failure.signature));
+    for (const std::string& line : failure.thresholds)
+      text += "  " + report::wrapped(line, 4, columns_of(1)) + '\n';
+    for (const std::string& line : failure.story) text += "  " + line + '\n';
+    if (!failure.repeat.empty()) text += "to repeat: " + failure.repeat + '\n';
+  }
+  return text;
+}
+
+void search_on_slurm(report::Search& search, const std::vector<std::string>& words,
+                     const ShardOptions& options) {
+  std::string program;
+  for (const std::string& word : words) program += (program.empty() ? "" : " ") + shell_word(word);
+  SearchTasks tasks(search);
+  runner::run_on_slurm({.name = options.job_name({search.program, search.options, search.maker}),
+                        .maker = search.maker,
+                        .command = "try" + search.options,
+                        .last_words = program,
+                        .options = options.sbatch,
+                        .inputs = {program_file(search.program, "")}},
+                       tasks, progress_line());
+}
+
+}  // namespace hearsay::cli

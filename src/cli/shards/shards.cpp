@@ -1,0 +1,147 @@
+#include "cli/shards/shards.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <iterator>
+#include <set>
+#include <sstream>
+#include <string_view>
+
+#include "base/errors.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/shell_command.hpp"
+#include "results/store/checksum.hpp"
+#include "runner/slurm.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+constexpr std::size_t kDigitsOfName = 12;
+
+/// "python3.11", for example.
+bool is_interpreter(std::string_view name) {
+  constexpr std::string_view kNames[] = {"python", "node", "ruby", "perl", "java", "sh", "bash", "env"};
+  name = name.substr(0, name.find_last_not_of("0123456789.") + 1);
+  return std::ranges::find(kNames, name) != std::end(kNames);
+}
+
+/// The file that the shell finds for a name such as "serf". Empty for a path and for an interpreter.
+std::filesystem::path found_on_path(const std::string& name) {
+  const char* const path = std::getenv("PATH");
+  if (path == nullptr || name.empty() || name.find('/') != std::string::npos || is_interpreter(name))
+    return {};
+  std::istringstream folders(path);
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    std::filesystem::path file = std::filesystem::path(folder) / name;
+    if (access(file.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(file)) return file;
+  }
+  return {};
+}
+
+std::string why_not_for_sbatch(const std::string& option) {
+  if (!option.starts_with('-')) return "takes one option of sbatch, such as --sbatch=--partition=night";
+  for (const std::string_view own :
+       {"--array", "--job-name", "--output", "--error", "--chdir", "--wrap", "-a", "-J", "-o", "-e", "-D"})
+    if (option.starts_with(own)) return fmt::format("cannot take {}: Hearsay sets up the jobs itself", own);
+  return "";
+}
+
+}  // namespace
+
+void ShardOptions::add_to(CLI::App& command, const std::string& usual_tasks) {
+  const std::string group = "Many machines";
+  const auto take_shard = [this](const std::string& text) {
+    shard = parse_shard(text);
+    if (!shard)
+      throw CLI::ValidationError(
+          "--shard",
+          fmt::format("takes K/N, such as 2/8, with K from 1 to N, and N at most {}", kMostShards));
+  };
+  CLI::Option* const one =
+      command
+          .add_option_function<std::string>(
+              "--shard", take_shard,
+              "Do only part K of N of the work, and write it to --store. `hearsay merge` joins the parts")
+          ->type_name("K/N")
+          ->group(group);
+  CLI::Option* const on = command
+                              .add_option_function<std::string>(
+                                  "--on", [this](const std::string&) { on_slurm = true; },
+                                  "Run the shards as a job array of Slurm, and merge them. All machines must "
+                                  "share this folder. ^C cancels the jobs")
+                              ->check(CLI::IsMember({"slurm"}))
+                              ->excludes(one)
+                              ->group(group);
+  command.add_option("--tasks", tasks, "With --on: so many shards; default: " + usual_tasks)
+      ->type_name("N")
+      ->check(CLI::Range(std::uint32_t{1}, kMostShards).description(""))
+      ->needs(on)
+      ->group(group);
+  add_repeatable(command, "--sbatch", sbatch,
+                 "With --on: an option for sbatch, as in --sbatch=--time=2:00:00")
+      ->type_name("OPTION")
+      ->check(why_not_for_sbatch)
+      ->needs(on)
+      ->group(group);
+}
+
+std::string ShardOptions::options() const {
+  if (!on_slurm) return shard ? " --shard " + to_string(*shard) : "";
+  std::string text = " --on slurm" + (tasks ? fmt::format(" --tasks {}", *tasks) : "");
+  for (const std::string& option : sbatch) text += " " + shell_word("--sbatch=" + option);
+  return text;
+}
+
+std::string ShardOptions::part_file(const std::string& stem, const std::string& extension) const {
+  return fmt::format("{}.{}-of-{}{}", stem, shard.value().number, shard.value().count, extension);
+}
+
+std::string ShardOptions::job_name(const std::vector<std::string>& work) const {
+  store::Checksum checksum;
+  checksum(std::filesystem::current_path().string());
+  checksum(tasks);
+  for (const std::string& text : work) checksum(text);
+  return "hearsay-" + checksum.text().substr(0, kDigitsOfName);
+}
+
+std::filesystem::path program_file(const std::string& command, const std::string& folder) {
+  std::filesystem::path found;
+  for (const std::filesystem::path& path : files_in(command, folder)) {
+    found = path;
+    if (!is_interpreter(path.filename().string())) break;  // others may be logs or data, which change
+  }
+  return found;
+}
+
+std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
+                     const std::string& folder, const std::string& description) {
+  std::set<std::filesystem::path> files;
+  for (const std::string& command : std::set(commands.begin(), commands.end()))
+    files.insert({program_file(command, folder), found_on_path(program_in(command).program)});
+  files.erase("");
+  std::set<std::string> sums;  // paths may differ from machine to machine
+  for (const std::filesystem::path& file : files) {
+    std::ostringstream bytes;
+    bytes << std::ifstream(file, std::ios::binary).rdbuf();
+    store::Checksum checksum;
+    checksum(bytes.str());
+    sums.insert(checksum.text().substr(0, kDigitsOfName));
+  }
+  std::string maker =
+      sums.empty() ? hearsay : fmt::format("{} with the program {}", hearsay, fmt::join(sums, "+"));
+  if (!description.empty()) {
+    store::Checksum checksum;
+    checksum(description);
+    maker += " and the description " + checksum.text().substr(0, kDigitsOfName);
+  }
+  const char* const wanted = std::getenv(runner::kMakerVariable);
+  if (wanted != nullptr && wanted != maker)
+    throw CannotRun(fmt::format("this machine has {}, but the job needs {}", maker, wanted));
+  return maker;
+}
+
+}  // namespace hearsay::cli

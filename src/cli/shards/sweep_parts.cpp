@@ -1,0 +1,176 @@
+#include "cli/shards/sweep_parts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <cstddef>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/print.hpp"
+#include "cli/runs/stored.hpp"
+#include "results/store/part.hpp"
+#include "runner/local.hpp"
+#include "runner/slurm.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// A part, open for reading.
+struct OpenPart {
+  explicit OpenPart(std::string file)
+      : path(std::move(file)), results(path, store::Store::WithoutLocks{}), plan(results.plan()) {
+    const std::optional<store::PartMark> found = store::take_mark(plan);
+    if (!found) throw InputError(path + ": is a store, but not a part; `sweep --shard` writes parts");
+    mark = *found;
+  }
+
+  /// Throws InputError unless this is a part of that sweep, which errors call `whose`.
+  void must_belong_to(const store::Plan& whole, const std::string& maker, const std::string& whose) const {
+    std::optional<std::string> why = store::difference(plan, whole);
+    if (mark.maker != maker) why = fmt::format("it was made by {}, not by {}", mark.maker, maker);
+    if (!why && plan.rows != whole.rows) why = "its grid has fewer rows, or another order";
+    if (why) throw InputError(fmt::format("{} does not belong to {}: {}", path, whose, *why));
+  }
+
+  std::string path;
+  store::Store results;
+  store::Plan plan;  ///< of the whole sweep
+  store::PartMark mark;
+};
+
+/// The command of a part, changed so that it continues the store at `path`.
+std::string command_of_whole(const std::string& of_part, const std::string& path) {
+  const bool is_here = of_part.starts_with(to_this_folder());
+  return of_part.substr(0, of_part.rfind(" --shard ")) + " --store " +
+         shell_file(is_here ? path : std::filesystem::absolute(path).string());
+}
+
+class SweepTasks final : public runner::SlurmWork {
+ public:
+  SweepTasks(const SweepToShare& sweep, const std::vector<Variant>& rows, store::Store& store,
+             std::optional<std::uint32_t> tasks)
+      : sweep_(sweep), rows_(rows), store_(store), tasks_(tasks) {}
+
+ private:
+  static constexpr double kSecondsOfTask = 30;  // Slurm starts only some tasks in a second
+
+  std::uint32_t count_shards() override {
+    constexpr double kMostUsualTasks = 1'000;  // Slurm's default limit for an array
+    const auto rows = static_cast<double>(rows_.size());
+    if (tasks_) return std::min(*tasks_, static_cast<std::uint32_t>(rows_.size()));
+    const double seconds =
+        seconds_of_run() * store_.plan().repeat * (rows - static_cast<double>(store_.finished()));
+    return static_cast<std::uint32_t>(
+        std::clamp(std::floor(seconds / kSecondsOfTask), 1.0, std::min(rows, kMostUsualTasks)));
+  }
+
+  /// Times one run of a few rows on this machine. If that takes too long, a run is worth a task.
+  double seconds_of_run() const {
+    const std::size_t samples = std::min<std::size_t>(5, rows_.size());
+    runner::LocalRunner local(1);
+    runner::TimeLimit limit(5 * kSecond);
+    const auto begin = std::chrono::steady_clock::now();
+    std::chrono::duration<double> took = {};
+    std::size_t done = 0;
+    for (; done < samples; ++done) {
+      const runner::Runs run =
+          local.run({.scenario = rows_[(2 * done + 1) * rows_.size() / (2 * samples)].scenario}, limit);
+      if (!run.outcome || run.outcome->interrupted) break;
+      took = std::chrono::steady_clock::now() - begin;
+    }
+    return done == 0 ? kSecondsOfTask : took.count() / static_cast<double>(done);
+  }
+
+  /// How many rows of a shard the store has, or lacks.
+  std::size_t count_rows(Shard shard, bool finished) const {
+    std::size_t count = 0;
+    for (std::size_t i = 0; shard.piece(i) < rows_.size(); ++i)
+      if (store_.has(shard.piece(i)) == finished) ++count;
+    return count;
+  }
+
+  bool is_done(Shard shard) override { return count_rows(shard, false) == 0; }
+
+  void prepare(Shard shard, const std::string& path) override {
+    if (count_rows(shard, true) == 0) return;
+    store::PartFile part(path, store::with_mark(store_.plan(), {shard, sweep_.maker}));
+    store::copy_rows(store_, part.store(), shard);
+    part.save();
+  }
+
+  bool collect(Shard /*shard*/, const std::string& path) override {
+    OpenPart part(path);
+    part.must_belong_to(store_.plan(), sweep_.maker, "this sweep");
+    return store::copy_rows(part.results, store_) > 0;
+  }
+
+  void notice(const std::string& sentence) override {
+    progress_line().progress("");
+    tell(sentence + "\n");
+  }
+
+  const SweepToShare& sweep_;
+  const std::vector<Variant>& rows_;
+  store::Store& store_;
+  std::optional<std::uint32_t> tasks_;
+};
+
+}  // namespace
+
+bool merge_sweep(const std::vector<std::string>& parts, const std::string& path, const Outputs& outputs) {
+  const OpenPart first(parts.front());
+  for (std::size_t i = 1; i < parts.size(); ++i)
+    OpenPart(parts[i]).must_belong_to(first.plan, first.mark.maker, "the sweep of " + first.path);
+  std::error_code error;
+  if (std::filesystem::file_size(path, error) > 0 && !error) {
+    store::Store before(path);
+    if (const auto others = other_origins(before, first.plan.program); !others.empty())
+      throw InputError(fmt::format("{} cannot take parts of {}. {} Use another --store.", path,
+                                   first.plan.program, others.front()));
+  }
+  store::Plan plan = first.plan;
+  plan.command = command_of_whole(plan.command, path);
+  store::Store whole(path, plan);
+  std::size_t copied = 0;
+  for (const std::string& file : parts) {
+    OpenPart part(file);
+    part.must_belong_to(plan, first.mark.maker,
+                        "the sweep of " + first.path);  // a shard may have replaced it
+    copied += store::copy_rows(part.results, whole);
+  }
+  outputs.say_line(fmt::format("{} has {} of {} rows; {} of them are new", path, whole.finished(),
+                               plan.rows.size(), copied));
+  std::set<std::uint32_t> missing;
+  for (std::size_t row = 0; row < plan.rows.size(); ++row)
+    if (!whole.has(row)) missing.insert(Shard::of(row, first.mark.shard.count).number);
+  if (!missing.empty())
+    outputs.say_line(fmt::format("missing or unfinished: part{} {} of {}", missing.size() > 1 ? "s" : "",
+                                 as_ranges({missing.begin(), missing.end()}), first.mark.shard.count));
+  return missing.empty();
+}
+
+void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& rows, store::Store& store,
+                    const ShardOptions& options, bool quiet) {
+  SweepTasks tasks(sweep, rows, store, options.tasks);
+  scenario::Scenario first = rows.front().scenario;
+  std::vector<std::string> inputs = first.files;
+  for (const std::string* command : scenario::commands_in(first))
+    inputs.push_back(program_file(*command, first.programs.folder));
+  runner::run_on_slurm(
+      {.name = options.job_name({sweep.command, sweep.path, sweep.maker, store.plan().scenario}),
+       .maker = sweep.maker,
+       .command = sweep.command,
+       .options = options.sbatch,
+       .inputs = std::move(inputs)},
+      tasks, progress_line(quiet));
+}
+
+}  // namespace hearsay::cli

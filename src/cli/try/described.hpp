@@ -1,0 +1,31 @@
+#pragma once
+
+// Programs that a file describes: one of the user, or one that comes with Hearsay.
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "programs/servers/first_look.hpp"
+#include "search/try/subject.hpp"
+
+namespace hearsay::cli {
+
+/// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
+std::string_view shipped_file(std::string_view name);
+
+/// The subject that a command for the shell stands for, if its program is a scenario file or a known server.
+/// Its further words go to the end of the described command. A command with {port} and {peer} is a plain HTTP
+/// node. Throws InputError for a bad file, and CannotRun if a known server is not installed.
+std::optional<questions::Subject> described_subject(const std::string& command);
+
+/// Whether a command begins with a program that exists, or with the name of a scenario file.
+bool names_a_program(const std::string& command);
+
+/// Whether the command has placeholders, and so is a plain HTTP node for `described_subject`.
+bool is_plain_node(const std::string& command);
+
+/// The error for a server that nobody has described.
+std::string why_undescribed(const std::string& command, const programs::Listening& seen);
+
+}  // namespace hearsay::cli

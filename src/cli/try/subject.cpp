@@ -1,0 +1,154 @@
+#include "cli/try/subject.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "cli/input/shell_command.hpp"
+#include "cli/try/described.hpp"
+#include "programs/host/guard.hpp"
+#include "programs/maelstrom/probe.hpp"
+#include "programs/workload/kinds.hpp"
+#include "runner/interrupt.hpp"
+#include "scenario/placeholders.hpp"
+#include "scenario/written.hpp"
+#include "search/try/profile.hpp"
+
+namespace hearsay::cli {
+
+std::vector<CLI::Option*> SubjectOptions::add_to(CLI::App& command) {
+  constexpr NodeId kMostNodes = 100;
+  const std::vector<std::string> names = workload::maelstrom_names();
+  return {command
+              .add_option("--workload", workload,
+                          fmt::format("What the program solves: {}; default: Hearsay asks it",
+                                      fmt::join(names, ", ")))
+              ->type_name("NAME")
+              ->transform(CLI::IsMember(names, CLI::ignore_case).description("")),
+          command
+              .add_option("--nodes", nodes,
+                          "Always this many nodes; default: 5, and 2 to 25 in the search, or 3 to 9 servers")
+              ->type_name("N")
+              ->check(CLI::Range(NodeId{1}, kMostNodes).description("")),
+          command
+              .add_option("--from", from,
+                          "The old release of the program: test clusters of both, and rolling upgrades")
+              ->type_name("OLD")};
+}
+
+std::string SubjectOptions::options() const {
+  return (workload.empty() ? "" : " --workload " + workload) +
+         (nodes ? fmt::format(" --nodes {}", *nodes) : "") +
+         (from.empty() ? "" : " --from " + shell_word(from));
+}
+
+UnknownServer::UnknownServer(const std::string& command, programs::Listening its_ports)
+    : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
+
+void refuse_server(const std::string& command) {
+  host::be_guarded();
+  runner::catch_interrupts();
+  programs::Listening ports = programs::first_look(command, runner::interrupted);
+  if (ports.any()) throw UnknownServer(command, std::move(ports));
+  const auto is_of_server = [](std::string_view word) {
+    return word == "address" || word == "port" || word == "peer" || word == "peers" || word == "first";
+  };
+  if (!ports.end.empty() && std::ranges::any_of(scenario::words_in_braces(command, true), is_of_server))
+    throw CannotRun("the server listened on no port: " + ports.end + why_it_may_not_start(command));
+}
+
+namespace {
+
+std::optional<Probed> probe_unknown(const std::string& command, const SubjectOptions& options) {
+  refuse_server(command);
+  const programs::Found found = programs::probe({.command = command,
+                                                 .nodes = options.nodes.value_or(questions::kUsualNodes),
+                                                 .workload = options.workload,
+                                                 .is_interrupted = runner::interrupted});
+  if (found.interrupted) return {};
+  if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
+  return Probed{{command, found.workloads.front()}, {found.workloads.begin() + 1, found.workloads.end()}};
+}
+
+/// The command of a description of the old release, with those of its values that differ. Throws if the two
+/// descriptions differ in more, since all nodes get the new one.
+std::string old_command(const questions::Subject& old, const questions::Subject& subject) {
+  const auto refuse = [](std::string_view what) {
+    throw InputError(fmt::format(
+        "--from: the two descriptions differ in {}, but all nodes get the new one. They may differ "
+        "only in \"command\", and in values that only the command uses",
+        what));
+  };
+  const auto text_of = [](const scenario::Table& keys, const std::string& key) {
+    const scenario::Member* const member = keys.find(key);
+    return member == nullptr ? "" : scenario::toml_lines({{*member}});
+  };
+  std::string others;
+  for (const scenario::Table* keys : {&old.keys, &subject.keys})
+    for (const scenario::Member& member : keys->members) {
+      if (member.key == "values" || member.key == "knobs") continue;
+      if (text_of(old.keys, member.key) != text_of(subject.keys, member.key))
+        refuse(quote(member.key) + " of [nodes]");
+      others += text_of(old.keys, member.key);
+    }
+  scenario::Values own = old.file.programs.values;
+  std::erase_if(own, [&](const auto& each) {
+    const auto same = subject.file.programs.values.find(each.first);
+    return same != subject.file.programs.values.end() && same->second == each.second;
+  });
+  for (const std::string_view word : scenario::words_in_braces(others, false))
+    if (own.contains(word)) refuse("the value " + quote(word));
+  return scenario::filled_command(old.command, {own});
+}
+
+/// The old release has the description of the new one. Only its command differs. Returns false if
+/// interrupted.
+bool add_old_release(questions::Subject& subject, bool is_described, const SubjectOptions& options) {
+  if (subject.keys.find("group") != nullptr)
+    throw InputError("--from cannot be combined with [[nodes.group]]: it chooses the old nodes itself");
+  if (subject.has_one_process())
+    throw InputError("--from cannot be combined with one_process: all nodes share one command");
+  const std::string command = checked_command(options.from);
+  const std::optional<questions::Subject> old = described_subject(command);
+  if (old && &old->profile() != &subject.profile())
+    throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
+  if (old) {
+    subject.from = lower_case(program_in(command).program).ends_with(".toml") ? old_command(*old, subject)
+                                                                              : old->command;
+  } else if (is_described && trimmed(program_in(command).after).empty()) {  // only the program differs
+    const ProgramInCommand now = program_in(subject.command);
+    subject.from = now.before + command + now.after;
+  } else {
+    subject.from = command;
+  }
+  SubjectOptions as_new = options;
+  as_new.workload = subject.workload;
+  return is_described || old || probe_unknown(command, as_new);
+}
+
+}  // namespace
+
+std::optional<Probed> probe_subject(const std::string& command, const SubjectOptions& options) {
+  host::be_guarded();
+  runner::catch_interrupts();
+  const std::optional<questions::Subject> described = described_subject(command);
+  std::optional<Probed> probed = described ? Probed{*described, {}} : probe_unknown(command, options);
+  if (!probed) return {};
+  questions::Subject& subject = probed->subject;
+  if (subject.server() && !options.workload.empty())
+    throw InputError("--workload is for programs that speak Maelstrom's protocol, not for a server");
+  if (subject.has_one_process() && options.crash)
+    throw InputError("--crash cannot be combined with one_process: no node can fail alone");
+  if (!options.workload.empty()) subject.workload = options.workload;
+  if (options.nodes) subject.nodes = options.nodes;
+  subject.crash |= options.crash;
+  if (!options.from.empty() && !add_old_release(subject, described.has_value(), options)) return {};
+  return probed;
+}
+
+}  // namespace hearsay::cli

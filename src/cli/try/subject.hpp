@@ -1,0 +1,49 @@
+#pragma once
+
+// The options with which `try` and `init` describe a user's program.
+
+#include <CLI/CLI.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/ids.hpp"
+#include "programs/servers/first_look.hpp"
+#include "search/try/row.hpp"
+
+namespace hearsay::cli {
+
+struct SubjectOptions {
+  std::string workload;  ///< empty: the probe finds it
+  std::optional<NodeId> nodes;
+  bool crash = false;
+  std::string from;  ///< the old release, as the user named it
+
+  /// Adds --workload, --nodes and --from, and returns them.
+  std::vector<CLI::Option*> add_to(CLI::App& command);
+
+  /// These as text: " --workload g-set --nodes 3".
+  std::string options() const;
+};
+
+struct Probed {
+  questions::Subject subject;
+  std::vector<std::string> other_workloads;  ///< that it solves, too
+};
+
+/// The error for a server that has no description.
+struct UnknownServer : CannotRun {
+  UnknownServer(const std::string& command, programs::Listening its_ports);
+  programs::Listening ports;
+};
+
+/// Starts the program on a virtual machine. Throws UnknownServer if it opens ports there.
+void refuse_server(const std::string& command);
+
+/// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
+/// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.
+std::optional<Probed> probe_subject(const std::string& command, const SubjectOptions& options);
+
+}  // namespace hearsay::cli

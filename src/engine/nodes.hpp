@@ -1,0 +1,128 @@
+#pragma once
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <unordered_map>
+#include <vector>
+
+#include "base/bits.hpp"
+#include "base/check.hpp"
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "faults/node_control.hpp"
+
+namespace hearsay::engine {
+
+/// What faults did to the nodes: which of them are down, paused or slow, and how fast their clocks run.
+/// Pauses, slownesses and clock speeds last while a node is down.
+class Nodes {
+ public:
+  explicit Nodes(NodeId nodes) : down_(nodes) {}
+
+  bool is_up(NodeId node) const { return !down_.test(node); }
+  void take_down(NodeId node) { down_.set(node); }
+  void bring_up(NodeId node) { down_.clear(node); }
+
+  /// Whether a node handles messages at once: it is neither paused nor slow.
+  bool attends(NodeId node) const { return all_attend() || (!is_paused(node) && !is_slow(node)); }
+  bool all_attend() const { return paused_.empty() && slow_.empty(); }
+  bool is_paused(NodeId node) const { return paused_.contains(node); }
+  bool is_slow(NodeId node) const { return slow_.contains(node); }
+
+  /// Adds a pause to the node, or removes one.
+  void pause(NodeId node) { ++paused_[node]; }
+  void resume(NodeId node) {
+    HEARSAY_CHECK(is_paused(node), "a node that is not paused cannot go on");
+    if (--paused_[node] == 0) paused_.erase(node);
+  }
+
+  /// Adds a slowness to the node, or removes it.
+  void slow(NodeId node, faults::Slowness& by) { slow_[node].push_back(&by); }
+  void unslow(NodeId node, faults::Slowness& by) {
+    std::vector<faults::Slowness*>& all = slow_.at(node);
+    all.erase(std::ranges::find(all, &by));
+    if (all.empty()) slow_.erase(node);
+  }
+
+  /// How long a slow node needs for the next message, which it begins to handle at `at`.
+  Duration next_takes(NodeId node, Tick at) const {
+    Duration sum = 0;
+    for (faults::Slowness* slowness : slow_.at(node)) sum += slowness->takes(node, at);
+    return sum;
+  }
+
+  /// From `now` on the clock of the node runs `factor` times as fast as before.
+  void skew(NodeId node, double factor, Tick now) {
+    std::vector<double>& factors = clocks_[node].factors;
+    factors.insert(std::ranges::upper_bound(factors, factor), factor);
+    turn(clocks_[node], now);
+  }
+  void unskew(NodeId node, double factor, Tick now) {
+    std::vector<double>& factors = clocks_.at(node).factors;
+    factors.erase(std::ranges::find(factors, factor));
+    turn(clocks_[node], now);
+  }
+
+  /// What the clock of the node shows at an instant, in microseconds; and the reverse.
+  double local_time(NodeId node, Tick at) const { return turn_before(node, at, &Turn::since).at(at); }
+  Tick when(NodeId node, double local_time) const {
+    const Turn& turn = turn_before(node, local_time, &Turn::local_time);
+    return turn.since + std::llround((local_time - turn.local_time) / turn.speed);
+  }
+
+  /// When a timer that the node sets at `at` expires. On a fast clock, a short delay may round to 0. The
+  /// timer then takes one microsecond, so that time advances even in a chain of such timers.
+  Tick after(NodeId node, Tick at, Duration delay) const {
+    if (clocks_.empty() || delay == 0) return at + delay;
+    return std::max(at + 1, when(node, local_time(node, at) + static_cast<double>(delay)));
+  }
+
+  /// The new time of a timer that was due at `at` before the clock last changed its speed.
+  Tick retimed(NodeId node, Tick at) const {
+    const std::vector<Turn>& turns = clocks_.at(node).turns;
+    return when(node, turns[turns.size() - 2].at(at));
+  }
+
+ private:
+  /// The clock runs at one speed from `since` on, until the next turn.
+  struct Turn {
+    Tick since = 0;
+    double local_time = 0;
+    double speed = 1;
+
+    double at(Tick at) const { return local_time + static_cast<double>(at - since) * speed; }
+  };
+  struct Clock {
+    std::vector<double> factors = {};    // ascending, so that their product does not depend on their order
+    std::vector<Turn> turns = {Turn{}};  // in order of time
+  };
+
+  static void turn(Clock& clock, Tick now) {
+    double speed = 1;
+    for (const double factor : clock.factors) speed *= factor;
+    Turn& last = clock.turns.back();
+    if (last.since == now && clock.turns.size() > 1)
+      last.speed = speed;  // merges the changes of one instant
+    else
+      clock.turns.push_back({now, last.at(now), speed});
+  }
+
+  /// The last turn of a clock before `value`: an instant, or what the clock shows.
+  template <typename Value>
+  const Turn& turn_before(NodeId node, Value value, Value Turn::*by) const {
+    static const Turn none;
+    const auto clock = clocks_.find(node);
+    if (clock == clocks_.end()) return none;
+    const auto next = std::ranges::upper_bound(clock->second.turns, value, {}, by);
+    return next == clock->second.turns.begin() ? none : *std::prev(next);
+  }
+
+  Bits down_;
+  // Pauses, slownesses, and the clocks that were skewed. Looked up only, never iterated.
+  std::unordered_map<NodeId, std::uint32_t> paused_;
+  std::unordered_map<NodeId, std::vector<faults::Slowness*>> slow_;
+  std::unordered_map<NodeId, Clock> clocks_;
+};
+
+}  // namespace hearsay::engine

@@ -1,0 +1,49 @@
+#pragma once
+
+// Helpers for all HTTP servers in src/models/live: listening, and access to the parts of a request.
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+struct evhttp;
+struct evhttp_request;
+
+namespace hearsay::live {
+
+class Loop;
+
+struct FreeHttp {
+  void operator()(evhttp* freed) const;
+};
+using Http = std::unique_ptr<evhttp, FreeHttp>;
+
+/// How many bytes of a request libevent reads. It refuses a longer request with an error page of its own. To
+/// send a better error, a server sets these limits to twice what it accepts.
+struct HttpLimits {
+  std::size_t body;
+  std::size_t headers;
+};
+
+/// The most bytes that our servers accept as request line and headers.
+inline constexpr std::size_t kMostHeaders = 8192;
+
+/// Serves all connections to the listening socket `listening` until the result is freed. Calls `handle` with
+/// `self` for each request. If no file descriptor is left for a connection, closes it.
+Http serve(Loop& loop, int listening, const HttpLimits& limits, void (*handle)(evhttp_request*, void*),
+           void* self);
+
+/// How many connections this thread has closed because no file descriptor was left.
+std::uint64_t connections_turned_away();
+
+/// Views into a request, valid as long as it lives. Empty if the request has no such part. `path_of` returns
+/// the whole target if it has no path.
+std::string_view path_of(evhttp_request* request);
+std::string_view body_of(evhttp_request* request);
+std::string_view header_of(evhttp_request* request, const char* name);
+
+/// How many bytes the request line and headers have, to compare with kMostHeaders.
+std::size_t header_bytes(evhttp_request* request);
+
+}  // namespace hearsay::live

@@ -1,0 +1,79 @@
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "programs/checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kOverdue = "overdue";
+
+class Changes final : public Check {
+ public:
+  explicit Changes(const Context& context) : context_(context) {}
+
+  void observe(const history::Record& record) override {
+    const auto* change = std::get_if<history::NodeChange>(&record);
+    if (change != nullptr && change->what == history::NodeChange::What::leaves)
+      asked_[change->node] = change->at;
+    if (change == nullptr || !change->is_overdue) return;
+    const Tick asked = asked_.at(change->node);
+    context_.found.add(
+        kOverdue,
+        {.text = fmt::format("node {} was asked to leave at {}, and still ran {} later, so it was killed{}",
+                             change->node, shown_time(asked), shown_time(change->at - asked),
+                             context_.history.logged(change->node, asked, change->at)),
+         .flaw = {"overdue", "a node should exit when it is asked to leave"},
+         .node = change->node,
+         .at = asked});
+  }
+
+ private:
+  Context context_;
+  std::map<NodeId, Tick> asked_;
+};
+
+/// A plain kill changes nothing that this check knows.
+bool changes_cluster(const scenario::Scenario& scenario) {
+  return !scenario.programs.durable || std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
+    return fault.changes_cluster || fault.effect == scenario::Effect::damages;
+  });
+}
+
+}  // namespace
+
+Kind changes() {
+  static constexpr std::string_view kNoChange = "no fault changes the cluster";
+  const auto mends = [](Figure figure) {
+    figure.may_mend = true;
+    figure.none = kNoChange;
+    return figure;
+  };
+  return {
+      .name = "changes",
+      .figures =
+          {wished(kOverdue, "nodes that were asked to leave, and outlasted the grace",
+                  "Node {node} does not leave", kNoChange),
+           mends(wished(kBehind,
+                        "new or emptied nodes that never exchange the versions from before they were members",
+                        "Node {node} lacks older versions")),
+           mends(wished(kOutsiders,
+                        "what goes wrong since a node stays outside after a new address or an empty folder",
+                        "A node stays outside")),
+           mends(wished(kUnsynced, "versions and starts that only a loss of power takes",
+                        "A loss of power takes too much")),
+           mends(wished(kDamaged, "what goes wrong after a damaged datagram has arrived",
+                        "A damaged datagram does harm"))},
+      .applies = changes_cluster,
+      .make = make<Changes>};
+}
+
+}  // namespace hearsay::checks

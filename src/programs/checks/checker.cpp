@@ -1,0 +1,31 @@
+// A command of the user judges the history. programs/checker.cpp runs it, and adds its finding.
+
+#include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Checker final : public Check {
+ public:
+  explicit Checker(const Context&) {}
+
+  void observe(const history::Record&) override {}
+};
+
+}  // namespace
+
+Kind checker() {
+  return {.name = "checker",
+          .figures = {{.name = kObjections,
+                       .meaning = "1 if the command \"check\" rejects the history of the run",
+                       .title = "The checker objects"}},
+          .keys = {{"check", ParameterType::command, "none",
+                    "a command that reads the history of a run, and exits with 1 if that is wrong"}},
+          .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("check"); },
+          .needs = "there is no checker; this needs \"check\" in [nodes]",
+          .make = make<Checker>,
+          .subject = "your checker"};
+}
+
+}  // namespace hearsay::checks

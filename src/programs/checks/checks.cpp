@@ -1,0 +1,144 @@
+#include "programs/checks/checks.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <set>
+
+#include "base/shown.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/signature.hpp"
+
+namespace hearsay::checks {
+
+Checks::Checks(const scenario::Scenario& scenario, history::History& history, measure::Programs& found)
+    : scenario_(scenario), history_(history), found_(found) {
+  found_.figures.resize(1);
+  for (const Kind& kind : kinds())
+    if (applies(kind, scenario)) {
+      all_.push_back({&kind, kind.make({scenario, history, found})});
+      history.tell(*all_.back().check);
+    }
+}
+
+Tick Checks::settles() const {
+  Tick latest = 0;
+  for (auto entry = all_.begin(); entry != all_.end() && latest != kNever; ++entry)
+    latest = std::max(latest, entry->check->settles());
+  return latest;
+}
+
+void Checks::look(Tick now) {
+  for (Entry& entry : all_)
+    if (entry.check->settles() != kNever)
+      entry.content_since = std::min(entry.content_since, now);
+    else if (std::exchange(entry.content_since, kNever) != kNever)
+      ++relapses_;
+}
+
+void Checks::forget_stretches() {
+  for (Entry& entry : all_) entry.content_since = kNever;
+}
+
+Tick Checks::right_since() const {
+  return std::ranges::max_element(all_, {}, &Entry::content_since)->content_since;
+}
+
+Tick Checks::content_since() const {
+  Tick latest = 0;
+  for (const Entry& entry : all_)
+    if (entry.content_since != kNever) latest = std::max(latest, entry.content_since);
+  return latest;
+}
+
+void Checks::conclude(measure::Programs& found) const {
+  const std::size_t earlier = found.findings.size();
+  for (const Entry& entry : all_) entry.check->conclude(found);
+  const bool has_faults = std::ranges::any_of(
+      scenario_.faults, [](const scenario::Fault& each) { return each.effect != scenario::Effect::settles; });
+  for (measure::Finding& finding : std::span(found.findings).subspan(earlier)) {
+    finding.scope.until = std::min(finding.scope.until, history_.phase().at);
+    if (const Figure* const figure = figure_named(finding.figure); figure != nullptr && figure->is_symptom)
+      finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
+  }
+}
+
+void Checks::conclude() {
+  conclude(found_);
+  has_concluded_ = true;
+}
+
+void Checks::add_kept(std::vector<measure::Finding>& findings) const {
+  std::set<std::string> present;
+  for (const measure::Finding& finding : findings) present.insert(signature_of(finding));
+  for (const measure::Finding& finding : kept_)
+    if (!present.contains(signature_of(finding))) findings.push_back(finding);
+}
+
+std::vector<Ruling> Checks::open_failures() const {
+  std::set<std::string> kept;
+  for (const measure::Finding& finding : kept_) kept.insert(signature_of(finding));
+  std::vector<Ruling> open = judge_now().all;
+  std::erase_if(open, [&](const Ruling& each) {
+    return each.standing > Standing::known || !each.figure->may_mend ||
+           kept.contains(signature_of(each.finding));
+  });
+  return open;
+}
+
+void Checks::keep_open_failures() {
+  for (Ruling& open : open_failures()) {
+    open.finding.text +=
+        fmt::format(". That was so when a round ended, at {}", shown_time(history_.phase().at));
+    kept_.push_back(std::move(open.finding));
+  }
+}
+
+Rulings Checks::judge_now() const {
+  measure::Programs found = {found_.findings};
+  if (settles() == kNever) conclude(found);
+  if (!kept_.empty()) add_kept(found.findings);
+  return judge(scenario_, found.findings, history_.excuses().all());
+}
+
+bool Checks::are_in_doubt() const {
+  return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_in_doubt(); });
+}
+
+void Checks::judge_nothing(const Kind& kind, const std::string& why) {
+  for (const Figure& figure : kind.figures)
+    if (figure.counts_findings() || !has_concluded_) found_.cannot_judge(figure.name, why);
+}
+
+void Checks::finish(const std::string& why_broken_off) {
+  add_kept(found_.findings);
+  for (const Entry& entry : all_) {
+    if (!has_concluded_) judge_nothing(*entry.kind, why_broken_off);
+    if (entry.check->is_in_doubt())
+      judge_nothing(*entry.kind, why_broken_off.empty() ? "this run was not held against one without faults"
+                                                        : why_broken_off);
+    entry.check->finish(found_);
+  }
+}
+
+void Checks::count() {
+  for (const Figure* figure : figures()) {
+    const std::uint64_t count = figure->counts_findings() ? found_.count_of(figure->name) : 0;
+    const bool is_declared = std::ranges::any_of(all_, [&](const Entry& entry) {
+      return std::ranges::count(entry.kind->figures, figure->name, &Figure::name) > 0;
+    });
+    if (count > 0) found_.unjudged.erase(std::string(figure->name));
+    if (count > 0 || (figure->counts_findings() && is_declared && !found_.unjudged.contains(figure->name)))
+      found_.measure(figure->name).add(static_cast<std::int64_t>(count));
+  }
+  std::set<std::string> told;
+  for (const measure::Finding& warning : found_.findings_of(kWarning)) told.insert(warning.flaw.kind);
+  for (const measure::Finding& finding : std::vector(found_.findings)) {
+    if (!finding.excused) found_.lacking += finding.lacking;
+    if (const Figure* figure = figure_named(finding.figure);
+        figure != nullptr && figure->zero == Figure::Zero::wished &&
+        expectation_on(figure->name, scenario_) == nullptr && told.insert(finding.flaw.kind).second)
+      found_.add(kWarning, finding);
+  }
+}
+
+}  // namespace hearsay::checks

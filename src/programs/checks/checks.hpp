@@ -1,0 +1,84 @@
+#pragma once
+
+// The checks of one run. This gives each of them the last stretch, and its result: held, broken or not
+// judged.
+
+#include <memory>
+#include <vector>
+
+#include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
+
+namespace hearsay::checks {
+
+class Checks {
+ public:
+  /// Makes the checks that apply, and lets them observe the history. All arguments must outlive this object.
+  Checks(const scenario::Scenario& scenario, history::History& history, measure::Programs& found);
+
+  /// From when on all checks let the run end; kNever: some check does not yet.
+  Tick settles() const;
+
+  // ---- Stretches of time.
+
+  /// Notes which checks are content now. A complaint begins the stretch of its check anew.
+  void look(Tick now);
+
+  /// Begins all stretches anew.
+  void forget_stretches();
+
+  /// Since when all checks have been content; kNever: some check is not.
+  Tick right_since() const;
+
+  /// When the last of the checks that are content now became so; 0 if none is.
+  Tick content_since() const;
+
+  /// How often a check was content, and then no longer.
+  std::uint64_t relapses() const { return relapses_; }
+
+  /// Judges all that would be wrong if the run ended now.
+  Rulings judge_now() const;
+
+  // ---- Rounds.
+
+  /// The failures, new or known, that time may still mend. Those of earlier rounds are left out.
+  std::vector<Ruling> open_failures() const;
+
+  /// The quiet time of a round is over, so these count, even if a later round mends them.
+  void keep_open_failures();
+
+  // ---- The end.
+
+  /// Call this after the record of the end, unless the run was broken off.
+  void conclude();
+
+  bool are_in_doubt() const;
+
+  /// Call this after the last record. `why_broken_off` is empty if the run has done all that it should.
+  void finish(const std::string& why_broken_off);
+
+  /// Call this after the excuses. Counts the findings of each figure that was judged, and adds a plain
+  /// warning for each kind of finding that no expectation is about.
+  void count();
+
+ private:
+  struct Entry {
+    const Kind* kind;
+    std::unique_ptr<Check> check;
+    Tick content_since = kNever;
+  };
+
+  void conclude(measure::Programs& found) const;
+  void add_kept(std::vector<measure::Finding>& findings) const;
+  void judge_nothing(const Kind& kind, const std::string& why);
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  measure::Programs& found_;
+  std::vector<Entry> all_;
+  std::vector<measure::Finding> kept_;  // the failures of earlier rounds
+  std::uint64_t relapses_ = 0;
+  bool has_concluded_ = false;
+};
+
+}  // namespace hearsay::checks

@@ -1,0 +1,154 @@
+// A node must keep running. This check also reports the mistakes that clients and transports saw by
+// themselves.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "programs/checks/check.hpp"
+#include "programs/checks/crash_report.hpp"
+#include "programs/checks/crashes.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/old_signature.hpp"
+#include "programs/checks/signature.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Crashes final : public Check {
+ public:
+  explicit Crashes(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
+    if (const auto* finding = std::get_if<measure::Finding>(&record)) add(*finding);
+
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && change->ending && !change->is_supervised_exit() && !is_of_description(*change))
+      add(finding_of(*change));
+    const auto* operation = std::get_if<history::Operation>(&record);
+    if (operation != nullptr && operation->result == history::Operation::Result::open &&
+        history_.is_virtual())
+      last_.erase(operation->node);  // the request is a likelier reason now
+  }
+
+ private:
+  /// The last message that a node got. If the node crashes, that message may be the reason.
+  struct Last {
+    NodeId from = 0;
+    std::string line = {};
+    Tick at = 0;
+    bool is_again = false;
+  };
+
+  void add(measure::Finding finding) {
+    if (finding.ending) name(finding, *finding.ending);
+    context_.found.findings.push_back(std::move(finding));
+  }
+
+  /// Names a crash by what the node has printed, or else by how it ended. A forbidden line of that report is
+  /// a part of the crash. An end right after a broken assertion is a part of that.
+  void name(measure::Finding& crash, const Ending& ending) {
+    const history::LastLines& last = history_.last_lines(crash.node);
+    const std::vector<std::string_view> lines = last.before(crash.at);
+    crash.mark = ending.words;
+    if (std::string old = old_mark_of_crash(last.last_burst(crash.at)); ending.by != Ending::By::hang)
+      crash.old_mark = old.empty() ? ending.words : std::move(old);
+    std::set<std::string> reported;
+    if (const std::optional<CrashReport> report = crash_report_in(lines, ending)) {
+      crash.mark = report->reason;
+      crash.frame = report->frame;
+      if (context_.scenario.programs.checks.has("forbid"))
+        for (const std::string_view line : std::span(lines).subspan(report->first_line))
+          reported.insert(masked(line));
+    }
+    for (measure::Finding& other : context_.found.findings) {
+      if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
+      if (other.figure == kForbidden && reported.contains(other.mark)) other.part_of = kCrashes;
+      if (other.figure == kViolations && crash.at - other.at < crash_within_ &&
+          (ending.by == Ending::By::status || ending.has_signal(SIGABRT)))
+        crash.part_of = kViolations;
+    }
+  }
+
+  /// A command that exits before its node was ever ready is wrong. The client tells that.
+  bool is_of_description(const history::NodeChange& end) const {
+    return !history_.has_formed() && !end.was_up && !end.ending.value().is_crash();
+  }
+
+  /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
+  void note(const history::Message& message) {
+    if (message.line.empty()) return;
+    Last& last = last_[message.to];
+    const bool is_again =
+        !message.told.empty() && history_.holdings().trail(message.told.back(), message.to).is_told_again;
+    if (is_again || !last.is_again || message.at - last.at >= crash_within_)
+      last = {message.from, std::string(message.line), message.at, is_again};
+  }
+
+  /// The text quotes the message that the node got just before, if there is one.
+  measure::Finding finding_of(const history::NodeChange& crash) const {
+    measure::Finding finding = finding_of_end(history_, "", crash);
+    finding.takes_out = crash.node;
+
+    if (const auto found = last_.find(crash.node);
+        found != last_.end() && crash.at - found->second.at < crash_within_) {
+      const Last& last = found->second;
+      const nlohmann::json body = nlohmann::json::parse(last.line)["body"];
+      finding.text +=
+          fmt::format(", after node {} {} {}", last.from,
+                      body.contains("in_reply_to") ? "answered it:" : "sent it", shown(body.dump()));
+      finding.quoted = measure::Finding::Quoted{last.from, last.at};
+    }
+    finding.text += crash.last_words;
+    return finding;
+  }
+
+  Context context_;
+  const history::History& history_;
+  Duration crash_within_ = history_.crash_within();
+  std::map<NodeId, Last> last_;
+};
+
+}  // namespace
+
+/// A server may listen first, and then read its files. So an end soon after the start is also a failed start.
+measure::Finding finding_of_end(const history::History& history, std::string_view who,
+                                const history::NodeChange& end) {
+  constexpr Duration kToRead = 10 * kSecond;
+  const Ending& ending = end.ending.value();
+  measure::Finding finding = {
+      .text = fmt::format("{}node {} {} {}", who, end.node, ending.words,
+                          history.has_begun() ? "at " + shown_time(end.at) : "before clients began"),
+      .flaw = ending.by == Ending::By::hang ? kHang : kCrash,
+      .node = end.node,
+      .at = history.has_begun() ? end.at : 0,
+      .log = end.log,
+      .figure = std::string(kCrashes),
+      .scope = {{ending.is_crash() ? measure::Symptom::crash : measure::Symptom::exit}},
+      .ending = ending};
+  if (!end.was_up || end.at < history.lives().of(end.node).started + kToRead)
+    finding.scope.symptoms.push_back(measure::Symptom::failed_start);
+  return finding;
+}
+
+Kind crashes() {
+  return {
+      .name = "crashes",
+      .figures = {{.name = kCrashes,
+                   .meaning = "nodes that ended, hung, did not answer in the end, or broke their protocol",
+                   .gravity = 9,
+                   .title = "Node {node} fails"}},
+      .applies = [](const scenario::Scenario&) { return true; },
+      .make = make<Crashes>,
+      .subject = "crashes"};
+}
+
+}  // namespace hearsay::checks

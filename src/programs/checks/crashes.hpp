@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string_view>
+#include "programs/history/history.hpp"
+
+namespace hearsay::checks {
+
+/// The finding that a process of a node has ended by itself. `who` begins its text. Its signature comes
+/// later.
+measure::Finding finding_of_end(const history::History& history, std::string_view who,
+                                const history::NodeChange& end);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,144 @@
+#include "programs/checks/excusing.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "base/text.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using history::Excuse;
+using measure::Finding;
+
+/// The figure and the kind of the warning that an excuse gives.
+std::pair<std::string_view, const measure::Flaw*> warning_of(const Excuse& excuse) {
+  switch (excuse.cause) {
+    case Excuse::Cause::lost_data:
+      return {kUnsynced, &kNotSynced};
+    case Excuse::Cause::outsider:
+      return {kOutsiders, &kStaysOutside};
+    case Excuse::Cause::failed_join:
+      return {kOutsiders, &kGivesUpJoining};
+    case Excuse::Cause::damage:
+      return {kDamaged, &kTrustsBytes};
+    case Excuse::Cause::wrong_clock:
+      return {kMisordered, &kTrustsClock};
+    case Excuse::Cause::death:
+    case Excuse::Cause::failure:
+      break;
+  }
+  return {kFewerWriters, &kNeedsTheDead};
+}
+
+bool reaches(const Excuse& excuse, const Finding& finding) {
+  const Tick until = finding.scope.until == kNever ? finding.at : finding.scope.until;
+  return excuse.from <= until && std::min(finding.scope.since, until) <= excuse.until &&
+         std::ranges::any_of(finding.scope.symptoms,
+                             [&](measure::Symptom each) { return excuse.explains(each); });
+}
+
+/// An excuse of each node; nothing if some node has none.
+std::optional<std::vector<const Excuse*>> excuses_of_side(const std::vector<NodeId>& side,
+                                                          const std::vector<const Excuse*>& excuses) {
+  std::vector<const Excuse*> used;
+  for (const NodeId node : side) {
+    const auto own = std::ranges::find_if(excuses, [node](const Excuse* each) {
+      return !each->node || node == kInitiator || each->node == node;
+    });
+    if (own == excuses.end()) return {};
+    used.push_back(*own);
+  }
+  return used;
+}
+
+/// A plain warning without a moment is advice about the description.
+bool is_mistake(const Finding& finding) {
+  const Figure* const figure = figure_named(finding.figure);
+  return figure == nullptr ? finding.at != kNever : figure->counts_findings();
+}
+
+void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scenario::Scenario& scenario) {
+  std::set<std::string> faults;
+  for (const Excuse* each : used)
+    for (const Fate fault : each->faults)
+      if (fault != kGoesOn) faults.insert(scenario.faults.at(fault - 1U).name);
+  finding.excused = {finding.figure, finding.flaw.kind, {faults.begin(), faults.end()}};
+  const std::string& lead = used.front()->text;
+  finding.text = lead + (lead.ends_with(". ") ? capitalized(finding.text) : finding.text);
+  const auto [figure, flaw] = warning_of(*used.front());
+  finding.figure = figure;
+  finding.counts_as.clear();
+  finding.needs_a_fault.reset();
+  finding.old_mark.reset();
+  finding.ending.reset();
+  finding.frame.reset();
+  finding.flaw = *flaw;
+  finding.mark = used.front()->cause == Excuse::Cause::lost_data && finding.excused->figure == kCrashes
+                     ? "no start"
+                     : used.front()->mark;
+}
+
+}  // namespace
+
+/// A difference is explained if at most one side is left once the excused nodes are taken out.
+std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const Excuse> excuses) {
+  std::vector<const Excuse*> reaching;
+  for (const Excuse& each : excuses)
+    if (reaches(each, finding)) reaching.push_back(&each);
+  // The likeliest comes first: the next one after the moment of the finding, or else the last one before it.
+  std::ranges::stable_sort(reaching, {}, [&](const Excuse* each) {
+    return std::pair(each->from < finding.at, std::abs(each->from - finding.at));
+  });
+  std::vector<std::vector<NodeId>> sides = finding.scope.sides;
+  if (sides.empty()) sides = {{finding.node}};
+  std::vector<const Excuse*> used;
+  std::size_t left = 0;
+  for (const std::vector<NodeId>& side : sides)
+    if (const auto own = excuses_of_side(side, reaching))
+      used.insert(used.end(), own->begin(), own->end());
+    else
+      ++left;
+  return left <= 1 ? used : std::vector<const Excuse*>();
+}
+
+bool are_alike(const Finding& one, const Finding& other) {
+  const Figure* const first = figure_named(one.figure);
+  const Figure* const second = figure_named(other.figure);
+  if (first == nullptr || second == nullptr) return false;
+  return (first->is_loss && second->is_loss) ||
+         (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
+}
+
+void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+                   const RunWithout& run_without, measure::Programs& found) {
+  if (excuses.empty()) return;
+  std::set<std::string_view> failing;  // the figures that would fail without any excuse
+  for (const Ruling& ruling : judge(scenario, found.findings).all)
+    if (ruling.standing <= Standing::follows) failing.insert(ruling.figure->name);
+  for (Finding& finding : found.findings) {
+    // Whoever writes an expectation on the writers means it also beside a dead node.
+    const scenario::Expectation* const expectation = expectation_on(finding.figure, scenario);
+    const bool is_written =
+        expectation != nullptr && expectation->source == scenario::Expectation::Source::written;
+    std::vector<Excuse> valid;
+    std::ranges::copy_if(excuses, std::back_inserter(valid), [&](const Excuse& each) {
+      return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
+    });
+    const std::vector<const Excuse*> used = excuses_for(finding, valid);
+    if (used.empty() || !is_mistake(finding)) continue;
+    const std::vector<Finding>* const control =
+        failing.contains(finding.figure) ? run_without(valid) : nullptr;
+    if (control == nullptr ||
+        std::ranges::none_of(*control, [&](const Finding& each) { return are_alike(finding, each); }))
+      excuse(finding, used, scenario);
+  }
+}
+
+}  // namespace hearsay::checks

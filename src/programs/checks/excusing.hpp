@@ -1,0 +1,31 @@
+#pragma once
+
+// The one place that applies excuses. An excused finding becomes a warning that names its excuse.
+
+#include <functional>
+#include <span>
+#include <vector>
+
+#include "programs/history/excuses.hpp"
+#include "results/measure/outcome.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::checks {
+
+/// The excuses that explain a finding together. Empty if it lies outside of their scopes.
+std::vector<const history::Excuse*> excuses_for(const measure::Finding& finding,
+                                                std::span<const history::Excuse> excuses);
+
+/// Whether two findings, perhaps of different runs, show the same kind of trouble.
+bool are_alike(const measure::Finding& one, const measure::Finding& other);
+
+/// Returns the findings of the same seed without these excuses. Null: that run has no result.
+using RunWithout =
+    std::function<const std::vector<measure::Finding>*(std::span<const history::Excuse> excuses)>;
+
+/// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it. It asks
+/// for that run only if the finding would fail.
+void apply_excuses(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
+                   const RunWithout& run_without, measure::Programs& found);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,140 @@
+#pragma once
+
+// The kinds of mistakes that programs make. Stores keep the names of the kinds, so a name never changes.
+
+#include <string_view>
+
+#include "results/measure/outcome.hpp"
+
+namespace hearsay::checks {
+
+// The figures that several checks add their findings to.
+inline constexpr std::string_view kGone = "gone";
+inline constexpr std::string_view kMissing = "missing";
+inline constexpr std::string_view kCrashes = "crashes";
+inline constexpr std::string_view kRefused = "refused";
+inline constexpr std::string_view kBehind = "behind";
+inline constexpr std::string_view kOutsiders = "outside";
+inline constexpr std::string_view kUnsynced = "unsynced";
+inline constexpr std::string_view kDamaged = "damaged";
+inline constexpr std::string_view kFewerWriters = "fewer_writers";
+inline constexpr std::string_view kViolations = "violations";
+inline constexpr std::string_view kDiverged = "diverged";
+inline constexpr std::string_view kUndone = "undone";
+inline constexpr std::string_view kMisordered = "misordered";
+inline constexpr std::string_view kDisagreements = "disagreements";
+inline constexpr std::string_view kBroken = "broken";
+inline constexpr std::string_view kBreaches = "breaches";
+inline constexpr std::string_view kObjections = "objections";
+inline constexpr std::string_view kForbidden = "forbidden";
+inline constexpr std::string_view kRestless = "restless";
+inline constexpr std::string_view kWarning;  ///< no figure
+
+inline const measure::Flaw kNotKept = {"not-kept",
+                                       "a node should keep and serve every version that it receives"};
+inline const measure::Flaw kNotRecovered = {"not-recovered",
+                                            "a node that comes back should ask others for what it lacks"};
+inline const measure::Flaw kNotRetried = {
+    "not-retried", "a node should send a version again until the other one has answered"};
+inline const measure::Flaw kNotSent = {"not-sent",
+                                       "a node that gets a version from a client should send it to others"};
+inline const measure::Flaw kNotReached = {"not-reached",
+                                          "every node should serve every acknowledged version in the end"};
+inline const measure::Flaw kForgetsAll = {"forgets-all",
+                                          "a node that starts should read what it wrote to disk"};
+inline const measure::Flaw kAnswersEarly = {
+    "answers-early", "a node should write a version to disk before it answers, and read it when it starts"};
+inline const measure::Flaw kCountsTwice = {"counts-twice",
+                                           "a sum should count each number once, however often it arrives"};
+inline const measure::Flaw kSumFalls = {"sum-falls",
+                                        "a node should never replace a newer sum by an older one"};
+inline const measure::Flaw kWrongSum = {
+    "wrong-sum", "each number should reach every node, and be added there exactly once"};
+inline const measure::Flaw kLostUpdate = {
+    "lost-update",
+    "a node that reads a value and writes back another should use \"cas\": others may write in between"};
+inline const measure::Flaw kCasNotRepeated = {
+    "cas-not-repeated", "a node should read again, and repeat a \"cas\" that was refused"};
+inline const measure::Flaw kTrustsOldValue = {
+    "trusts-old-value",
+    "a node should expect old values from seq-kv and lww-kv: a read shows the newest one only after a write, "
+    "or if it is repeated"};
+inline const measure::Flaw kUnreadable = {
+    "unreadable", "a node should always answer \"read\" with the numbers that it holds"};
+inline const measure::Flaw kWrongValue = {
+    "wrong-value", "a node should have each number from clients exactly once, and no other numbers"};
+inline const measure::Flaw kReadUnanswered = {"read-unanswered", "a node should always answer"};
+inline const measure::Flaw kWriteUnanswered = {"write-unanswered",
+                                               "a node should answer each request, if only with an error"};
+inline const measure::Flaw kWrongReplyId = {
+    "wrong-reply-id", "an answer should have the \"msg_id\" of its request as \"in_reply_to\""};
+inline const measure::Flaw kWritesRefused = {"writes-refused", "a node should accept what clients write"};
+inline const measure::Flaw kInitRefused = {"init-refused", "a node should answer \"init\" with \"init_ok\""};
+inline const measure::Flaw kStrayOutput = {
+    "stray-output", "a node should write messages to standard output, and nothing else"};
+inline const measure::Flaw kWrongSource = {"wrong-source", "a node should send messages in its own name"};
+inline const measure::Flaw kUnknownDestination = {"unknown-destination",
+                                                  "a node should send messages only to nodes that exist"};
+inline const measure::Flaw kFlood = {"flood", "a node should send a version on only if it did not know it"};
+inline const measure::Flaw kFloodOfOne = {"flood", "a node should wait before it sends a message again"};
+inline const measure::Flaw kTruncates = {"truncates",
+                                         "a node should have a buffer for the largest datagram of its peers"};
+inline const measure::Flaw kReadOnly = {"read-only",
+                                        "a node should take writes again once the faults are over"};
+inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};
+inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
+inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
+
+inline const measure::Flaw kObjected = {"objected", "the history of a run should pass \"check\""};
+
+// Of membership.
+inline const measure::Flaw kNeverSeenDead = {"never-seen-dead",
+                                             "a node should declare a peer dead that no longer answers"};
+inline const measure::Flaw kStaysDead = {
+    "stays-dead", "a node should refute a suspicion, and the others should take it back"};
+inline const measure::Flaw kNeverMerges = {"never-merges", "a node should try a lost peer again"};
+inline const measure::Flaw kStillDead = {"stays-dead",
+                                         "nodes should see each other again within the quiet time"};
+inline const measure::Flaw kNeverJoins = {"never-joins", "a cluster should take in a node that comes late"};
+inline const measure::Flaw kHasty = {"hasty", "a node should not declare a peer dead that is only slow"};
+inline const measure::Flaw kComesBack = {"comes-back",
+                                         "a node should not take old news of a dead peer for a sign of life"};
+
+// These only warn.
+inline const measure::Flaw kGivesUpJoining = {"gives-up-joining", "a node should try again to join"};
+inline const measure::Flaw kTrustsBytes = {"trusts-bytes", "a node should reject a datagram that is damaged"};
+inline const measure::Flaw kTrustsClock = {
+    "trusts-clock", "a write should win over each value that its node has served, whatever the clocks show"};
+inline const measure::Flaw kNeedsTheDead = {"needs-the-dead",
+                                            "the nodes that are up should take writes without a dead one"};
+inline const measure::Flaw kNoCatchUp = {"no-catch-up", "a new node should ask others for older versions"};
+inline const measure::Flaw kStaysOutside = {"stays-outside",
+                                            "a cluster should take a node back that has changed"};
+inline const measure::Flaw kNotSynced = {"not-synced",
+                                         "a node should sync a file, and its folder, before it relies on it"};
+inline const measure::Flaw kWallClock = {"wall-clock", "a node should measure silence by a monotonic clock"};
+inline const measure::Flaw kKeepsUnsynced = {"keeps-unsynced", "a node should keep its data in its folder"};
+inline const measure::Flaw kCommandFails = {"command-fails", "the commands of an operator should succeed"};
+inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should fit only versions"};
+inline const measure::Flaw kNotFormed = {"not-formed",
+                                         "clients should begin only when the cluster has formed"};
+inline const measure::Flaw kUnreadAssertion = {
+    "unread-assertion", "each line of the file of assertions should be a short object of JSON"};
+inline const measure::Flaw kUnseen = {"unseen", "a read should show all that a node has"};
+inline const measure::Flaw kUnseenDeath = {"unseen-death",
+                                           "a pattern should fit the lines that tell of a death"};
+inline const measure::Flaw kOwnUnseen = {"own-unseen",
+                                         "a read should also show what was written at its node"};
+inline const measure::Flaw kOfMachine = {"machine", "a node should need only what its virtual machine has"};
+inline const measure::Flaw kOutside = {"outside", "a node should need nothing outside of its cluster"};
+inline const measure::Flaw kReadsGoBack = {"reads-go-back",
+                                           "a read should show all that an earlier read of that node showed"};
+inline const measure::Flaw kSumOvershoots = {"sum-overshoots",
+                                             "a sum should never count an add twice, even for a moment"};
+inline const measure::Flaw kEndlessRetries = {"endless-retries",
+                                              "a node should stop repeating a message that was answered"};
+inline const measure::Flaw kMalformed = {
+    "malformed-answer", "an answer should have exactly the keys that Maelstrom's schema names"};
+inline const measure::Flaw kSlow = {"slow", "nodes should agree within the 10 s that Maelstrom waits"};
+
+}  // namespace hearsay::checks

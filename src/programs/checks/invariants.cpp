@@ -1,0 +1,211 @@
+// Each invariant holds on each node that is up: in the end, or with `always` at any time.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/old_signature.hpp"
+#include "programs/checks/signature.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+const scenario::Asks& invariants_of(const scenario::Scenario& scenario, NodeId node) {
+  return scenario::server_of(scenario.programs, node).invariants;
+}
+
+bool has_invariants(const scenario::Scenario& scenario, bool always) {
+  for (NodeId node = 0; scenario.programs.server && node < scenario.cluster.nodes; ++node)
+    for (const auto& [name, ask] : invariants_of(scenario, node))
+      if (ask.is_always == always) return true;
+  return false;
+}
+
+/// A command says why it fails, and so does an answer of plain words. Any other answer is state, which
+/// differs from run to run, and is no part of the signature.
+measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask& ask,
+                            const std::string& when) {
+  const std::string_view first = inquiry.answer.substr(0, inquiry.answer.find('\n'));
+  const bool is_command = ask.form == scenario::Ask::Form::run && ask.match.empty();
+  const bool has_reason = !first.empty() && (is_command || 2 * phrase_of(first).size() > first.size());
+  const auto mark_by = [&](auto mask) {
+    return std::string(inquiry.invariant) +
+           (has_reason ? ": " + mask(is_command ? first : phrase_of(first)) : "");
+  };
+  std::string answer(inquiry.answer);
+  std::ranges::replace(answer, '\n', ' ');
+  return {
+      .text = fmt::format("node {} breaks the invariant {} {}: {}", inquiry.node, quote(inquiry.invariant),
+                          when, answer.empty() ? std::string(inquiry.failure) : shown(answer)),
+      .flaw = {"invariant", ask.is_always
+                                ? "the invariant should hold on each node at any time"
+                                : "the invariant should hold on each node once the cluster has settled"},
+      .node = inquiry.node,
+      .at = inquiry.at,
+      .scope = {{measure::Symptom::lack}},
+      .counts_as = fmt::format("{} {}", inquiry.node, inquiry.invariant),
+      .request = std::string(inquiry.invariant),
+      .mark = mark_by(masked),
+      .old_mark = mark_by(old_mark_of_line)};
+}
+
+std::string why_unanswered(const history::Inquiry& inquiry) {
+  return fmt::format("node {} gave no answer to the invariant {}: {}", inquiry.node, quote(inquiry.invariant),
+                     inquiry.failure);
+}
+
+/// The invariants that must hold when the cluster has settled.
+class Settled final : public Check {
+ public:
+  explicit Settled(const Context& context) : scenario_(context.scenario), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    const auto* phase = std::get_if<history::PhaseChange>(&record);
+    const auto* round = std::get_if<history::Round>(&record);
+    if (const auto* inquiry = std::get_if<history::Inquiry>(&record))
+      take(*inquiry);
+    else if (const auto* change = std::get_if<history::NodeChange>(&record);
+             change != nullptr && change->goes_down())
+      std::erase_if(last_, [&](const auto& each) { return each.first.second == change->node; });
+    else if ((phase != nullptr && phase->phase == history::Phase::wait) ||
+             (round != nullptr && !round->is_settling))
+      last_.clear();
+  }
+
+  /// Nodes are asked only after the faults, or to end an excuse.
+  Tick settles() const override {
+    if (!history_.is_waiting() && !history_.excuses().may_end()) return 0;
+    std::size_t wanted = 0;
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      for (const auto& [name, ask] : invariants_of(scenario_, node))
+        wanted += !ask.is_always && history_.is_up(node) ? 1U : 0U;
+    const auto holds = [](const auto& each) { return !each.second.broken && each.second.why_not.empty(); };
+    return last_.size() == wanted && std::ranges::all_of(last_, holds) ? 0 : kNever;
+  }
+
+  void conclude(measure::Programs& found) const override {
+    if (last_.empty()) found.cannot_judge(kBroken, "no node was up to answer the invariants");
+    for (const auto& [key, last] : last_) {
+      if (!last.why_not.empty()) found.cannot_judge(kBroken, last.why_not);
+      if (!last.broken) continue;
+      measure::Finding finding = *last.broken;
+      finding.at = history_.phase().at;
+      found.add(kBroken, std::move(finding));
+    }
+  }
+
+ private:
+  struct Last {
+    std::optional<measure::Finding> broken = {};
+    std::string why_not = {};  // it gave no answer
+  };
+
+  void take(const history::Inquiry& inquiry) {
+    const auto& [name, ask] = *invariants_of(scenario_, inquiry.node).find(inquiry.invariant);
+    if (ask.is_always) return;
+    Last& last = last_[{name, inquiry.node}] = {};
+    if (!inquiry.holds)
+      last.why_not = why_unanswered(inquiry);
+    else if (!*inquiry.holds)
+      last.broken = finding_of(inquiry, ask, "in the end");
+  }
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present life
+};
+
+/// The invariants with `always`.
+class Always final : public Check {
+ public:
+  explicit Always(const Context& context) : context_(context) {
+    for (NodeId node = 0; node < context.scenario.cluster.nodes; ++node)
+      for (const auto& [name, ask] : invariants_of(context.scenario, node))
+        if (ask.is_always)
+          unjudged_[name] = fmt::format("no node could be asked for the invariant {}", quote(name));
+  }
+
+  void observe(const history::Record& record) override {
+    if (std::holds_alternative<history::FoundRight>(record) && !context_.history.excuses().may_end())
+      have_broken_.clear();  // the earlier findings may be excused
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && change->goes_down())
+      std::erase_if(silent_, [&](const auto& each) { return each.first.second == change->node; });
+    const auto* inquiry = std::get_if<history::Inquiry>(&record);
+    if (inquiry == nullptr) return;
+    const auto& [name, ask] = *invariants_of(context_.scenario, inquiry->node).find(inquiry->invariant);
+    if (!ask.is_always) return;
+    if (inquiry->holds)
+      unjudged_.erase(name);
+    else if (unjudged_.contains(name))
+      unjudged_[name] = why_unanswered(*inquiry);
+    silent_[{name, inquiry->node}] = inquiry->holds ? "" : why_unanswered(*inquiry);
+    if (inquiry->holds != false) return;
+    const bool has_begun = context_.history.has_begun();
+    measure::Finding finding =
+        finding_of(*inquiry, ask, has_begun ? "at " + shown_time(inquiry->at) : "before clients began");
+    if (!has_begun) finding.at = 0;
+    if (have_broken_.size() < kMost && have_broken_.emplace(finding.mark, inquiry->node).second)
+      context_.found.add(kBreaches, std::move(finding));
+  }
+
+  /// A node that is up, and no longer answers, has not shown that the invariant holds.
+  void conclude(measure::Programs& found) const override {
+    for (const auto& [key, why] : silent_)
+      if (!why.empty() && context_.history.is_up(key.second)) found.cannot_judge(kBreaches, why);
+  }
+
+  void finish(measure::Programs& found) const override {
+    for (const auto& [name, why] : unjudged_) found.cannot_judge(kBreaches, why);
+  }
+
+ private:
+  static constexpr std::size_t kMost = 1'000;
+
+  Context context_;
+  std::map<std::string_view, std::string> unjudged_;                   // why, by name
+  std::map<std::pair<std::string_view, NodeId>, std::string> silent_;  // why the last request got no answer
+  std::set<std::pair<std::string, NodeId>> have_broken_;               // by mark
+};
+
+}  // namespace
+
+Kind invariants() {
+  return {.name = "invariants",
+          .figures = {{.name = kBroken,
+                       .meaning = "invariants that a node breaks in the end, once for each node",
+                       .gravity = 2,
+                       .may_mend = true,
+                       .title = "Node {node} breaks an invariant",
+                       .state = Figure::State::asked}},
+          .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, false); },
+          .needs = "nobody asks the nodes; this needs a server with [nodes.invariants]",
+          .make = make<Settled>,
+          .subject = "invariants"};
+}
+
+Kind lasting_invariants() {
+  return {
+      .name = "lasting invariants",
+      .figures = {{.name = kBreaches,
+                   .meaning = "invariants with \"always\" that a node broke at some time, once for each node",
+                   .gravity = 5,
+                   .title = "Node {node} breaks an invariant",
+                   .state = Figure::State::asked}},
+      .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, true); },
+      .needs = "nobody asks the nodes; this needs a server with \"always\" in one of [nodes.invariants]",
+      .make = make<Always>,
+      .subject = "invariants at any time"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,75 @@
+#include "programs/checks/kinds.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "base/text.hpp"
+#include "programs/workload/kinds.hpp"
+
+namespace hearsay::checks {
+
+const std::vector<Kind>& kinds() {
+// Declares the function of a check, and calls it. A new row goes last: stores keep facts by their places.
+#define ROW(name)       \
+  [] {                  \
+    extern Kind name(); \
+    return name();      \
+  }()
+  static const std::vector<Kind> table = {ROW(delivery),   ROW(sum),        ROW(monotonic),
+                                          ROW(crashes),    ROW(answers),    ROW(membership),
+                                          ROW(retries),    ROW(maelstrom),  ROW(forbid),
+                                          ROW(writes),     ROW(changes),    ROW(maps),
+                                          ROW(agreement),  ROW(assertions), ROW(checker),
+                                          ROW(rest),       ROW(growth),     ROW(duplicates),
+                                          ROW(progress),   ROW(invariants), ROW(lasting_invariants),
+                                          ROW(bystanders), ROW(restarts)};
+#undef ROW
+  return table;
+}
+
+bool applies(const Kind& kind, const scenario::Scenario& scenario) {
+  if (scenario.programs.command.empty()) return false;
+  return kind.applies != nullptr ? kind.applies(scenario)
+                                 : std::ranges::count(workload::kind_of(scenario).checks, kind.name) > 0;
+}
+
+const std::vector<const Figure*>& figures() {
+  static const std::vector<const Figure*> all = [] {
+    std::vector<const Figure*> named;
+    for (const Kind& kind : kinds())
+      for (const Figure& figure : kind.figures)
+        if (!figure.meaning.empty()) named.push_back(&figure);
+    return named;
+  }();
+  return all;
+}
+
+const Figure* figure_named(std::string_view name) {
+  const auto found = std::ranges::find(figures(), name, &Figure::name);
+  return found == figures().end() ? nullptr : *found;
+}
+
+std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario) {
+  for (const Kind& kind : kinds())
+    if (std::ranges::count(kind.figures, figure.name, &Figure::name) > 0 && !applies(kind, scenario))
+      return figure.is_loss && scenario::is_map(scenario)
+                 ? "a map overwrites its versions; \"converged\" and \"undone == 0\" say that none is lost"
+                 : kind.needs;
+  return "";
+}
+
+std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario) {
+  std::vector<const Figure*> all;
+  for (const Kind& kind : kinds())
+    for (const Figure& figure : kind.figures)
+      if (figure.zero == zero && applies(kind, scenario)) all.push_back(&figure);
+  return all;
+}
+
+std::uint64_t losses_in(const measure::Programs& found) {
+  std::uint64_t count = 0;
+  for (const Figure* figure : figures()) count += figure->is_loss ? found.count_of(figure->name) : 0;
+  return count;
+}
+
+}  // namespace hearsay::checks

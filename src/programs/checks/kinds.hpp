@@ -1,0 +1,40 @@
+#pragma once
+
+// The table of checks: one file each, and one row in kinds.cpp.
+
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "programs/checks/check.hpp"
+
+namespace hearsay::checks {
+
+const std::vector<Kind>& kinds();
+
+bool applies(const Kind& kind, const scenario::Scenario& scenario);
+
+/// The figures that expectations may name, in the order of the table.
+const std::vector<const Figure*>& figures();
+
+/// Null if there is none.
+const Figure* figure_named(std::string_view name);
+
+/// The part of a tally that is the figure. Of a share, this is the count; see `share_of`.
+inline std::int64_t value_of(const Figure& figure, const measure::Tally& tally) {
+  return figure.total == Figure::Total::sum ? tally.sum : tally.greatest;
+}
+inline double share_of(const measure::Tally& tally) {
+  return tally.count == 0 ? 0 : static_cast<double>(tally.sum) / static_cast<double>(tally.count);
+}
+
+/// Why the scenario cannot have an expectation on this figure. Empty: it can.
+std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario);
+
+/// The figures of a scenario that must be 0 in this case.
+std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario);
+
+/// How many findings tell of a version that did not arrive.
+std::uint64_t losses_in(const measure::Programs& found);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,155 @@
+// In the end, nodes must believe alive exactly those that are.
+
+#include <algorithm>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "programs/checks/beliefs.hpp"
+#include "programs/checks/check.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kWatched = "watched";
+
+bool tells_only_news(const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario::servers_in(scenario.programs), [](const scenario::Server* each) {
+    return each->members && each->members->every == 0;
+  });
+}
+
+class Membership final : public Check {
+ public:
+  explicit Membership(const Context& context)
+      : context_(context),
+        beliefs_(context.history.nodes(), tells_only_news(context.scenario),
+                 scenario::has_partial_views(context.scenario)) {
+    for (NodeId node = 0; node < context.history.nodes(); ++node)
+      if (!context.history.duties(node).tells_members) beliefs_.set_silent(node);
+  }
+
+  void observe(const history::Record& record) override {
+    if (const auto* step = std::get_if<history::Step>(&record)) beliefs_.look(step->at);
+    if (const auto* message = std::get_if<history::Message>(&record);
+        message != nullptr && message->what == history::Message::What::delivered)
+      beliefs_.passed(message->from, message->to, message->at);
+    if (const auto* belief = std::get_if<history::Belief>(&record))
+      beliefs_.believes(belief->node, belief->about, belief->is_alive, belief->at);
+    if (const auto* link = std::get_if<history::LinkChange>(&record);
+        link != nullptr && is_member(link->one) && is_member(link->other))
+      beliefs_.set_cut(link->one, link->other, link->is_cut, link->at);
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && is_member(change->node))
+      note(*change);
+    if (const auto* change = std::get_if<history::PhaseChange>(&record);
+        change != nullptr && change->phase == history::Phase::load)
+      begin();
+    if (const auto* silence = std::get_if<history::Silence>(&record);
+        silence != nullptr && silence->about == history::Silence::About::members)
+      mute_.push_back(silence->node);
+  }
+
+  Tick settles() const override { return beliefs_.settles(); }
+
+  void conclude(measure::Programs& found) const override {
+    const history::PhaseChange& end = context_.history.phase();
+    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
+    found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
+  }
+
+ private:
+  bool is_member(NodeId node) const { return context_.history.duties(node).is_member; }
+
+  void begin() {
+    for (NodeId node = 0; node < context_.history.nodes(); ++node)
+      if (!context_.history.lives().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
+    beliefs_.begin();
+  }
+
+  void note(const history::NodeChange& change) {
+    using What = history::NodeChange::What;
+    if (change.what == What::starts && context_.history.has_begun())
+      beliefs_.restarted(change.node, change.at);
+    if (change.what == What::ready) beliefs_.ready(change.node, change.at);
+    if (change.what == What::leaves) beliefs_.leaves(change.node, change.at);
+    if (change.what == What::stepped) beliefs_.stepped(change.node, change.at);
+    if (change.goes_down()) beliefs_.went_down(change.node, change.at);
+    if (change.what == What::paused || change.what == What::resumed)
+      beliefs_.set_paused(change.node, change.what == What::paused, change.at);
+  }
+
+  Context context_;
+  Beliefs beliefs_;
+  std::vector<NodeId> mute_;
+};
+
+}  // namespace
+
+Kind membership() {
+  using Story = Figure::Story;
+  const auto wait = [](Figure figure) {
+    figure.unit = Figure::Unit::time;
+    figure.total = Figure::Total::greatest;
+    figure.zero = Figure::Zero::never;
+    figure.story = Story::members;
+    figure.label = figure.name;
+    figure.precision = scenario::period_of_members;
+    return figure;
+  };
+  return {
+      .name = "membership",
+      .figures =
+          {wait({.name = kDetection,
+                 .meaning = "the longest time from a kill until all nodes that are up see it",
+                 .title = "The slowest detection of a kill",
+                 .in_row = "all see the kill",
+                 .each = "kill",
+                 .none = "no node was killed",
+                 .censored = "each killed node restarted before all had seen it dead"}),
+           wait(
+               {.name = kMerge,
+                .meaning =
+                    "the longest time from a healing or a restart until all nodes that are up see each other",
+                .title = "The slowest merge",
+                .in_row = "all see all again",
+                .each = "healing",
+                .none = "no partition healed, and no node came back",
+                .censored = "the next fault came before all nodes saw each other"}),
+           {.name = kFalseDeaths,
+            .meaning = "how often a node declared one dead that was up and reachable",
+            .zero = Figure::Zero::without_faults,
+            .story = Story::members,
+            .title = "The first false death",
+            .label = "false deaths",
+            .in_row = "false death",
+            .per = kWatched},
+           {.name = kMistaken,
+            .meaning = "nodes about which others are still wrong in the end, or again and again",
+            .gravity = 3,
+            .may_mend = true,
+            .story = Story::members,
+            .title = "Node {node} is wrong about who is alive",
+            .state = Figure::State::seen},
+           {.name = kReturns,
+            .meaning =
+                "how often a node that had seen another one dead believed it alive again, though it was down",
+            .zero = Figure::Zero::never,
+            .story = Story::members},
+           wait({.name = kJoining,
+                 .meaning =
+                     "the longest time from the start of a late node until all nodes that are up know it",
+                 .title = "The slowest join",
+                 .in_row = "all know the new node",
+                 .each = "join",
+                 .none = "no node joined late",
+                 .censored = "each new node went down before all knew it"}),
+           {.name = kDeaths, .meaning = "", .zero = Figure::Zero::never},
+           {.name = kWatched, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
+      .applies = scenario::has_members,
+      .needs = "nobody tells whom nodes believe alive; this needs a server with \"members\" in [nodes]",
+      .make = make<Membership>,
+      .subject = "who is believed alive"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,130 @@
+// Healthy nodes get news while another one is frozen.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kStalled = "stalled";
+
+class Progress final : public Check {
+ public:
+  explicit Progress(const Context& context) : history_(context.history), holdings_(history_.holdings()) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
+      spread_ = calm->spread;
+    const auto* change = std::get_if<history::NodeChange>(&record);
+    if (change != nullptr && change->what == history::NodeChange::What::paused)
+      paused_[change->node] = {change->node, change->at, holdings_.versions()};
+    if (change != nullptr && change->what == history::NodeChange::What::resumed &&
+        paused_.contains(change->node)) {
+      Pause& pause = pauses_.emplace_back(paused_.extract(change->node).mapped());
+      pause.until = change->at;
+      pause.end = holdings_.versions();
+    }
+    if (const auto* phase = std::get_if<history::PhaseChange>(&record);
+        phase != nullptr && phase->phase == history::Phase::end)
+      for (const Pause& pause : pauses_) look_at(pause);
+  }
+
+  bool is_in_doubt() const override { return longest_.length >= kLong && !spread_; }
+
+  /// Slow is not wrong.
+  void finish(measure::Programs& found) const override {
+    if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
+      return found.cannot_judge(kStalled, "no pause lasted 15s");
+    if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
+    found.add(
+        kStalled,
+        {.text = fmt::format("while node {} is frozen, healthy node {} gets no news for {}: version {} was "
+                             "written at healthy node {} at {}. Without faults, news takes at most {}",
+                             longest_.frozen, longest_.node, shown_time(longest_.length), longest_.slot + 1,
+                             holdings_.write(longest_.slot).node,
+                             shown_time(holdings_.write(longest_.slot).asked), shown_time(*spread_)),
+         .flaw = {"waits-for-frozen", "a node should not wait for one peer before it talks to the others"},
+         .version = Version{longest_.slot} + 1,
+         .node = longest_.node,
+         .at = holdings_.write(longest_.slot).asked});
+  }
+
+ private:
+  static constexpr Duration kLong = 15 * kSecond;
+
+  struct Pause {
+    NodeId node;
+    Tick from;
+    Slot first;  // of the writes during it
+    Tick until = kNever;
+    Slot end = 0;
+  };
+
+  /// From a write until a node showed it, or any later one.
+  struct Stall {
+    Duration length = 0;
+    NodeId frozen = 0;
+    NodeId node = 0;
+    Slot slot = 0;
+  };
+
+  void look_at(const Pause& pause) {
+    if (pause.until - pause.from < kLong) return;
+    const auto is_healthy = [&](NodeId node) {
+      const history::Outages::Absence* absence = history_.outages().absence(node, pause.from, true);
+      return absence == nullptr || absence->from >= pause.until;
+    };
+    for (NodeId node = 0; node < holdings_.nodes(); ++node) {
+      Tick news = kNever;  // the earliest time at which the node may have had one of the later writes
+      for (Slot slot = pause.end; is_healthy(node) && slot-- > pause.first;) {
+        const history::Holdings::Write& write = holdings_.write(slot);
+        const history::Holdings::Trail& trail = holdings_.trail(slot, node);
+        if (write.node == node || !is_healthy(write.node) || !holdings_.is_acknowledged(slot) ||
+            trail.seen == kNever)
+          continue;
+        news = std::min({news, trail.unseen, pause.until});
+        if (news - write.acknowledged > longest_.length)
+          longest_ = {news - write.acknowledged, pause.node, node, slot};
+      }
+    }
+  }
+
+  const history::History& history_;
+  const history::Holdings& holdings_;
+  std::map<NodeId, Pause> paused_;
+  std::vector<Pause> pauses_;
+  Stall longest_;
+  std::optional<Duration> spread_;  // without faults
+};
+
+/// Another fault might be the reason.
+bool only_pauses(const scenario::Scenario& scenario) {
+  return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty() &&
+         std::ranges::all_of(scenario.faults, [](const scenario::Fault& fault) {
+           return fault.effect == scenario::Effect::pauses;
+         });
+}
+
+}  // namespace
+
+Kind progress() {
+  return {.name = "progress",
+          .figures = {wished(kStalled, "1 if a healthy server gets no news while another one is paused",
+                             "Node {node} waits for a frozen node",
+                             "this needs a server with versions, and pauses as its only faults")},
+          .applies = only_pauses,
+          .make = make<Progress>,
+          .subject = "news beside a frozen node"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,140 @@
+// After the faults, the traffic of servers returns to what it is without them. Each window of three minutes
+// must be far busier than the busiest one of a calm run, so a periodic exchange is no storm. Most runs need
+// no calm run: they end as quiet as they were before their first fault.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kTraffic = "traffic";
+
+class Rest final : public Check {
+ public:
+  explicit Rest(const Context& context) : context_(context), history_(context.history) {
+    for (const scenario::Fault& fault : context.scenario.faults)
+      first_fault_ = std::min(first_fault_, fault.window.at);
+  }
+
+  void observe(const history::Record& record) override {
+    if (const auto* calm = std::get_if<history::Calm>(&record)) calm_ = *calm;
+    if (const auto* change = std::get_if<history::PhaseChange>(&record);
+        change != nullptr && change->phase == history::Phase::end) {
+      end_ = *change;
+      why_not_ = why_not_judged();
+      has_rested_ =
+          sent_.size() <= before_ + before_ / 2 && expectation_on(kRestless, context_.scenario) == nullptr;
+    }
+    if (const auto* message = std::get_if<history::Message>(&record);
+        message != nullptr && message->what == history::Message::What::sent)
+      sent_.push_back({message->at, message->from, message->to});
+    const auto* step = std::get_if<history::Step>(&record);
+    if (step == nullptr) return;
+    while (!sent_.empty() && sent_.front().at <= step->at - kWindow) sent_.pop_front();
+    if (history_.has_begun() && step->at < first_fault_)
+      before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
+    if (history_.phase().phase != history::Phase::rest) return;
+    has_rested_ |= !is_loud();
+    if (is_in_doubt() && calm_.has_writes && step->at >= end_.at + kToRest) storm_ = storm(step->at);
+  }
+
+  void conclude(measure::Programs& found) const override {
+    found.measure(kTraffic).add(static_cast<std::int64_t>(sent_.size()));
+  }
+
+  bool is_in_doubt() const override { return why_not_.empty() && !has_rested_ && !storm_ && is_loud(); }
+
+  void finish(measure::Programs& found) const override {
+    if (!why_not_.empty()) found.cannot_judge(kRestless, why_not_);
+    if (storm_) found.add(kRestless, *storm_);
+  }
+
+ private:
+  static constexpr Duration kWindow = history::Calm::kWindow;
+  static constexpr Duration kToRest = 3 * kMinute;
+
+  struct Sent {
+    Tick at;
+    NodeId from;
+    NodeId to;
+  };
+
+  /// No run without faults is a yardstick for these clusters.
+  std::string why_not_judged() const {
+    const std::vector<scenario::Fault>& faults = context_.scenario.faults;
+    if (faults.empty()) return "the run has no faults";
+    if (std::ranges::any_of(faults, [](const scenario::Fault& fault) { return fault.has("command"); }))
+      return "another release may rightly send more";
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (const history::Lives::Life& life = history_.lives().of(node);
+          (!history_.is_up(node) && !life.has_finished) || life.may_stay_outside)
+        return fmt::format("node {} is down or has changed, so others may rightly keep calling it", node);
+    return "";
+  }
+
+  bool is_loud() const { return sent_.size() > calm_.packets + calm_.packets / 2 + 2; }
+
+  measure::Finding storm(Tick now) const {
+    std::map<std::pair<NodeId, NodeId>, std::size_t> by_link;
+    for (const Sent& each : sent_) ++by_link[{each.from, each.to}];
+    const auto [link, most] =
+        *std::ranges::max_element(by_link, {}, [](const auto& each) { return each.second; });
+    return {.text = fmt::format(
+                "the traffic does not come to rest: {} after the faults, nodes still send {} in {}, {} of "
+                "them {}to node {}. Without faults they send {}",
+                shown_time((now - end_.calm_since) / kSecond * kSecond), shown_count(sent_.size(), "packet"),
+                shown_time(kWindow), most,
+                link.first == kInitiator ? "" : fmt::format("from node {} ", link.first), link.second,
+                calm_.packets == 0 ? "none" : fmt::format("at most {}", calm_.packets)),
+            .flaw = {"storm", "a node should stop sending what all others have"},
+            .node = link.first,
+            .at = end_.at};
+  }
+
+  Context context_;
+  const history::History& history_;
+  std::deque<Sent> sent_;  // in the last window
+  history::Calm calm_ = {false};
+  history::PhaseChange end_ = {0, history::Phase::end};
+  Tick first_fault_ = kNever;
+  std::size_t before_ = 0;  // the packets of a window, at the rate just before the first fault
+  std::string why_not_;
+  bool has_rested_ = false;
+  std::optional<measure::Finding> storm_;
+};
+
+}  // namespace
+
+Kind rest() {
+  return {
+      .name = "rest",
+      .figures = {{.name = kTraffic,
+                   .meaning = "the packets of servers in the last 10 s of a run, when they should be at rest",
+                   .zero = Figure::Zero::never,
+                   .label = "packets at rest",
+                   .may_pay = true},
+                  of_usage(
+                      wished(kRestless,
+                             "1 if servers send far more than without faults, for minutes after all is well",
+                             "The traffic does not come to rest"))},
+      .applies = scenario::never_rests,
+      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+      .make = make<Rest>,
+      .subject = "storms"};
+}
+
+}  // namespace hearsay::checks

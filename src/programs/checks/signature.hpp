@@ -1,0 +1,36 @@
+#pragma once
+
+// A signature names one bug. It is the same for all seeds and sizes. Users keep signatures in their files, so
+// the words of a kind or a mark never change.
+
+#include <string>
+#include <string_view>
+
+#include "results/measure/outcome.hpp"
+
+namespace hearsay::checks {
+
+/// The kind of a finding, its mark, and what second runs have shown: the frame of a crash, or whether a
+/// symptom needs a fault. All lost versions are of one kind, since the cause that a run shows depends on its
+/// seed.
+std::string signature_of(const measure::Finding& finding);
+
+/// The same without what second runs have shown.
+std::string stem_of(const measure::Finding& finding);
+
+/// Whether the finding is the bug with this signature. A crash whose stack is not known may be any crash of
+/// its kind.
+bool is_named_by(const measure::Finding& finding, std::string_view signature);
+
+/// Whether the signature of the finding names only a symptom, which other bugs may share.
+bool names_only_a_symptom(const measure::Finding& finding);
+
+/// The message of a line, without what differs between runs. It has # for each word with a digit, no folders,
+/// no time stamp, and no words that repeat. A long one ends in a hash of the rest.
+std::string masked(std::string_view line);
+
+/// The longest run of plain words in a line, which tells it from other kinds of line. Empty if it has fewer
+/// than four letters.
+std::string_view phrase_of(std::string_view line);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,134 @@
+// Threads and processes of a node come and go, and get signals.
+
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+
+#include "programs/host/calls/files.hpp"
+#include "programs/host/calls/futex.hpp"
+#include "programs/host/calls/identity.hpp"
+#include "programs/host/errors.hpp"
+#include "programs/host/supervisor.hpp"
+
+namespace hearsay::host {
+
+Thread& Supervisor::add_thread(pid_t id) {
+  // A birth is unknown only if we had given up on it.
+  const pid_t leader = !birth_ ? status_of(id).process : birth_->is_process ? id : birth_->parent->id();
+  auto& processes = machine_.processes;
+  auto found = std::ranges::find(processes, leader, &Process::id);
+  if (found == processes.end()) {
+    const Key randomness = machine_.randomness.with(processes.size() + machine_.ended.size());
+    const Process& parent = birth_ ? *birth_->parent : *processes.front();
+    found = processes.insert(found, std::make_unique<Process>(leader, randomness, parent));
+  }
+  birth_.reset();
+  machine_.threads.push_back(std::make_unique<Thread>(Thread{.id = id, .process = found->get()}));
+  return *machine_.threads.back();
+}
+
+/// exec ends the other threads of a process, and its POSIX timers.
+void Supervisor::begin_program(Thread& thread) {
+  Process& process = *thread.process;
+  if (!process.begin(machine_.date_of_boot)) return;
+  give_lasting_id(machine_, process);
+  std::erase_if(machine_.timers,
+                [&](const Timer& timer) { return timer.process == &process && timer.id != 0; });
+  for (std::size_t i = machine_.threads.size(); i-- > 0;)
+    if (const Thread& other = *machine_.threads[i]; other.process == &process && &other != &thread)
+      forget(other);
+  wake_vforked(process);
+  keep_place_for_epoll(Call(machine_, thread));
+}
+
+/// When a thread has ended, the kernel changes a futex for those that join it.
+void Supervisor::await_exit(Thread& thread) {
+  Process& process = *thread.process;
+  const auto has_ended = [&] {
+    if (thread.id == process.id()) return status_of(thread.id).has_ended();
+    return tgkill(process.id(), thread.id, 0) != 0;
+  };
+  while (!has_ended()) sched_yield();
+  forget(thread);
+  wake_changed_futexes(machine_);
+  if (std::ranges::count(machine_.threads, &process, &Thread::process) > 0) return;
+  process.wait_for_end();
+  forget_ended();
+}
+
+void Supervisor::forget(const Thread& thread) {
+  if (spinner_ == &thread) spinner_ = nullptr;
+  std::erase_if(machine_.threads, [&](const auto& each) { return each.get() == &thread; });
+}
+
+void Supervisor::note_crash(const Process& process) {
+  if (const int status = machine_.is_client ? 0 : wait_status_of(process.id()); status != 0)
+    machine_.failures.insert(status);
+}
+
+void Supervisor::forget_ended() {
+  auto& processes = machine_.processes;
+  for (std::size_t i = processes.size(); i-- > 0;) {
+    const Process* process = processes[i].get();
+    if (!process->has_ended()) continue;
+    note_crash(*process);
+    machine_.ended.push_back(process->id());
+    wake_vforked(*process);
+    for (std::size_t each = machine_.threads.size(); each-- > 0;)
+      if (machine_.threads[each]->process == process) forget(*machine_.threads[each]);
+    std::erase_if(machine_.timers, [&](const Timer& timer) { return timer.process == process; });
+    if (machine_.receives == process) machine_.receives = nullptr;
+    if (last_process_ == process) last_process_ = nullptr;
+    if (birth_ && birth_->parent == process) birth_.reset();
+    processes.erase(processes.begin() + static_cast<std::ptrdiff_t>(i));
+    machine_.signalled();  // its parent gets SIGCHLD
+    ++happenings_;
+  }
+}
+
+/// After vfork, the parent's thread sleeps until the child calls exec or ends.
+void Supervisor::wake_vforked(const Process& child) {
+  for (const auto& thread : machine_.threads)
+    if (thread->state == Thread::State::vforked && thread->process->id() == child.parent()) {
+      thread->state = Thread::State::running;
+      overlapped_ = true;
+    }
+}
+
+/// A signal wakes a thread whose call is trapped. Waits until the thread sleeps again, or has left the call.
+/// An answer in between could get lost.
+Status Supervisor::await_sleep(const Thread& thread) const {
+  for (;; sched_yield()) {
+    Status status = status_of(thread.id);
+    if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0 &&
+        errno != EINTR)
+      return {};
+    if (status.state != 'R') return status;
+  }
+}
+
+/// The kernel chooses which thread of a process gets a signal. That thread then sleeps in the state 'D' until
+/// its call ends.
+void Supervisor::notice_signals() {
+  machine_.has_new_signals = false;
+  ++happenings_;
+  for (const auto& thread : machine_.threads) {
+    if (thread->state == Thread::State::running || thread->state == Thread::State::vforked) continue;
+    const Status status = await_sleep(*thread);
+    thread->has_signal =
+        status.state == 'D' && (status.pending & ~status.blocked & ~signal_bit(SIGSTOP)) != 0;
+    if (!status.has_ended()) continue;
+    const bool had_rest =
+        thread->state == Thread::State::waiting && thread->wait.on_signal != nullptr && !thread->is_sysmon;
+    if (!machine_.holds_signals && had_rest && !thread->process->wait_for_end(kPatience))
+      throw NotVirtual("a signal ends its sleep, which needs Linux 5.19 or later");
+    thread->state = Thread::State::running;
+    overlapped_ = true;
+  }
+}
+
+}  // namespace hearsay::host

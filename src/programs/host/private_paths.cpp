@@ -1,0 +1,209 @@
+#include "programs/host/private_paths.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "programs/host/folder.hpp"
+#include "programs/host/own_files.hpp"
+#include "programs/host/user_namespace.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+[[noreturn]] void refuse_mount(const std::string& path, const std::string& why) {
+  throw CannotRun(fmt::format("\"private\" in [nodes]: {} cannot be mounted: {}", printable(path), why));
+}
+
+/// The new root shows a folder or a file of the real machine at this path.
+struct Mounting {
+  std::string path;
+  std::string source;
+  bool may_vanish = false;  // its source belongs to the user, who may remove it meanwhile
+};
+
+/// The missing private paths, by the nearest real folder above them.
+std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeFolder& folder) {
+  std::map<fs::path, std::vector<fs::path>> all;
+  std::error_code error;
+  for (const fs::path& path : folder.private_paths()) {
+    fs::path parent = path;
+    for (; !fs::is_directory(parent, error); parent = parent.parent_path())
+      if (parent != path && fs::exists(parent, error))
+        refuse_mount(path, printable(parent.string()) + " is no folder");
+    if (parent != path) all[parent].push_back(path);
+  }
+  return all;
+}
+
+/// Gives a stand-in the owner and the mode of the real folder. If it must stay ours, we may write to it only
+/// if we may write to the real one.
+void imitate(const fs::path& real, const fs::path& stand_in) {
+  struct stat is = {};
+  if (stat(real.c_str(), &is) != 0) return;
+  if (chown(stand_in.c_str(), is.st_uid, is.st_gid) != 0)
+    is.st_mode = (is.st_mode & ~mode_t{S_IWUSR}) | (access(real.c_str(), W_OK) == 0 ? S_IWUSR : 0);
+  chmod(stand_in.c_str(), is.st_mode & ALLPERMS);
+}
+
+/// Makes a copy of a link, or else an empty folder or file. Returns whether the entry can be mounted on that.
+bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
+  std::error_code error;
+  const bool is_folder = entry.is_directory(error);
+  if (entry.is_symlink(error)) {
+    fs::copy_symlink(entry, point, error);
+    return false;
+  }
+  std::ignore = is_folder ? mkdir(point.c_str(), 0755) : mknod(point.c_str(), S_IFREG, 0);
+  return fs::symlink_status(point, error).type() ==
+         (is_folder ? fs::file_type::directory : fs::file_type::regular);
+}
+
+/// A mount needs a folder to cover. So a stand-in covers the real parent of missing paths. It has these
+/// paths, and shows each entry of the real parent. It lies in the folder of the run, so all nodes share what
+/// they add to it, and no fault takes that.
+void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeFolder& folder,
+                  std::vector<Mounting>& plan) {
+  const fs::path stand_in =
+      folder.of_run() / fmt::format("parent-{:016x}", XXH3_64bits(parent.c_str(), parent.native().size()));
+  make_folders(folder.of_run(), stand_in);
+  plan.push_back({parent, stand_in});
+  std::error_code error;
+  const fs::directory_iterator entries(parent, error);
+  if (error && access(parent.c_str(), X_OK) == 0)
+    refuse_mount(missing.front(), fmt::format("the machine lacks it, and {} cannot be read: {}",
+                                              printable(parent.string()), error.message()));
+  for (const fs::path& path : missing) make_folders(stand_in, stand_in / path.lexically_relative(parent));
+  {
+    const Writable open(stand_in);
+    for (const fs::directory_entry& entry : entries)
+      if (make_mount_point(entry, stand_in / entry.path().filename()))
+        plan.push_back({entry.path(), entry.path(), true});
+  }
+  imitate(parent, stand_in);
+}
+
+/// If a private path hides the folder of the run, that is shown again.
+std::vector<Mounting> plan_mounts(const NodeFolder& folder) {
+  std::vector<Mounting> plan = {{"/", "/"}};
+  for (const auto& [parent, missing] : missing_paths(folder)) add_stand_in(parent, missing, folder, plan);
+  for (const fs::path& path : folder.private_paths())
+    plan.push_back({path, folder.place_of(path).value_or("")});
+  if (folder.private_above(folder.of_run())) plan.push_back({folder.of_run(), folder.of_run()});
+  return plan;
+}
+
+/// What the process that makes the namespace needs, and what it finds. It shares our memory and our files.
+struct Builder {
+  std::string stage;
+  std::string root;            // in the stage
+  std::vector<Mounting> plan;  // its paths begin with `root`
+  int users = -1;
+  int mounts = -1;
+  int error = 0;
+  const char* failed_at = nullptr;  // a path; null: the namespace itself is refused
+};
+
+/// No mount reaches the real machine, since all become private first. The new root grows on a stage that is
+/// unbindable. Else a mount of the temporary folder would bring it along, with all the real files in it.
+bool build_root(Builder& builder) {
+  const char* const stage = builder.stage.c_str();
+  if ((builder.users >= 0 && setns(builder.users, CLONE_NEWUSER) != 0) || unshare(CLONE_NEWNS) != 0 ||
+      mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+      mount("tmpfs", stage, "tmpfs", 0, nullptr) != 0 ||
+      mount(nullptr, stage, nullptr, MS_UNBINDABLE, nullptr) != 0 || mkdir(builder.root.c_str(), 0700) != 0)
+    return false;
+  for (const Mounting& step : builder.plan) {
+    builder.failed_at = step.path.c_str();
+    if (mount(step.source.c_str(), step.path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0 &&
+        !step.may_vanish)
+      return false;
+  }
+  builder.failed_at = nullptr;
+  if (chdir(builder.root.c_str()) != 0 || mount(".", "/", nullptr, MS_MOVE, nullptr) != 0) return false;
+  builder.mounts = static_cast<int>(syscall(SYS_openat, AT_FDCWD, "/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC));
+  return builder.mounts >= 0;
+}
+
+/// Hearsay has threads, so only a new process can enter a user namespace.
+void run_builder(Builder& builder) {
+  constexpr std::size_t kStack = 256 << 10;
+  std::vector<char> stack(kStack);
+  const auto work = [](void* own) {
+    Builder& it = *static_cast<Builder*>(own);
+    it.error = build_root(it) ? 0 : errno;
+    return static_cast<int>(syscall(SYS_exit, 0));
+  };
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  const pid_t process = clone(work, stack.data() + kStack, CLONE_VM | CLONE_VFORK | CLONE_FILES, &builder);
+  if (process < 0) builder.error = errno;
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  if (process > 0) waitpid(process, nullptr, __WALL);
+}
+
+}  // namespace
+
+PrivatePaths::PrivatePaths(const NodeFolder& folder)
+    : start_(fs::current_path()), above_start_(folder.private_above(start_).value_or("")) {
+  const fs::path stage = folder.of_run() / "stage";
+  make_folders(folder.of_run(), stage);
+  Builder builder = {stage, stage / "root", plan_mounts(folder)};
+  for (Mounting& step : builder.plan) step.path.insert(0, builder.root);
+  run_builder(builder);
+  if (builder.error != 0 && builder.failed_at == nullptr) {
+    users_ = make_user_namespace();
+    builder.error = errno;
+    builder.users = users_.number();
+    if (users_) run_builder(builder);
+  }
+  mounts_ = Descriptor(builder.mounts);
+  if (mounts_) return;
+  if (builder.failed_at != nullptr && builder.error != EPERM)
+    refuse_mount(builder.failed_at + builder.root.size(), std::strerror(builder.error));
+  throw CannotRun(fmt::format(
+      "\"private\" in [nodes] needs a mount namespace, which this machine refuses ({}). In Docker, add "
+      "--security-opt seccomp=unconfined --security-opt apparmor=unconfined. On Ubuntu, set "
+      "kernel.apparmor_restrict_unprivileged_userns=0. Or let the command use the folder {{dir}}",
+      std::strerror(builder.error)));
+}
+
+bool PrivatePaths::are_allowed() try {
+  const Folder folder;
+  const PrivatePaths none(NodeFolder(folder.path() + "/node"));
+  return true;
+} catch (const CannotRun&) {
+  return false;
+}
+
+/// In any other folder, a relative path would lead to real files that the command does not mean.
+bool PrivatePaths::enter() const {
+  if ((users_ && setns(users_.number(), CLONE_NEWUSER) != 0) || setns(mounts_.number(), CLONE_NEWNS) != 0)
+    return false;
+  return chdir(start_.c_str()) == 0 || chdir(above_start_.c_str()) == 0;
+}
+
+}  // namespace hearsay::host

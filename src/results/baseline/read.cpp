@@ -1,0 +1,199 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/ids.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "results/baseline/baseline.hpp"
+#include "results/baseline/first_schema.hpp"
+#include "results/baseline/json_object.hpp"
+#include "results/baseline/rows.hpp"
+
+namespace hearsay::baseline {
+namespace {
+
+namespace fs = std::filesystem;
+using measure::Method;
+
+constexpr std::string_view kSchemas = "hearsay/baseline/";
+
+/// The number of a schema is that of the method that measured it, up to 3.
+Method method_of(const Object& object) {
+  const std::string schema = object.text("schema");
+  if (schema == kSchemaOfPrograms) return Method::present;
+  if (schema == kSchemaWithMembers) return Method::third;
+  for (const Method method : {Method::first, Method::second, Method::third})
+    if (schema == fmt::format("{}{}", kSchemas, static_cast<int>(method))) return method;
+  const std::string number = schema.starts_with(kSchemas) ? schema.substr(kSchemas.size()) : "";
+  if (!number.empty() && number[0] != '0' && number.find_first_not_of("0123456789") == std::string::npos)
+    object.refuse(
+        "schema",
+        fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
+                    quote(shortened(schema)), kSchemaOfPrograms));
+  object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
+                                      kSchema, quote(shortened(schema))));
+}
+
+/// Reads rows of one number a run.
+class Rows {
+ public:
+  Rows(std::uint64_t runs, std::uint64_t& left) : runs_(runs), left_(left) {}
+
+  verdict::Figures::Row read(const Object& object, const std::string& key) {
+    if (runs_ > left_) object.refuse(key, "is one row too many: the baseline holds too many numbers");
+    left_ -= runs_;
+    auto found = decoded(object.text(key), runs_);
+    if (!found)
+      object.refuse(key,
+                    fmt::format("must be {} numbers, one for each run, such as \"{}*20\"", runs_, runs_));
+    return *std::move(found);
+  }
+
+ private:
+  std::uint64_t runs_;
+  std::uint64_t& left_;  // numbers of the whole file
+};
+
+Duration duration_of(const std::string& text, const std::string& place) {
+  const std::optional<Duration> span = parse_duration(text);
+  if (!span) throw InputError(place + ": is not a duration; write a number and a unit, such as 5s");
+  return *span;
+}
+
+void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
+  figures.committed = rows.read(object, "committed");
+  figures.learned = rows.read(object, "learned");
+  figures.reached = rows.read(object, "reached");
+  figures.sent = rows.read(object, "sent");
+  if (object.has("acknowledged")) figures.acknowledged = rows.read(object, "acknowledged");
+  const Object latency = object.object("latency");
+  latency.allow({"p50", "p90", "p99"});
+  latency.each([&](const std::string& name, const std::string& place, const nlohmann::json&) {
+    const Object pace = latency.object(name);
+    pace.allow({"time", "committed"});
+    figures.pace[name] = {duration_of(pace.text("time"), place), rows.read(pace, "committed")};
+  });
+  const Object within = object.object("within");
+  within.each([&](const std::string& time, const std::string& place, const nlohmann::json&) {
+    figures.within[duration_of(time, place)] = rows.read(within, time);
+  });
+  const Object expected = object.object("expected");
+  expected.each([&](const std::string& that, const std::string&, const nlohmann::json&) {
+    figures.facts[that] = rows.read(expected, that);
+  });
+  for (const char* key : {"members", "figures"}) {
+    if (!object.has(key)) continue;
+    const Object named = object.object(key);
+    named.each([&](const std::string& name, const std::string&, const nlohmann::json&) {
+      figures.named[name] = rows.read(named, name);
+    });
+  }
+}
+
+std::string one_of(const Object& object, const std::string& key, std::string_view one,
+                   std::string_view other) {
+  std::string text = object.text(key);
+  if (text != one && text != other)
+    object.refuse(key, fmt::format("must be {}, not {}", listed({one, other}, "or"), quote(shortened(text))));
+  return text;
+}
+
+std::map<std::string, std::string> read_keys(const Object& keys) {
+  std::map<std::string, std::string> all;
+  keys.each(
+      [&](const std::string& key, const std::string&, const nlohmann::json&) { all[key] = keys.text(key); });
+  return all;
+}
+
+Block read_block(const Object& object, Method method, std::uint64_t& numbers_left) {
+  if (method == Method::first)
+    object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
+                  "first", "fresh"});
+  else
+    object.allow({"schema",  "program", "world",     "commit",  "nodes",   "versions", "runs",
+                  "seed",    "keys",    "committed", "learned", "reached", "sent",     "acknowledged",
+                  "latency", "within",  "expected",  "sum",     "time",    "members",  "figures"});
+  constexpr std::uint64_t kAny = ~std::uint64_t{0};
+  Block block{.program = object.text("program"),
+              .world = object.text("world"),
+              .commit = one_of(object, "commit", "all", "alive"),
+              .keys = read_keys(object.object("keys")),
+              .method = method};
+  if (method == Method::third && !object.has("time") && !object.has("acknowledged"))
+    block.method = Method::present;  // of a model
+  if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
+  block.figures = {.seed = object.number("seed", 0, kAny),
+                   .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
+                   .versions = object.number(
+                       "versions", object.has("members") || object.has("figures") ? 0 : 1, kMaxVersions)};
+  const std::uint64_t runs = object.number("runs", 1, kMostRuns);
+  if (method == Method::first) {
+    read_first_schema(object.object("first"), runs, numbers_left, block.figures);
+    return block;
+  }
+  read_rows(object, Rows(runs, numbers_left), block.figures);
+  const std::uint64_t sum = sum_of(block.figures);
+  if (object.number("sum", 0, kAny) != sum)
+    object.refuse(
+        "sum", fmt::format("does not match the numbers, whose sum is {}: measure again with --update", sum));
+  return block;
+}
+
+/// Why a file must not be opened. A pipe or a device may never end. Empty for a regular file.
+std::string unfit(const std::string& path) {
+  std::error_code error;
+  const fs::file_status status = fs::status(path, error);
+  if (status.type() == fs::file_type::not_found) return "no such file; --update writes it";
+  if (error) return "cannot be read: " + error.message();
+  return fs::is_regular_file(status) ? "" : "must be a regular file";
+}
+
+}  // namespace
+
+Baseline read_text(std::string_view text, const std::string& file) {
+  const nlohmann::json json = parse_json(text, file);
+  const Object object(json, file);
+  if (!json.contains("schema"))
+    throw InputError(
+        fmt::format("{}: is not a baseline: it has no \"schema\", which must be \"{}\"", file, kSchema));
+  const Method method = method_of(object);
+  object.allow({"schema", "scenarios"});
+  Baseline baseline;
+  std::uint64_t numbers_left = kMostNumbers;
+  const Object scenarios = object.object("scenarios");
+  scenarios.each([&](const std::string& name, const std::string&, const nlohmann::json& value) {
+    const Object written = scenarios.object(name);
+    Block block = read_block(written, written.has("schema") ? method_of(written) : method, numbers_left);
+    if (block.method != Method::present) {
+      nlohmann::json earlier = value;
+      earlier.emplace("schema", object.text("schema"));
+      block.earlier = earlier.dump();
+    }
+    baseline.emplace(name, std::move(block));
+  });
+  return baseline;
+}
+
+Baseline read(const std::string& path) {
+  const std::string why = unfit(path);
+  if (!why.empty()) fail({path}, why);
+  std::ifstream in(path, std::ios::binary);
+  if (!in) fail({path}, "cannot be read: " + std::generic_category().message(errno));
+  std::error_code error;
+  const std::uintmax_t size = fs::file_size(path, error);
+  if (error || size > kMostBytes)
+    fail({path}, error ? "cannot be read: " + error.message()
+                       : fmt::format("is larger than {} MiB", kMostBytes >> 20));
+  std::string text(size, '\0');
+  if (!in.read(text.data(), static_cast<std::streamsize>(size))) fail({path}, "cannot be read");
+  return read_text(text, path);
+}
+
+}  // namespace hearsay::baseline

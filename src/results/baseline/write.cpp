@@ -1,0 +1,112 @@
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <system_error>
+
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "results/baseline/baseline.hpp"
+#include "results/baseline/rows.hpp"
+
+namespace hearsay::baseline {
+namespace {
+
+namespace fs = std::filesystem;
+using Json = nlohmann::json;
+
+Json object(const Block& block) {
+  if (!block.earlier.empty()) return Json::parse(block.earlier);
+  const verdict::Figures& figures = block.figures;
+  Json latency = Json::object();
+  for (const auto& [name, pace] : figures.pace)
+    latency[name] = {{"time", format_duration(pace.latency)}, {"committed", coded(pace.committed)}};
+  Json within = Json::object();
+  for (const auto& [time, row] : figures.within) within[format_duration(time)] = coded(row);
+  Json expected = Json::object();
+  for (const auto& [that, row] : figures.facts) expected[that] = coded(row);
+  Json all = {{"program", block.program},
+              {"world", block.world},
+              {"commit", block.commit},
+              {"nodes", figures.nodes},
+              {"versions", figures.versions},
+              {"runs", figures.runs()},
+              {"seed", figures.seed},
+              {"keys", block.keys},
+              {"committed", coded(figures.committed)},
+              {"learned", coded(figures.learned)},
+              {"reached", coded(figures.reached)},
+              {"sent", coded(figures.sent)},
+              {"latency", latency},
+              {"within", within},
+              {"expected", expected},
+              {"sum", sum_of(figures)}};
+  if (!block.time.empty()) all["time"] = block.time;
+  if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
+  for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row);
+  return all;
+}
+
+/// Locks a folder while a file in it is updated. The lock ends with the process.
+class FolderLock {
+ public:
+  explicit FolderLock(const std::string& path) {
+    const fs::path folder = fs::path(path).parent_path();
+    descriptor_ = open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    while (descriptor_ >= 0 && flock(descriptor_, LOCK_EX) != 0 && errno == EINTR) continue;
+  }
+  ~FolderLock() {
+    if (descriptor_ >= 0) close(descriptor_);
+  }
+  FolderLock(const FolderLock&) = delete;
+  FolderLock& operator=(const FolderLock&) = delete;
+
+ private:
+  int descriptor_;
+};
+
+}  // namespace
+
+std::string to_text(const Baseline& baseline) {
+  Json scenarios = Json::object();
+  for (const auto& [name, block] : baseline) scenarios[name] = object(block);
+  const bool has_programs = std::ranges::any_of(
+      baseline, [](const auto& each) { return each.second.earlier.empty() && !each.second.time.empty(); });
+  const Json all = {{"schema", has_programs ? kSchemaOfPrograms : kSchema}, {"scenarios", scenarios}};
+  try {
+    return all.dump(1) + '\n';
+  } catch (const Json::type_error&) {
+    throw InputError("a baseline can hold only names and values that are UTF-8");
+  }
+}
+
+void check_writable(const std::string& path) {
+  std::error_code error;
+  const fs::file_status status = fs::status(path, error);
+  if (status.type() != fs::file_type::not_found) {
+    if (error) fail({path}, "cannot be written: " + error.message());
+    if (!fs::is_regular_file(status)) fail({path}, "must be a regular file");
+    if (access(path.c_str(), W_OK) != 0)
+      fail({path}, "cannot be written: " + std::generic_category().message(errno));
+  }
+  const std::string why = why_not_replaceable(path);
+  if (!why.empty()) fail({path}, "cannot be written: " + why);
+}
+
+std::size_t update(const std::string& path, const Baseline& blocks) {
+  const FolderLock lock(path);
+  Baseline all = fs::exists(path) ? read(path) : Baseline{};
+  for (const auto& [name, block] : blocks) all[name] = block;
+  const std::string why = replace_file(path, to_text(all));
+  if (!why.empty()) throw CannotRun(fmt::format("cannot write {}: {}", path, why));
+  return all.size();
+}
+
+}  // namespace hearsay::baseline

@@ -1,0 +1,67 @@
+#pragma once
+
+// How long a cluster takes to recover after its faults healed. It has recovered when every node that is up
+// holds every version that the faults may have kept from it: a version that was on its way when they began,
+// that was published before they healed, or that was wiped from a node.
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "results/measure/outcome.hpp"
+
+namespace hearsay::measure {
+
+/// Counts how many of these versions each node that is up lacks. When the sum is 0 for the first time, the
+/// cluster has recovered, for good.
+class RecoveryMeter {
+ public:
+  /// Starts to measure; the faults begin at `begin`. Without this call, nothing is measured.
+  void ask(Tick begin) {
+    asked_ = true;
+    begin_ = begin;
+  }
+
+  /// Whether the holders of a version must be known even after it has settled.
+  bool needs(Slot slot) const { return asked_ && (!healed() || slot < before_); }
+
+  /// A version settled, or was wiped from a node.
+  void settled(Slot slot, Tick at);
+  void wiped(Slot slot);
+
+  /// The faults healed at `at`; `before` versions were opened by then. Next, call `lack` with how many of
+  /// these versions the nodes lack.
+  void heal(Tick at, Slot before);
+
+  /// `lack` raises the count of versions that nodes that are up lack. `hold` lowers it.
+  void lack(std::uint64_t more) { lacking_ += more; }
+  void hold(std::uint64_t more) { lacking_ -= more; }
+
+  /// Checks whether the cluster has recovered, after all changes of the instant `at`. Some node must be up.
+  void look(Tick at);
+
+  /// Whether recovery waits for this version. If so, report its changes with `lack` and `hold`.
+  bool counts(Slot slot) const { return slot < before_ && !over_before(slot); }
+
+  /// Whether recovery is measured, and has not come yet.
+  bool awaited() const { return asked_ && recovered_ == kNever; }
+
+  /// Nothing if recovery is not measured.
+  std::optional<Recovery> result() const;
+
+ private:
+  bool healed() const { return healed_ != kNever; }
+  bool over_before(Slot slot) const { return slot < over_before_.size() && over_before_[slot]; }
+
+  bool asked_ = false;
+  Tick begin_ = 0;
+  std::vector<bool> over_before_;  // by slot: it was over before the faults began
+  Slot before_ = 0;
+  std::uint64_t lacking_ = 0;
+  Tick healed_ = kNever;
+  Tick recovered_ = kNever;
+};
+
+}  // namespace hearsay::measure

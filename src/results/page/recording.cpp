@@ -1,0 +1,120 @@
+#include "results/page/recording.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+#include "faults/played.hpp"
+#include "results/page/objects.hpp"
+#include "results/page/traffic.hpp"
+
+namespace hearsay::page {
+namespace {
+
+using measure::Outcome;
+using measure::VersionRecord;
+
+/// With more nodes than this, the recording has less detail, so that it stays small.
+constexpr NodeId kFew = 300;
+
+std::string_view to_string(NodeEvent::What what) {
+  if (what == NodeEvent::What::wiped) return "wiped";
+  return what == NodeEvent::What::up ? "up" : "down";
+}
+
+Json node_events(const std::vector<NodeEvent>& events) {
+  Json all = Json::array();
+  for (const auto& [what, at, node] : events) all.push_back({at, node, to_string(what)});
+  return all;
+}
+
+/// With many nodes, the longest spread of a version is 1,000 ticks. And then a version shows, on average, at
+/// most half as many dropped messages as there are nodes.
+Scale scale_of(const Outcome& run, const Recorder& recorder) {
+  const bool few = run.nodes <= kFew;
+  if (few && run.programs) return {1};  // the diagram needs exact times
+  Tick longest = 1;
+  for (const VersionRecord& version : run.versions)
+    if (version.last_learned != kNever) longest = std::max(longest, version.last_learned - version.published);
+  const Tick tick = std::max<Tick>(longest / (few ? 4'000 : 1'000), 1);
+  std::uint64_t losses = 0;
+  for (const auto& [version, spread] : recorder.spreads()) losses += spread.losses.size();
+  const std::uint64_t most = run.versions.size() * run.nodes / 2;
+  return {tick, few ? 1 : 1 + losses / (most + 1)};
+}
+
+Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& scale) {
+  Json all = Json::array();
+  for (const VersionRecord& record : run.versions) {
+    const auto spread = recorder.spreads().find(record.version);
+    all.push_back(
+        version_object(record, spread == recorder.spreads().end() ? Spread() : spread->second, scale));
+  }
+  return all;
+}
+
+Json expectation_objects(const verdict::Judgement& judgement) {
+  Json all = Json::array();
+  for (const verdict::Judged& judged : judgement.expectations)
+    all.push_back(
+        {{"that", judged.that}, {"verdict", verdict::to_string(judged.verdict)}, {"why", judged.why}});
+  return all;
+}
+
+Json remedy_objects(const std::vector<Remedy>& remedies) {
+  Json all = Json::array();
+  for (const Remedy& remedy : remedies)
+    all.push_back({{"with", remedy.with},
+                   {"saves", remedy.saves},
+                   {"loses", remedy.loses},
+                   {"messages", remedy.messages}});
+  return all;
+}
+
+/// Rounds and cues move the faults of programs, so the journal has their windows.
+void add_steps(Json& recording, const report::Result& judged, const Outcome& run) {
+  const measure::Journal& journal = *run.programs.value().journal;
+  for (Json& fault : recording["faults"]) fault["windows"] = Json::array();
+  for (const measure::Journal::Step& step : journal.steps) {
+    const Json played = fault_objects({{faults::rule_of(step, judged.scenario)}},
+                                      {run.faults.at(step.fault - 1U)}, run.seed, run.nodes, run.duration)
+                            .front();
+    Json& fault = recording["faults"][step.fault - 1U];
+    if (fault["windows"].empty() && played.contains("sides")) fault["sides"] = played["sides"];
+    for (const Json& window : played["windows"]) fault["windows"].push_back(window);
+  }
+  Json steps = Json::array();
+  for (const auto& [at, name, text] : faults::instructions_for(journal, judged.scenario, run.duration))
+    steps.push_back({at, text});
+  Json commands = Json::array();
+  for (const measure::Journal::Start& start : journal.starts) commands.push_back({start.node, start.command});
+  recording["recipe"] = {
+      {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
+}
+
+}  // namespace
+
+std::string recording_of(const report::Result& judged, const Outcome& run, const Recorder& recorder,
+                         const std::vector<Remedy>& remedies) {
+  const scenario::Scenario& scenario = judged.scenario;
+  const Scale scale = scale_of(run, recorder);
+  std::vector<ShownFault> faults;
+  faults.reserve(scenario.faults.size());
+  for (const scenario::Fault& fault : scenario.faults) faults.push_back({fault});
+  Json recording = about(scenario, run.world, run.duration, scale.tick);
+  recording["verdict"] = verdict::to_string(judged.judgement.verdict);
+  recording["interrupted"] = run.interrupted;
+  recording["expectations"] = expectation_objects(judged.judgement);
+  recording["reasons"] = judged.judgement.reasons;
+  recording["messages"] = account(run.messages);
+  recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
+  recording["node_events"] = node_events(recorder.node_events());
+  recording["remedies"] = remedy_objects(remedies);
+  recording["controls"] = false;
+  recording["virtual"] = run.programs && !run.lag;
+  recording["traffic"] = traffic_of(scenario, run, recorder);
+  if (run.programs && run.programs->journal) add_steps(recording, judged, run);
+  recording["versions"] = version_objects(run, recorder, scale);
+  return text_of(recording);
+}
+
+}  // namespace hearsay::page

@@ -1,0 +1,30 @@
+#pragma once
+
+// The JSON that the page shows. src/results/page/recording.js explains each key.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "results/measure/outcome.hpp"
+#include "results/page/recorder.hpp"
+#include "results/report/report.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::page {
+
+/// What changes if the same run is repeated with one thing changed.
+struct Remedy {
+  std::string with;                 ///< `without "bad wifi"`, "fanout 4"
+  std::vector<Version> saves = {};  ///< lost before, and committed now
+  std::vector<Version> loses = {};  ///< committed before, and lost now
+  double messages = 1;              ///< messages sent, as a multiple of those before
+  std::optional<double> usual =
+      {};  ///< the share of versions that commit with this change under other seeds, if known
+};
+
+/// The recording of one finished run. `judged` has the verdict to show, which may be on more runs.
+std::string recording_of(const report::Result& judged, const measure::Outcome& run, const Recorder& recorder,
+                         const std::vector<Remedy>& remedies);
+
+}  // namespace hearsay::page

@@ -1,0 +1,63 @@
+#pragma once
+
+// Results compared with a baseline, and the formats they are shown in.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "results/report/report.hpp"
+#include "results/verdict/change.hpp"
+#include "results/verdict/verdict.hpp"
+
+namespace hearsay::report {
+
+struct Check {
+  Result result;
+  std::string against;  ///< the baseline
+  verdict::Verdict verdict = verdict::Verdict::inconclusive;
+  std::vector<verdict::Change> changes = {};
+  std::vector<std::string> told = {};     ///< notes: what else changed, and what is not judged
+  std::vector<std::string> reasons = {};  ///< why the verdict is at best inconclusive
+  std::string show = {};                  ///< the command that shows a run, without its seed
+};
+
+/// The results of all scenarios of a command.
+struct Checks {
+  std::vector<Check> all;
+  std::vector<Missing> missing = {};  ///< scenarios that could not be measured, or were not reached
+};
+
+/// "commit rate", "p50", "messages a run".
+std::string name(const verdict::Change& change);
+
+/// "commit rate: 99.8% before, 97.1% now".
+std::string change_text(const verdict::Change& change);
+
+/// First the notes and the missing scenarios, then one line for each comparison, then commands that show what
+/// got worse.
+std::string to_text(const Checks& checks, const TextStyle& style);
+
+/// The same in Markdown, with the table first, for the summary of a CI job.
+std::string to_markdown(const Checks& checks);
+
+/// An array of result objects, each with its `check`: against, verdict, told, reasons and subjects, each with
+/// subject, baseline, now, difference, low, high (null: not known), regression, and of a regression the seed
+/// and the command that show it.
+std::string to_json(const Checks& checks);
+
+/// JUnit XML: one suite for each check, with one case for each subject, and one for the reasons that prevent
+/// a verdict. Missing scenarios have a suite each.
+std::string to_junit(const Checks& checks);
+
+/// A format that `hearsay check --NAME FILE` writes.
+struct CheckFormat {
+  std::string_view name;
+  std::string_view summary;
+  std::string (*write)(const Checks& checks);
+};
+
+/// json, markdown and junit, in this order.
+const std::vector<CheckFormat>& check_formats();
+
+}  // namespace hearsay::report

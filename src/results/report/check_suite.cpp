@@ -1,0 +1,39 @@
+#include <fmt/format.h>
+
+#include "base/unicode.hpp"
+#include "results/report/check.hpp"
+#include "results/report/test_suite.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using End = TestCase::End;
+
+TestCase subject_case(const Check& check, const verdict::Change& change) {
+  TestCase shown = {.name = name(change) + " no worse", .where = {.file = check.result.scenario.file}};
+  shown.details = change_text(change) + '\n';
+  if (!change.worse) return shown;
+  shown.end = End::fail;
+  shown.type = "fail";
+  shown.message = change_text(change);
+  shown.details += fmt::format("to see it: {} --seed {}\n", check.show, change.seed);
+  return shown;
+}
+
+}  // namespace
+
+std::vector<TestSuite> test_suites(const Checks& checks) {
+  std::vector<TestSuite> suites;
+  for (const Check& check : checks.all) {
+    TestSuite suite = compared_suite(check.result, check.verdict, check.reasons);
+    suite.properties.emplace_back("against", printable(check.against));
+    for (const verdict::Change& change : check.changes) suite.cases.push_back(subject_case(check, change));
+    suites.push_back(std::move(suite));
+  }
+  for (const Missing& missing : checks.missing) suites.push_back(test_suite(missing));
+  return suites;
+}
+
+std::string to_junit(const Checks& checks) { return junit_xml(test_suites(checks)); }
+
+}  // namespace hearsay::report

@@ -1,0 +1,83 @@
+#pragma once
+
+// Results under several settings side by side, and the formats they are shown in.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/setting.hpp"
+#include "results/measure/method.hpp"
+#include "results/report/report.hpp"
+#include "results/verdict/change.hpp"
+
+namespace hearsay::report {
+
+/// How a row compares with the reference.
+struct Standing {
+  std::vector<verdict::Change> changes;                   ///< from the reference to the row
+  enum class Is { better, worse, alike } is = Is::alike;  ///< alike: no sure difference, or a trade-off
+  std::string in = {};                                    ///< the subject of the first change that decides it
+};
+
+std::string_view to_string(Standing::Is is);
+
+struct Row {
+  std::vector<Setting> settings = {};  ///< the settings that vary; the same keys in every row
+  Result result;
+  std::optional<double> theory = {};      ///< the exact chance that a version commits, where it is known
+  bool reference = false;                 ///< the row that the others are compared with
+  std::optional<Standing> standing = {};  ///< nothing if this is the reference, or that was not measured
+  bool winner = false;                    ///< it is better than every other row
+  measure::Method method = measure::Method::present;  ///< a row from a store may have an earlier one
+};
+
+/// Fail if the row is worse than the reference, or fails an expectation.
+verdict::Verdict verdict_on(const Row& row);
+
+struct Comparison {
+  std::vector<Row> rows;
+  bool by_scenario = false;           ///< the rows come from several files
+  std::vector<Missing> missing = {};  ///< rows that could not be measured
+};
+
+/// The limits of the difference between the commit rates of a row and the reference. The row must have a
+/// standing, and versions. If the pairs of runs give no limits, they come from the limits of the two rates.
+verdict::Interval difference_limits(const Comparison& comparison, const Row& row);
+
+/// One sentence for each reason why a row fails the gate.
+std::vector<std::string> gate_failures(const Comparison& comparison);
+
+/// A table with a small plot, and an explanation below.
+std::string to_text(const Comparison& comparison, const TextStyle& style);
+
+/// An array of result objects, each with its `settings`, `reference` (whether it is that), `versus_reference`
+/// (null for the reference itself, and where that has not been measured), `theory` (null where it is not
+/// known) and `winner`.
+std::string to_json(const Comparison& comparison);
+
+/// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
+/// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,
+/// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. Then the
+/// figures of checks that some row has, such as detection_ms (inf: never).
+std::string to_csv(const Comparison& comparison);
+
+/// A table as GitHub and GitLab show it.
+std::string to_markdown(const Comparison& comparison);
+
+/// JUnit XML: one suite for each row, with a case for each expectation, and one that says whether the row is
+/// worse than the reference.
+std::string to_junit(const Comparison& comparison);
+
+/// A format that `hearsay compare --NAME FILE` writes.
+struct ComparisonFormat {
+  std::string_view name;
+  std::string_view summary;
+  std::string (*write)(const Comparison& comparison);
+};
+
+/// json, csv, markdown, junit, svg and html, in this order.
+const std::vector<ComparisonFormat>& comparison_formats();
+
+}  // namespace hearsay::report

@@ -1,0 +1,215 @@
+#include "results/report/comparison_cells.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+
+#include "base/rounded.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "programs/checks/kinds.hpp"
+#include "results/report/figures.hpp"
+#include "results/verdict/rates.hpp"
+
+namespace hearsay::report {
+namespace {
+
+std::string share_or_dash(const std::optional<double>& share) { return share ? rounded_share(*share) : "-"; }
+
+/// Shows one digit more than a rate of a thousand versions needs.
+std::string outline(const verdict::Interval& interval) {
+  return fmt::format("{:.4g}..{:.4g}%", 100 * interval.low, 100 * interval.high);
+}
+
+/// Never "-0.0".
+std::string points(double difference) {
+  return fmt::format("{:+.1f}", std::round(1'000 * difference) / 10 + 0.0);
+}
+
+std::string difference_cell(const Row& row) {
+  if (row.reference) return "reference";
+  if (commits_of(row) == nullptr) return "-";
+  const verdict::Change& commits = *commits_of(row);
+  std::string text = points(commits.now - commits.before);
+  if (commits.interval)
+    text += fmt::format(" ({}..{})", points(commits.interval->low), points(commits.interval->high));
+  return text;
+}
+
+/// "worse: p50"
+std::string remark(const Row& row) {
+  if (!row.standing || row.standing->is == Standing::Is::alike) return "";
+  const std::string& in = row.standing->in;
+  const std::string_view what = in == "commit_rate" ? "commits"
+                                : in == "coverage"  ? "reach"
+                                : in.starts_with("commit_latency.")
+                                    ? std::string_view(in).substr(in.find('.') + 1)
+                                : in == "messages.sent" ? "messages"
+                                                        : std::string_view(in);
+  return fmt::format("{}{}{}", to_string(row.standing->is), in.empty() ? "" : ": ", printable(what));
+}
+
+bool any_never_entered(const Comparison& comparison) {
+  return std::ranges::any_of(comparison.rows, [](const Row& row) {
+    return std::ranges::any_of(row.result.outcome.versions, &measure::VersionRecord::never_entered);
+  });
+}
+
+std::string figure_cell(const checks::Figure& figure, const Row& row) {
+  const std::optional<measure::Tally> tally = tally_of(figure, row);
+  if (!tally) return "-";
+  const std::int64_t value = checks::value_of(figure, *tally);
+  if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
+  if (tally->greatest_censored > value) return "> " + rounded_duration(tally->greatest_censored);
+  if (tally->count == 0) return "-";
+  return value == kNever ? "never" : rounded_duration(value);
+}
+
+std::vector<std::string> cells_of_versions(const Row& row) {
+  const measure::Summary summary = measure::summarize(row.result.outcome);
+  const verdict::CommitRate rate(row.result.outcome);
+  std::vector<std::string> all = {share_or_dash(rate.value()), rate.value() ? outline(rate.interval()) : "-",
+                                  fmt::to_string(summary.never_entered), share_or_dash(row.theory)};
+  for (const double share : {0.5, 0.9, 0.99}) all.push_back(latency_cell(summary, share));
+  all.push_back(summary.latencies.empty() ? "-" : rounded_share(summary.coverage));
+  all.push_back(rounded_number(summary.per_version));
+  all.push_back(difference_cell(row));
+  return all;
+}
+
+}  // namespace
+
+std::optional<measure::Tally> tally_of(const checks::Figure& figure, const Row& row) {
+  const std::optional<measure::Programs>& programs = row.result.outcome.programs;
+  return programs ? programs->tally_of(figure.name) : std::nullopt;
+}
+
+std::vector<const checks::Figure*> figures_in(const Comparison& comparison) {
+  std::vector<const checks::Figure*> all = checks::figures();
+  std::erase_if(all, [&](const checks::Figure* figure) {
+    const auto has_it = [figure](const Row& row) { return tally_of(*figure, row).has_value(); };
+    return !figure->is_compared() || std::ranges::none_of(comparison.rows, has_it);
+  });
+  return all;
+}
+
+std::string legend_of_servers() {
+  std::string labels;
+  for (const checks::Figure* figure : checks::figures())
+    if (figure->is_compared()) labels += fmt::format("{}{}", labels.empty() ? "" : ", ", figure->label);
+  labels.replace(labels.rfind(','), 1, " or");
+  return wrapped(fmt::format("For servers, 10 % of {} count; messages do not.", labels), 0, 80) + '\n';
+}
+
+bool has_versions(const Comparison& comparison) {
+  return figures_in(comparison).empty() || std::ranges::any_of(comparison.rows, [](const Row& row) {
+           return row.result.scenario.publish.versions > 0;
+         });
+}
+
+const verdict::Change* commits_of(const Row& row) {
+  const bool is_compared = row.standing && !row.standing->changes.empty() &&
+                           row.standing->changes.front().subject == "commit_rate";
+  return is_compared ? &row.standing->changes.front() : nullptr;
+}
+
+std::string_view to_string(Standing::Is is) {
+  switch (is) {
+    case Standing::Is::better:
+      return "better";
+    case Standing::Is::worse:
+      return "worse";
+    case Standing::Is::alike:
+      break;
+  }
+  return "undecided";
+}
+
+// Source: R. G. Newcombe, "Interval estimation for the difference between independent proportions",
+// Statistics in Medicine 17 (1998), 873-890. The distances from each rate to its limits are squared and
+// added.
+verdict::Interval difference_limits(const Comparison& comparison, const Row& row) {
+  const verdict::Change& commits = row.standing->changes.front();
+  if (commits.interval) return *commits.interval;
+  const auto reference = std::ranges::find_if(comparison.rows, &Row::reference);
+  if (reference == comparison.rows.end()) return {-1, 1};
+  const verdict::Interval before = verdict::CommitRate(reference->result.outcome).interval();
+  const verdict::Interval now = verdict::CommitRate(row.result.outcome).interval();
+  const double difference = commits.now - commits.before;
+  return {difference - std::hypot(commits.now - now.low, before.high - commits.before),
+          difference + std::hypot(now.high - commits.now, commits.before - before.low)};
+}
+
+std::string named(const std::string& key, const std::string& value) {
+  return key == "fault.loss.probability" ? "a loss of " + value : printable(key) + " = " + value;
+}
+
+std::optional<double> number_of(const std::string& value) {
+  if (const auto span = parse_duration(value)) return static_cast<double>(*span);
+  if (value.ends_with('%')) return parse_share(value);
+  char* end = nullptr;
+  const double number = std::strtod(value.c_str(), &end);
+  return value.empty() || *end != '\0' ? std::nullopt : std::optional(number);
+}
+
+std::string short_key(const std::string& key) {
+  constexpr std::string_view kFault = "fault.";
+  constexpr std::string_view kProbability = ".probability";
+  constexpr std::string_view kValue = "nodes.values.";
+  if (key.starts_with(kValue)) return printable(key.substr(kValue.size()));
+  std::string name = key.starts_with(kFault) ? key.substr(kFault.size()) : key;
+  if (name.ends_with(kProbability)) name.resize(name.size() - kProbability.size());
+  return printable(name);
+}
+
+std::string scenario_of(const Comparison& comparison, const Row& row) {
+  const bool has_namesake = std::ranges::any_of(comparison.rows, [&](const Row& other) {
+    return other.result.scenario.name == row.result.scenario.name &&
+           other.result.scenario.file != row.result.scenario.file;
+  });
+  return has_namesake ? row.result.scenario.file : row.result.scenario.name;
+}
+
+std::vector<Table::Column> columns(const Comparison& comparison) {
+  std::vector<Table::Column> all;
+  if (comparison.by_scenario) all.push_back({"scenario", Align::left});
+  if (!comparison.rows.empty())
+    for (const Setting& setting : comparison.rows.front().settings)
+      all.push_back({short_key(setting.key), Align::right});
+  if (has_versions(comparison))
+    all.insert(all.end(), {{"rate", Align::right},
+                           {"interval", Align::right, 7},
+                           {"never entered", Align::right, any_never_entered(comparison) ? 0 : 9},
+                           {"theory", Align::right, 6},
+                           {"p50", Align::right, 4},
+                           {"p90", Align::right, 8},
+                           {"p99", Align::right, 1},
+                           {"coverage", Align::right, 8},
+                           {"per version", Align::right, 2},
+                           {"difference", Align::right, 5}});
+  for (const checks::Figure* figure : figures_in(comparison))
+    all.push_back({std::string(figure->label), Align::right});
+  all.push_back({"", Align::left});
+  return all;
+}
+
+std::vector<std::string> cells(const Comparison& comparison, const Row& row) {
+  std::vector<std::string> all;
+  if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
+  for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
+  if (has_versions(comparison)) std::ranges::move(cells_of_versions(row), std::back_inserter(all));
+  for (const checks::Figure* figure : figures_in(comparison)) all.push_back(figure_cell(*figure, row));
+  all.push_back(remark(row));
+  return all;
+}
+
+std::string legend(bool intervals) {
+  return std::string(intervals ? "The true rate lies in its interval in 19 of 20 cases.\n" : "") +
+         "Better, worse: compared with the first row or --reference. A difference counts\n"
+         "if it is sure and large enough: 0.1 points of commits or reach (nodes that got\n"
+         "a version), 10 % of latency, or 1 % more messages for no gain.\n";
+}
+
+}  // namespace hearsay::report

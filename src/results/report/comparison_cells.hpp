@@ -1,0 +1,50 @@
+#pragma once
+
+// The cells of a comparison, which text and Markdown share.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "programs/checks/kinds.hpp"
+#include "results/report/comparison.hpp"
+#include "results/report/table.hpp"
+
+namespace hearsay::report {
+
+/// A shorter name for a key: "bad wifi" for "fault.bad wifi.probability".
+std::string short_key(const std::string& key);
+
+/// "a loss of 42%", "gossip.fanout = 4".
+std::string named(const std::string& key, const std::string& value);
+
+/// The number in "30%", "200ms" or "4". Nothing if the value is not a number.
+std::optional<double> number_of(const std::string& value);
+
+/// The name of the row's scenario; its file if another file has a scenario of the same name.
+std::string scenario_of(const Comparison& comparison, const Row& row);
+
+/// One column a cell.
+std::vector<Table::Column> columns(const Comparison& comparison);
+std::vector<std::string> cells(const Comparison& comparison, const Row& row);
+
+/// Explains the columns that need it, one sentence per line.
+std::string legend(bool intervals = true);
+
+/// What the legend of a comparison or a check adds for servers.
+std::string legend_of_servers();
+
+/// Whether any row has versions.
+bool has_versions(const Comparison& comparison);
+
+/// The figures of checks that some row has, and that tables show.
+std::vector<const checks::Figure*> figures_in(const Comparison& comparison);
+
+/// Nothing if the row lacks the figure.
+std::optional<measure::Tally> tally_of(const checks::Figure& figure, const Row& row);
+
+/// How the commit rate of a row differs from that of the reference; null: that is not known.
+const verdict::Change* commits_of(const Row& row);
+
+}  // namespace hearsay::report

@@ -1,0 +1,92 @@
+#include <fmt/format.h>
+
+#include "programs/checks/kinds.hpp"
+#include "results/report/comparison.hpp"
+#include "results/report/comparison_cells.hpp"
+#include "results/report/csv_field.hpp"
+#include "results/verdict/rates.hpp"
+
+namespace hearsay::report {
+namespace {
+
+template <typename Value>
+std::string or_empty(const std::optional<Value>& value) {
+  return value ? fmt::format("{}", *value) : "";
+}
+
+std::string in_ms(const std::optional<Duration>& span) {
+  return span ? fmt::format("{}", milliseconds(*span)) : "";
+}
+
+std::string line(const std::vector<std::string>& values) {
+  std::string text;
+  for (const std::string& value : values) text += (text.empty() ? "" : ",") + csv_field(value);
+  return text + "\r\n";
+}
+
+std::vector<std::string> header(const Comparison& comparison) {
+  std::vector<std::string> names = {"scenario"};
+  if (!comparison.rows.empty())
+    for (const Setting& setting : comparison.rows.front().settings) names.push_back(setting.key);
+  names.insert(names.end(), {"world", "runs", "versions", "commit_rate", "low", "high", "p50_ms", "p90_ms",
+                             "p99_ms", "coverage", "per_version", "theory", "difference", "difference_low",
+                             "difference_high", "p_value", "adjusted_p_value", "standing", "winner"});
+  for (const checks::Figure* figure : figures_in(comparison))
+    names.push_back(std::string(figure->name) + (figure->unit == checks::Figure::Unit::time ? "_ms" : ""));
+  return names;
+}
+
+void add_standing(const Comparison& comparison, const Row& row, std::vector<std::string>& values) {
+  if (commits_of(row) == nullptr) {
+    values.insert(values.end(), {"", "", "", "", "",
+                                 row.reference  ? "reference"
+                                 : row.standing ? std::string(to_string(row.standing->is))
+                                                : ""});
+    return;
+  }
+  const verdict::Change& commits = row.standing->changes.front();
+  values.push_back(fmt::format("{}", commits.now - commits.before));
+  const verdict::Interval limits = difference_limits(comparison, row);
+  values.insert(values.end(), {fmt::format("{}", limits.low), fmt::format("{}", limits.high)});
+  values.insert(values.end(), {"", "", std::string(to_string(row.standing->is))});
+}
+
+std::string figure_field(const checks::Figure& figure, const Row& row) {
+  const std::optional<measure::Tally> tally = tally_of(figure, row);
+  if (!tally || tally->count == 0) return "";
+  const std::int64_t value = checks::value_of(figure, *tally);
+  if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
+  return value == kNever ? "inf" : in_ms(value);
+}
+
+std::vector<std::string> values(const Comparison& comparison,
+                                const std::vector<const checks::Figure*>& figures, const Row& row) {
+  const measure::Outcome& outcome = row.result.outcome;
+  const measure::Summary summary = measure::summarize(outcome);
+  const verdict::CommitRate rate(outcome);
+  const verdict::Interval interval = rate.interval();
+  std::vector<std::string> all = {scenario_of(comparison, row)};
+  for (const Setting& setting : row.settings) all.push_back(setting.value);
+  all.insert(all.end(),
+             {outcome.world, fmt::to_string(outcome.runs), fmt::to_string(rate.versions()),
+              or_empty(rate.value()), fmt::format("{}", interval.low), fmt::format("{}", interval.high)});
+  for (const double share : {0.5, 0.9, 0.99}) all.push_back(in_ms(latency(summary, share)));
+  all.push_back(summary.latencies.empty() ? "" : fmt::format("{}", summary.coverage));
+  all.push_back(fmt::format("{}", summary.per_version));
+  all.push_back(or_empty(row.theory));
+  add_standing(comparison, row, all);
+  all.emplace_back(row.winner ? "yes" : "no");
+  for (const checks::Figure* figure : figures) all.push_back(figure_field(*figure, row));
+  return all;
+}
+
+}  // namespace
+
+std::string to_csv(const Comparison& comparison) {
+  std::string text = line(header(comparison));
+  const std::vector<const checks::Figure*> figures = figures_in(comparison);
+  for (const Row& row : comparison.rows) text += line(values(comparison, figures, row));
+  return text;
+}
+
+}  // namespace hearsay::report

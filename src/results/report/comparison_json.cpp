@@ -1,0 +1,56 @@
+#include <nlohmann/json.hpp>
+
+#include "results/report/comparison.hpp"
+#include "results/report/comparison_cells.hpp"
+#include "results/report/figures.hpp"
+#include "results/report/result_object.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+Json settings(const Row& row) {
+  Json all = Json::object();
+  for (const Setting& setting : row.settings) all[setting.key] = setting.value;
+  return all;
+}
+
+Json commit_difference(const Comparison& comparison, const Row& row) {
+  const verdict::Change* commits = commits_of(row);
+  if (commits == nullptr) return nullptr;
+  const verdict::Interval limits = difference_limits(comparison, row);
+  return {{"difference", commits->now - commits->before},
+          {"low", limits.low},
+          {"high", limits.high},
+          {"confidence", kConfidence}};
+}
+
+Json versus_reference(const Comparison& comparison, const Row& row) {
+  const std::optional<Standing>& standing = row.standing;
+  if (!standing) return nullptr;
+  return {{"commit_rate", commit_difference(comparison, row)},
+          {"p_value", nullptr},
+          {"adjusted_p_value", nullptr},
+          {"standing", to_string(standing->is)}};
+}
+
+Json object(const Comparison& comparison, const Row& row) {
+  Json shown = result_object(row.result);
+  shown["settings"] = settings(row);
+  shown["reference"] = row.reference;
+  shown["versus_reference"] = versus_reference(comparison, row);
+  shown["theory"] = row.theory ? Json({{"commit_rate", *row.theory}}) : Json();
+  shown["winner"] = row.winner;
+  return shown;
+}
+
+}  // namespace
+
+std::string to_json(const Comparison& comparison) {
+  Json all = Json::array();
+  for (const Row& row : comparison.rows) all.push_back(object(comparison, row));
+  return json_text(all);
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,87 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "results/report/comparison.hpp"
+#include "results/report/comparison_cells.hpp"
+#include "results/report/table.hpp"
+#include "results/verdict/rates.hpp"
+#include "results/verdict/unchecked.hpp"
+
+namespace hearsay::report {
+namespace {
+
+constexpr std::size_t kPlotSteps = 24;
+
+/// A row's rate on a scale from 0 to 100 %, with its interval and what theory predicts.
+std::string plot(const Row& row, std::size_t steps) {
+  const auto step_of = [steps](double share) {
+    return static_cast<std::size_t>(std::lround(share * static_cast<double>(steps)));
+  };
+  const verdict::CommitRate rate(row.result.outcome);
+  if (!rate.value()) return "";
+  const verdict::Interval interval = rate.interval();
+  std::vector<std::string_view> line(steps + 1, "·");
+  for (std::size_t i = step_of(interval.low); i <= step_of(interval.high); ++i) line[i] = "─";
+  if (row.theory) line[step_of(*row.theory)] = "○";
+  line[step_of(*rate.value())] = "●";
+  return fmt::format("{}", fmt::join(line, ""));
+}
+
+/// In how many runs no expectation on single runs fails. Expectations on rates do not count.
+std::uint64_t good_runs(const Result& result) {
+  std::set<std::size_t> bad;
+  for (std::size_t i = 0; i < result.scenario.expectations.size(); ++i) {
+    const auto held =
+        verdict::runs_that_hold(result.scenario, i, result.outcome, verdict::Verdict::inconclusive);
+    for (std::size_t run = 0; held && run < held->size(); ++run)
+      if ((*held)[run] == 0) bad.insert(run);
+  }
+  return result.outcome.runs - bad.size();
+}
+
+std::string in_colour(const Row& row, const std::string& text, const TextStyle& style) {
+  if (!row.standing || row.standing->is == Standing::Is::alike) return text;
+  return coloured(row.standing->is == Standing::Is::better ? verdict::Verdict::pass : verdict::Verdict::fail,
+                  text, style);
+}
+
+std::string with_plot(const Comparison& comparison, const TextStyle& style, std::size_t steps) {
+  std::vector<Table::Column> all = columns(comparison);
+  const bool any_bad = std::ranges::any_of(
+      comparison.rows, [](const Row& row) { return good_runs(row.result) < row.result.outcome.runs; });
+  if (any_bad) all.insert(all.end() - 1, {"good runs", Align::right});
+  if (has_versions(comparison))
+    all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, 3});
+  Table table(all);
+  for (const Row& row : comparison.rows) {
+    std::vector<std::string> line = cells(comparison, row);
+    line.back() = in_colour(row, line.back(), style);
+    if (any_bad)
+      line.insert(line.end() - 1, fmt::format("{}/{}", good_runs(row.result), row.result.outcome.runs));
+    if (has_versions(comparison)) line.insert(line.end() - 1, plot(row, steps));
+    table.add(std::move(line));
+  }
+  const std::string text = table.text("", style.width);
+  return text + "\n" +
+         (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
+         legend(text.find("  interval") != std::string::npos) +
+         (!figures_in(comparison).empty()
+              ? legend_of_servers() + "Their times are the longest of all runs, and their counts the sum.\n"
+              : "");
+}
+
+}  // namespace
+
+std::string to_text(const Comparison& comparison, const TextStyle& style) {
+  const std::string text = with_plot(comparison, style, kPlotSteps);
+  const bool plot_fits = text.find("●") != std::string::npos;
+  verdict::Unchecked unchecked;
+  for (const Row& row : comparison.rows) unchecked.add(row.result.scenario);
+  const std::string note = unchecked.reasons.empty() ? "" : wrapped(unchecked.text(), 0, style.width) + '\n';
+  return (plot_fits ? text : with_plot(comparison, style, kPlotSteps / 2)) + note;
+}
+
+}  // namespace hearsay::report

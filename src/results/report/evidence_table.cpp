@@ -1,0 +1,76 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "results/report/figures.hpp"
+#include "results/report/result_tables.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using measure::Evidence;
+
+/// Four digits: a column of evidence is to be compared, not copied.
+std::string percent(double share) { return fmt::format("{:.4g}%", 100 * share); }
+
+std::string percent_or_dash(std::optional<double> share) { return share ? percent(*share) : "-"; }
+
+std::string interval_of(const Evidence& fault) {
+  const std::optional<verdict::Interval> interval = hit_interval(fault);
+  return interval ? percent(interval->low) + ".." + percent(interval->high) : "";
+}
+
+/// When a fault on nodes acted. For several runs, only how often.
+std::string times(const Evidence& fault, std::uint32_t runs) {
+  constexpr std::size_t kMostShown = 3;
+  if (fault.instants == 0) return "";
+  if (runs > 1) return "at " + plural(fault.instants, "instant");
+  std::string text;
+  for (const Tick at : std::span(fault.times).first(std::min(fault.times.size(), kMostShown)))
+    text +=
+        (text.empty() ? "at " : ", ") + format_duration(at < kSecond ? at : at / kMillisecond * kMillisecond);
+  if (fault.instants > kMostShown) text += fmt::format(", … {} in all", fault.instants);
+  return text;
+}
+
+/// What the fault hit, if nodes are servers.
+std::string units_hit(const measure::HitUnits& units) {
+  std::vector<std::string> parts;
+  for (const auto& [count, unit] :
+       {std::pair(units.datagrams, "datagram"), std::pair(units.packets, "TCP packet"),
+        std::pair(units.requests, "HTTP request"), std::pair(units.responses, "HTTP response")})
+    if (count != 0) parts.push_back(plural(count, unit));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+std::string remark(const Evidence& fault, std::uint32_t runs) {
+  if (fault.off) return "off";
+  return fault.opened ? times(fault, runs) + units_hit(fault.units) : "never opened";
+}
+
+}  // namespace
+
+Table faults_of(const measure::Outcome& outcome) {
+  Table table({{"fault", Align::left},
+               {"kind", Align::left, 4},
+               {"eligible", Align::right, 2},
+               {"hit", Align::right},
+               {"observed", Align::right},
+               {"interval", Align::left, 5},
+               {"expected", Align::right, 3},
+               {"", Align::left}});
+  for (const Evidence& fault : outcome.faults) {
+    table.add({printable(fault.name), fault.kind, fmt::to_string(fault.eligible), fmt::to_string(fault.hit),
+               percent_or_dash(hit_rate(fault)), interval_of(fault), percent_or_dash(fault.chance),
+               remark(fault, outcome.runs)});
+  }
+  return table;
+}
+
+}  // namespace hearsay::report

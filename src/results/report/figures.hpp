@@ -1,0 +1,42 @@
+#pragma once
+
+// Figures that all formats share.
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "results/measure/outcome.hpp"
+#include "results/verdict/intervals.hpp"
+
+namespace hearsay::report {
+
+/// The confidence of the interval that is shown around a commit rate.
+inline constexpr double kConfidence = 0.95;
+
+struct LatencyFigure {
+  std::string_view name;
+  double share;  ///< the quantile
+};
+
+inline constexpr std::array<LatencyFigure, 5> kLatencyFigures = {
+    {{"min", 0}, {"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"max", 1}}};
+
+/// The share of eligible messages that a fault hit. Nothing if none was eligible.
+std::optional<double> hit_rate(const measure::Evidence& fault);
+
+/// The exact interval of the hit rate. Only for faults with independent draws.
+std::optional<verdict::Interval> hit_interval(const measure::Evidence& fault);
+
+std::string_view to_string(measure::End end);
+std::string_view to_string(measure::Unit unit);
+
+/// A quantile as a cell of a table: "lost" where it falls on a lost version, "-" where none has settled.
+std::string latency_cell(const measure::Summary& summary, double share);
+
+/// "19/20", and how many never entered the cluster, if any did not.
+std::string committed_cell(std::uint64_t committed, std::uint64_t versions, std::uint64_t never_entered);
+
+}  // namespace hearsay::report

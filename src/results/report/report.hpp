@@ -1,0 +1,82 @@
+#pragma once
+
+// The formats in which users and scripts see results. Each format has its own file, and one line in the table
+// of formats.cpp.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/parameter.hpp"
+#include "results/measure/outcome.hpp"
+#include "results/verdict/verdict.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::report {
+
+/// The result of one scenario under one setting, for any number of runs. One JSON object shows it.
+struct Result {
+  scenario::Scenario scenario;
+  measure::Outcome outcome;
+  verdict::Judgement judgement;
+  std::string command = {};  ///< the command that repeats it; empty: not known
+  std::vector<Duration> spread =
+      {};  ///< how long until each eighth of the nodes held a typical version; empty: not shown
+  std::string program = {};  ///< that the nodes run, with its version; empty: not shown
+};
+
+/// A scenario that was to be run and has no result.
+struct Missing {
+  scenario::Scenario scenario = {};
+  std::string command = {};  ///< the command that runs it
+  std::string why = {};      ///< why there is no result; empty: an earlier failure or interruption came first
+};
+
+/// The results of all scenarios of a command.
+struct Results {
+  std::vector<Result> results;
+  std::vector<Missing> missing = {};
+  bool several = false;  ///< more than one scenario was asked for
+};
+
+/// A format that `--NAME FILE` writes.
+struct Format {
+  std::string_view name;     ///< "json"
+  std::string_view summary;  ///< one line for `hearsay list formats` and the help
+  std::string (*write)(const Results& results);
+};
+
+/// json, csv, junit and markdown, in this order.
+const std::vector<Format>& formats();
+
+/// One result object. An array if several results were asked for, or if there is no result.
+std::string to_json(const std::vector<Result>& results, bool several = false);
+
+/// One row per version of every result, under a header line (RFC 4180): scenario, world, run, seed, version,
+/// end, published_ms, latency_ms (empty for lost and open), required, holding, learnings, sent, taken
+/// (messages dropped on the way to nodes that lack it), refused.
+std::string to_csv(const std::vector<Result>& results);
+
+/// JUnit XML: one suite for each result, with one case for each expectation, and one for the evidence.
+std::string to_junit(const Results& results);
+
+/// For the summary of a CI job: a table of verdicts, then one section per result, with its expectations, the
+/// evidence of its faults, its lost versions and the command that repeats it.
+std::string to_markdown(const Results& results);
+
+/// How text is shown.
+struct TextStyle {
+  bool colour = false;     ///< ANSI colours: a terminal, and no NO_COLOR
+  std::size_t width = 80;  ///< characters per line
+};
+
+/// One result for people: figures, faults with their evidence, lost versions and why, expectations, verdict.
+std::string to_text(const Result& result, const TextStyle& style);
+
+/// The end of the log of a node that crashed, after an empty line. Empty if the finding has none.
+std::string end_of_log(const measure::Finding& crash);
+
+/// The table that ends a command: one line per result.
+std::string summary_table(const std::vector<Result>& results, const TextStyle& style);
+
+}  // namespace hearsay::report

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <nlohmann/json.hpp>
+
+#include "results/report/report.hpp"
+
+namespace hearsay::report {
+
+/// The JSON object of one result, as documented for users.
+nlohmann::ordered_json result_object(const Result& result);
+
+nlohmann::ordered_json maelstrom_object(const measure::MaelstromFigures& figures);
+
+/// The JSON as indented text. File names may have invalid UTF-8, which is replaced: that is better than no
+/// result.
+std::string json_text(const nlohmann::ordered_json& json);
+
+/// The key "programs" of a result.
+nlohmann::ordered_json programs_object(const measure::Programs& programs, const scenario::Scenario& scenario);
+
+}  // namespace hearsay::report

@@ -1,0 +1,34 @@
+#pragma once
+
+// The tables of results, which text and Markdown share.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "results/report/report.hpp"
+#include "results/report/table.hpp"
+
+namespace hearsay::report {
+
+/// "3 messages", "1 message".
+std::string plural(std::uint64_t count, std::string_view noun);
+
+/// One line per result.
+Table summary_of(const std::vector<Result>& results, const TextStyle& style);
+
+/// One line per fault: its evidence.
+Table faults_of(const measure::Outcome& outcome);
+
+/// One line per expectation: a mark, the expectation, why.
+Table expectations_of(const verdict::Judgement& judgement, const TextStyle& style);
+
+/// An expectation with its phase, and with a mark if it is only a warning.
+std::string in_full(const verdict::Judged& judged);
+
+/// One sentence on each lost version: how far it got, and which faults dropped the messages to nodes that
+/// lack it. If there are many, the last sentence says how many more there are.
+std::vector<std::string> lost_versions(const measure::Outcome& outcome);
+
+}  // namespace hearsay::report

@@ -1,0 +1,245 @@
+#include "results/report/slide.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "results/report/comparison_cells.hpp"
+#include "results/report/next_setting.hpp"
+#include "results/report/result_tables.hpp"
+#include "results/verdict/rates.hpp"
+
+namespace hearsay::report {
+namespace {
+
+/// Places values on an axis: by number, or at equal distances if one of them is not a number.
+class Axis {
+ public:
+  explicit Axis(const std::vector<std::string>& values) {
+    for (const std::string& value : values)
+      if (std::ranges::find(values_, value) == values_.end()) values_.push_back(value);
+    numeric_ =
+        std::ranges::all_of(values_, [](const std::string& value) { return number_of(value).has_value(); });
+  }
+
+  double position(const std::string& value) const {
+    return numeric_ ? *number_of(value)
+                    : static_cast<double>(std::ranges::find(values_, value) - values_.begin());
+  }
+
+  bool is_numeric() const { return numeric_; }
+
+  /// At most ten values, evenly chosen.
+  std::vector<Slide::Tick> ticks() const {
+    constexpr std::size_t kMost = 10;
+    std::vector<Slide::Tick> ticks;
+    const std::size_t step = (values_.size() + kMost - 1) / kMost;
+    for (std::size_t i = 0; i < values_.size(); i += step)
+      ticks.push_back({position(values_[i]), values_[i]});
+    return ticks;
+  }
+
+ private:
+  std::vector<std::string> values_;
+  bool numeric_ = true;
+};
+
+/// The key with the most values goes along the axis. Empty: rows differ by their files alone.
+std::string key_along(const Comparison& comparison) {
+  std::map<std::string, std::set<std::string>> values;
+  for (const Row& row : comparison.rows)
+    for (const Setting& setting : row.settings) values[setting.key].insert(setting.value);
+  const auto most = std::ranges::max_element(values, {}, [](const auto& key) { return key.second.size(); });
+  return most == values.end() ? "" : most->first;
+}
+
+std::string value_in(const Comparison& comparison, const Row& row, const std::string& key) {
+  const auto found = std::ranges::find(row.settings, key, &Setting::key);
+  return found == row.settings.end() ? scenario_of(comparison, row) : found->value;
+}
+
+/// The name of the row's line: the settings that differ from other rows at the same position on the axis.
+std::string line_of(const Comparison& comparison, const Row& row, const std::string& key) {
+  std::string name = comparison.by_scenario && !key.empty() ? scenario_of(comparison, row) : "";
+  for (const Setting& setting : row.settings)
+    if (setting.key != key)
+      name += fmt::format("{}{} {}", name.empty() ? "" : ", ", short_key(setting.key), setting.value);
+  return name;
+}
+
+std::string axis_name(const std::string& key) {
+  return key == "fault.loss.probability" ? "messages dropped" : key.empty() ? "scenario" : short_key(key);
+}
+
+/// "93% of versions reach all nodes at a loss of 0%; 42% do at 60%": the rates at both ends of the first
+/// line. If the values are words, the best and the worst rate.
+std::string ends_of(const Slide& slide, const std::string& key, const std::vector<std::string>& values,
+                    const std::string& what) {
+  const auto& points = slide.lines.front().points;
+  std::size_t one = 0;
+  std::size_t other = points.size() - 1;
+  if (values.front().find_first_of("0123456789") != 0) {
+    const auto [worst, best] = std::ranges::minmax_element(points, {}, &Slide::Point::rate);
+    one = static_cast<std::size_t>(best - points.begin());
+    other = static_cast<std::size_t>(worst - points.begin());
+  }
+  std::string text = fmt::format("{} of versions {}", rounded_share(points[one].rate), what);
+  if (points.size() == 1) return text;
+  const std::string first = key.empty() ? "in " + values[one] : "at " + named(key, values[one]);
+  return text + fmt::format(" {}; {} do {} {}", first, rounded_share(points[other].rate),
+                            key.empty() ? "in" : "at", values[other]);
+}
+
+/// The knee of a curve: the point that lies farthest from the straight line between its ends. Nothing if that
+/// is less than a sixth of the curve's height. The points are in the order of x.
+template <typename Height>
+std::optional<std::size_t> knee_of(const std::vector<Slide::Point>& points, Height height) {
+  const double rise = height(points.back()) - height(points.front());
+  const double run = points.back().x - points.front().x;
+  std::optional<std::size_t> knee;
+  double farthest = std::abs(rise) / 6;
+  for (std::size_t i = 1; i + 1 < points.size() && run > 0; ++i) {
+    const double straight = height(points.front()) + rise * (points[i].x - points.front().x) / run;
+    if (const double off = std::abs(height(points[i]) - straight); off > farthest) {
+      farthest = off;
+      knee = i;
+    }
+  }
+  return knee;
+}
+
+/// Where the rate bends, if its ends surely differ. Else where the median latency does, if its ends differ by
+/// half. `values` belong to the points, and must be numbers.
+std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::vector<std::string>& values) {
+  std::ranges::sort(points, {}, &Slide::Point::x);
+  const Slide::Point& first = points.front();
+  const Slide::Point& last = points.back();
+  const bool rate_changes =
+      first.interval.low > last.interval.high || last.interval.low > first.interval.high;
+  const auto median = [](const Slide::Point& point) { return static_cast<double>(point.p50.value_or(0)); };
+  std::optional<std::size_t> knee;
+  if (rate_changes)
+    knee = knee_of(points, [](const Slide::Point& point) { return point.rate; });
+  else if (std::ranges::all_of(points, [](const Slide::Point& point) { return point.p50.has_value(); }) &&
+           std::max(median(first), median(last)) > 1.5 * std::min(median(first), median(last)))
+    knee = knee_of(points, median);
+  if (!knee) return {};
+  const double x = points[*knee].x;
+  return Slide::Tick{x, fmt::format("the {} bends at {}", rate_changes ? "rate" : "latency",
+                                    printable(*std::ranges::find(values, std::optional(x), number_of)))};
+}
+
+/// "loss-30, 50 nodes". Leaves out what differs between the rows.
+std::string subject_of(const Comparison& comparison) {
+  const Result& first = comparison.rows.front().result;
+  std::string text = comparison.by_scenario ? "" : printable(first.scenario.name);
+  if (std::ranges::all_of(comparison.rows,
+                          [&](const Row& row) { return row.result.outcome.nodes == first.outcome.nodes; }))
+    text += (text.empty() ? "" : ", ") + plural(first.outcome.nodes, "node");
+  return text;
+}
+
+/// "99% of versions commit" for `commit_rate >= 99%`; all else as it is written.
+std::string in_words(const std::string& condition) {
+  constexpr std::string_view kRate = "commit_rate >= ";
+  return condition.starts_with(kRate) ? condition.substr(kRate.size()) + " of versions commit"
+                                      : condition + " holds";
+}
+
+/// The headline if the condition holds everywhere or nowhere.
+std::string without_breaking(const Limit& limit) {
+  if (limit.interrupted) return "The search was interrupted";
+  const std::vector<verdict::Stretch> all = stretches(limit.rows).all;
+  if (all.empty()) return "Too close to tell";
+  if (all.size() > 1) return "There is no single breaking point";
+  const bool holds = all.front().verdict == verdict::Verdict::pass;
+  return fmt::format("{} {} at every value that was tried", limit.until, holds ? "holds" : "fails");
+}
+
+std::vector<Slide::Point> points_of(const std::vector<LimitRow>& rows, const Axis& axis) {
+  std::vector<Slide::Point> points;
+  for (const LimitRow& row : rows) {
+    const auto [good, all] =
+        row.watched > 0 ? std::pair(row.held, row.runs) : std::pair(row.committed, row.versions);
+    if (all > 0)
+      points.push_back({axis.position(row.value), static_cast<double>(good) / static_cast<double>(all),
+                        verdict::two_sided(good, all, 0.95)});
+  }
+  return points;
+}
+
+}  // namespace
+
+Slide slide_of(const Comparison& comparison) {
+  Slide slide;
+  const std::string key = key_along(comparison);
+  std::vector<std::string> values;
+  values.reserve(comparison.rows.size());
+  for (const Row& row : comparison.rows) values.push_back(value_in(comparison, row, key));
+  const Axis axis(values);
+  std::vector<std::string> of_first;
+  for (const Row& row : comparison.rows) {
+    const verdict::CommitRate rate(row.result.outcome);
+    if (!rate.value()) continue;
+    const std::string name = line_of(comparison, row, key);
+    auto line = std::ranges::find(slide.lines, name, &Slide::Line::name);
+    if (line == slide.lines.end()) line = slide.lines.insert(line, {name});
+    const measure::Summary summary = measure::summarize(row.result.outcome);
+    line->points.push_back({axis.position(value_in(comparison, row, key)), *rate.value(), rate.interval(),
+                            latency(summary, 0.5), latency(summary, 0.99)});
+    if (line == slide.lines.begin()) of_first.push_back(value_in(comparison, row, key));
+  }
+  slide.axis = axis_name(key);
+  slide.ticks = axis.ticks();
+  if (slide.lines.empty()) {
+    slide.headline = has_versions(comparison) ? "Nothing was measured"
+                                              : "A slide shows versions, and these rows have none";
+    return slide;
+  }
+  if (slide.lines.size() == 1) slide.lines.front().name.clear();
+  const scenario::Scenario& scenario = comparison.rows.front().result.scenario;
+  slide.scenario = subject_of(comparison);
+  if (axis.is_numeric()) slide.bend = bend_of(slide.lines.front().points, of_first);
+  const bool all = scenario.cluster.commit == scenario::CommitRule::all;
+  slide.headline = ends_of(slide, key, of_first, all ? "reach all nodes" : "reach all nodes that are up");
+  if (!slide.lines.front().name.empty())
+    slide.below = "The headline is about " + slide.lines.front().name + ". ";
+  slide.below += next_setting(comparison, key);
+  slide.below += "Bars: the true rate lies there in 19 of 20 cases.";
+  return slide;
+}
+
+Slide slide_of(const Limit& limit) {
+  Slide slide{
+      .headline = {}, .below = answer(limit) + " " + next_answer(limit), .axis = axis_name(limit.key)};
+  if (limit.of_runs) slide.measures = "runs in which it holds";
+  std::vector<std::string> values;
+  values.reserve(limit.rows.size());
+  for (const LimitRow& row : limit.rows) values.push_back(row.value);
+  const Axis axis(values);
+  slide.ticks = axis.ticks();
+  slide.lines.push_back({"", points_of(limit.rows, axis)});
+  if (limit.next) {
+    slide.lines.front().name = fmt::format("fanout {}", limit.next->fanout - 1);
+    slide.lines.push_back({fmt::format("fanout {}", limit.next->fanout), points_of(limit.next->rows, axis)});
+  }
+  const auto breaks = breaking(limit.rows);
+  if (!breaks) {
+    slide.headline = without_breaking(limit);
+    return slide;
+  }
+  const bool up_to = limit.rows.front().verdict == verdict::Verdict::pass;
+  slide.headline = fmt::format("{} {} {}", in_words(limit.until), up_to ? "up to" : "from",
+                               named(limit.key, breaks->holds));
+  if (!up_to) slide.headline += " on";
+  slide.breaking = {axis.position(breaks->holds), axis.position(breaks->fails), breaks->holds};
+  return slide;
+}
+
+}  // namespace hearsay::report

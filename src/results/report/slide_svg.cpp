@@ -1,0 +1,270 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/units.hpp"
+#include "results/report/slide.hpp"
+#include "results/report/table.hpp"
+#include "results/report/xml_text.hpp"
+
+namespace hearsay::report {
+namespace {
+
+constexpr double kLeft = 112;
+constexpr double kRight = 1500;
+constexpr double kTop = 270;
+constexpr double kBottom = 770;
+constexpr double kRateBottom = 490;  // if the latency stands below the rate
+constexpr double kLatencyTop = 570;
+constexpr double kApart = 100;  // least distance of texts on the axis
+
+constexpr std::string_view kStyle = R"(<style>
+  svg { --ground: #f7f8fa; --text: #151922; --quiet: #59616f; --grid: #dce0e7; --line: #2c40b8; --other: #7f8897; background: var(--ground); }
+  @media (prefers-color-scheme: dark) {
+    svg { --ground: #0e1117; --text: #e8ebf1; --quiet: #9aa4b4; --grid: #272e3a; --line: #93a3ff; --other: #6b7585; }
+  }
+  text { fill: var(--quiet); font-size: 22px; }
+  .headline { fill: var(--text); font-size: 44px; font-weight: 650; letter-spacing: -1px; }
+  .below { font-size: 24px; }
+  .grid { stroke: var(--grid); stroke-width: 1.5; }
+  .rate { stroke: var(--other); stroke-width: 3; fill: none; }
+  .first .rate { stroke: var(--line); stroke-width: 5; }
+  .first text { fill: var(--line); font-weight: 650; }
+  .first circle { fill: var(--line); }
+  circle { fill: var(--other); }
+  .first .tail { stroke-width: 3; stroke-dasharray: 3 9; stroke-linecap: round; }
+  .first circle.tail { fill: var(--ground); stroke: var(--line); stroke-dasharray: none; }
+  .bend { stroke: var(--text); stroke-width: 1.5; stroke-dasharray: 6 6; }
+  .strong text { fill: var(--text); font-weight: 650; }
+  .break { fill: var(--line); opacity: 0.14; }
+</style>
+)";
+
+std::string markup(std::string_view text) {
+  std::string safe;
+  for (const char letter : xml_text(text)) {
+    if (letter == '&')
+      safe += "&amp;";
+    else if (letter == '<')
+      safe += "&lt;";
+    else if (letter == '>')
+      safe += "&gt;";
+    else
+      safe += letter;
+  }
+  return safe;
+}
+
+std::string text_at(double x, double y, std::string_view anchor, std::string_view text) {
+  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" text-anchor=\"{}\">{}</text>\n", x, y, anchor,
+                     markup(text));
+}
+
+/// Writes `text` in as many lines as it needs, from `y` on. Moves `y` to where the next text begins.
+std::string paragraph(std::string_view kind, double& y, double height, std::size_t columns,
+                      const std::string& text) {
+  std::string svg;
+  const std::string lines = wrapped(text, 0, columns);
+  std::string_view left = lines;
+  for (; !left.empty(); y += height) {
+    const std::string_view line = left.substr(0, left.find('\n'));
+    svg += fmt::format("<text class=\"{}\" x=\"{}\" y=\"{:.1f}\">{}</text>\n", kind, kLeft, y, markup(line));
+    left.remove_prefix(std::min(line.size() + 1, left.size()));
+  }
+  return svg;
+}
+
+/// Maps values to positions in the picture.
+class Scale {
+ public:
+  explicit Scale(const Slide& slide) : right_(slide.lines.size() > 1 ? kRight - 260 : kRight - 40) {
+    for (const Slide::Line& line : slide.lines)
+      for (const Slide::Point& point : line.points) take(point.x);
+    for (const Slide::Tick& tick : slide.ticks) take(tick.x);
+    for (const Slide::Line& line : slide.lines)
+      for (const Slide::Point& point : line.points)
+        for (const auto& shown : {point.p50, &line == &slide.lines.front() ? point.p99 : std::nullopt})
+          if (shown) fit(*shown);
+  }
+
+  /// The top of the axis of latency: an even number of round steps. 0: the picture has no latency.
+  Duration longest() const { return longest_; }
+
+  double of_rate(double rate) const {
+    const double bottom = longest_ > 0 ? kRateBottom : kBottom;
+    return bottom - rate * (bottom - kTop);
+  }
+
+  double of_latency(Duration latency) const {
+    return kBottom - static_cast<double>(latency) / static_cast<double>(longest_) * (kBottom - kLatencyTop);
+  }
+
+  double operator()(double x) const {
+    return greatest_ > least_ ? kLeft + 40 + (x - least_) / (greatest_ - least_) * (right_ - kLeft - 40)
+                              : (kLeft + right_) / 2;
+  }
+
+ private:
+  void fit(Duration latency) {
+    for (Duration power = 1; longest_ < std::max<Duration>(latency, 1); power *= 10)
+      for (const Duration factor : {2, 4, 6, 8, 10})
+        if (longest_ < std::max<Duration>(latency, 1)) longest_ = std::max(longest_, factor * power);
+  }
+
+  void take(double x) {
+    least_ = empty_ ? x : std::min(least_, x);
+    greatest_ = empty_ ? x : std::max(greatest_, x);
+    empty_ = false;
+  }
+
+  double right_;  // the names of lines are right of this
+  bool empty_ = true;
+  double least_ = 0;
+  double greatest_ = 0;
+  Duration longest_ = 0;
+};
+
+std::string frame(const Slide& slide, const Scale& scale) {
+  std::string svg;
+  const auto add_gridline = [&svg](double y, const std::string& text) {
+    svg += fmt::format("<path class=\"grid\" d=\"M{} {:.1f}H{}\"/>\n", kLeft, y, kRight);
+    svg += text_at(kLeft - 12, y + 8, "end", text);
+  };
+  for (int percent = 0; percent <= 100; percent += scale.longest() > 0 ? 50 : 25)
+    add_gridline(scale.of_rate(percent / 100.0), fmt::format("{}%", percent));
+  if (scale.longest() > 0) {
+    for (const Duration latency : {Duration{0}, scale.longest() / 2, scale.longest()})
+      add_gridline(scale.of_latency(latency), format_duration(latency));
+    svg += text_at(kLeft, kLatencyTop - 26, "start",
+                   "commit latency: p50, and p99 dotted. A line ends where too many versions are lost");
+  }
+  svg += text_at(kLeft, kBottom + 78, "start", slide.scenario);
+  double last = 0;
+  for (const Slide::Tick& tick : slide.ticks) {
+    const double x = scale(tick.x);
+    if (x < last + kApart) continue;
+    svg += text_at(x, kBottom + 38, "middle", tick.text);
+    last = x;
+  }
+  svg += text_at(kRight, kBottom + 78, "end", slide.axis);
+  return svg + text_at(kLeft, kTop - 26, "start", slide.measures);
+}
+
+std::string line_of(const Slide::Line& line, const Scale& scale, bool first) {
+  std::string path;
+  std::string marks;
+  for (const Slide::Point& point : line.points) {
+    const double x = scale(point.x);
+    path += fmt::format("{}{:.1f} {:.1f}", path.empty() ? "M" : "L", x, scale.of_rate(point.rate));
+    marks += fmt::format(
+        "<path class=\"rate\" d=\"M{:.1f} {:.1f}V{:.1f}\"/><circle cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"6\"/>\n",
+        x, scale.of_rate(point.interval.low), scale.of_rate(point.interval.high), x,
+        scale.of_rate(point.rate));
+  }
+  return fmt::format("<g{}>\n<path class=\"rate\" d=\"{}\"/>\n{}</g>\n", first ? " class=\"first\"" : "",
+                     path, marks);
+}
+
+/// One quantile of the latency. The line has a gap where the quantile falls on a lost version.
+std::string latencies_of(const Slide::Line& line, std::optional<Duration> Slide::Point::*quantile,
+                         const Scale& scale, bool first) {
+  const std::string_view look = quantile == &Slide::Point::p99 ? "tail" : "median";
+  std::string path;
+  std::string marks;
+  bool goes_on = false;
+  for (const Slide::Point& point : line.points) {
+    const std::optional<Duration>& latency = point.*quantile;
+    if (latency) {
+      const double y = scale.of_latency(*latency);
+      path += fmt::format("{}{:.1f} {:.1f}", goes_on ? "L" : "M", scale(point.x), y);
+      marks += fmt::format("<circle class=\"{}\" cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"6\"/>\n", look,
+                           scale(point.x), y);
+    }
+    goes_on = latency.has_value();
+  }
+  if (path.empty()) return "";
+  return fmt::format("<g{}>\n<path class=\"rate {}\" d=\"{}\"/>\n{}</g>\n", first ? " class=\"first\"" : "",
+                     look, path, marks);
+}
+
+std::string bend_mark(const Slide::Tick& bend, const Scale& scale) {
+  const double x = scale(bend.x);
+  const bool has_room = x > kLeft + 360;
+  return fmt::format(
+      "<path class=\"bend\" d=\"M{0:.1f} {1}V{2}M{0:.1f} {3}V{4}\"/>\n<g class=\"strong\">{5}</g>\n", x, kTop,
+      scale.of_rate(0), scale.longest() > 0 ? kLatencyTop : kBottom, kBottom,
+      text_at(has_room ? x - 14 : x + 14, scale.of_rate(0) - 16, has_room ? "end" : "start", bend.text));
+}
+
+/// Places each name beside the end of its line, so that names do not overlap.
+std::string names_of(const Slide& slide, const Scale& scale) {
+  constexpr double kHeight = 28;
+  std::vector<const Slide::Line*> lines;
+  for (const Slide::Line& line : slide.lines)
+    if (!line.points.empty() && !line.name.empty()) lines.push_back(&line);
+  std::ranges::sort(lines, std::greater(), [](const Slide::Line* line) { return line->points.back().rate; });
+  std::string svg;
+  double y = kTop - kHeight;
+  auto below = static_cast<double>(lines.size());
+  for (const Slide::Line* line : lines) {
+    const Slide::Point& end = line->points.back();
+    const double lowest = scale.of_rate(0) + 8 - --below * kHeight;  // the axis has texts of its own
+    y = std::max(y + kHeight, std::min(scale.of_rate(end.rate) + 8, lowest));
+    svg += fmt::format("<g{}>{}</g>\n", line == &slide.lines.front() ? " class=\"first\"" : "",
+                       text_at(scale(end.x) + 18, y, "start", line->name));
+  }
+  return svg;
+}
+
+std::string break_of(const Slide::Break& breaking, const Scale& scale) {
+  const double holds = scale(breaking.holds);
+  const double fails = scale(breaking.fails);
+  const double width = std::max(std::abs(fails - holds), 3.0);
+  const bool up_to = holds < fails;
+  return fmt::format("<rect class=\"break\" x=\"{:.1f}\" y=\"{}\" width=\"{:.1f}\" height=\"{}\"/>\n",
+                     std::min(holds, fails), kTop, width, kBottom - kTop) +
+         "<g class=\"first\">" +
+         text_at(up_to ? holds - 12 : holds + 12, kBottom - 20, up_to ? "end" : "start", breaking.text) +
+         "</g>\n";
+}
+
+}  // namespace
+
+std::string to_svg(const Slide& slide) {
+  const Scale scale(slide);
+  std::string svg =
+      "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 1600 900\" role=\"img\" "
+      "font-family=\"Inter, system-ui, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif\">\n";
+  svg += fmt::format("<title>{}</title>\n<desc>{}</desc>\n", markup(slide.headline), markup(slide.below));
+  svg += kStyle;
+  double y = 76;
+  svg += paragraph("headline", y, 50, 54, slide.headline);
+  y -= 4;
+  svg += paragraph("below", y, 30, 108, slide.below);
+  svg += frame(slide, scale) + names_of(slide, scale);
+  if (slide.breaking) svg += break_of(*slide.breaking, scale);
+  if (slide.bend) svg += bend_mark(*slide.bend, scale);
+  for (const Slide::Line& line : slide.lines) {
+    const bool first = &line == &slide.lines.front();
+    if (!line.points.empty()) svg += line_of(line, scale, first);
+    if (first) svg += latencies_of(line, &Slide::Point::p99, scale, first);
+    svg += latencies_of(line, &Slide::Point::p50, scale, first);
+  }
+  return svg + "</svg>\n";
+}
+
+std::string to_html(const Slide& slide) {
+  return fmt::format(
+      "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>{}</title>\n"
+      "<style>body {{ margin: 0; }} svg {{ display: block; width: 100%; max-height: 100vh; "
+      "}}</style>\n{}</html>\n",
+      markup(slide.headline), to_svg(slide));
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,202 @@
+#include "results/report/table.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "base/unicode.hpp"
+#include "results/report/characters.hpp"
+#include "results/report/markdown.hpp"
+
+namespace hearsay::report {
+namespace {
+
+std::string padded(const std::string& cell, std::size_t to, Align align) {
+  const std::string space(to - width(cell), ' ');
+  return align == Align::left ? cell + space : space + cell;
+}
+
+std::size_t bytes_of_character(std::string_view text) {
+  const std::optional<Character> character = first_character(text);
+  return character ? character->bytes : 1;
+}
+
+/// Whether a word begins at `at`: after a space, or with a sign that is a word by itself, as in Chinese.
+bool begins_word(std::string_view text, std::size_t at) {
+  const std::string_view rest = text.substr(at);
+  return at > 0 && (rest[0] == ' ' || width(rest.substr(0, bytes_of_character(rest))) == 2);
+}
+
+/// Whether a part of a name begins at `at`, as in gossip.fanout and loss-of-power; a number has none.
+bool begins_part(std::string_view text, std::size_t at) {
+  constexpr std::string_view kBetween = "-_./";
+  const bool letter = (text[at] >= 'a' && text[at] <= 'z') || (text[at] >= 'A' && text[at] <= 'Z');
+  return at > 0 && letter && kBetween.find(text[at - 1]) != std::string_view::npos;
+}
+
+/// The longest beginning of `text` that fits into `room` columns. It ends after a whole word, unless the
+/// first word is too long.
+std::string_view first_line(std::string_view text, std::size_t room) {
+  std::size_t words = 0;
+  std::size_t parts = 0;
+  std::size_t columns = 0;
+  std::size_t bytes = 0;
+  for (std::size_t at = 0; at < text.size(); at += bytes) {
+    if (begins_word(text, at)) words = at;
+    if (begins_part(text, at)) parts = at;
+    bytes = bytes_of_character(text.substr(at));
+    columns += width(text.substr(at, bytes));
+    if (columns > room) return text.substr(0, words > 0 ? words : parts > 0 ? parts : std::max(at, bytes));
+  }
+  return text;
+}
+
+/// `cell` in lines of at most `room` columns, each in the colour of the cell.
+std::vector<std::string> broken(std::string_view cell, std::size_t room) {
+  if (width(cell) <= room) return {std::string(cell)};
+  constexpr std::string_view kPlain = "\x1b[0m";
+  const std::size_t colour = cell.ends_with(kPlain) ? cell.find('m') + 1 : 0;
+  const std::string begin(cell.substr(0, colour));
+  std::string_view text = cell.substr(colour, cell.size() - colour - (colour > 0 ? kPlain.size() : 0));
+  std::vector<std::string> lines;
+  while (!text.empty()) {
+    const std::string_view line = first_line(text, room);
+    lines.push_back(begin + std::string(line) + std::string(colour > 0 ? kPlain : ""));
+    text.remove_prefix(std::min(text.find_first_not_of(' ', line.size()), text.size()));
+  }
+  return lines;
+}
+
+/// The width of a line whose cells have these widths, each at most `most`.
+std::size_t taken(const std::vector<std::size_t>& widths, std::size_t most = std::string::npos) {
+  std::size_t sum = 0;
+  for (const std::size_t width : widths)
+    if (width > 0) sum += std::min(width, most) + (sum > 0 ? 2 : 0);
+  return sum;
+}
+
+std::string_view colour(verdict::Verdict verdict) {
+  switch (verdict) {
+    case verdict::Verdict::pass:
+      return "32";
+    case verdict::Verdict::fail:
+      return "31";
+    case verdict::Verdict::inconclusive:
+      break;
+  }
+  return "33";
+}
+
+}  // namespace
+
+/// How wide each column is; 0: it is left out.
+std::vector<std::size_t> Table::widths_within(std::size_t room) const {
+  constexpr std::size_t kEnough = 25;  // for any figure, and for a name in several lines
+  std::vector<std::size_t> widths = this->widths();
+  const auto rank = [&](std::size_t column) { return widths[column] > 0 ? columns_[column].rank : 0; };
+  for (std::size_t column = 0; column < columns_.size(); ++column)
+    if (columns_[column].rank > 0 && says_nothing(column)) widths[column] = 0;
+  while (taken(widths, kEnough) > room) {
+    std::size_t least = 0;
+    for (std::size_t column = 1; column < columns_.size(); ++column)
+      if (rank(column) > rank(least)) least = column;
+    if (rank(least) == 0) break;
+    widths[least] = 0;
+  }
+  while (taken(widths) > room) {
+    std::size_t& widest = *std::ranges::max_element(widths);
+    if (widest <= 2) break;  // the room of one Chinese sign
+    --widest;
+  }
+  return widths;
+}
+
+std::string Table::text(std::string_view indent, std::size_t width) const {
+  const std::vector<std::size_t> widths = widths_within(width > indent.size() ? width - indent.size() : 0);
+  std::string text;
+  std::vector<std::string> headers;
+  headers.reserve(columns_.size());
+  for (const Column& column : columns_) headers.push_back(column.header);
+  if (std::ranges::any_of(headers, [](const std::string& header) { return !header.empty(); }))
+    text += lines(headers, indent, widths);
+  for (const auto& row : rows_) text += lines(row, indent, widths);
+  return text;
+}
+
+/// One row of the table, in as many lines as its longest cell needs.
+std::string Table::lines(const std::vector<std::string>& cells, std::string_view indent,
+                         const std::vector<std::size_t>& widths) const {
+  std::vector<std::vector<std::string>> parts(cells.size());
+  std::size_t count = 1;
+  for (std::size_t column = 0; column < cells.size(); ++column) {
+    if (widths[column] > 0) parts[column] = broken(cells[column], widths[column]);
+    count = std::max(count, parts[column].size());
+  }
+  std::string text;
+  for (std::size_t line = 0; line < count; ++line) {
+    text += indent;
+    for (std::size_t column = 0; column < cells.size(); ++column)
+      if (widths[column] > 0)
+        text += padded(line < parts[column].size() ? parts[column][line] : "", widths[column],
+                       columns_[column].align) +
+                "  ";
+    text.erase(text.find_last_not_of(' ') + 1);
+    text += '\n';
+  }
+  return text;
+}
+
+std::string Table::markdown() const {
+  std::vector<std::string> headers;
+  std::vector<Align> aligns;
+  for (const Column& column : columns_) {
+    headers.emplace_back(column.header);
+    aligns.push_back(column.align);
+  }
+  std::string text = markdown_line(headers) + markdown_rule(aligns);
+  for (const auto& row : rows_) text += markdown_line(row);
+  return text;
+}
+
+bool Table::says_nothing(std::size_t column) const {
+  return std::ranges::all_of(rows_, [column](const auto& row) { return row[column] == "-"; });
+}
+
+std::vector<std::size_t> Table::widths() const {
+  std::vector<std::size_t> widths;
+  for (std::size_t column = 0; column < columns_.size(); ++column) {
+    std::size_t widest = width(columns_[column].header);
+    for (const auto& row : rows_) widest = std::max(widest, width(row[column]));
+    widths.push_back(widest);
+  }
+  return widths;
+}
+
+std::string wrapped(std::string_view text, std::size_t indent, std::size_t width) {
+  constexpr std::size_t kLeast = 20;
+  const std::size_t room = std::max(kLeast, width > indent ? width - indent : 0);
+  std::string lines;
+  std::size_t taken = 0;
+  while (!text.empty()) {
+    std::size_t end = 1;
+    while (end < text.size() && !begins_word(text, end)) ++end;
+    std::string_view word = text.substr(0, end);
+    text.remove_prefix(end);
+    if (taken > 0 && taken + report::width(word) > room) {
+      lines += '\n' + std::string(indent, ' ');
+      taken = 0;
+      if (word[0] == ' ') word.remove_prefix(1);
+    }
+    lines += word;
+    taken += report::width(word);
+  }
+  return lines;
+}
+
+std::string coloured(verdict::Verdict verdict, std::string_view word, const TextStyle& style) {
+  if (!style.colour) return std::string(word);
+  return fmt::format("\x1b[{}m{}\x1b[0m", colour(verdict), word);
+}
+
+}  // namespace hearsay::report

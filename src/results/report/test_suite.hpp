@@ -1,0 +1,81 @@
+#pragma once
+
+// Results as CI systems expect them: suites of test cases.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "results/report/check.hpp"
+#include "results/report/comparison.hpp"
+#include "results/report/report.hpp"
+
+namespace hearsay::report {
+
+struct TestCase {
+  enum class End {
+    pass,
+    warned,  ///< it passes with a warning
+    fail,
+    error,    ///< it is not known whether it passes
+    skipped,  ///< it was not tried
+  };
+
+  std::string name;
+  End end = End::pass;
+  std::string type = {};     ///< why it did not pass: "fail", "inconclusive", "bug", …; empty if it passed
+  std::string message = {};  ///< why, in one line
+  std::string details = {};  ///< whole lines; also set if it passes
+  Location where = {};       ///< its place in the scenario, if known
+};
+
+struct TestSuite {
+  std::string name;
+  std::string file;                    ///< the scenario's
+  std::optional<double> seconds = {};  ///< only if the run was in real time
+  std::vector<std::pair<std::string, std::string>> properties = {};
+  std::vector<TestCase> cases = {};
+  std::string out = {};  ///< the result as text for people
+};
+
+/// The test case of an expectation. It fails if the expectation fails, and is an error if that is
+/// inconclusive. If the expectation is only a warning, the case is never worse than `warned`.
+TestCase test_case(const verdict::Judged& judged, const Location& where, const std::string& command);
+
+/// The test case for everything else that decides a verdict: faults that never hit, a late machine, an
+/// interruption, a bug. Every suite has one, so no suite is empty.
+TestCase evidence_case(const verdict::Judgement& judgement, const Location& where,
+                       const std::string& command);
+
+/// The suite of a result: its evidence and its expectations. The verdict `fail` becomes a failure, and
+/// `inconclusive` becomes an error.
+TestSuite test_suite(const Result& result);
+
+/// The suite of a result that was compared with another one. Its expectations have no cases.
+TestSuite compared_suite(Result result, verdict::Verdict verdict, std::vector<std::string> reasons);
+
+/// The suite of a scenario without a result. Its case is an error, or `skipped` if the scenario was not run.
+TestSuite test_suite(const Missing& missing);
+
+std::vector<TestSuite> test_suites(const Results& results);
+std::vector<TestSuite> test_suites(const Comparison& comparison);
+std::vector<TestSuite> test_suites(const Checks& checks);
+
+/// JUnit XML by the schema of Jenkins (junit-10.xsd); GitLab reads a part of it. CI systems identify a case
+/// by the names of suite and case. So the second case of the same name gets " (2)".
+std::string junit_xml(std::vector<TestSuite> suites);
+
+/// Workflow commands for GitHub Actions, one line for each case that did not pass and was not skipped. GitHub
+/// shows them at their places in the scenario.
+std::string annotations(const std::vector<TestSuite>& suites);
+
+/// The same for bad input. Errors in a scenario have a place, errors of usage do not.
+std::string annotations(const InputError& error);
+
+/// The same for a text without a place.
+std::string annotation(std::string_view what);
+
+}  // namespace hearsay::report

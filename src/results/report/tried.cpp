@@ -1,0 +1,215 @@
+#include "results/report/tried.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "base/shown.hpp"
+#include "base/unicode.hpp"
+#include "results/report/markdown.hpp"
+#include "results/report/result_object.hpp"
+#include "results/report/table.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using RowEnd = Tried::Row::End;
+
+const char* word_of(RowEnd end) {
+  constexpr std::array kWords = {"passed", "failed", "untested", "warning"};
+  return kWords.at(static_cast<std::size_t>(end));
+}
+
+std::string about_failure(const Tried::Failure& failure) {
+  std::string text;
+  for (const auto* lines : {&failure.thresholds, &failure.story, &failure.log})
+    if (!lines->empty()) text += fmt::format("{}\n\n", fmt::join(*lines, "\n"));
+  if (!failure.signature.empty()) text += fmt::format("signature: {}\n", failure.signature);
+  if (!failure.folder.empty()) text += fmt::format("logs, messages and the page: {}\n", failure.folder);
+  if (!failure.repeat.empty()) text += fmt::format("to repeat: {}\n", failure.repeat);
+  return printable(text, "\n\t");
+}
+
+nlohmann::ordered_json text_or_null(const std::string& text) {
+  return text.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(text);
+}
+
+nlohmann::ordered_json coverage_object(const Tried::Coverage& coverage) {
+  nlohmann::ordered_json gaps = nlohmann::ordered_json::array();
+  for (const Tried::Coverage::Gap& gap : coverage.gaps)
+    gaps.push_back({{"what", gap.what}, {"needs", gap.needs}});
+  return {{"faults", coverage.faults},
+          {"checks", coverage.checks},
+          {"not_tested", gaps},
+          {"undecided", coverage.undecided}};
+}
+
+std::string text_of_coverage(const Tried::Coverage& coverage, std::size_t width) {
+  const std::string faults =
+      coverage.faults.empty() ? "none hit" : fmt::format("{}", fmt::join(coverage.faults, ", "));
+  std::string text =
+      wrapped(fmt::format("Faults: {}. Checks: {}.", faults, fmt::join(coverage.checks, "; ")), 0, width) +
+      '\n';
+  if (!coverage.gaps.empty()) text += "Not tested:\n";
+  std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
+  for (const Tried::Coverage::Gap& gap : coverage.gaps) {
+    const auto same = std::ranges::find(by_need, gap.needs, &decltype(by_need)::value_type::first);
+    (same == by_need.end() ? by_need.emplace_back(gap.needs, std::vector<std::string>()) : *same)
+        .second.push_back(gap.what);
+  }
+  for (const auto& [needs, all] : by_need)
+    text +=
+        "  " + wrapped(printable(fmt::format("{}: needs {}", fmt::join(all, "; "), needs)), 4, width) + '\n';
+
+  return text;
+}
+
+/// A signature is never cut or wrapped, since users copy it.
+std::string table_of_signatures(const Tried& tried) {
+  const auto line = [](std::string_view what, const auto& runs, const std::string& signature) {
+    return fmt::format("  {:<5}  {:>4}  {}\n", what, runs, printable(signature));
+  };
+  std::string text = line("", "runs", "signature");
+  for (const Tried::Failure& each : tried.failures)
+    text += line(each.is_new() ? "fails" : "known", each.count,
+                 each.signature + (each.folder.empty() ? "" : fmt::format("  ({})", each.folder)));
+  for (const auto& [signature, count] : tried.warnings) text += line("warns", count, signature);
+  return text;
+}
+
+std::string sentence_of_verdict(const Tried& tried) {
+  const auto count =
+      static_cast<std::uint64_t>(std::ranges::count_if(tried.failures, &Tried::Failure::is_new));
+  const std::string_view noun = count == tried.failures.size() ? "failure" : "new failure";
+  const std::string found = count == 0 ? fmt::format("No {} was", noun)
+                                       : shown_count(count, noun) + (count == 1 ? " was" : " were");
+  std::vector<std::string> open = tried.coverage ? tried.coverage->undecided : std::vector<std::string>();
+  if (!tried.unfinished.empty()) open.push_back(tried.unfinished);
+  return fmt::format("{} found in {}{}{}.", found, shown_count(tried.runs, "run"),
+                     open.empty() ? "" : ", but not all was tested: ", fmt::join(open, ", "));
+}
+
+/// Leaves in `own` only what `other` has, too.
+template <typename Item>
+void intersect(std::vector<Item>& own, const std::vector<Item>& other) {
+  std::erase_if(own, [&](const Item& each) { return std::ranges::count(other, each) == 0; });
+}
+
+nlohmann::ordered_json failure_object(const Tried::Failure& failure) {
+  return {{"kind", failure.kind},
+          {"thresholds", failure.thresholds},
+          {"story", failure.story},
+          {"log", failure.log},
+          {"folder", failure.folder},
+          {"repeat", failure.repeat},
+          {"signature", failure.signature},
+          {"row", failure.row},
+          {"text", failure.text},
+          {"count", failure.count},
+          {"known", text_or_null(failure.why_known)}};
+}
+
+}  // namespace
+
+const Tried::Failure* Tried::first_new() const {
+  const auto found = std::ranges::find_if(failures, &Failure::is_new);
+  return found == failures.end() ? nullptr : &*found;
+}
+
+Tried::Failure* Tried::failure_with(std::string_view signature) {
+  const auto found = std::ranges::find(failures, signature, &Failure::signature);
+  return found == failures.end() ? nullptr : &*found;
+}
+
+void Tried::add(const Tried& other) {
+  runs += other.runs;
+  for (const Failure& failure : other.failures)
+    if (Failure* const same = failure_with(failure.signature))
+      same->count += failure.count;
+    else
+      failures.push_back(failure);
+  for (const auto& [signature, count] : other.warnings) warnings[signature] += count;
+  if (!coverage) coverage = other.coverage;
+  if (!coverage || !other.coverage) return;
+  coverage->faults.insert(other.coverage->faults.begin(), other.coverage->faults.end());
+  for (const std::string& check : other.coverage->checks)
+    if (std::ranges::count(coverage->checks, check) == 0) coverage->checks.push_back(check);
+  intersect(coverage->gaps, other.coverage->gaps);
+  intersect(coverage->undecided, other.coverage->undecided);
+}
+
+std::string summary_of(const Tried& tried, std::size_t width) {
+  std::string text = tried.coverage ? '\n' + text_of_coverage(*tried.coverage, width) : "";
+  if (!tried.failures.empty() || !tried.warnings.empty()) text += '\n' + table_of_signatures(tried);
+  return text + '\n' + wrapped(sentence_of_verdict(tried), 0, width) + '\n';
+}
+
+std::string to_json(const Tried& tried) {
+  nlohmann::ordered_json rows = nlohmann::ordered_json::array();
+  for (const Tried::Row& row : tried.rows)
+    rows.push_back({{"name", row.name},
+                    {"result", word_of(row.end)},
+                    {"text", row.text},
+                    {"signature", text_or_null(row.signature)}});
+  nlohmann::ordered_json failures = nlohmann::ordered_json::array();
+  for (const Tried::Failure& each : tried.failures) failures.push_back(failure_object(each));
+  const Tried::Failure* const first = tried.first_new();
+  return json_text(
+      {{"schema", "hearsay/try/1"},
+       {"command", tried.command},
+       {"program", tried.program},
+       {"seed", tried.seed},
+       {"verdict", verdict::to_string(tried.verdict)},
+       {"runs", tried.runs},
+       {"rows", rows},
+       {"maelstrom", tried.figures ? maelstrom_object(*tried.figures) : nlohmann::ordered_json()},
+       {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
+       {"failures", failures},
+       {"warnings", tried.warnings},
+       {"coverage", tried.coverage ? coverage_object(*tried.coverage) : nlohmann::ordered_json()}});
+}
+
+std::string to_markdown(const Tried& tried) {
+  std::string text = fmt::format("### {}: {}\n\n", markdown_text(printable(tried.program)),
+                                 verdict::to_string(tried.verdict));
+  text += markdown_line({"test", "result", "what was seen"}) +
+          markdown_rule({Align::left, Align::left, Align::left});
+  for (const Tried::Row& row : tried.rows)
+    text += markdown_line({printable(row.name), word_of(row.end), printable(row.text)});
+  for (const Tried::Failure& failure : tried.failures)
+    if (failure.is_new()) text += markdown_block(about_failure(failure));
+  return text;
+}
+
+TestSuite test_suite(const Tried& tried) {
+  TestSuite suite = {.name = tried.command + " " + tried.program,
+                     .file = "",
+                     .properties = {{"seed", std::to_string(tried.seed)}}};
+  std::map<std::string, std::string> details;  // for the first row with each signature
+  for (const Tried::Failure& failure : tried.failures) details[failure.signature] = about_failure(failure);
+  std::map<std::string, int> names;
+  for (const Tried::Row& row : tried.rows) {
+    TestCase each = {
+        .name = row.name.empty() ? "warning" : row.name, .message = row.text, .details = row.text + '\n'};
+    if (row.end == RowEnd::warning) each.end = TestCase::End::warned;
+    if (row.end == RowEnd::untested) {
+      const bool decides = tried.verdict == verdict::Verdict::inconclusive;
+      each.end = decides ? TestCase::End::error : TestCase::End::skipped;
+      each.type = "inconclusive";
+    }
+    if (row.end == RowEnd::failed) {
+      each.end = TestCase::End::fail;
+      each.type = "fail";
+      each.details += std::exchange(details[row.signature], "");
+      if (++names[row.name] > 1) each.name += ": " + row.signature;
+    }
+    suite.cases.push_back(std::move(each));
+  }
+  return suite;
+}
+
+}  // namespace hearsay::report

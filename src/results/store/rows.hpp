@@ -1,0 +1,30 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "results/measure/outcome.hpp"
+#include "results/store/columns.hpp"
+#include "results/store/sqlite.hpp"
+
+namespace hearsay::store {
+
+/// The results of a finished row.
+struct Measured {
+  measure::Outcome outcome;           ///< of runs that all ended by themselves
+  std::optional<double> theory = {};  ///< the exact chance that a version commits, where it is known
+  Origin origin = {};
+};
+
+/// Writes the results of a row. Call this within a transaction.
+void write_row(Database& database, std::int64_t row, const Measured& measured);
+
+/// Reads the results of a row. Throws InputError if they are not as they were written. The rows of earlier
+/// schemas do not name their program, so they get `started_by`.
+Measured read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
+
+/// What measured a finished row.
+Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
+
+}  // namespace hearsay::store

@@ -1,0 +1,116 @@
+#pragma once
+
+// Decides whether a scenario got worse. `check` and `compare` both use this rule.
+//
+// Runs are compared in pairs: each run with the one of the same number before the change. A figure is worse
+// if the difference is significant and large enough to matter. That is 0.1 percentage points for commits,
+// nodes reached and expectations that hold, 10 % for latency, and 1 % for messages. More messages are worse
+// unless they bring a gain that is itself significant and large enough to matter. A difference that matters
+// but is not significant is `unsure`: then nobody can say that nothing got worse.
+//
+// Of the figures of checks, 10 % matter. The messages of servers are not judged: the number of a single run
+// is not known, and depends on how soon the run could end.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+#include "results/measure/outcome.hpp"
+#include "results/verdict/intervals.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::verdict {
+
+/// The probability that a command finds a change for the worse although nothing changed.
+inline constexpr double kFalseAlarm = 1.0 / 10'000;
+
+/// The figures of a scenario, run by run. An empty row is not known, and is not compared.
+struct Figures {
+  using Row = std::vector<std::uint64_t>;  ///< a number for each run
+
+  /// A quantile of the latency, and how many versions of each run committed within the time that is compared.
+  struct Pace {
+    Duration latency = kNever;
+    Row committed = {};
+    Row sooner = {};  ///< now: how many committed so much sooner than this quantile that it matters
+  };
+
+  std::uint64_t seed = 0;  ///< of the first run
+  std::uint32_t nodes = 0;
+  std::uint64_t versions = 0;             ///< of each run
+  Row committed = {};                     ///< versions
+  Row learned = {};                       ///< how often a node learned a version
+  Row reached = {};                       ///< nodes, summed over the versions
+  Row sent = {};                          ///< messages
+  Row acknowledged = {};                  ///< versions that a node acknowledged; empty without programs
+  std::map<std::string, Pace> pace = {};  ///< "p50", "p90" and "p99", unless they fall on a lost version
+  std::map<Duration, Row> within = {};    ///< versions committed by the times that expectations judge
+  std::map<std::string, Row> facts = {};  ///< by `text_of` the expectation: 1 if it held
+
+  /// The figures of checks that are compared, by name. A time is in microseconds, 0 if the run has none, and
+  /// kNever for never.
+  std::map<std::string, Row> named = {};
+
+  bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
+  bool has_commits = true;  ///< `committed` means the same today
+
+  std::size_t runs() const { return committed.size(); }
+};
+
+/// The figures of an outcome that was not interrupted.
+Figures figures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome);
+
+/// One thing that may be worse.
+struct Change {
+  enum class Of {
+    share,
+    latency,
+    messages,
+    wait,         ///< a time of a check: the median over the runs, in microseconds
+    count,        ///< a count of a check: the mean over the runs
+    expectation,  ///< a new expectation that does not hold; `before` and `now` are unused
+    unjudged,     ///< a figure that was judged, and no longer is; the same
+  };
+
+  std::string subject;  ///< as expectations call it: "commit_rate", "commit_latency.p99", "messages.sent",
+                        ///< "lost == 0"
+  Of of = Of::share;
+  double before = 0;  ///< a share, microseconds, or messages per run
+  double now = 0;
+  std::optional<Interval> interval = {};  ///< of the difference of shares
+  bool worse = false;
+  bool unsure = false;      ///< it may be worse, but that is not sure yet
+  std::uint64_t runs = 0;   ///< if unsure: about how many runs would decide it; 0: no number would
+  std::uint64_t seed = 0;   ///< if worse: the seed of the run that shows it most
+  std::uint64_t pairs = 0;  ///< how many pairs of runs were compared; 0: the runs are not pairs
+  std::uint64_t fell = 0;   ///< in how many pairs the run is worse now
+  std::uint64_t rose = 0;   ///< in how many it is better
+};
+
+/// "lost == 0", or "lost == 0 during split".
+std::string text_of(const std::string& that, const std::string& during);
+
+/// Whether two expectations are the same text, apart from spaces.
+bool same_expectation(const std::string& one, const std::string& other);
+
+/// The least number of runs that can show any change.
+std::uint64_t least_runs(double error);
+
+/// How many comparisons `changes` makes with these figures.
+std::size_t count_changes(const Figures& before);
+
+/// Compares an outcome with `before`. If nothing changed, each comparison is `worse` with probability at most
+/// `error`, and `unsure` with at most 100 times that. Set `judge_messages` to false if nodes were up or down
+/// at other times than before.
+std::vector<Change> changes(const Figures& before, const scenario::Scenario& scenario,
+                            const measure::Outcome& now, double error, bool judge_messages = true);
+
+/// Whether an expectation held before. False if the figures do not tell.
+bool held(const Figures& before, const scenario::Scenario& scenario, std::size_t expectation);
+
+/// The figures that all runs of `before` judged, and that no run of `now` does.
+std::vector<Change> no_longer_judged(const Figures& before, const measure::Outcome& now);
+
+}  // namespace hearsay::verdict

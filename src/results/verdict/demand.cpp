@@ -1,0 +1,98 @@
+#include "results/verdict/demand.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/units.hpp"
+#include "results/verdict/doubt.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+/// The time limit, as explanations say it.
+std::string in_time(const Goal& goal) {
+  if (goal.within == kNever - 1) return "";
+  return goal.less_than ? " in less than " + format_duration(goal.within + 1)
+                        : " within " + format_duration(goal.within);
+}
+
+Verdict judge(const CommitRate& rate, const Goal& goal, double wrong_fail) {
+  const bool at_least = goal.at_least;
+  const double bound = goal.bound;
+  const double if_above = at_least ? kWrongPass : wrong_fail;
+  const double if_below = at_least ? wrong_fail : kWrongPass;
+  if (rate.shows_at_least(bound, if_above)) return at_least ? Verdict::pass : Verdict::fail;
+  if (rate.shows_below(bound, if_below)) return at_least ? Verdict::fail : Verdict::pass;
+  return Verdict::inconclusive;
+}
+
+/// How many runs in all would decide it, if further runs are like the present ones. 0: no number would.
+std::uint64_t runs_to_decide(const Demand& demand, double wrong_fail, std::uint32_t runs) {
+  constexpr std::uint64_t kMost = 1'000'000;
+  const auto decided = [&](std::uint64_t factor) {
+    return judge(demand.rate.times(factor), demand.goal, wrong_fail) != Verdict::inconclusive;
+  };
+  std::uint64_t enough = 1;
+  while (enough * runs <= kMost && !decided(enough)) enough *= 2;
+  if (enough * runs > kMost) return 0;
+  std::uint64_t few = enough / 2;
+  while (enough - few > 1) {
+    const std::uint64_t middle = few + (enough - few) / 2;
+    (decided(middle) ? enough : few) = middle;
+  }
+  return enough * runs;
+}
+
+std::string how_to_decide(const Demand& demand, double wrong_fail, const measure::Outcome& outcome) {
+  const std::uint64_t runs = runs_to_decide(demand, wrong_fail, outcome.runs);
+  if (runs == 0) return fmt::format("too close to {} to tell", format_share(demand.goal.bound));
+  const std::uint64_t more = runs - outcome.runs;
+  std::string text = fmt::format("needs about {} more run{}", more, more == 1 ? "" : "s");
+  if (outcome.lag)
+    text += fmt::format(
+        " ({} s)",
+        (static_cast<std::uint64_t>(outcome.duration) * more / outcome.runs + kSecond - 1) / kSecond);
+  return text + fmt::format(": --repeat {}", runs);
+}
+
+}  // namespace
+
+Goal goal_of(const Condition& condition) {
+  const bool at_least = condition.comparison == Comparison::at_least;
+  if (condition.quantile == 0) return {condition.within.value_or(kNever - 1), at_least, condition.bound};
+  // pNN <= T: at least NN % commit within T. pNN >= T: at most NN % commit in less than T.
+  const auto span = static_cast<Duration>(condition.bound);
+  return {at_least ? span - 1 : span, !at_least, condition.quantile, at_least};
+}
+
+Demand demand(const Condition& condition, const measure::Outcome& outcome) {
+  const Goal goal = goal_of(condition);
+  const CommitRate rate(outcome, goal.within);
+  if (!in_doubt(outcome)) return {rate, rate, rate, goal};
+  return {rate, CommitRate(at_worst(outcome), goal.within), CommitRate(at_best(outcome), goal.within), goal};
+}
+
+Verdict judge(const Demand& demand, double wrong_fail) {
+  const Verdict at_worst = judge(demand.at_worst, demand.goal, wrong_fail);
+  const Verdict at_best = judge(demand.at_best, demand.goal, wrong_fail);
+  return at_worst == at_best ? at_worst : Verdict::inconclusive;
+}
+
+std::string explain(const Demand& demand, double wrong_fail, const measure::Outcome& outcome,
+                    Verdict verdict) {
+  const CommitRate& rate = demand.rate;
+  if (rate.versions() == 0) return "no version has settled";
+  std::string seen = fmt::format("{} of {} versions committed{}: {}", rate.committed(), rate.versions(),
+                                 in_time(demand.goal), rounded_share(*rate.value()));
+  const auto lost = std::ranges::count_if(outcome.versions, [](const measure::VersionRecord& version) {
+    return version.end == measure::End::lost && version.never_entered();
+  });
+  if (lost > 0) seen += fmt::format("; {} never entered the cluster", lost);
+  if (verdict != Verdict::inconclusive) return seen;
+  const bool is_in_doubt =
+      judge(demand.at_worst, demand.goal, wrong_fail) != judge(demand.at_best, demand.goal, wrong_fail);
+  return seen + "; " + (is_in_doubt ? why_unsure(outcome) : how_to_decide(demand, wrong_fail, outcome));
+}
+
+}  // namespace hearsay::verdict

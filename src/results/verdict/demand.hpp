@@ -1,0 +1,46 @@
+#pragma once
+
+// Turns a condition on a rate into a time limit for commits, and a bound on how many versions commit within
+// it.
+
+#include <string>
+
+#include "results/measure/outcome.hpp"
+#include "results/verdict/rates.hpp"
+#include "results/verdict/verdict.hpp"
+
+namespace hearsay::verdict {
+
+/// The probability that a rate below its bound passes.
+inline constexpr double kWrongPass = 1.0 / 20;
+
+/// What a condition on a rate demands: at least, or at most, a share of versions commits within a time.
+struct Goal {
+  Duration within = kNever - 1;
+  bool at_least = true;  ///< the rate must be at least `bound`; else at most
+  double bound = 0;
+  bool less_than = false;  ///< explanations say "in less than" `within` + 1 us
+};
+
+/// `condition` must be on a rate.
+Goal goal_of(const Condition& condition);
+
+struct Demand {
+  CommitRate rate;      ///< as it was seen
+  CommitRate at_worst;  ///< the rate if everything in doubt (doubt.hpp) went badly
+  CommitRate at_best;   ///< the rate if it went well
+  Goal goal;
+};
+
+/// `condition` must be on a rate.
+Demand demand(const Condition& condition, const measure::Outcome& outcome);
+
+/// A good rate fails with probability at most `wrong_fail`, a bad one passes with probability at most
+/// kWrongPass. Inconclusive if the doubts decide it.
+Verdict judge(const Demand& demand, double wrong_fail);
+
+/// One sentence that explains the verdict. If that is inconclusive, it says what would decide it.
+std::string explain(const Demand& demand, double wrong_fail, const measure::Outcome& outcome,
+                    Verdict verdict);
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,27 @@
+#pragma once
+
+// A slow machine, a foreign client or an interruption can change the outcome of a run. Then an outcome is
+// judged twice: as the best that it may have been, and as the worst. A verdict is sure if both are the same.
+
+#include <string>
+
+#include "results/measure/outcome.hpp"
+
+namespace hearsay::verdict {
+
+/// Whether the outcome may have been different.
+bool in_doubt(const measure::Outcome& outcome);
+
+/// The best case: each doubtful version committed as early as possible, with the fewest messages.
+measure::Outcome at_best(const measure::Outcome& outcome);
+
+/// The worst case: each doubtful version is lost, with the most messages.
+measure::Outcome at_worst(const measure::Outcome& outcome);
+
+/// What foreign clients did that may have changed the outcome. Empty: nothing.
+std::string interference(const measure::Outcome& outcome);
+
+/// Why the verdict is unsure: the end of an explanation.
+std::string why_unsure(const measure::Outcome& outcome);
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,23 @@
+#pragma once
+
+// Reasons why a result cannot pass, whatever its expectations say.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "results/measure/outcome.hpp"
+#include "results/verdict/verdict.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::verdict {
+
+/// One sentence for each fault that could have hit something and did not. It says why.
+std::vector<std::string> faults_without_hit(const scenario::Scenario& scenario,
+                                            const measure::Outcome& outcome);
+
+/// One sentence for each fault with independent draws whose number of hits cannot be chance: it has a
+/// probability below 10^-9. Only a bug explains that.
+std::vector<std::string> faults_off_their_chance(const measure::Outcome& outcome);
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,294 @@
+#include "results/verdict/judge_facts.hpp"
+#include "results/verdict/beta.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <span>
+
+#include "base/rounded.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
+#include "results/verdict/doubt.hpp"
+#include "results/verdict/during.hpp"
+#include "results/verdict/facts.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+using measure::Fact;
+using measure::Outcome;
+using scenario::Expectation;
+using scenario::Scenario;
+
+constexpr double kNotSeen = std::numeric_limits<double>::quiet_NaN();
+
+/// The observed figure in the unit of the JSON.
+std::optional<double> shown(const Condition& condition, double observed) {
+  if (!condition.is_time()) return observed;
+  return std::isinf(observed) ? std::nullopt : std::optional(observed / kMillisecond);
+}
+
+std::string_view why_infinite(const Condition& condition) {
+  if (condition.metric == Metric::recovery)
+    return "nodes still lacked versions when the run ended (to wait longer, raise publish.deadline)";
+  return condition.metric == Metric::staleness ? "nodes served old values to the end" : "a version was lost";
+}
+
+/// Keeps all digits if the rounded time would reach or cross the bound.
+std::string time_beside(double bound, Duration time) {
+  const auto side = [bound](Duration span) { return static_cast<double>(span) <=> bound; };
+  return side(rounded_span(time)) == side(time) ? rounded_duration(time) : format_duration(time);
+}
+
+std::string in_words(const Condition& condition, double observed) {
+  if (std::isinf(observed) && condition.figure != nullptr) return "infinite";
+  if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition));
+  if (condition.is_time()) return time_beside(condition.bound, static_cast<Duration>(observed));
+  if (condition.is_share()) return rounded_share(observed);
+  return fmt::format("{:.15g}", observed);
+}
+
+/// Whether the rest of an interrupted run could still make a failing fact hold.
+bool may_turn(const Condition& condition, double observed) {
+  const Course course = course_of(condition);
+  if (course == Course::free) return true;
+  const bool too_low = observed < condition.bound || condition.comparison == Comparison::above;
+  return too_low == (course == Course::rising);
+}
+
+std::string why_no_figure(const checks::Figure& figure, const Outcome& outcome) {
+  if (!outcome.programs) return "only programs in [nodes] have this metric";
+  const std::optional<measure::Tally> tally = outcome.programs->tally_of(figure.name);
+  if (const auto why = outcome.programs->unjudged.find(figure.name); why != outcome.programs->unjudged.end())
+    return why->second;
+  if (tally)
+    return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
+                       tally->censored > 0 ? figure.censored : figure.none);
+  if (figure.zero == checks::Figure::Zero::wished && !figure.none.empty() && !outcome.programs->cut_short &&
+      !outcome.interrupted)
+    return std::string(figure.none);
+  const bool has_none = figure.story == checks::Figure::Story::version && !outcome.interrupted &&
+                        (outcome.versions.empty() || outcome.runs > 1);
+  return outcome.programs->cut_short || has_none ? why_no_version(outcome)
+                                                 : "the run does not show this figure";
+}
+
+std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
+  if (condition.figure != nullptr && (outcome.programs || condition.metric == Metric::figure))
+    return why_no_figure(*condition.figure, outcome);
+  if (condition.metric == Metric::messages) return "no node learned anything";
+  if (condition.metric == Metric::converged || condition.metric == Metric::staleness)
+    return "no node wrote anything";
+  if (condition.metric != Metric::recovery) return "no version has settled";
+  if (outcome.runs == 1) return "the run ended before the faults had healed";
+  return fmt::format("{} of {} runs ended before the faults had healed", outcome.recovery->unhealed,
+                     outcome.runs);
+}
+
+/// The verdict on one run. If there is doubt, the true figure lies between `fact.least` and `fact.greatest`.
+Verdict judge(const Condition& condition, const Fact& fact) {
+  if (std::isnan(fact.least) || std::isnan(fact.greatest)) return Verdict::inconclusive;
+  const bool least = condition.holds(fact.least);
+  const bool greatest = condition.holds(fact.greatest);
+  const bool between = fact.least < condition.bound && condition.bound < fact.greatest;
+  if (least != greatest || (between && condition.comparison == Comparison::equal))
+    return Verdict::inconclusive;
+  return least ? Verdict::pass : Verdict::fail;
+}
+
+/// The worst of the runs that the user asked for.
+struct Worst {
+  Verdict verdict = Verdict::pass;
+  std::size_t run = 0;
+  Fact fact = {kNotSeen, kNotSeen};
+};
+
+bool is_worse(const Condition& condition, double value, double than) {
+  switch (condition.comparison) {
+    case Comparison::at_least:
+    case Comparison::above:
+      return value < than;
+    case Comparison::at_most:
+    case Comparison::below:
+      return value > than;
+    case Comparison::equal:
+      break;
+  }
+  return std::abs(value - condition.bound) > std::abs(than - condition.bound);
+}
+
+Worst worst_of(const Condition& condition, std::span<const Fact> runs) {
+  Worst worst;
+  for (std::size_t run = 0; run < runs.size(); ++run) {
+    const Verdict verdict = judge(condition, runs[run]);
+    const bool as_bad = verdict == worst.verdict;
+    const bool is_less = as_bad && !is_worse(condition, runs[run].seen, worst.fact.seen);
+    if (run == 0 || (verdict <= worst.verdict && !is_less)) worst = {verdict, run, runs[run]};
+  }
+  return worst;
+}
+
+bool is_optional(const Scenario& scenario, std::size_t expectation) {
+  return scenario.expectations[expectation].source == Expectation::Source::optional;
+}
+
+/// False for rows of the first stores, which have only the figures of the merged runs.
+bool knows_each_run(const Outcome& outcome) { return outcome.runs == 1 || !outcome.facts.empty(); }
+
+/// What each run shows of one expectation.
+std::vector<Fact> by_run(const Scenario& scenario, std::size_t expectation, const Outcome& outcome) {
+  const std::vector<Fact> facts = outcome.facts.empty() ? facts_of(scenario, outcome) : outcome.facts;
+  std::vector<Fact> runs;
+  for (std::size_t i = expectation; i < facts.size(); i += scenario.expectations.size())
+    runs.push_back(facts[i]);
+  return runs;
+}
+
+std::string seen(const Condition& condition, const Worst& worst) {
+  const auto [least, greatest, value] = worst.fact;
+  const bool is_range = worst.verdict == Verdict::inconclusive && least < greatest;
+  if (!is_range) return "it is " + in_words(condition, value);
+  return fmt::format("it is between {} and {}", in_words(condition, least), in_words(condition, greatest));
+}
+
+/// Some runs are added only to decide rates. They do not make other expectations stricter. But an expectation
+/// fails if the added runs show that it fails in more than one run of 20.
+void look_at_added_runs(const Condition& condition, std::span<const Fact> added, Judged& judged) {
+  constexpr double kSeldom = 1.0 / 20;
+  constexpr double kError = 0.001;
+  const auto fails = static_cast<std::uint64_t>(std::ranges::count_if(
+      added, [&](const Fact& fact) { return judge(condition, fact) == Verdict::fail; }));
+  if (fails == 0) return;
+  judged.why +=
+      fmt::format("; of the {} runs that were added to decide rates, {} fail this", added.size(), fails);
+  if (binomial_at_least(fails, added.size(), kSeldom) <= kError) judged.verdict = Verdict::fail;
+}
+
+/// The figure of a run, or of one phase of it. Nothing if the condition wants few messages and no node
+/// learned anything.
+std::optional<double> observed(const Scenario& scenario, const Expectation& expectation,
+                               const Condition& condition, const Outcome& outcome) {
+  const bool wants_few =
+      condition.comparison == Comparison::at_most || condition.comparison == Comparison::below;
+  if (condition.metric == Metric::messages && wants_few && scenario.publish.versions > 0 &&
+      !anything_learned(outcome))
+    return {};
+  if (expectation.during.empty()) return observed_fact(condition, outcome, measure::summarize(outcome));
+  const Part part = part_during(expectation.during, scenario, outcome);
+  if (part.outcome.versions.empty() && !counts_messages(condition)) return {};
+  return observed_fact(condition, part.outcome, part.summary);
+}
+
+/// "node 3 lacks", or "nodes 3, 7 and 12 more lack".
+std::string who_lacks(const std::vector<NodeId>& nodes) {
+  constexpr std::size_t kMost = 5;
+  if (nodes.size() == 1) return fmt::format("node {} lacks", nodes[0]);
+  const std::span<const NodeId> named = std::span(nodes).first(std::min(nodes.size(), kMost));
+  const std::size_t more = nodes.size() - named.size();
+  return fmt::format("nodes {}{} lack", fmt::join(named, ", "),
+                     more == 0 ? "" : fmt::format(" and {} more", more));
+}
+
+/// Says in which keys nodes differ at the end of a run. Names only the first few keys.
+std::string apart(const Outcome& outcome, std::size_t run, double keys) {
+  constexpr int kMostKeys = 3;
+  if (keys == 0) return "all nodes that are up serve the same";
+  std::string text = fmt::format("nodes that are up differ in {} key{}", keys, keys == 1 ? "" : "s");
+  if (outcome.programs) return text;  // a finding says more
+  int shown = 0;
+  for (const measure::Apart& apart : outcome.served->apart)
+    if (apart.run == run && ++shown <= kMostKeys)
+      text += fmt::format("; {} the newest value of {} (version {}),{} since {}", who_lacks(apart.behind),
+                          quote(apart.key), apart.newest, apart.behind.size() > 1 ? " the first" : "",
+                          format_duration(apart.since));
+  return text;
+}
+
+/// The first thing that programs did wrong, for a condition on programs.
+std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
+  if (condition.figure == nullptr || !outcome.programs) return "";  // early stores did not keep them
+  for (const measure::Finding& finding : outcome.programs->findings)
+    if (finding.run == run && finding.figure == condition.figure->name) return ": " + finding.text;
+  return "";
+}
+
+}  // namespace
+
+std::vector<Fact> facts_of(const Scenario& scenario, const Outcome& run) {
+  std::vector<Fact> facts(scenario.expectations.size(), {kNotSeen, kNotSeen});
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    if (scenario.expectations[i].condition.is_rate()) continue;
+    const auto value = [&](const Outcome& outcome) {
+      return observed(scenario, scenario.expectations[i], scenario.expectations[i].condition, outcome)
+          .value_or(kNotSeen);
+    };
+    const double seen = value(run);
+    facts[i] = {seen, seen};
+    if (!in_doubt(run)) continue;
+    const auto [least, greatest] = std::minmax({value(at_best(run)), value(at_worst(run))});
+    facts[i] = {least, greatest, seen};
+  }
+  return facts;
+}
+
+std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenario, std::size_t expectation,
+                                                         const Outcome& outcome, Verdict least) {
+  const Condition& condition = scenario.expectations.at(expectation).condition;
+  if (condition.is_rate() || !knows_each_run(outcome)) return {};
+  std::vector<std::uint64_t> held;
+  for (const Fact& fact : by_run(scenario, expectation, outcome))
+    held.push_back(
+        judge(condition, fact) >= least || (is_optional(scenario, expectation) && std::isnan(fact.seen)) ? 1
+                                                                                                         : 0);
+  return held;
+}
+
+std::string why_no_version(const Outcome& outcome) {
+  if (outcome.programs && outcome.programs->cut_short) return "\"budget\" in [clients] cut a run short";
+  if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const measure::Finding& each) {
+        return each.flaw.kind == checks::kUnseen.kind;
+      }))
+    return "the read cannot show the versions of a node that restarted";
+  if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
+  return outcome.versions.empty() ? "no node acknowledged a version"
+                                  : "in some runs, no node acknowledged a version";
+}
+
+std::string nothing_during(const std::string& phase) {
+  return fmt::format("no version was published during {}", quote(phase));
+}
+
+void judge_fact(const Scenario& scenario, std::size_t expectation, const Condition& condition,
+                const Outcome& outcome, Judged& judged) {
+  const std::vector<Fact> runs = by_run(scenario, expectation, outcome);
+  const std::size_t asked = runs.size() - outcome.added;
+  const Worst worst = worst_of(condition, std::span(runs).first(asked));
+  const double value = worst.fact.seen;
+  if (std::isnan(value)) {
+    judged.why = judged.during.empty() ? why_unobserved(condition, outcome) : nothing_during(judged.during);
+    if (condition.figure != nullptr && outcome.programs) judged.why.insert(0, "not judged: ");
+    if (is_optional(scenario, expectation)) judged.verdict = Verdict::pass;
+    judged.is_waived = judged.verdict == Verdict::pass;
+    return;
+  }
+  judged.verdict = worst.verdict;
+  judged.observed = shown(condition, value);
+  judged.why =
+      condition.metric == Metric::converged ? apart(outcome, worst.run, value) : seen(condition, worst);
+  if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);
+  if (outcome.runs > 1 && knows_each_run(outcome))
+    judged.why += fmt::format(" in seed {}", outcome.seed + worst.run);
+  if (asked > 1) judged.why += fmt::format(", the worst of {} runs", asked);
+  if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(outcome);
+  look_at_added_runs(condition, std::span(runs).subspan(asked), judged);
+  if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
+  judged.verdict = Verdict::inconclusive;
+  judged.why += " so far";
+}
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,76 @@
+#pragma once
+
+// Judges what was measured: pass, fail or inconclusive.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/time.hpp"
+#include "results/measure/outcome.hpp"
+#include "results/verdict/intervals.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::verdict {
+
+/// In order of rank: the worst of several verdicts is the smallest.
+enum class Verdict { fail, inconclusive, pass };
+
+std::string_view to_string(Verdict verdict);
+
+using scenario::Comparison;
+using scenario::Condition;
+using scenario::Metric;
+
+/// One expectation, judged.
+struct Judged {
+  std::string that;
+  std::optional<double> observed;  ///< in the unit of the JSON (rates 0..1, latencies in ms); nothing if not
+                                   ///< observed, or infinite
+  std::optional<Interval> interval;  ///< of commit_rate
+  Verdict verdict = Verdict::inconclusive;
+  std::string why;          ///< one sentence for people; if inconclusive, it says what would decide it
+  std::string during = {};  ///< the phase it is about; empty: all of the run
+  scenario::Severity severity = scenario::Severity::fail;  ///< a warning does not affect the verdict
+  bool is_waived = false;  ///< it was not judged, but nobody asked for it, so it lets the run pass
+};
+
+/// The verdict on one result.
+struct Judgement {
+  Verdict verdict = Verdict::pass;
+  std::vector<Judged> expectations;
+  std::vector<std::string> reasons;  ///< why the verdict is at best inconclusive, whatever the expectations
+                                     ///< say: an interruption, no version to judge, faults without a hit
+  std::vector<std::string> bugs;     ///< findings that only a bug in Hearsay explains; then the verdict is at
+                                     ///< best inconclusive, and the exit code says "bug"
+};
+
+/// The probability that a command fails although all rates are good.
+inline constexpr double kWrongFail = 1.0 / 1'000;
+
+/// How many of the expectations are on rates.
+std::size_t count_rates(const scenario::Scenario& scenario);
+
+/// Whether `outcome` decides every expectation of `scenario` on a rate: pass or fail. `rates`: how many rates
+/// the command judges in all.
+bool rates_decided(const scenario::Scenario& scenario, const measure::Outcome& outcome, std::size_t rates);
+
+/// What one run shows for each expectation that is not on a rate. Call it for each run before runs are
+/// merged.
+std::vector<measure::Fact> facts_of(const scenario::Scenario& scenario, const measure::Outcome& run);
+
+/// For each run, 1 if the expectation held, else 0. Nothing if the expectation is on a rate, or if the
+/// outcome has no facts of single runs. `least` is the lowest verdict that counts as held.
+std::optional<std::vector<std::uint64_t>> runs_that_hold(const scenario::Scenario& scenario,
+                                                         std::size_t expectation,
+                                                         const measure::Outcome& outcome,
+                                                         Verdict least = Verdict::pass);
+
+/// Judges `outcome` by the expectations of `scenario` and its faults' evidence. `rates`: how many rates the
+/// command judges in all.
+Judgement judge(const scenario::Scenario& scenario, const measure::Outcome& outcome, std::size_t rates = 1);
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,27 @@
+#include "example/flood.cpp"  // from docs/add-a-protocol.md
+
+#include <gtest/gtest.h>
+
+#include "engine/engine.hpp"
+#include "tests/support/written.hpp"
+
+namespace hearsay::engine {
+namespace {
+
+/// The initiator tells 10 nodes, and each of them tells 10.
+TEST(Example, SpreadsAVersion) {
+  const scenario::Scenario scenario =
+      testing::written("cluster.nodes = 10\ngossip.fanout = 10\npublish.versions = 1\n");
+  Observer observer;
+  Engine engine(scenario, {}, observer, protocol::flood().make(scenario.gossip));
+  while (!engine.done()) {
+    const std::span<Event> due = engine.take(engine.end());
+    engine.happen(due.front().at, due);
+  }
+  const measure::Outcome outcome = engine.finish(false);
+  EXPECT_EQ(outcome.versions[0].holding, 10U);
+  EXPECT_EQ(outcome.messages.sent, 110U);
+}
+
+}  // namespace
+}  // namespace hearsay::engine

@@ -1,0 +1,64 @@
+#include "tests/engine/virtual_world.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace hearsay::engine {
+namespace {
+
+World world_of(bool for_clients) {
+  return {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
+          .least_latency = kMicrosecond,
+          .has_sockets = for_clients};
+}
+
+}  // namespace
+
+VirtualWorld::VirtualWorld(scenario::Scenario scenario, bool for_clients)
+    : scenario_(std::move(scenario)), engine_(scenario_, world_of(for_clients), *this) {}
+
+bool VirtualWorld::take_next(Tick last) {
+  const std::span<Event> due = engine_.take(last);
+  if (due.empty()) return false;
+  now_ = due.front().at;
+  engine_.happen(now_, due);
+  return true;
+}
+
+void VirtualWorld::pass(Tick until) {
+  while (take_next(until)) continue;
+  now_ = until;
+}
+
+measure::Outcome VirtualWorld::run() {
+  while (!engine_.done() && take_next(engine_.end())) continue;
+  return engine_.finish(false);
+}
+
+bool VirtualWorld::tell(NodeId node, Version version) {
+  const Slot slot = engine_.admit(version, now_).value();
+  engine_.hear_outsider(now_, node, {.tells = Versions(slot)});
+  return !engine_.reply().known;
+}
+
+std::vector<measure::Event> VirtualWorld::all(measure::Event::Kind kind) const {
+  std::vector<measure::Event> events;
+  std::ranges::copy_if(events_, std::back_inserter(events),
+                       [kind](const measure::Event& event) { return event.kind == kind; });
+  return events;
+}
+
+std::vector<Change> VirtualWorld::changes() const {
+  std::vector<Change> changes;
+  for (const measure::Event& event : events_)
+    if (event.kind == measure::Event::Kind::down || event.kind == measure::Event::Kind::up)
+      changes.push_back({event.at, event.to, event.kind == measure::Event::Kind::up});
+  return changes;
+}
+
+void VirtualWorld::learned(Version version, Tick at, NodeId holders, bool commits) {
+  learned_.push_back({at, version, holders, commits});
+}
+
+}  // namespace hearsay::engine
