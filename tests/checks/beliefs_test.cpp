@@ -49,7 +49,7 @@ TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   believes(1, 2, false, 17);
   EXPECT_EQ(figure(kDetection).greatest, 7 * kSecond);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
-  EXPECT_TRUE(failures_in(found_).empty());
+  EXPECT_TRUE(mistakes_in(found_).empty());
 }
 
 TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
@@ -146,7 +146,7 @@ TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
     believes(0, 2, false, at + 1);
     EXPECT_EQ(figure(kReturns).sum, at == 40 ? 1 : 2);
     EXPECT_EQ(found_.findings_of(at == 40 ? kWarning : kMistaken).at(0).flaw.kind, "comes-back");
-    EXPECT_EQ(failures_in(found_).empty(), at == 40);
+    EXPECT_EQ(mistakes_in(found_).empty(), at == 40);
   }
 }
 

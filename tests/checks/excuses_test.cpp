@@ -55,8 +55,7 @@ class Harmed {
                           .node = node,
                           .what = NodeChange::What::crashed,
                           .was_up = true,
-                          .how = "ended",
-                          .is_fatal = bug == Bug::segfault});
+                          .ending = Ending::of_wait(bug == Bug::segfault ? SIGSEGV : 1 << 8)});
   }
 
   measure::Programs end(const std::vector<measure::Finding>& without = {}) {
@@ -77,7 +76,7 @@ class Harmed {
     fault.window.at = at;
     if (harm == Harm::clock) fault.effect = scenario::Effect::steps;
     for (const char* that : {"missing == 0", "crashes == 0", "forbidden == 0"})
-      scenario.expectations.push_back({that, {}});
+      scenario.expectations.push_back(scenario::expectation_that(that, {}, {}, figures()));
     return scenario;
   }
 
@@ -109,7 +108,7 @@ RC_GTEST_PROP(Excuses, AnAddedFaultExcusesNothingOutsideOfItsScope, ()) {
   if (harmed_at < wrong_at) run.harm();
   run.show(bug, wrong, wrong_at);
   if (harmed_at > wrong_at) run.harm();
-  RC_ASSERT(failures_in(run.end()).empty() == may_explain(harm, bug, harmed == wrong, wrong_at - harmed_at));
+  RC_ASSERT(mistakes_in(run.end()).empty() == may_explain(harm, bug, harmed == wrong, wrong_at - harmed_at));
 }
 
 TEST(Excuses, EndWhenTheClusterHasBeenRightForAWhile) {
@@ -145,21 +144,6 @@ TEST(Excuses, ARunWithoutFindingsNeedsNoSecondRun) {
   run.harm();
   run.end();
   EXPECT_EQ(run.run().second_runs, 0);
-}
-
-TEST(Causes, AFindingNamesAFaultOnlyIfARunWithoutItLacksThatFinding) {
-  scenario::Scenario scenario = written_server();
-  scenario.faults.emplace_back().name = "nap";
-  scenario.expectations.push_back({"missing == 0", {}});
-  for (const bool shows_without : {false, true}) {
-    measure::Programs found = {{{.text = "\"nap\" killed it", .flaw = kNotRecovered, .figure = "missing"}}};
-    std::vector<measure::Finding> without(shows_without ? 1 : 0,
-                                          {.text = "it lacks one", .flaw = kNotKept, .figure = "missing"});
-    verify_causes(
-        scenario, [&](const auto&) { return without; }, found);
-    EXPECT_EQ(found.findings[0].flaw.kind, shows_without ? "not-kept" : "not-recovered");
-    EXPECT_EQ(found.findings[0].text.find("nap") == std::string::npos, shows_without);
-  }
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ TEST(Forbid, CountsEachNodeOnceAndTellsTheFirstLineFirst) {
   run.add(history::LogLine{4 * kSecond, 1, "a panic"});
   const measure::Programs found = run.end();
   EXPECT_EQ(found.tally_of("forbidden").value().sum, 2);
-  EXPECT_EQ(failures_in(found).at(0).text, "node 2 logged a forbidden line at 2s: \"an ERROR\"");
+  EXPECT_EQ(mistakes_in(found).at(0).text, "node 2 logged a forbidden line at 2s: \"an ERROR\"");
 }
 
 TEST(Forbid, IsZeroIfNoLineFitsAndAbsentWithoutAPattern) {

@@ -15,7 +15,7 @@ class WrittenMap : public ::testing::Test {
  protected:
   static std::string kinds_in(const measure::Programs& found) {
     std::string kinds;
-    for (const measure::Finding& finding : failures_in(found)) kinds += finding.flaw.kind;
+    for (const measure::Finding& finding : mistakes_in(found)) kinds += finding.flaw.kind;
     return kinds;
   }
 
@@ -46,7 +46,7 @@ TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
   run_.read(5 * kSecond, 0, {});
   run_.read(5 * kSecond, 1, {});
   run_.read_all(9 * kSecond, {first});
-  EXPECT_EQ(failures_in(run_.end()).at(0).text,
+  EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
             "a deleted key comes back: in the end, key 1 is 1 on all nodes. Node 0 wrote 1 at 1s. Node 1 "
             "served that at 2s, and deleted the key at 4s. Node 2 kept 1, and node 1 served it again at 9s");
 }
@@ -95,7 +95,7 @@ TEST_F(WrittenMap, AKeyVanishesOnlyByADelete) {
   run_.read_all(9 * kSecond, {});
   const measure::Programs found = run_.end();
   EXPECT_EQ(kinds_in(found), "write-lost");
-  EXPECT_THAT(failures_in(found).at(0).text, HasSubstr("no node serves key 1"));
+  EXPECT_THAT(mistakes_in(found).at(0).text, HasSubstr("no node serves key 1"));
 }
 
 TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
@@ -103,7 +103,7 @@ TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
   const Slot other = run_.write(kSecond, 1, 1);
   run_.read_all(9 * kSecond, {one});
   run_.read(9 * kSecond, 1, {other});
-  EXPECT_EQ(failures_in(run_.end()).at(0).text,
+  EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
             "nodes differ in key 1 in the end: nodes 0 and 2 serve 1; node 1 serves 2. Of its writes, node 0 "
             "wrote 1 at 1s; node 1 wrote 2 at 1s");
 }

@@ -86,7 +86,7 @@ class Written {
                            const std::vector<measure::Finding>& without = {}) {
     checks_.finish(why_broken_off);
     apply_excuses(
-        scenario_, history_.excuses().all(), [&](const auto&) { return ++second_runs, without; }, found_);
+        scenario_, history_.excuses().all(), [&](const auto&) { return ++second_runs, &without; }, found_);
     checks_.count();
     return found_;
   }

@@ -20,8 +20,7 @@ const std::string kScenario =
 scenario::Scenario named(const std::vector<std::string>& phases) {
   scenario::Scenario scenario = testing::written(kScenario);
   for (const std::string& phase : phases) {
-    scenario::Expectation expectation;
-    expectation.that = "messages.sent > 0";
+    scenario::Expectation expectation = scenario::expectation_that("messages.sent > 0");
     expectation.during = phase;
     scenario.expectations.push_back(expectation);
   }

@@ -10,7 +10,6 @@
 
 #include "base/errors.hpp"
 #include "faults/kinds.hpp"
-#include "results/verdict/verdict.hpp"
 #include "scenario/reader.hpp"
 #include "tests/support/written.hpp"
 
@@ -22,10 +21,6 @@ void read_everything(std::string_view text, const std::vector<std::string>& sett
   static const scenario::Known known = testing::all_known();
   const scenario::Scenario read = scenario::read_text(text, "fuzz.toml", known, settings);
   static_cast<void>(faults::problems(read));
-
-  const std::vector<std::string> names = scenario::names(read.faults);
-  for (const scenario::Expectation& expectation : read.expectations)
-    static_cast<void>(verdict::parse_condition(expectation.that, expectation.where, names));
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ TracedEnd traced_end_of(const std::string& command, Duration hangs_after = 20 * 
   } catch (const NeverPauses&) {
     end.hangs = true;
   }
-  end.stack = fmt::format("{}", fmt::join(node.take_stack(end.hangs), "\n"));
+  for (const Frame& frame : node.take_stack(end.hangs)) end.stack += frame.text() + '\n';
   return end;
 }
 

@@ -35,8 +35,8 @@ void Machines::work() {
     if (node->next() <= now_) node->run(now_);
     while (const std::optional<std::string> line = node->standard().take_line())
       lines.push_back({now_, *line});
-    if (const std::string how = node->ending(); !how.empty() && how != Node::kSucceeded)
-      lines.push_back({now_, how});
+    if (const std::optional<Ending> ending = node->ending(); ending && !ending->has_status(0))
+      lines.push_back({now_, ending->words});
   }
   for (const auto& stack : stacks_)
     for (net::Packet& packet : stack->take_packets())

@@ -24,7 +24,7 @@ std::vector<Line> written_by(const std::string& command, std::uint64_t seed) {
   node.start(now);
   while (node.runs()) {
     while (const auto line = node.standard().take_line()) lines.push_back({now, *line});
-    if (!node.ending().empty() || node.next() == kNever) break;
+    if (node.ending() || node.next() == kNever) break;
     now = std::max(now, node.next());
     node.run(now);
   }

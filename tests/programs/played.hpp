@@ -12,6 +12,7 @@
 
 #include "programs/checks/checks.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
 #include "programs/maelstrom/client.hpp"
 #include "programs/maelstrom/hints.hpp"
 #include "programs/maelstrom/protocol.hpp"
@@ -188,7 +189,7 @@ class Played {
                           .blame = std::bind_front(&Played::blame, this)}};
 };
 
-inline bool fails(const measure::Programs& found) { return !checks::failures_in(found).empty(); }
+inline bool fails(const measure::Programs& found) { return !checks::mistakes_in(found).empty(); }
 
 /// The kinds of these findings, each once, in order.
 inline std::vector<std::string> kinds_of(const std::vector<measure::Finding>& findings) {

@@ -99,7 +99,7 @@ TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
     }
   for (const char* part : {"\"settle\"", "\"poke\"", "\"remove\"", "\"unreachable\"", "\"one-way\"",
                            "step = ", "address = \"new\"", "state = \"wipe\"", "moment = \"busy\"",
-                           "nodes = \"*\"", "nodes = 0\n", "from = ", "protocol = \"udp\"", "port = 7946"})
+                           "nodes = 0\n", "from = ", "protocol = \"udp\"", "port = 7946"})
     EXPECT_THAT(all, HasSubstr(part));
 }
 
@@ -111,8 +111,9 @@ TEST(DrawnRows, OfAServerAreValidAndDelayWhatANodeSentBeforeItsRestart) {
     for (const search::Step& delay : row.test.steps) {
       if (!delay.name.starts_with("last words")) continue;
       const auto is_outlasted = [&](const search::Step& down) {
-        return down.effect() == scenario::Effect::stops && down.at() >= delay.at() &&
-               down.at() + down.length().value_or(kMinute) < delay.at() + delay.time("delay").value();
+        return down.effect == scenario::Effect::stops && down.at() >= delay.at() &&
+               down.at() + down.length().value_or(kMinute) <
+                   delay.at() + delay.get<DurationModel>("delay").low;
       };
       EXPECT_TRUE(std::ranges::any_of(row.test.steps, is_outlasted)) << row.test.seed;
       ++outlasting;
@@ -125,11 +126,11 @@ TEST(DrawnRows, DestroyFewerThanHalfOfTheNodesAndNeverTheOnlyContact) {
   for (const Row& row : drawn_rows(described("env.SEED = '{first}'\n"), 100)) {
     NodeId destroyed = 0;
     for (const search::Step& step : row.test.steps)
-      if (const faults::Drawing* drawing = search::drawing_of(step);
-          drawing != nullptr && drawing->place == faults::Drawing::Place::destruction) {
+      if (step.drawing != nullptr && step.drawing->place == faults::Drawing::Place::destruction) {
         ++destroyed;
-        EXPECT_NE(*step.keys.find("nodes")->node.as<std::int64_t>(), 0);
+        EXPECT_NE(step.get<scenario::Selector>("nodes"), scenario::Selector::of_nodes({0}));
       }
+
     EXPECT_LT(2 * destroyed, row.test.nodes);
   }
 }

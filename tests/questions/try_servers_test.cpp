@@ -132,7 +132,7 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
         EXPECT_NO_THROW(scenario_of(row, subject)) << toml_of(row, subject);
         EXPECT_THAT(toml_of(row, subject), Not(HasSubstr("maelstrom")));
         const bool kills = std::ranges::count(row.test.steps, "kill", &search::Step::kind) > 0;
-        EXPECT_FALSE(kills && row.test.versions > 0 && !subject.crash && row.is_durable())
+        EXPECT_FALSE(kills && row.test.versions > 0 && !subject.crash && row.test.is_durable)
             << "only --crash says that versions are stored";
       }
     }

@@ -73,7 +73,7 @@ TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
   test.steps.push_back(
       step_of("cut", "partition", "between = [[[5, 6], [0, 1]]]\nport = 80", kMinute, 40 * kSecond));
   test.steps.push_back(step_of("off", "power-off", "nodes = '*'\nstate = 'wipe'", 2 * kMinute, 9 * kSecond));
-  test.set_time("clients", "quiet", 5 * kMinute);
+  test.quiet = 5 * kMinute;
   FailsIf oracle([](const TestCase& each) {
     const Step* const cut = step_named(each, "cut");
     return cut != nullptr && cut->length() > 15 * kSecond && step_named(each, "off") != nullptr &&
@@ -88,6 +88,37 @@ TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
                                                   ::testing::Not(::testing::HasSubstr("port")),
                                                   ::testing::Not(::testing::HasSubstr("\"*\"")),
                                                   ::testing::HasSubstr("quiet = \"5m\"")));
+}
+
+/// The bug needs the step and three nodes, whichever nodes the step names.
+RC_GTEST_PROP(Minimize, RenumberingTheNodesLeavesTheSizeOfTheSmallestRun, ()) {
+  const auto [kind, keys] = *rc::gen::elementOf(std::vector<std::pair<std::string, std::string>>{
+      {"pause", "nodes = {0}"},
+      {"kill", "nodes = [{0}, {1}]"},
+      {"partition", "between = [{0}, {1}]"},
+      {"drop", "probability = 1\nfrom = {0}\nto = {1}"},
+      {"reset", "probability = 1\nopened_by = {0}"},
+      {"action", "do = 'meet'\nnodes = {0}\ntarget = {1}"},
+      {"dns", "how = 'missing'\nnames = ['n{0}']\nnodes = {1}"}});
+  const auto nodes =
+      *rc::gen::unique<std::vector<NodeId>>(2, rc::gen::resize(100, rc::gen::inRange<NodeId>(0, 7)));
+  const scenario::Scenario program = runner::load_text(
+      "[nodes]\ncommand = 'it'\nport = 80\nmembers = { log = 'up (.+)', gone = 'down (.+)' }\nactions.meet = "
+      "{ run = 'meet {target}' }",
+      "it", {});
+  TestCase test = TestCase::of(program);
+  test.nodes = 7;
+  test.steps = {step_of("step", kind, fmt::format(fmt::runtime(keys), nodes[0], nodes[1]), kSecond, kSecond)};
+  FailsIf oracle([](const TestCase& each) {
+    try {
+      return runner::load_text(each.toml(), "it", {}).faults.size() == 1 && each.nodes >= 3;
+    } catch (const InputError&) {
+      return false;
+    }
+  });
+  RC_ASSERT(
+      minimize(test, oracle, {.is_expensive = true, .only_thresholds = true, .program = program.programs})
+          .test.nodes == 3U);
 }
 
 TEST(TestCases, AreScenarioFilesInBothDirections) {

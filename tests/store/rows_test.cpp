@@ -80,11 +80,8 @@ auto parts(const measure::Apart& apart) {
 }
 
 auto parts(const measure::Finding& finding) {
-  const auto& [run, text, flaw, version, node, at, log, figure, quoted, scope, lacking, mark, excused] =
-      finding;
-  static_cast<void>(std::tie(log, quoted, scope, lacking, mark, excused));
-  const auto& [kind, should] = flaw;
-  return std::tuple(run, text, kind, should, version, node, at, figure);
+  return std::tuple(finding.run, finding.text, finding.flaw.kind, finding.flaw.should, finding.version,
+                    finding.node, finding.at, finding.figure);
 }
 
 template <typename Record>

@@ -9,7 +9,9 @@ namespace {
 
 const Location kWhere{"x.toml", 31, 9};
 
-Condition parse(const std::string& text) { return parse_condition(text, kWhere, {"bad wifi", "kill-1"}); }
+Condition parse(const std::string& text) {
+  return scenario::parse_condition(text, kWhere, {"bad wifi", "kill-1"});
+}
 
 std::string error_of(const std::string& text) {
   try {
@@ -156,7 +158,7 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
 
 TEST(Condition, ColumnsCountCharactersNotBytes) {
   try {
-    parse_condition("fault.ö.hit ? 1", kWhere, {"ö"});
+    scenario::parse_condition("fault.ö.hit ? 1", kWhere, {"ö"});
     FAIL();
   } catch (const InputError& error) {
     EXPECT_EQ(error.problems().at(0).where.column, 21U);

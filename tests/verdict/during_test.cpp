@@ -90,7 +90,7 @@ TEST(During, APhaseThatNoVersionFellIntoDecidesNothing) {
 }
 
 std::string refusal(const std::string& that) {
-  return not_of_a_phase(parse_condition(that, Location{}, {"wifi"})).value_or("none");
+  return not_of_a_phase(scenario::parse_condition(that, Location{}, {"wifi"})).value_or("none");
 }
 
 TEST(During, IsOfWhatIsKnownByPhase) {

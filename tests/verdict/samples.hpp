@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "programs/checks/kinds.hpp"
 #include "results/measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 #include "scenario/scenario.hpp"
@@ -16,7 +17,8 @@ inline scenario::Scenario expecting(const std::vector<std::string>& texts) {
   scenario::Scenario scenario;
   scenario.cluster.nodes = 10;
   for (const std::string& text : texts) {
-    scenario.expectations.push_back({text, Location{"x.toml", 31, 9}});
+    scenario.expectations.push_back(scenario::expectation_that(
+        text, Location{"x.toml", 31, 9}, {"wifi", "bad wifi", "loss", "split"}, checks::figures()));
   }
   return scenario;
 }

@@ -25,7 +25,7 @@ TEST(Severity, AWarningIsJudgedButHasNoSay) {
 
 TEST(Severity, OthersKeepTheirs) {
   scenario::Scenario scenario = warning("lost == 0");
-  scenario.expectations[1].that = "lost == 0";
+  scenario.expectations[1].condition = scenario::expectation_that("lost == 0").condition;
   EXPECT_EQ(judge(scenario, outcome_of(19, 1)).verdict, Verdict::fail);
 }
 

@@ -66,7 +66,8 @@ Report of_go(Lines lines) {
 /// Rust prints a trace only on demand, so the file stands for the frame. A later panic is often only that of
 /// a thread which has waited for the first one.
 Report of_rust(Lines lines) {
-  static const Pattern panic(R"(^thread '.*' .*panicked at (?:'(.*)', )?(?:\S*?src/)?(\S+?):\d+:\d+:?$)");
+  static const Pattern panic(
+      R"(^thread '.*' .*panicked at (?:'(.*)', )?(?:/\S*/src/|src/)?(\S+?):\d+:\d+:?$)");
   for (std::size_t i = 0; i < lines.size(); ++i)
     for (const std::vector<std::string_view>& groups : panic.groups_in(lines[i])) {
       const std::string_view message = groups[0].empty() && i + 1 < lines.size() ? lines[i + 1] : groups[0];
@@ -115,16 +116,18 @@ Report of_python(Lines lines) {
 /// Node.js ends the report of an uncaught exception with its version.
 Report of_node(Lines lines) {
   static const Pattern version(R"(^Node\.js v\d)");
+  static const Pattern error(R"(^\w*(?:Error|Exception)\b)");
   static const Pattern caret(R"(^\s*\^+$)");
   static const Pattern frame(R"(^\s+at (?:async |new )?(?:(?:\S+\.)?([^\s.<]+) .*\(|.*/([^/]+):\d+:\d+\)?))");
   static const Pattern runtime(R"([ (]node:|\(<anonymous>\))");
   const std::size_t end = last_line_with(version, lines);
   if (end == lines.size()) return {};
-  const std::size_t first = last_line_with(caret, lines.first(end));
-  for (std::size_t i = first + 1; i < end; ++i)
-    if (!trimmed(lines[i]).empty())
-      return {{first, without_data(lines[i]), first_frame(lines.subspan(i, end - i), frame, runtime)}};
-  return {};
+  lines = lines.first(end);
+  std::size_t first = last_line_with(error, lines);
+  if (first == end) first = last_line_with(caret, lines) + 1;  // it threw no Error
+  while (first < end && trimmed(lines[first]).empty()) ++first;
+  if (first >= end) return {};
+  return {{first, without_data(lines[first]), first_frame(lines.subspan(first), frame, runtime)}};
 }
 
 Report of_ruby(Lines lines) {

@@ -71,7 +71,7 @@ Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t se
 }
 
 std::vector<std::string> row_names() {
-  Subject maelstrom = {.command = "", .workload = "broadcast", .crash = true, .from = "old"};
+  Subject maelstrom = {.command = "new", .workload = "broadcast", .crash = true, .from = "old"};
   Subject server = maelstrom;
   server.workload = scenario::kWorkloadOfMaps;
   server.file.programs.transport = scenario::Transport::packets;

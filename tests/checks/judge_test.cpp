@@ -1,0 +1,182 @@
+#include "programs/checks/judge.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "programs/checks/signature.hpp"
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using history::NodeChange;
+using measure::Finding;
+using ::testing::ElementsAre;
+
+constexpr NodeId kJudgedNodes = 5;
+
+/// Five servers that must log no ERROR, with one fault called "nap".
+scenario::Scenario five_servers(const std::vector<std::string>& expectations = {}) {
+  scenario::Scenario scenario = written_server();
+  scenario.cluster.nodes = kJudgedNodes;
+  scenario.programs.checks.parameters["forbid"] = std::string("ERROR|^panic");
+  scenario.faults.emplace_back().name = "nap";
+  for (const std::string& that : expectations)
+    scenario.expectations.push_back(scenario::expectation_that(that, {}, {}, figures()));
+  return scenario;
+}
+
+void crash(Written& run, NodeId node, Tick at, const Ending& ending = Ending::of_wait(SIGSEGV)) {
+  run.add(NodeChange{
+      .at = at, .node = node, .what = NodeChange::What::crashed, .was_up = true, .ending = ending});
+}
+
+/// What goes wrong in a run with one write at node 0.
+struct Troubles {
+  std::vector<NodeId> loggers = {};  // each logs "ERROR the index is corrupt"
+  std::vector<NodeId> crashers = {};
+  std::vector<NodeId> lackers = {};
+  bool has_kill = false;
+
+  static Troubles drawn() {
+    const auto some = [] {
+      return *rc::gen::resize(2, rc::gen::unique<std::vector<NodeId>>(
+                                     rc::gen::resize(100, rc::gen::inRange<NodeId>(1, kJudgedNodes))));
+    };
+    return {some(), some(), some(), *rc::gen::arbitrary<bool>()};
+  }
+
+  /// `slow` also log "ERROR the disk is slow", before all else.
+  measure::Programs run(const scenario::Scenario& scenario, const std::vector<NodeId>& slow = {}) const {
+    Written written(scenario);
+    for (const NodeId node : slow) written.add(history::LogLine{kSecond, node, "ERROR the disk is slow"});
+    written.write(2 * kSecond, 0);
+    if (has_kill) {
+      written.add(NodeChange{
+          .at = 3 * kSecond, .node = 1, .what = NodeChange::What::killed, .by = 1, .was_up = true});
+      for (const auto what : {NodeChange::What::starts, NodeChange::What::ready})
+        written.add(NodeChange{4 * kSecond, 1, what});
+    }
+    for (const NodeId node : loggers)
+      written.add(history::LogLine{5 * kSecond, node, "ERROR the index is corrupt"});
+    for (const NodeId node : crashers) crash(written, node, 9 * kSecond);
+    for (NodeId node = 0; node < kJudgedNodes; ++node)
+      if (written.history().is_up(node))
+        written.read(50 * kSecond, node,
+                     std::ranges::count(lackers, node) > 0 ? std::vector<Slot>() : std::vector<Slot>{0});
+    return written.end();
+  }
+};
+
+using Ruled = std::tuple<std::string, NodeId, Standing, std::set<Fate>>;
+
+std::vector<Ruled> ruled(const scenario::Scenario& scenario, const std::vector<Finding>& findings,
+                         std::string_view without = "") {
+  std::vector<Ruled> all;
+  for (const Ruling& each : judge(scenario, findings).all)
+    if (const std::string signature = signature_of(each.finding);
+        without.empty() || !signature.starts_with(without))
+      all.emplace_back(signature, each.finding.node, each.standing, each.finding.blamed);
+  return all;
+}
+
+std::vector<Standing> standings(const scenario::Scenario& scenario, const measure::Programs& found) {
+  std::vector<Standing> all;
+  for (const Ruling& each : judge(scenario, found.findings).all) all.push_back(each.standing);
+  return all;
+}
+
+RC_GTEST_PROP(Judge, AKnownFindingChangesNoOtherRuling, ()) {
+  constexpr const char* kSlow = "forbidden-line: ERROR the disk is slow";
+  scenario::Scenario scenario = five_servers({fmt::format("forbidden <= {}", *rc::gen::inRange(0, 3))});
+  scenario.search.known[kSlow] = "reported";
+  const Troubles troubles = Troubles::drawn();
+  const std::vector<NodeId> slow = Troubles::drawn().loggers;
+  RC_ASSERT(ruled(scenario, troubles.run(scenario, slow).findings, kSlow) ==
+            ruled(scenario, troubles.run(scenario).findings));
+}
+
+RC_GTEST_PROP(Judge, AFindingThatIsAllowedOrWarnsChangesNoOtherFigure, ()) {
+  const bool warns = *rc::gen::arbitrary<bool>();
+  scenario::Scenario scenario = five_servers({warns ? "forbidden == 0" : "forbidden <= 5"});
+  if (warns) scenario.expectations[0].severity = scenario::Severity::warn;
+  const Troubles troubles = Troubles::drawn();
+  const measure::Programs with = troubles.run(scenario, {0, 1, 2});
+  const measure::Programs without = troubles.run(scenario);
+  RC_ASSERT(ruled(scenario, with.findings, "forbidden") == ruled(scenario, without.findings, "forbidden"));
+  RC_ASSERT(judge(scenario, with.findings).has_new_failure() ==
+            !(troubles.crashers.empty() && troubles.lackers.empty()));
+  for (const Figure* figure : figures())
+    RC_ASSERT(figure->name == kForbidden || with.tally_of(figure->name) == without.tally_of(figure->name));
+}
+
+RC_GTEST_PROP(Judge, GarbledTextsChangeNoRulingAndNoBlame, ()) {
+  const scenario::Scenario scenario = five_servers({"forbidden <= 1"});
+  const std::vector<Finding> findings = Troubles::drawn().run(scenario).findings;
+  std::vector<Finding> garbled = findings;
+  for (Finding& finding : garbled)
+    finding.text = finding.flaw.should = "\"nap\" " + *rc::gen::arbitrary<std::string>();
+  RC_ASSERT(ruled(scenario, garbled) == ruled(scenario, findings));
+}
+
+TEST(Judge, AFindingKnowsTheFaultThatItsTextNames) {
+  const measure::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(five_servers());
+  EXPECT_THAT(found.findings_of(kMissing).at(0).text, ::testing::HasSubstr("\"nap\" killed"));
+  EXPECT_THAT(found.findings_of(kMissing).at(0).blamed, ElementsAre(1));
+}
+
+TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {
+  const scenario::Scenario scenario = five_servers({"forbidden <= 1"});
+  const measure::Programs found = Troubles{.loggers = {1}}.run(scenario, {1});
+  EXPECT_EQ(found.count_of(kForbidden), 1U);
+  EXPECT_THAT(standings(scenario, found), ElementsAre(Standing::allowed, Standing::allowed));
+}
+
+TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {
+  for (const NodeId crasher : {0U, 3U}) {
+    const scenario::Scenario scenario = five_servers();
+    const measure::Programs found = Troubles{.crashers = {crasher}, .lackers = {1, 2, 3, 4}}.run(scenario);
+    EXPECT_THAT(standings(scenario, found),
+                ElementsAre(Standing::fails, crasher == 0 ? Standing::follows : Standing::fails));
+  }
+}
+
+TEST(Judge, AClusterCannotGoOnWithoutAMajority) {
+  const scenario::Scenario scenario = five_servers();
+  EXPECT_EQ(judge(scenario, Troubles{.crashers = {1, 2}}.run(scenario).findings).fell_at, kNever);
+  EXPECT_EQ(judge(scenario, Troubles{.crashers = {1, 2, 3}}.run(scenario).findings).fell_at, 9 * kSecond);
+  const scenario::Scenario allowing = five_servers({"crashes <= 3"});
+  EXPECT_EQ(judge(allowing, Troubles{.crashers = {1, 2, 3}}.run(allowing).findings).fell_at, kNever);
+}
+
+TEST(Judge, TheReportOfACrashIsNoFailureOfItsOwn) {
+  const scenario::Scenario scenario = five_servers();
+  Written run(scenario);
+  for (const char* line : {"ERROR the index is corrupt", "panic: no ring", "goroutine 1 [running]:"})
+    run.add(history::LogLine{kSecond, 2, line});
+  crash(run, 2, kSecond, Ending::of_wait(2 << 8));
+  EXPECT_THAT(standings(scenario, run.end()),
+              ElementsAre(Standing::fails, Standing::fails, Standing::follows));
+}
+
+TEST(Judge, AFailureOfARoundStaysThoughTheNextRoundMendsIt) {
+  Written run(five_servers());
+  run.write(kSecond, 0);
+  run.read_all(5 * kSecond, {0});
+  run.read(6 * kSecond, 3, {});
+  run.add(history::Round{20 * kSecond, true, 2 * kSecond});
+  EXPECT_EQ(run.checks().open_failures().size(), 1U);
+  run.checks().keep_open_failures();
+  EXPECT_TRUE(run.checks().open_failures().empty());
+  run.add(history::Round{20 * kSecond, false});
+  run.read_all(30 * kSecond, {0});
+  EXPECT_EQ(run.end().count_of(kMissing), 1U);
+}
+
+}  // namespace
+}  // namespace hearsay::checks
