@@ -56,6 +56,7 @@ struct Troubles {
     Written written(scenario);
     for (const NodeId node : slow) written.add(history::LogLine{kSecond, node, "ERROR the disk is slow"});
     written.write(2 * kSecond, 0);
+    if (has_kill) written.read(2 * kSecond, 1, {0});
     if (has_kill) {
       written.add(NodeChange{
           .at = 3 * kSecond, .node = 1, .what = NodeChange::What::killed, .by = 1, .was_up = true});

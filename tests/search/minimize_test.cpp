@@ -84,7 +84,7 @@ TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
   ASSERT_EQ(found.test.steps.size(), 2U);
   EXPECT_LE(found.test.steps[0].length(), 19 * kSecond);
   EXPECT_LE(found.test.steps[0].at(), 3 * kSecond);
-  EXPECT_THAT(found.test.toml(), ::testing::AllOf(::testing::HasSubstr("state = \"keep\""),
+  EXPECT_THAT(found.test.toml(), ::testing::AllOf(::testing::Not(::testing::HasSubstr("wipe")),
                                                   ::testing::Not(::testing::HasSubstr("port")),
                                                   ::testing::Not(::testing::HasSubstr("\"*\"")),
                                                   ::testing::HasSubstr("quiet = \"5m\"")));
@@ -99,7 +99,7 @@ RC_GTEST_PROP(Minimize, RenumberingTheNodesLeavesTheSizeOfTheSmallestRun, ()) {
       {"drop", "probability = 1\nfrom = {0}\nto = {1}"},
       {"reset", "probability = 1\nopened_by = {0}"},
       {"action", "do = 'meet'\nnodes = {0}\ntarget = {1}"},
-      {"dns", "how = 'missing'\nnames = ['n{0}']\nnodes = {1}"}});
+      {"dns", "how = 'missing'\nnames = ['n{0}']\nfrom = {1}"}});
   const auto nodes =
       *rc::gen::unique<std::vector<NodeId>>(2, rc::gen::resize(100, rc::gen::inRange<NodeId>(0, 7)));
   const scenario::Scenario program = runner::load_text(
