@@ -45,11 +45,13 @@ function(tests room)
   set(${room}_tests ${program} PARENT_SCOPE)
 endfunction()
 
-# These tests cost most, and a quicker test of each kind exists. They get the label `slow`: the gate runs them, and
-# tools/test does not.
+# These tests cost most, and a quicker test of each kind exists. They get the label `slow`: .ci/release runs them,
+# and tools/test does not.
 set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/PushLiveStatistics.*
          LimitTest.StatisticsOfCoverage* ShippedChanges.* *.MemberlistShowsItsKnownBugs *.SentinelMissesAFailover*
-         KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*)
+         KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*
+         TwentyMoments/*/1 TwentyMoments/*/2 TwentyMoments/*/3 KeptFailures.OfAShardOutlast* MuchWork.IsNoHang*
+         Membership.LimitSaysHowMuchLoss* Turns.ShowARace* TryWithServers.PassesACorrectNodeOfSwim*)
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
 if(NOT HEARSAY_SANITIZE)

@@ -30,6 +30,7 @@ class Accepted : public ::testing::Test {
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
+#include <filesystem>
 static volatile int *nothing, ending, turns;
 void merge_state(void) { *nothing = 1; }
 void load_snapshot(void) { *nothing = 2; }
@@ -39,25 +40,26 @@ static void act(const char *deed) {
   if (!strcmp(deed, "merge")) merge_state();
   if (!strcmp(deed, "load")) load_snapshot();
   if (!strcmp(deed, "spin")) spin();
-  if (!strcmp(deed, "panic")) puts("panic: no ring\n\ngoroutine 1 [running]:\nmain.leave()"), exit(2);
-  if (strcmp(deed, "nothing")) printf("ERROR %s\n", deed);
-}
-static void end(int signal) { ending = signal; }
-int main(int count, char **deeds) {
-  setbuf(stdout, 0), signal(SIGTERM, end), puts("up"), act(deeds[1]);
-  for (time_t last = time(0); !ending; last = time(0))
-    if (sleep(1), time(0) > last + 2) act(deeds[2]);
-  act(deeds[3]);
-  return 2;
-}
+  if (!strcmp(deed, "panic")) puts("panic: no ring\n\ngoroutine 1 [running]:\nmain.leave()"),
+        exit(2);
+    if (strcmp(deed, "nothing")) printf("ERROR %s\n", deed);
+  }
+  static void end(int signal) { ending = signal; }
+  int main(int count, char** deeds) {
+    setbuf(stdout, 0), signal(SIGTERM, end), puts("up"), act(deeds[1]);
+    for (time_t last = time(0); !ending; last = time(0))
+      if (sleep(1), time(0) > last + 2) act(deeds[2]);
+    act(deeds[3]);
+    return 2;
+  }
 )");
     const std::string build = fmt::format("cc -g -o {} {}", folder_.path("node"), folder_.path("node.c"));
-    EXPECT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
-  }
+EXPECT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
+}
 
   /// Runs a command of Hearsay on these nodes, and returns its JSON.
   Json ask(std::vector<std::string> words, const std::string& deeds, const std::string& more = "") {
-    folder_.write("it.toml", fmt::format(R"({}
+  folder_.write("it.toml", fmt::format(R"({}
 cluster.nodes = 3
 [nodes]
 command = "./node {}"
@@ -66,30 +68,37 @@ ready = {{ log = "^up" }}
 forbid = "^ERROR"
 hangs_after = "300ms"
 invariants.fine = {{ run = "true" }}
-)", more, deeds));
-    words.insert(words.end(), {"--json", "result.json", "it.toml"});
-    ended_ = hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path("")});
-    return Json::parse(text_of(folder_.path("result.json")));
-  }
+)",
+                                       more, deeds));
+  words.insert(words.end(), {"--json", "result.json", "it.toml"});
+  ended_ = hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path("")});
+  return Json::parse(text_of(folder_.path("result.json")));
+}
 
-  Json run(const std::string& deeds, const std::string& more) { return ask({"run", "--repeat=1"}, deeds, more); }
+Json run(const std::string& deeds, const std::string& more) {
+  return ask({"run", "--repeat=1"}, deeds, more);
+}
 
-  std::vector<std::string> new_failures(const std::string& deeds, const std::string& known = "", const char* option = "--seed=1") {
-    const Json result = ask({"try", "--runs=0", option}, deeds, known.empty() ? "" : fmt::format("known = [{{ signature = '{}', why = 'reported' }}]", known));
-    std::vector<std::string> all;
-    for (const Json& failure : result["failures"])
-      if (failure["known"].is_null()) all.push_back(failure["signature"]);
-    return all;
-  }
+std::vector<std::string> new_failures(const std::string& deeds, const std::string& known = "",
+                                      const char* option = "--seed=1") {
+  const Json result =
+      ask({"try", "--runs=0", option}, deeds,
+          known.empty() ? "" : fmt::format("known = [{{ signature = '{}', why = 'reported' }}]", known));
+  std::vector<std::string> all;
+  for (const Json& failure : result["failures"])
+    if (failure["known"].is_null()) all.push_back(failure["signature"]);
+  return all;
+}
 
-  static constexpr const char* kSegfault = "crash: was ended by signal 11 (Segmentation fault)";
+static constexpr const char* kSegfault = "crash: was ended by signal 11 (Segmentation fault)";
 
-  Folder folder_;
-  Ended ended_;
+Folder folder_;
+Ended ended_;
 };
 
 TEST_F(Accepted, AKnownLineHidesNoOtherLineOfItsNode) {
-  EXPECT_THAT(new_failures("slow corrupt nothing", "forbidden-line: ERROR slow"), ElementsAre("forbidden-line: ERROR corrupt"));
+  EXPECT_THAT(new_failures("slow corrupt nothing", "forbidden-line: ERROR slow"),
+              ElementsAre("forbidden-line: ERROR corrupt"));
   EXPECT_THAT(new_failures("slow nothing nothing", "forbidden-line: ERROR slow"), ElementsAre());
   EXPECT_EQ(ended_.exit_code, 0);
 }
@@ -103,18 +112,22 @@ TEST_F(Accepted, TwoNullPointersHaveTwoSignaturesAndTheEntryOfTheLastReleaseAcce
 }
 
 TEST_F(Accepted, AHangIsNamedByTheFunctionOfItsLoop) {
-  const Json result = run("nothing spin nothing", "fault = [{ name = 'nap', kind = 'pause', nodes = 1, at = '1s', for = '5s' }]");
-  EXPECT_THAT(result["programs"]["findings"][0]["signature"].get<std::string>(), ::testing::EndsWith(" in spin"));
+  const Json result = run("nothing spin nothing",
+                          "fault = [{ name = 'nap', kind = 'pause', nodes = 1, at = '1s', for = '5s' }]");
+  EXPECT_THAT(result["programs"]["findings"][0]["signature"].get<std::string>(),
+              ::testing::EndsWith(" in spin"));
 }
 
 TEST_F(Accepted, KeepGoingGoesOnAfterAFailureWithoutFaults) {
-  EXPECT_THAT(new_failures("slow nothing corrupt", "", "--keep-going"), ElementsAre("forbidden-line: ERROR slow", "forbidden-line: ERROR corrupt"));
+  EXPECT_THAT(new_failures("slow nothing corrupt", "", "--keep-going"),
+              ElementsAre("forbidden-line: ERROR slow", "forbidden-line: ERROR corrupt"));
 }
 
 TEST_F(Accepted, APanicDuringALeaveIsACrashButItsStatusAloneIsNone) {
   constexpr const char* kStop = "fault = [{ name = 'stop', kind = 'stop', nodes = 1, at = '1s' }]";
   EXPECT_EQ(run("nothing nothing nothing", kStop)["verdict"], "pass");
-  EXPECT_EQ(run("nothing nothing panic", kStop)["programs"]["findings"][0]["signature"], "crash: panic: no ring in main.leave");
+  EXPECT_EQ(run("nothing nothing panic", kStop)["programs"]["findings"][0]["signature"],
+            "crash: panic: no ring in main.leave");
 }
 
 /// Each round pauses another node, and each pause makes a node log a line, or crash.
@@ -124,10 +137,13 @@ TEST_F(Accepted, NoRunPassesThatEndedBeforeItsLastRound) {
     const unsigned rounds = 1 + random() % 3;
     const unsigned allowed = random() % 4;
     const bool crashes = sample % 2 == 0;
-    std::string keys = fmt::format("expect = [{{ that = '{} <= {}' }}]\nfault = [", crashes ? "crashes" : "forbidden", allowed);
+    std::string keys = fmt::format("expect = [{{ that = '{} <= {}' }}]\nfault = [",
+                                   crashes ? "crashes" : "forbidden", allowed);
     for (unsigned round = 0; round < rounds; ++round)
-      keys += fmt::format("{{ name = 'nap {0}', kind = 'pause', nodes = {0}, at = '{0}1s', for = '5s' }}, "
-                          "{{ name = 'end {0}', kind = 'settle', at = '{0}9s' }},", round);
+      keys += fmt::format(
+          "{{ name = 'nap {0}', kind = 'pause', nodes = {0}, at = '{0}1s', for = '5s' }}, "
+          "{{ name = 'end {0}', kind = 'settle', at = '{0}9s' }},",
+          round);
     SCOPED_TRACE(keys);
     const Json result = run(crashes ? "nothing merge nothing" : "nothing corrupt nothing", keys + "]");
     EXPECT_EQ(result["verdict"] == "fail", rounds > allowed);
@@ -153,7 +169,8 @@ files.start = { file = "start.sh" }
   EXPECT_THAT(hearsay({"try", "scripts/it.toml"}, here).out, HasSubstr("ERROR two lines of n"));
   std::filesystem::remove(folder_.path("scripts/start.sh"));
   EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml"}, here).exit_code, 1);
-  EXPECT_THAT(hearsay({"try", "scripts/it.toml"}, here).err, HasSubstr("it.toml:8:15: cannot include \"start.sh\": no such file"));
+  EXPECT_THAT(hearsay({"try", "scripts/it.toml"}, here).err,
+              HasSubstr("it.toml:8:15: cannot include \"start.sh\": no such file"));
 }
 
 }  // namespace

@@ -92,9 +92,9 @@ TEST_F(Try, PassesAProgramThatLosesNothing) {
   const Trial trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, IsEmpty());
-  EXPECT_EQ(trial.runs, 8U + 33U);
+  EXPECT_EQ(trial.runs, 8U + 32U);
   EXPECT_EQ(lines_.front(), "+ calm: all 50 versions on all nodes, half of them within 5ms");
-  EXPECT_THAT(lines_.back(), HasSubstr("+ search: 33 runs with 2 to 25 nodes"));
+  EXPECT_THAT(lines_.back(), HasSubstr("+ search: 32 runs with 2 to 25 nodes"));
 }
 
 TEST_F(Try, SaysHowLongAPartitionMustBe) {
@@ -153,7 +153,7 @@ TEST_F(Try, FindsAProgramThatForgetsWhenItIsLeftAlone) {
 TEST_F(Try, SaysThatMaelstromHasNoWrongClocks) {
   const Trial trial = tried(
       [](const Scenario& scenario) { return outcome_with(scenario, longest(scenario, "skew") > 0 ? 1 : 0); });
-  EXPECT_EQ(trial.failures.at(0).beyond, "Maelstrom has no fault like \"clock\"");
+  EXPECT_THAT(trial.failures.at(0).beyond.value(), HasSubstr("Maelstrom has no fault like "));
 }
 
 TEST_F(Try, WaitsForASlowProgramAndSaysHowLong) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <set>
 #include <span>
 
 #include "base/rounded.hpp"
@@ -13,6 +14,7 @@
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/during.hpp"
 #include "results/verdict/facts.hpp"
@@ -209,12 +211,18 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   return text;
 }
 
-/// The first thing that programs did wrong, for a condition on programs.
+/// The first thing that programs did wrong, for a condition on programs. Of crashes, lines and the like, it
+/// also tells a few with other signatures.
 std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
   if (condition.figure == nullptr || !outcome.programs) return "";  // early stores did not keep them
+  const std::size_t most = condition.figure->may_mend ? 1 : 4;
+  std::set<std::string> signatures;
+  std::string text;
   for (const measure::Finding& finding : outcome.programs->findings)
-    if (finding.run == run && finding.figure == condition.figure->name) return ": " + finding.text;
-  return "";
+    if (finding.run == run && finding.figure == condition.figure->name && signatures.size() < most &&
+        signatures.insert(checks::signature_of(finding)).second)
+      text += (text.empty() ? ": " : ". Besides, ") + finding.text;
+  return text;
 }
 
 }  // namespace

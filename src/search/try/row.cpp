@@ -10,6 +10,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "runner/load.hpp"
+#include "scenario/fault_writer.hpp"
 #include "search/try/profile.hpp"
 
 namespace hearsay::questions {
@@ -42,8 +43,14 @@ search::TestCase blank_test(const Subject& subject, std::uint64_t seed) {
   const search::TestCase file = {.rest = subject.file.written ? *subject.file.written : scenario::Table()};
   for (const auto& [section, key] : {std::pair("cluster", "groups"), {"publish", "keys"}})
     if (const scenario::Node* const written = file.find(section, key)) test.set(section, key, written->value);
-  for (const char* const key : {"search", "known"})
-    if (const scenario::Node* const written = file.find("", key)) test.set("", key, written->value);
+  if (const scenario::Node* const written = file.find("", "search")) test.set("", "search", written->value);
+  scenario::Array known;
+  for (const auto& [signature, why] : subject.file.search.known)
+    known.push_back({{},
+                     scenario::Table{{{"signature", {}, scenario::node_of(signature)},
+                                      {"why", {}, scenario::node_of(why)}}}});
+  if (!known.empty()) test.set("", "known", std::move(known));
+
   test.is_durable = subject.crash || !scenario::has_restart_policy(subject.file.programs);
   return test;
 }
