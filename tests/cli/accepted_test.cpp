@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <random>
 #include <string>
@@ -24,13 +25,12 @@ class Accepted : public ::testing::Test {
   using Json = nlohmann::json;
 
   Accepted() {
-    folder_.write("node.c", R"(#include <signal.h>
+    folder_.write("node.c", R"c(#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
-#include <filesystem>
 static volatile int *nothing, ending, turns;
 void merge_state(void) { *nothing = 1; }
 void load_snapshot(void) { *nothing = 2; }
@@ -40,26 +40,25 @@ static void act(const char *deed) {
   if (!strcmp(deed, "merge")) merge_state();
   if (!strcmp(deed, "load")) load_snapshot();
   if (!strcmp(deed, "spin")) spin();
-  if (!strcmp(deed, "panic")) puts("panic: no ring\n\ngoroutine 1 [running]:\nmain.leave()"),
-        exit(2);
-    if (strcmp(deed, "nothing")) printf("ERROR %s\n", deed);
-  }
-  static void end(int signal) { ending = signal; }
-  int main(int count, char** deeds) {
-    setbuf(stdout, 0), signal(SIGTERM, end), puts("up"), act(deeds[1]);
-    for (time_t last = time(0); !ending; last = time(0))
-      if (sleep(1), time(0) > last + 2) act(deeds[2]);
-    act(deeds[3]);
-    return 2;
-  }
-)");
-    const std::string build = fmt::format("cc -g -o {} {}", folder_.path("node"), folder_.path("node.c"));
-EXPECT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
+  if (!strcmp(deed, "panic")) puts("panic: no ring\n\ngoroutine 1 [running]:\nmain.leave()"), exit(2);
+  if (strcmp(deed, "nothing")) printf("ERROR %s\n", deed);
 }
+static void end(int signal) { ending = signal; }
+int main(int count, char **deeds) {
+  setbuf(stdout, 0), signal(SIGTERM, end), puts("up"), act(deeds[1]);
+  for (time_t last = time(0); !ending; last = time(0))
+    if (sleep(1), time(0) > last + 2) act(deeds[2]);
+  act(deeds[3]);
+  return 2;
+}
+)c");
+    const std::string build = fmt::format("cc -g -o {} {}", folder_.path("node"), folder_.path("node.c"));
+    EXPECT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
+  }
 
   /// Runs a command of Hearsay on these nodes, and returns its JSON.
   Json ask(std::vector<std::string> words, const std::string& deeds, const std::string& more = "") {
-  folder_.write("it.toml", fmt::format(R"({}
+    folder_.write("it.toml", fmt::format(R"({}
 cluster.nodes = 3
 [nodes]
 command = "./node {}"
@@ -69,31 +68,31 @@ forbid = "^ERROR"
 hangs_after = "300ms"
 invariants.fine = {{ run = "true" }}
 )",
-                                       more, deeds));
-  words.insert(words.end(), {"--json", "result.json", "it.toml"});
-  ended_ = hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path("")});
-  return Json::parse(text_of(folder_.path("result.json")));
-}
+                                         more, deeds));
+    words.insert(words.end(), {"--json", "result.json", "it.toml"});
+    ended_ = hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path("")});
+    return Json::parse(text_of(folder_.path("result.json")));
+  }
 
-Json run(const std::string& deeds, const std::string& more) {
-  return ask({"run", "--repeat=1"}, deeds, more);
-}
+  Json run(const std::string& deeds, const std::string& more) {
+    return ask({"run", "--repeat=1"}, deeds, more);
+  }
 
-std::vector<std::string> new_failures(const std::string& deeds, const std::string& known = "",
-                                      const char* option = "--seed=1") {
-  const Json result =
-      ask({"try", "--runs=0", option}, deeds,
-          known.empty() ? "" : fmt::format("known = [{{ signature = '{}', why = 'reported' }}]", known));
-  std::vector<std::string> all;
-  for (const Json& failure : result["failures"])
-    if (failure["known"].is_null()) all.push_back(failure["signature"]);
-  return all;
-}
+  std::vector<std::string> new_failures(const std::string& deeds, const std::string& known = "",
+                                        const char* option = "--seed=1") {
+    const Json result =
+        ask({"try", "--runs=0", option}, deeds,
+            known.empty() ? "" : fmt::format("known = [{{ signature = '{}', why = 'reported' }}]", known));
+    std::vector<std::string> all;
+    for (const Json& failure : result["failures"])
+      if (failure["known"].is_null()) all.push_back(failure["signature"]);
+    return all;
+  }
 
-static constexpr const char* kSegfault = "crash: was ended by signal 11 (Segmentation fault)";
+  static constexpr const char* kSegfault = "crash: was ended by signal 11 (Segmentation fault)";
 
-Folder folder_;
-Ended ended_;
+  Folder folder_;
+  Ended ended_;
 };
 
 TEST_F(Accepted, AKnownLineHidesNoOtherLineOfItsNode) {
@@ -134,8 +133,8 @@ TEST_F(Accepted, APanicDuringALeaveIsACrashButItsStatusAloneIsNone) {
 TEST_F(Accepted, NoRunPassesThatEndedBeforeItsLastRound) {
   std::mt19937 random(1);
   for (int sample = 0; sample < 8; ++sample) {
-    const unsigned rounds = 1 + random() % 3;
-    const unsigned allowed = random() % 4;
+    const auto rounds = 1 + random() % 3;
+    const auto allowed = random() % 4;
     const bool crashes = sample % 2 == 0;
     std::string keys = fmt::format("expect = [{{ that = '{} <= {}' }}]\nfault = [",
                                    crashes ? "crashes" : "forbidden", allowed);
