@@ -137,8 +137,10 @@ std::vector<Knob> TestCase::knobs() const {
 }
 
 const scenario::Node* TestCase::choice_of(const Knob& knob) const {
-  const scenario::Node& owner =
-      knob.group ? find("nodes", "group")->as<scenario::Array>()->at(*knob.group) : *find("", "nodes");
+  const scenario::Node* const found = knob.group ? find("nodes", "group") : find("", "nodes");
+  if (found == nullptr) return nullptr;
+  const scenario::Node& owner = knob.group ? found->as<scenario::Array>()->at(*knob.group) : *found;
+
   const scenario::Member* const values = owner.as<scenario::Table>()->find("values");
   const scenario::Member* const own =
       values == nullptr ? nullptr : values->node.as<scenario::Table>()->find(knob.name);

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
 
 namespace hearsay::checks {

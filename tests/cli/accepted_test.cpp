@@ -131,7 +131,7 @@ TEST_F(Accepted, APanicDuringALeaveIsACrashButItsStatusAloneIsNone) {
 
 /// Each round pauses another node, and each pause makes a node log a line, or crash.
 TEST_F(Accepted, NoRunPassesThatEndedBeforeItsLastRound) {
-  std::mt19937 random(1);
+  std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed)
   for (int sample = 0; sample < 8; ++sample) {
     const auto rounds = 1 + random() % 3;
     const auto allowed = random() % 4;

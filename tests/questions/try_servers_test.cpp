@@ -190,6 +190,7 @@ TEST_F(TryServers, ARowThatSpendsItsBudgetIsNoPassAndGapsAreNamed) {
   EXPECT_THAT(trial.untested, ::testing::ElementsAre("flapping"));
   std::vector<std::string> gaps;
   const report::Tried::Coverage coverage = coverage_of(trial, plan_.subject);
+  gaps.reserve(coverage.gaps.size());
   for (const auto& gap : coverage.gaps) gaps.push_back(gap.what + ": " + gap.needs);
   EXPECT_THAT(gaps,
               ::testing::AllOf(Contains("a partition of 20 minutes: more --runs"),

@@ -201,11 +201,17 @@ std::string own_frame_in(std::span<const Frame> stack) {
   static const Pattern library(
       R"(^\[|^/(?:usr/)?lib\w*/.*\.so\b|/lib(?:c|m|gcc_s|stdc\+\+|c\+\+\w*|\wsan|ubsan)\.so\b)");
   static const Pattern interpreter(
-      R"(/(?:lib)?(?:python|pypy|node|java|jvm|jli|ruby|perl|php|lua|luajit|beam\.smp|[bd]?a?sh)[\d.]*(?:\.so[\d.]*)?$)");
+      R"(/(?:bin/|lib)(?:python|pypy|java|jvm|jli|ruby|perl|php|lua|luajit|beam\.smp|[bd]?a?sh)[\d.]*(?:\.so[\d.]*)?$|)"
+      R"(^/usr/.*/(?:lib)?node(?:\.so[\d.]*)?$)");
+
   static const Pattern runtime(
       R"(^(?:__|_Unwind|(?:\w+ )?(?:std|core|alloc|__gnu_cxx)::|runtime\.|rust_|pthread_|(?:abort|raise|gsignal|kill|malloc|free|mem[a-z]+|str[a-z]{3,4})$))");
   static const Pattern details(
       R"(::h[[:xdigit:]]{16}$|\.(?:isra|part|cold|constprop|lto_priv)\b.*| \[clone .*|\([^()]*\)(?: const)?$)");
+  const auto is_of_node = [](const Frame& frame) {
+    return frame.function.starts_with("v8::") || frame.function.starts_with("node::Start");
+  };
+  if (std::ranges::any_of(stack, is_of_node)) return "";  // a program of the user may be called "node", too
   for (const Frame& frame : stack) {
     if (interpreter.is_in(frame.file)) return "";
     if (frame.is_left || frame.file.empty() || library.is_in(frame.file) || runtime.is_in(frame.function))

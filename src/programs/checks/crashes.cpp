@@ -59,8 +59,8 @@ class Crashes final : public Check {
     const history::LastLines& last = history_.last_lines(crash.node);
     const std::vector<std::string_view> lines = last.before(crash.at);
     crash.mark = ending.words;
-    if (std::string old = old_mark_of_crash(last.last_burst(crash.at)); ending.by != Ending::By::hang)
-      crash.old_mark = old.empty() ? ending.words : std::move(old);
+    if (const std::string old = old_mark_of_crash(last.last_burst(crash.at)); ending.by != Ending::By::hang)
+      crash.old_mark = old.empty() ? ending.words : old;
     std::set<std::string> reported;
     if (const std::optional<CrashReport> report = crash_report_in(lines, ending)) {
       crash.mark = report->reason;
