@@ -47,7 +47,7 @@ class Generator {
     else if (shape_.steps != Steps::none)
       draw_rounds_of_chains();
     if (Chance{menu_.writes_one_in}.comes(draw_, "has writes"))
-      shape_.load == Load::steady ? draw_steady_load() : draw_load();
+      shape_.load == Load::steady || menu_.program.programs.server ? draw_steady_load() : draw_load();
     if (number_of_run(test_.seed) < odds().gentle_runs) std::erase_if(test_.steps, crashes_many_programs);
     std::ranges::stable_sort(test_.steps, {}, &Step::at);
     return std::move(test_);

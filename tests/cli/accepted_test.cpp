@@ -34,7 +34,7 @@ class Accepted : public ::testing::Test {
 static volatile int *nothing, ending, turns;
 void merge_state(void) { *nothing = 1; }
 void load_snapshot(void) { *nothing = 2; }
-void step(void) { for (int i = 0; i < 99; i++) turns++; }
+void step(void) { for (int i = 0; i < 9; i++) turns++; }
 void spin(void) { for (;;) step(); }
 static void act(const char *deed) {
   if (!strcmp(deed, "merge")) merge_state();

@@ -61,7 +61,7 @@ TEST(List, HasASchemaThatKnowsEveryKeyOfTheScenarios) {
   EXPECT_EQ(schema["properties"]["world"]["enum"], nlohmann::json({"live", "sim"}));
   EXPECT_TRUE(schema["properties"]["fault"]["items"]["properties"].contains("restart_after"));
   for (const auto& file : std::filesystem::recursive_directory_iterator(HEARSAY_SCENARIOS)) {
-    if (file.is_directory()) continue;
+    if (file.path().extension() != ".toml") continue;
     EXPECT_THAT(unknown_to(schema, scenario::load(file.path()).tree), IsEmpty()) << file.path();
   }
 }

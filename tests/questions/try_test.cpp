@@ -206,7 +206,7 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.untested, IsEmpty());
   EXPECT_THAT(lines_, Contains(HasSubstr("is left out: it needs real time")).Times(1));
-  EXPECT_THAT(lines_.back(), HasSubstr("24 more ended without a verdict"));
+  EXPECT_THAT(lines_.back(), HasSubstr("23 more ended without a verdict"));
   for (const Scenario& scenario : started_) EXPECT_TRUE(scenario.name != "search" || scenario.clients.budget);
 }
 
@@ -258,8 +258,8 @@ TEST_F(Try, TheUsualSearchIsAnAmountOfWork) {
            })
         .rounds;
   };
-  EXPECT_EQ(rounds_at(5'000), 61U)
-      << "the 60 runs that the work pays for, and one very long run that is left out";
+  EXPECT_EQ(rounds_at(5'000), 62U)
+      << "the 60 runs that the work pays for, and two very long runs that are left out";
   EXPECT_EQ(rounds_at(1'000'000), 10U);
 }
 

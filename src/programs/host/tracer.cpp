@@ -6,6 +6,9 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
+#include <fstream>
+#include <iterator>
 #include <utility>
 
 #include "programs/host/go_runtime.hpp"
@@ -15,6 +18,13 @@ namespace hearsay::host {
 namespace {
 
 constexpr useconds_t kPause = 200;
+
+/// Of a thread that is stopped. The file ends with that and the program counter.
+std::uint64_t stack_pointer_of(pid_t thread) {
+  std::ifstream file("/proc/" + std::to_string(thread) + "/syscall");
+  const std::vector<std::string> words(std::istream_iterator<std::string>(file), {});
+  return words.size() < 3 ? 0 : std::strtoull(words[words.size() - 2].c_str(), nullptr, 16);
+}
 
 /// Whether a thread has not yet left the place where it got a signal: it is there, or in the handler. A deep
 /// stack lacks its outer frames.
@@ -97,18 +107,21 @@ bool Tracer::serve(pid_t thread) {
   return is_done;
 }
 
-/// Takes the stack of a loop. Later samples show which of its frames the thread leaves, since the innermost
-/// one is a matter of chance. Returns whether there are enough of them.
+/// Takes the stack of a loop. Its innermost frame is a matter of chance, so later samples show which frames
+/// the thread leaves. Only a sample that is further out than all before needs a backtrace. Returns whether
+/// there are enough of them.
 bool Tracer::note_loop(pid_t thread) {
-  constexpr int kSamples = 24;
-  const std::vector<Frame> frames = frames_of(thread, backtrace_of(thread));
-  if (samples_ == 0) stack_ = frames;
-  const auto left = std::mismatch(stack_.rbegin(), stack_.rend(), frames.rbegin(), frames.rend(),
-                                  [](const Frame& one, const Frame& other) {
-                                    return one.function == other.function &&
-                                           (!one.function.empty() || one.offset == other.offset);
-                                  });
-  for (auto frame = left.first; frame != stack_.rend() && !frames.empty(); ++frame) frame->is_left = true;
+  constexpr int kSamples = 800;
+  if (const std::uint64_t top = stack_pointer_of(thread); samples_ == 0 || top > outermost_) {
+    outermost_ = top;
+    const std::vector<Frame> frames = frames_of(thread, backtrace_of(thread));
+    if (samples_ == 0) stack_ = frames;
+    const auto is_same = [](const Frame& one, const Frame& other) {
+      return one.function == other.function && (!one.function.empty() || one.offset == other.offset);
+    };
+    auto frame = std::mismatch(stack_.rbegin(), stack_.rend(), frames.rbegin(), frames.rend(), is_same).first;
+    for (; frame != stack_.rend() && !frames.empty(); ++frame) frame->is_left = true;
+  }
   return ++samples_ == kSamples;
 }
 

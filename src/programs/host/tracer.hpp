@@ -54,7 +54,8 @@ class Tracer {
   std::function<void()> release_;
   std::atomic<bool> is_over_ = false;
   bool has_interrupted_ = false;
-  int samples_ = 0;  // of the loop
+  int samples_ = 0;              // of the loop
+  std::uint64_t outermost_ = 0;  // the greatest stack pointer among them
   std::promise<void> attached_;
   std::thread tracer_;
 };
