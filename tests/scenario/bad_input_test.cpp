@@ -167,7 +167,7 @@ TEST(BadInput, Expectations) {
            "3:8: \"that\" in [[expect]] must be a one-line string, such as \"commit_rate >= 99%\", not \"\""},
           {"that = 99",
            "3:8: \"that\" in [[expect]] must be a one-line string, such as \"commit_rate >= 99%\", not 99"},
-          {"that = 'x'\nseverty = 'warn'",
+          {"that = 'lost == 0'\nseverty = 'warn'",
            "4:1: unknown key \"severty\" in [[expect]]; did you mean \"severity\"?"},
       });
 }

@@ -44,15 +44,16 @@ TEST(BadExpectation, SaysWhatIsWrongWithIt) {
   const std::string during =
       "must be the name of a fault, or \"warmup\" or \"settle\" if [run] sets them, not ";
   for (const auto& [lines, why] : std::vector<std::pair<std::string, std::string>>{
-           {"that = 'x'\nduring = 'bad wify'",
+           {"that = 'lost == 0'\nduring = 'bad wify'",
             "10:10: \"during\" in [[expect]] " + during + "\"bad wify\"; did you mean \"bad wifi\"?"},
-           {"that = 'x'\nduring = 'settle'", "10:10: \"during\" in [[expect]] " + during +
-                                                 "\"settle\"; known names: \"warmup\" and \"bad wifi\""},
-           {"that = 'x'\nduring = 5", "10:10: \"during\" in [[expect]] " + during + "5"},
-           {"that = 'x'\nseverity = 'warm'",
+           {"that = 'lost == 0'\nduring = 'settle'",
+            "10:10: \"during\" in [[expect]] " + during +
+                "\"settle\"; known names: \"warmup\" and \"bad wifi\""},
+           {"that = 'lost == 0'\nduring = 5", "10:10: \"during\" in [[expect]] " + during + "5"},
+           {"that = 'lost == 0'\nseverity = 'warm'",
             "10:12: \"severity\" in [[expect]] must be \"fail\" or \"warn\", not \"warm\"; did you mean "
             "\"warn\"?"},
-           {"that = 'x'\nafter_heal = '1s'",
+           {"that = 'lost == 0'\nafter_heal = '1s'",
             "10:14: \"after_heal\" in [[expect]] cannot be combined with \"that\": write a second [[expect]] "
             "for it"},
            {"during = 'bad wifi'\nafter_heal = '1s'",

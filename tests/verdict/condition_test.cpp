@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "programs/checks/kinds.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::verdict {
@@ -10,7 +11,7 @@ namespace {
 const Location kWhere{"x.toml", 31, 9};
 
 Condition parse(const std::string& text) {
-  return scenario::parse_condition(text, kWhere, {"bad wifi", "kill-1"});
+  return scenario::parse_condition(text, kWhere, {"bad wifi", "kill-1"}, checks::figures());
 }
 
 std::string error_of(const std::string& text) {

@@ -61,10 +61,12 @@ class Circle {
       for (const std::string& match : matches) givers[match].push_back(node);
     std::erase_if(givers, [this](const auto& each) { return each.second.size() == matches_.size(); });
     std::set<std::string> old_marks;
-    std::map<std::string, Givers> topics;  // by the first word of their matches
+    std::map<std::string, Givers>
+        topics;  // by the first word of their matches; a lone word is a value, and no topic
     for (const auto& [match, nodes] : givers) {
       old_marks.insert(old_mark_of_line(match));
-      topics[words_of(match).front()][match] = nodes;
+      const std::vector<std::string> words = words_of(match);
+      topics[words.size() > 1 ? words.front() : ""][match] = nodes;
     }
     for (const auto& [word, topic] : topics) {
       measure::Finding finding = difference(topic);
