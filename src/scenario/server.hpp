@@ -46,10 +46,10 @@ struct Ask {
   bool is_partial = false;  ///< of `members`: a node knows only some others
   bool is_always =
       false;  ///< of an invariant: it must hold at any time, not only when the cluster has settled
-  std::string until = {};  ///< a pattern for the last line of an answer that has no other end
-  std::string role = {};   ///< of an action: its node must have this role
   bool repeats =
       false;  ///< of `join`: after the faults, the operator repeats it for a node that is still outside
+  std::string until = {};  ///< a pattern for the last line of an answer that has no other end
+  std::string role = {};   ///< of an action: its node must have this role
 };
 
 using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name

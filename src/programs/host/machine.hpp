@@ -70,6 +70,8 @@ struct Machine {
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls
   std::vector<pid_t> ended = {};                      ///< processes
   std::vector<Timer> timers = {};
+  std::set<int> failures =
+      {};  ///< the statuses, other than 0, of the processes that ended since the node was last asked
   std::set<std::string> own_sockets =
       {};  ///< the abstract names and the files of the sockets that the node bound
 
@@ -85,9 +87,6 @@ struct Machine {
   /// The same before a call that sends on a socket or changes a file.
   std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
-
-  std::set<int> failures =
-      {};  ///< the statuses, other than 0, of the processes that ended since the node was last asked
 
   bool creates_files = false;  ///< since the node was last asked
   bool has_written = false;    ///< a call that still waits has written a part, so a reader may go on
