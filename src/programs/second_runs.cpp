@@ -10,9 +10,8 @@
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "programs/checks/crash_report.hpp"
-#include "programs/checks/excusing.hpp"
-#include "programs/checks/judge.hpp"
 #include "programs/checks/signature.hpp"
+#include "programs/checks/verify.hpp"
 #include "programs/phases.hpp"
 #include "programs/transcript.hpp"
 #include "scenario/written.hpp"
@@ -167,48 +166,13 @@ const std::vector<Finding>* SecondRuns::without(std::span<const history::Excuse>
   return with(changes);
 }
 
-/// Prefers one with the same mark. Null if the run without these faults has none.
-const Finding* SecondRuns::like(const Finding& finding, const std::set<Fate>& without) {
-  const Finding* found = nullptr;
-  if (const std::vector<Finding>* const others = with({without, {}}))
-    for (const Finding& other : *others)
-      if (checks::are_alike(finding, other) &&
-          (found == nullptr || (other.mark == finding.mark && found->mark != finding.mark)))
-        found = &other;
-  return found;
-}
-
-/// The finding of the run with fewer faults may name another fault. Then that one is tested, too.
-void SecondRuns::verify_cause(const Finding& failure, std::vector<Finding>& findings) {
-  std::set<Fate> all;
-  for (std::size_t i = 0; i < scenario_.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
-  const Finding* without = failure.needs_a_fault == true ? like(failure, all) : nullptr;
-  if (without != nullptr && without->mark != failure.mark) without = nullptr;
-  std::set<Fate> innocent = without == nullptr ? std::set<Fate>() : all;
-  for (std::set<Fate> named = failure.blamed; !std::ranges::includes(innocent, named);) {
-    named.insert(innocent.begin(), innocent.end());
-    const Finding* const alike = like(failure, named);
-    if (alike == nullptr) break;
-    without = alike;
-    innocent = std::exchange(named, alike->blamed);
-  }
-  if (without == nullptr) return;
-  for (Finding& finding : findings) {
-    if (!checks::are_alike(finding, failure)) continue;
-    if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
-    if (std::ranges::none_of(finding.blamed, [&](Fate fault) { return innocent.contains(fault); })) continue;
-    finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults fails alike",
-                               without->text, innocent == all ? "without faults" : "with fewer faults");
-    finding.flaw = without->flaw;
-    finding.blamed = without->blamed;
-  }
-}
-
 void SecondRuns::verify_causes(std::vector<Finding>& findings) {
-  std::set<std::string> verified;
-  for (const checks::Ruling& ruling : checks::judge(scenario_, findings).all)
-    if (ruling.standing <= checks::Standing::known && verified.insert(checks::stem_of(ruling.finding)).second)
-      verify_cause(ruling.finding, findings);
+  checks::verify_causes(
+      scenario_,
+      [this](const std::set<Fate>& faults) {
+        return with({faults, {}});
+      },
+      findings);
 }
 
 /// Crashes inside a wrapper may turn out to be the same. Only the first of those stays.

@@ -43,8 +43,7 @@ class SecondRuns {
   /// a kill. Null: that run has no result.
   const std::vector<measure::Finding>* without(std::span<const history::Excuse> excuses);
 
-  /// Tests whether each failure needs the faults that it names, and whether a symptom needs any. If not, the
-  /// failure gets the kind, the advice and the words of the one in the run without them.
+  /// Makes the runs that checks::verify_causes asks for.
   void verify_causes(std::vector<measure::Finding>& findings);
 
   /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
@@ -66,9 +65,6 @@ class SecondRuns {
 
   std::optional<std::vector<measure::Finding>> findings_of(const scenario::Scenario& other);
   const std::vector<measure::Finding>* with(const Changes& changes);
-  const measure::Finding* like(const measure::Finding& finding, const std::set<Fate>& without);
-  void verify_cause(const measure::Finding& failure, std::vector<measure::Finding>& findings);
-
   const scenario::Scenario& scenario_;
   Unseen unseen_;
   bool is_virtual_;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "programs/checks/signature.hpp"
+#include "programs/checks/verify.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -130,6 +131,20 @@ TEST(Judge, AFindingKnowsTheFaultThatItsTextNames) {
   const measure::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(five_servers());
   EXPECT_THAT(found.findings_of(kMissing).at(0).text, ::testing::HasSubstr("\"nap\" killed"));
   EXPECT_THAT(found.findings_of(kMissing).at(0).blamed, ElementsAre(1));
+}
+
+TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
+  const scenario::Scenario scenario = five_servers();
+  for (const bool shows_without : {false, true}) {
+    std::vector<Finding> findings = Troubles{.lackers = {1}, .has_kill = true}.run(scenario).findings;
+    const std::vector<Finding> without =
+        Troubles{.lackers = std::vector<NodeId>(shows_without ? 1 : 0, 1)}.run(scenario).findings;
+    verify_causes(
+        scenario, [&](const std::set<Fate>&) { return &without; }, findings);
+    EXPECT_EQ(findings.at(0).flaw.kind, shows_without ? without.at(0).flaw.kind : kForgetsAll.kind);
+    EXPECT_EQ(findings[0].blamed.empty(), shows_without);
+    EXPECT_EQ(findings[0].text.find("nap") == std::string::npos, shows_without);
+  }
 }
 
 TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {

@@ -92,7 +92,8 @@ TEST(DrawnRows, TakeTheGreatestSeed) {
 TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
   Subject subject = described("write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n");
   subject.crash = true;
-  const std::string all = all_steps_of(drawn_rows(subject, 60, {{7946}, {80, 7946}, 0}));
+  const std::vector<Row> rows = drawn_rows(subject, 60, {{7946}, {80, 7946}, 0});
+  const std::string all = all_steps_of(rows);
   for (const faults::Kind& kind : faults::kinds())
     if (!kind.drawings.empty()) {
       EXPECT_THAT(all, HasSubstr(fmt::format("kind = \"{}\"", kind.known.declaration.name)));
@@ -101,6 +102,12 @@ TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
                            "step = ", "address = \"new\"", "state = \"wipe\"", "moment = \"busy\"",
                            "nodes = 0\n", "from = ", "protocol = \"udp\"", "port = 7946"})
     EXPECT_THAT(all, HasSubstr(part));
+  const auto hits_all_nodes = [](const search::Step& step) {
+    return step.effect == scenario::Effect::stops &&
+           step.get<scenario::Selector>("nodes") == scenario::Selector();
+  };
+  EXPECT_TRUE(std::ranges::any_of(
+      rows, [&](const Row& row) { return std::ranges::any_of(row.test.steps, hits_all_nodes); }));
 }
 
 TEST(DrawnRows, OfAServerAreValidAndDelayWhatANodeSentBeforeItsRestart) {

@@ -1,0 +1,67 @@
+#include "programs/checks/verify.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "programs/checks/excusing.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/signature.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using measure::Finding;
+
+/// The finding among `others` that shows the same trouble; one with the same mark is preferred. Null: there
+/// is none.
+const Finding* one_like(const Finding& finding, const std::vector<Finding>* others) {
+  const Finding* found = nullptr;
+  if (others != nullptr)
+    for (const Finding& other : *others)
+      if (are_alike(finding, other) &&
+          (found == nullptr || (other.mark == finding.mark && found->mark != finding.mark)))
+        found = &other;
+  return found;
+}
+
+/// Verifies one failure. The finding of the run with fewer faults may name another fault. Then that one is
+/// tested, too.
+void verify_cause(const Finding& failure, const std::set<Fate>& all, const RunWithoutFaults& run_without,
+                  std::vector<Finding>& findings) {
+  const Finding* without = failure.needs_a_fault == true ? one_like(failure, run_without(all)) : nullptr;
+  if (without != nullptr && without->mark != failure.mark) without = nullptr;
+  std::set<Fate> innocent = without == nullptr ? std::set<Fate>() : all;
+  for (std::set<Fate> named = failure.blamed; !std::ranges::includes(innocent, named);) {
+    named.insert(innocent.begin(), innocent.end());
+    const Finding* const alike = one_like(failure, run_without(named));
+    if (alike == nullptr) break;
+    without = alike;
+    innocent = std::exchange(named, alike->blamed);
+  }
+  if (without == nullptr) return;
+  for (Finding& finding : findings) {
+    if (!are_alike(finding, failure)) continue;
+    if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
+    if (std::ranges::none_of(finding.blamed, [&](Fate fault) { return innocent.contains(fault); })) continue;
+    finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults fails alike",
+                               without->text, innocent == all ? "without faults" : "with fewer faults");
+    finding.flaw = without->flaw;
+    finding.blamed = without->blamed;
+  }
+}
+
+}  // namespace
+
+void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
+                   std::vector<Finding>& findings) {
+  std::set<Fate> all;
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
+  std::set<std::string> verified;
+  for (const Ruling& ruling : judge(scenario, findings).all)
+    if (ruling.standing <= Standing::known && verified.insert(stem_of(ruling.finding)).second)
+      verify_cause(ruling.finding, all, run_without, findings);
+}
+
+}  // namespace hearsay::checks

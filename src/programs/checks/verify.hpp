@@ -1,0 +1,22 @@
+#pragma once
+
+// Verifies the causes that findings name: a fault is to blame only if the run without it has no such finding.
+
+#include <functional>
+#include <set>
+#include <vector>
+
+#include "results/measure/finding.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::checks {
+
+/// Returns the findings of the same seed without these faults. Null: that run has no result.
+using RunWithoutFaults = std::function<const std::vector<measure::Finding>*(const std::set<Fate>& faults)>;
+
+/// Tests whether each failure needs the faults that it names, and whether a symptom needs any. If not, the
+/// failure gets the kind, the advice and the words of the one in the run without them.
+void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
+                   std::vector<measure::Finding>& findings);
+
+}  // namespace hearsay::checks
