@@ -5,6 +5,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
+#include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -72,6 +73,23 @@ TEST_F(BeliefsOfThree, ADeathRightAfterAStepOfAClockWarns) {
   believes(0, 1, true, 102);
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
   EXPECT_EQ(found_.findings_of(kWarning).at(0).flaw.kind, kWallClock.kind);
+}
+
+TEST(AStepOfAClock, IsNotBlamedForADeathThatAnotherFaultMayHaveCaused) {
+  for (const Tick delays_begin : {kSecond, kMinute}) {
+    scenario::Scenario scenario = written_server(
+        "versions", [](scenario::Server& server) { server.members = scenario::Ask{.every = kSecond}; });
+    scenario.faults.resize(2);
+    scenario.faults[0].effect = scenario::Effect::steps;
+    scenario.faults[1].effect = scenario::Effect::delays;
+    scenario.faults[1].window.at = delays_begin;
+    Written run(scenario);
+    for (NodeId pair = 0; pair < 9; ++pair) run.add(history::Belief{0, pair / 3, pair % 3, true});
+    run.add(history::NodeChange{20 * kSecond, 0, history::NodeChange::What::stepped});
+    run.add(history::Belief{21 * kSecond, 0, 1, false});
+    const auto blames_clock = [](const measure::Finding& each) { return each.flaw.kind == kWallClock.kind; };
+    EXPECT_EQ(std::ranges::any_of(run.end().findings, blames_clock), delays_begin == kMinute);
+  }
 }
 
 TEST_F(BeliefsOfThree, AMistakeThatIsStillYoungIsNotCalledLasting) {

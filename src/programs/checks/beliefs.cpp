@@ -134,9 +134,8 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   nodes_[about].last_to_see = node;
   if (is_excused(node, about, now)) return;
   if (++false_deaths_ == 1) first_false_death_ = {node, about, now};
-  constexpr Duration kAtOnce = 10 * kSecond;
   if (const Tick step = std::max(nodes_[node].stepped, nodes_[about].stepped);
-      now < step + kAtOnce && !death_after_step_)
+      now < step + kAfterStep && !death_after_step_)
     death_after_step_ = {node, about, step, now};
 }
 

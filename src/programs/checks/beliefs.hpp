@@ -54,6 +54,8 @@ class Beliefs {
   void ready(NodeId node, Tick now);
   void leaves(NodeId node, Tick now);
   void went_down(NodeId node, Tick now);
+  /// The wall clock of the node has jumped. A false death within kAfterStep gives a warning that blames this.
+  static constexpr Duration kAfterStep = 10 * kSecond;
   void stepped(NodeId node, Tick now) { nodes_[node].stepped = now; }
   void set_paused(NodeId node, bool is_paused, Tick now);
 

@@ -206,11 +206,9 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, mea
 
 void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& found) const {
   std::set<Fate> blamed;
-  const auto losses_before = [&](NodeId node, Tick at) {
-    return outages.losses(node, history::Outages::Way::from, at - kGrace, blamed, at);
-  };
   if (const std::optional<Case>& death = first_false_death_) {
-    const std::string losses = losses_before(death->about, death->from);
+    const std::string losses =
+        outages.losses(death->about, history::Outages::Way::from, death->from - kGrace, blamed, death->from);
     found.add(
         kFalseDeaths,
         {.text = fmt::format(
@@ -221,9 +219,7 @@ void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& fou
          .at = death->from,
          .blamed = blamed});
   }
-  if (const std::optional<Case>& death = death_after_step_;
-      death && losses_before(death->about, death->until).empty() &&
-      losses_before(death->node, death->until).empty())
+  if (const std::optional<Case>& death = death_after_step_)
     found.add(kWarning, {.text = fmt::format("a wall clock jumped at {}, and at {} node {} declared node {} "
                                              "dead, though that was up and reachable",
                                              shown_time(death->from), shown_time(death->until), death->node,

@@ -61,6 +61,14 @@ class Membership final : public Check {
  private:
   bool is_member(NodeId node) const { return context_.history.duties(node).is_member; }
 
+  /// Whether no fault but steps of clocks begins until then. Any other might cause a false death, too.
+  bool are_only_steps_until(Tick end) const {
+    return std::ranges::all_of(context_.scenario.faults, [end](const scenario::Fault& each) {
+      return each.effect == scenario::Effect::steps || each.effect == scenario::Effect::settles ||
+             (each.spread ? each.spread->earliest : each.window).at > end;
+    });
+  }
+
   void begin() {
     for (NodeId node = 0; node < context_.history.nodes(); ++node)
       if (!context_.history.lives().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
@@ -73,7 +81,8 @@ class Membership final : public Check {
       beliefs_.restarted(change.node, change.at);
     if (change.what == What::ready) beliefs_.ready(change.node, change.at);
     if (change.what == What::leaves) beliefs_.leaves(change.node, change.at);
-    if (change.what == What::stepped) beliefs_.stepped(change.node, change.at);
+    if (change.what == What::stepped && are_only_steps_until(change.at + Beliefs::kAfterStep))
+      beliefs_.stepped(change.node, change.at);
     if (change.goes_down()) beliefs_.went_down(change.node, change.at);
     if (change.what == What::paused || change.what == What::resumed)
       beliefs_.set_paused(change.node, change.what == What::paused, change.at);

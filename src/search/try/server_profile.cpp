@@ -54,6 +54,9 @@ class ServerRows {
         {step_of("copies", "duplicate", "probability = \"100%\"", kSecond, 10 * kSecond)})
         .if_idle = "no datagrams";
     add("slow links", "Every packet takes 100 ms.", 10 * kSecond).test.latency = kSlowLinks;
+    if (!is_one && blank_.nodes > 1 && subject_.has_members())
+      add("clock jump", "The wall clock of one node jumps ahead.", 10 * kSecond,
+          {step_of("step", "skew", any_node_ + "\nstep = \"90s\"", kSecond)}, 0);
     add_mixture();
     if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
       add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
