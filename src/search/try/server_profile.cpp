@@ -18,6 +18,7 @@ using search::step_of;
 
 constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
 constexpr Duration kHalfMinute = 30 * kSecond;
+constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // when a change comes: between two writes
 
 class ServerRows {
  public:
@@ -70,6 +71,7 @@ class ServerRows {
                    kSecond, 3 * kMinute)},
           0)
           .is_extra = true;
+    if (!is_one && blank_.nodes > 2) add_outsiders();
     if (blank_.nodes > 1) add_repeats();
     // All fixed rows share one calm run, so it costs little to hold each against it.
     scenario::Expectation no_storm = scenario::expectation_of_none(*checks::figure_named(checks::kRestless));
@@ -114,7 +116,6 @@ class ServerRows {
   }
 
   void add_lost_name(NodeId named) {
-    constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // between two writes
     const std::string names =
         fmt::format("{}", fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \""));
     Row& row = add(
@@ -140,16 +141,31 @@ class ServerRows {
                     {step_of("step", "skew", any_node_ + "\nstep = \"-90s\"", kSecond)}, 120));
   }
 
-  /// Clients write during each. Without --crash, only the versions after a restart count.
+  /// Adds a row in which the cluster changes while clients write. Without --crash, only the versions after a
+  /// restart count.
+  Row& change(std::string_view name, const char* about, Step step, Duration during = kHalfMinute) {
+    Row& row = add(name, about, during, {std::move(step)});
+    row.may_not_apply = true;
+    if (!subject_.crash && !row.has_late_nodes()) row.test.is_durable = false;
+    return row;
+  }
+
+  /// A node may stay outside after these. That takes the whole quiet time, and a second run to test the
+  /// excuse.
+  void add_outsiders() {
+    const std::string last = fmt::format("nodes = {}\n", members_.back());
+    if (!scenario::has_one_host(subject_.file))
+      change("new address", "The last node is killed, and comes back at another address.",
+             step_of("move", "kill", last + "state = \"keep\"\naddress = \"new\"", kAt, 2 * kSecond),
+             15 * kSecond)
+          .is_extra = true;
+    if (can_join())
+      change("empty folder", "The last machine loses power, and comes back with an empty folder.",
+             step_of("replace", "power-off", last + "state = \"wipe\"", kAt, 2 * kSecond), 15 * kSecond)
+          .is_extra = true;
+  }
+
   void add_changes() {
-    constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // between two writes
-    const auto change = [this](std::string_view name, const char* about, Step step,
-                               Duration during = kHalfMinute) -> Row& {
-      Row& row = add(name, about, during, {std::move(step)});
-      row.may_not_apply = true;
-      if (!subject_.crash && !row.has_late_nodes()) row.test.is_durable = false;
-      return row;
-    };
     const std::string last = fmt::format("nodes = {}", members_.back());
     const bool spares_first =
         scenario::has_one_contact(subject_.file.programs) && members_.front() == 0 && members_.size() > 1;

@@ -20,10 +20,11 @@ std::string why_left_out(const Row& row, const scenario::Search& search) {
   for (const search::Step& step : row.test.steps) {
     if (std::ranges::count(search.without, step.kind) > 0)
       return fmt::format("\"without\" in [search] has {}", quote(step.kind));
-    deaths += step.is_death() ? 1 : 0;
+    const bool is_emptied = step.has("state") && step.is("state", "wipe");
+    deaths += step.is_death() || is_emptied ? 1 : 0;
   }
   return deaths > search.destroys.value_or(deaths)
-             ? "more nodes would die than \"destroys\" in [search] allows"
+             ? "more nodes would die or be emptied than \"destroys\" in [search] allows"
              : "";
 }
 
