@@ -138,14 +138,24 @@ move() {
   done
 }
 
+# know_each_other ID...: whether each of these nodes answers, and lists them all.
+know_each_other() {
+  local one other
+  for one; do
+    look "${ip[$one]}" || return
+    for other; do [[ " ${all[*]} " == *" $other "* ]] || return; done
+  done
+}
+
 # Resets a node that has neither slots nor replicas, and brings it in again. A replica of a dead primary is still needed.
+# So is a node while another one joins: it may be the only one that knows of that.
 reset() {
   look "$self" || return
-  is_spare "$me" || return
+  local members=() others=() one known=${#all[@]}
+  for one in "${all[@]}"; do [[ $one != "$me" ]] && is_up "$one" && members+=("$one") && others+=("${ip[$one]}"); done
+  ((${#others[@]})) && know_each_other "${members[@]}" || return
+  knows "$self" "$known" && [[ $answer != *handshake* ]] && is_spare "$me" || return
   ! is_replica "$me" || is_up "${primary[$me]}" || return
-  local others=() one
-  for one in "${all[@]}"; do [[ $one != "$me" ]] && is_up "$one" && others+=("${ip[$one]}"); done
-  ((${#others[@]})) || return
   tell "$self" "CLUSTER RESET $1" "CLUSTER MEET ${others[0]} {port}" || return
   [[ $1 == soft ]] || for one in "${others[@]}"; do tell "$one" "CLUSTER FORGET $me"; done
 }
