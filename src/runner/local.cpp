@@ -27,6 +27,7 @@ class SignalWatch final : public Watch {
   void progress(const engine::Progress& progress) override { watch_.progress(progress); }
   measure::EventSink* events() override { return watch_.events(); }
   void done(std::uint32_t runs) override { watch_.done(runs); }
+  bool skips(std::size_t index) override { return watch_.skips(index); }
 
   bool interrupted() override { return runner::interrupted() || watch_.interrupted(); }
 
@@ -89,7 +90,8 @@ class Batch {
   Runs attempt(std::uint32_t index) {
     if (refused_[index]) return {std::nullopt, refused_[index]};
 
-    Share share([&] { return is_over(); });
+    if (watch_.skips(index)) return {};
+    Share share([&] { return is_over() || watch_.skips(index); });
     try {
       return {run_in_its_world(scenarios_[index], share), nullptr};
     } catch (...) {
@@ -97,20 +99,22 @@ class Batch {
     }
   }
 
+  /// Passes on the results that are next in order, unless another thread is doing that. The other threads run
+  /// on meanwhile.
   void ended(std::uint32_t index, Runs run) {
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     ended_.add(index, std::move(run));
+    if (std::exchange(is_taking_, true)) return;
     while (is_needed_) {
       std::optional<Runs> next = ended_.take();
-      if (!next) return;
-      try {
-        is_needed_ = take_(ended_.taken() - 1, *std::move(next));
-      } catch (...) {
-        thrown_ = std::current_exception();
-        is_needed_ = false;
-      }
-      watch_.done(ended_.taken());
+      if (!next) break;
+      const std::uint32_t taken = ended_.taken();
+      lock.unlock();
+      if (!take_(taken - 1, *std::move(next))) is_needed_ = false;
+      watch_.done(taken);
+      lock.lock();
     }
+    is_taking_ = false;
   }
 
   const std::vector<scenario::Scenario>& scenarios_;
@@ -121,6 +125,7 @@ class Batch {
   std::atomic<bool> is_needed_ = true;
   std::mutex mutex_;  // of all that follows
   InOrder<Runs> ended_;
+  bool is_taking_ = false;
   std::exception_ptr thrown_;  // by `take_`, or if memory runs out
 };
 

@@ -22,6 +22,10 @@ class Watch : public engine::Observer {
  public:
   /// Reports how many runs are done. Calls never overlap.
   virtual void done(std::uint32_t /*runs*/) {}
+
+  /// For `Runner::run_each`: whether the scenario with this index is no longer needed. Its run then does not
+  /// start, or is interrupted. Runs call this from their threads.
+  virtual bool skips(std::size_t /*index*/) { return false; }
 };
 
 /// What came of all runs of a scenario.

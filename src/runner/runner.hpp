@@ -45,7 +45,8 @@ class Runner {
 
   /// Runs each scenario once, several at the same time. Calls `take` in the order of the scenarios; these
   /// calls never overlap, and may start single runs. A run that throws does not stop the others. After an
-  /// interruption, no further run starts, and `take` still gets those that have started.
+  /// interruption, no further run starts, and `take` still gets those that have started. A run that the watch
+  /// skips has no outcome, or an interrupted one.
   virtual void run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) = 0;
 
   /// Runs each row `runs` times, as `run_rows` does. Throws what the first failed row threw.

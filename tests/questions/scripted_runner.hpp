@@ -28,7 +28,7 @@ class ScriptedRunner final : public runner::Runner {
   void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::Take& take,
                 runner::Watch& watch) override {
     for (std::size_t i = 0; i < scenarios.size() && !interrupted() && !watch.interrupted(); ++i)
-      if (!take(i, run({scenarios[i]}, watch))) return;
+      if (!take(i, watch.skips(i) ? runner::Runs() : run({scenarios[i]}, watch))) return;
   }
 
   void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <latch>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -35,6 +36,29 @@ TEST(RunEach, GivesOutcomesInOrderUntilNoMoreAreNeeded) {
     LocalRunner(threads).run_each(shrinking_clusters(), take, watch);
     EXPECT_THAT(nodes, ::testing::ElementsAre(300, 100, 30, 10));
   }
+}
+
+/// Skips the scenarios with odd indexes, and tells when it is asked about the last one.
+class EverySecond final : public Watch {
+ public:
+  bool skips(std::size_t index) override {
+    if (index == 5) last.count_down();
+    return index % 2 == 1;
+  }
+
+  std::latch last{1};
+};
+
+TEST(RunEach, SkipsWhatIsNotNeededAndRunsOnWhileAResultIsTaken) {
+  EverySecond watch;
+  std::vector<bool> have_run;
+  const auto take = [&](std::size_t, const Runs& run) {
+    watch.last.wait();
+    have_run.push_back(run.outcome.has_value());
+    return true;
+  };
+  LocalRunner(2).run_each(shrinking_clusters(), take, watch);
+  EXPECT_THAT(have_run, ::testing::ElementsAre(true, false, true, false, true, false));
 }
 
 TEST(RunEach, ThrowsWhatTheTakerThrew) {
