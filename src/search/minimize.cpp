@@ -8,103 +8,171 @@
 
 #include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
-#include "search/renumber.hpp"
+#include "search/candidates.hpp"
+#include "search/thresholds.hpp"
 
 namespace hearsay::search {
 namespace {
 
 using Result = Oracle::Result;
-using Of = Threshold::Of;
 
 constexpr std::uint64_t kSeeds = 4;  // to try if a smaller run needs other random numbers
 constexpr std::array<std::uint32_t, 15> kSizes = {1,  2,  3,  4,   5,   7,     10,    15,
                                                   20, 30, 50, 100, 300, 1'000, 10'000};
 
-/// A round number between two, if they are more than a fifth apart.
-std::optional<std::int64_t> round_between(std::int64_t low, std::int64_t high, std::int64_t unit) {
-  if (5 * (high - low) <= high) return {};
-  while (20 * unit <= high - low) unit *= 10;
-  const std::int64_t middle = (low + high + unit) / 2 / unit * unit;
-  return low < middle && middle < high ? std::optional(middle) : std::nullopt;
+bool ends_round(const Step& step) { return step.effect == scenario::Effect::settles; }
+
+/// Lets a run of servers end with its steps, and its writes soon after them.
+void trim_end(TestCase& test) {
+  const Duration end = test.steps_end();
+  if (test.interval > 0)
+    test.versions =
+        std::min(test.versions, static_cast<std::uint64_t>((end + 15 * kSecond) / test.interval + 1));
+  if (test.length > end) test.length = kSecond;
+}
+
+/// Takes out the steps after `from` and up to `to`. The later ones come that much sooner.
+void cut_out(TestCase& test, Tick from, Tick to) {
+  std::erase_if(test.steps, [&](const Step& step) { return from < step.at() && step.at() <= to; });
+  for (Step& step : test.steps)
+    if (step.at() > to) step.set_at(step.at() - (to - std::max<Tick>(from, 0)));
+  trim_end(test);
+}
+
+/// When the rounds end that another one follows, after -1 for the start.
+std::vector<Tick> ends_of_rounds(const TestCase& test) {
+  Tick last = 0;
+  for (const Step& step : test.steps)
+    if (!ends_round(step)) last = std::max(last, step.at());
+  std::vector<Tick> ends = {-1};
+  for (const Step& step : test.steps)
+    if (ends_round(step) && step.at() < last) ends.push_back(step.at());
+  std::ranges::sort(ends);
+  return ends;
+}
+
+/// Takes out the whole seconds before and between the steps in which nothing acts.
+TestCase without_gaps(const TestCase& test) {
+  TestCase sooner = test;
+  std::ranges::stable_sort(sooner.steps, {}, &Step::at);
+  Duration saved = 0;
+  Duration busy = 0;
+  for (Step& step : sooner.steps) {
+    saved += std::max<Duration>((step.at() - busy) / kSecond - 2, 0) * kSecond;
+    busy = std::max(busy, step.end(test.nodes));
+    step.set_at(step.at() - saved);
+  }
+  trim_end(sooner);
+  return saved > 0 || sooner.versions < test.versions || sooner.length < test.length ? sooner : test;
+}
+
+/// Some of the nodes of a step, each of which may stand for all. Nodes with a role are mostly the later ones.
+std::vector<NodeId> single_nodes(const Step& step, NodeId all) {
+  if (!step.has("nodes")) return {};
+  const auto& nodes = step.get<scenario::Selector>("nodes");
+  if (nodes.drawn_anew() || (nodes.ranges.size() == 1 && nodes.ranges[0].first == nodes.ranges[0].last))
+    return {};
+  std::vector<NodeId> some;
+  for (NodeId i = 0; i < all; ++i)
+    if (const NodeId node = nodes.role.empty() ? i : all - 1 - i;
+        nodes.ranges.empty() || scenario::selects(nodes, node))
+      some.push_back(node);
+  return some;
 }
 
 class Minimizer {
  public:
   Minimizer(TestCase failing, Oracle& oracle, const Limits& limits)
-      : test_(std::move(failing)), oracle_(oracle), limits_(limits) {}
+      : candidates_(std::move(failing), oracle), oracle_(oracle), limits_(limits) {}
 
-  /// If runs are expensive, what makes the next ones cheaper comes first.
   Minimal run() {
-    using M = Minimizer;
-    each({&M::keep_last_round, &M::remove_kinds, &M::remove_steps});
-    if (limits_.is_expensive)
-      each({&M::stop_writing, &M::close_gaps, &M::write_less, &M::find_nodes, &M::remove_steps,
-            &M::make_milder, &M::reset_knobs, &M::shorten_steps, &M::speed_up_links});
-    else if (limits_.has_thresholds)
-      each({&M::begin_at_once, &M::speed_up_links, &M::find_nodes, &M::make_milder, &M::reset_knobs,
-            &M::shorten_steps, &M::write_less, &M::find_quiet, &M::make_deltas_distinct});
-    Minimal found = {{}, std::move(thresholds_), test_.steps};
+    keep_last_rounds();
+    remove_rounds();
+    limits_.is_expensive ? make_cheaper() : make_simpler();
+    Minimal found = {{}, thresholds_.found(), test_.steps};
     for (std::string before; !limits_.only_thresholds && std::exchange(before, test_.toml()) != test_.toml();)
-      if (limits_.is_expensive)
-        each({&M::take_fewer_nodes, &M::remove_steps, &M::find_least_versions, &M::publish_less_often,
-              &M::close_gaps});
-      else
-        each({&M::remove_steps, &M::hit_less, &M::publish_less, &M::publish_less_often, &M::go_slower,
-              &M::take_fewer_nodes});
-    found.test = std::move(test_);
+      polish();
+    found.test = test_;
     return found;
   }
 
  private:
-  using Change = std::function<void(TestCase& test, std::int64_t value)>;
+  using Change = Candidates::Change;
 
-  void each(std::initializer_list<void (Minimizer::*)()> passes) {
-    for (const auto pass : passes) (this->*pass)();
+  /// The passes for expensive runs. What makes the next runs cheaper comes first.
+  void make_cheaper() {
+    stop_writing();
+    remove_kinds();
+    remove_steps();
+    close_gaps();
+    thresholds_.write_less();
+    thresholds_.find_nodes();
+    remove_steps();
+    make_milder();
+    thresholds_.try_defaults();
+    thresholds_.shorten_steps();
   }
 
-  /// Goes on with the first of these that fails. No test case runs twice.
-  std::vector<Result> take_first(const std::vector<TestCase>& smaller) {
-    std::vector<Result> results(smaller.size(), Result::unknown);
-    std::vector<TestCase> fresh;
-    std::vector<std::size_t> places;
-    for (std::size_t i = 0; i < smaller.size(); ++i)
-      if (const auto known = known_.find(smaller[i].toml()); known != known_.end()) {
-        results[i] = known->second;
-      } else if (smaller[i] != test_) {
-        fresh.push_back(smaller[i]);
-        places.push_back(i);
-      }
-    const std::vector<Result> ends = oracle_.run(fresh);
-    for (std::size_t i = 0; i < ends.size(); ++i) {
-      results[places[i]] = ends[i];
-      if (ends[i] == Result::fails) {
-        test_ = std::move(fresh[i]);
-        std::fill(results.begin() + static_cast<std::ptrdiff_t>(places[i]) + 1, results.end(),
-                  Result::unknown);
-        break;
-      }
-      known_[fresh[i].toml()] = ends[i];
+  /// The passes for cheap runs.
+  void make_simpler() {
+    remove_kinds();
+    remove_steps();
+    if (!limits_.has_thresholds) return;
+    begin_at_once();
+    thresholds_.try_defaults();
+    thresholds_.find_nodes();
+    make_milder();
+    thresholds_.shorten_steps();
+    thresholds_.write_less();
+    thresholds_.find_quiet();
+    thresholds_.make_deltas_distinct();
+  }
+
+  /// The passes that also change seeds and times, so they give no thresholds.
+  void polish() {
+    if (limits_.is_expensive) {
+      take_fewer_nodes();
+      remove_steps();
+      find_least_versions();
+      publish_less_often();
+      close_gaps();
+    } else {
+      remove_steps();
+      hit_less();
+      publish_less();
+      publish_less_often();
+      go_slower();
+      take_fewer_nodes();
     }
-    return results;
   }
-  Result take(const TestCase& smaller) { return take_first({smaller}).front(); }
-  Result take_changed(const std::function<void(TestCase&)>& change) {
-    TestCase changed = test_;
-    change(changed);
-    return take(changed);
+
+  std::vector<Result> take_first(const std::vector<TestCase>& smaller) {
+    return candidates_.take_first(smaller);
   }
+  Result take(const TestCase& smaller) { return candidates_.take(smaller); }
 
   // ---- Steps.
 
-  /// A run ends with the round that fails, and the earlier rounds seldom matter.
-  void keep_last_round() {
-    const auto is_settle = [](const Step& step) { return step.effect == scenario::Effect::settles; };
-    TestCase last = test_;
-    while (!last.steps.empty() && is_settle(last.steps.back())) last.steps.pop_back();
-    const auto settle = std::find_if(last.steps.rbegin(), last.steps.rend(), is_settle);
-    if (settle == last.steps.rend()) return;
-    last.steps.erase(last.steps.begin(), settle.base());
-    take_first({without_gaps(last), last});
+  /// Tries the round that fails alone, since the earlier ones seldom matter; and then the last 2, 4, 8
+  /// rounds. The round alone is cheap, and begins in another state, so it also gets other seeds.
+  void keep_last_rounds() {
+    const std::vector<Tick> ends = ends_of_rounds(test_);
+    std::vector<TestCase> shorter;
+    for (std::size_t kept = 1; kept < ends.size(); kept *= 2)
+      for (std::uint64_t i = 0; i < (kept == 1 ? kSeeds - 1 : 1); ++i) {
+        cut_out(shorter.emplace_back(test_), -1, ends[ends.size() - kept]);
+        shorter.back().seed += i;
+      }
+    take_first(shorter);
+  }
+
+  /// Tries without each earlier round. The latest comes first, so the others keep their times.
+  void remove_rounds() {
+    const std::vector<Tick> ends = ends_of_rounds(test_);
+    std::vector<Change> changes;
+    for (std::size_t i = ends.size() - 1; i > 0; --i)
+      changes.emplace_back([from = ends[i - 1], to = ends[i]](TestCase& test) { cut_out(test, from, to); });
+    candidates_.take_each(changes);
   }
 
   /// Takes out all steps of one kind at a time, the most frequent first. A long list has many kinds, and a
@@ -120,11 +188,12 @@ class Minimizer {
     std::multimap<std::ptrdiff_t, std::string, std::greater<>> kinds;
     for (const auto& [kind, count] : counts)
       if (count >= kLeastSteps && counts.size() >= kLeastKinds) kinds.emplace(count, kind);
-    for (const auto& [count, kind] : kinds) {
-      TestCase fewer = test_;
-      std::erase_if(fewer.steps, [&, &name = kind](const Step& step) { return kind_of(step) == name; });
-      take(fewer);
-    }
+    std::vector<Change> changes;
+    for (const auto& [count, kind] : kinds)
+      changes.emplace_back([&, &name = kind](TestCase& test) {
+        std::erase_if(test.steps, [&](const Step& step) { return kind_of(step) == name; });
+      });
+    candidates_.take_each(changes);
   }
 
   /// Takes out all steps, then halves, quarters and so on. It begins at the end, which may follow the
@@ -143,64 +212,34 @@ class Minimizer {
       }
   }
 
-  /// Takes out the whole seconds before and between the steps in which nothing acts.
-  static TestCase without_gaps(const TestCase& test) {
-    TestCase sooner = test;
-    std::ranges::stable_sort(sooner.steps, {}, &Step::at);
-    Duration saved = 0;
-    Duration busy = 0;
-    for (Step& step : sooner.steps) {
-      saved += std::max<Duration>((step.at() - busy) / kSecond - 2, 0) * kSecond;
-      busy = std::max(busy, step.end(test.nodes));
-      step.set_at(step.at() - saved);
-    }
-    if (sooner.interval > 0)
-      sooner.versions = std::min(
-          sooner.versions, static_cast<std::uint64_t>((busy - saved + 15 * kSecond) / sooner.interval + 1));
-    if (sooner.length > busy - saved) sooner.length.reset();
-    return saved > 0 || sooner.versions < test.versions ? sooner : test;
-  }
-
   void close_gaps() { take(without_gaps(test_)); }
-
-  /// Tries the default of each knob.
-  void reset_knobs() {
-    for (const Knob& knob : test_.knobs())
-      if (test_.choice_of(knob) != nullptr &&
-          take(TestCase(test_).pin(knob, knob.choices.front())) == Result::passes)
-        thresholds_.push_back({.of = Of::knob, .passes = 0, .knob = knob});
-  }
 
   /// Tries what each kind calls milder, one node in the place of several or of a role, all traffic in the
   /// place of a part, and a fixed time in the place of a line of the log.
   void make_milder() {
+    constexpr std::size_t kMostNodes = 5;
+    std::vector<Change> changes;
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
+      const auto add = [&](auto change) {
+        changes.emplace_back([i, change](TestCase& test) { change(test.steps[i]); });
+      };
       for (const auto& milder : test_.steps[i].declaration->milder)
         if (test_.steps[i].has(milder.first))
-          take_changed([&](TestCase& test) { test.steps[i].set(milder.first, milder.second); });
-      if (test_.steps[i].limit > 1U) take_changed([i](TestCase& test) { test.steps[i].limit = 1; });
-      take_changed([i](TestCase& test) {
-        test.steps[i].protocol.clear();
-        test.steps[i].port = 0;
-        test.steps[i].opened_by = {};
+          add([&milder](Step& step) { step.set(milder.first, milder.second); });
+      if (test_.steps[i].limit > 1U) add([](Step& step) { step.limit = 1; });
+      add([](Step& step) {
+        step.protocol.clear();
+        step.port = 0;
+        step.opened_by = {};
       });
-      take_changed([i](TestCase& test) { test.steps[i].when.reset(); });
-      if (test_.steps[i].has("nodes")) take_first(with_one_node(i));
+      add([](Step& step) { step.when.reset(); });
+      for (std::size_t place = 0; place < kMostNodes; ++place)
+        add([place, all = test_.nodes](Step& step) {
+          if (const std::vector<NodeId> some = single_nodes(step, all); place < some.size())
+            step.set("nodes", scenario::Selector::of_nodes({some[place]}));
+        });
     }
-  }
-
-  /// Nodes with a role are mostly the later ones.
-  std::vector<TestCase> with_one_node(std::size_t step) const {
-    constexpr NodeId kMostTried = 5;
-    const auto& nodes = test_.steps[step].get<scenario::Selector>("nodes");
-    if (nodes.drawn_anew() || (nodes.ranges.size() == 1 && nodes.ranges[0].first == nodes.ranges[0].last))
-      return {};
-    std::vector<TestCase> fewer;
-    for (NodeId i = 0; i < test_.nodes && fewer.size() < kMostTried; ++i)
-      if (const NodeId node = nodes.role.empty() ? i : test_.nodes - 1 - i;
-          nodes.ranges.empty() || scenario::selects(nodes, node))
-        fewer.emplace_back(test_).steps[step].set("nodes", scenario::Selector::of_nodes({node}));
-    return fewer;
+    candidates_.take_each(changes);
   }
 
   /// A fault that is open before the first write that it hits would seem to need more time than it does.
@@ -215,7 +254,7 @@ class Minimizer {
   /// Makes each step begin at once, and hit with certainty but only a few times.
   void hit_less() {
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
-      take_changed([i](TestCase& test) { test.steps[i].set_at(test.warmup); });
+      candidates_.take_each({[i](TestCase& test) { test.steps[i].set_at(test.warmup); }});
       TestCase limited = test_;
       if (limited.steps[i].has("probability")) limited.steps[i].set("probability", 1.0);
       std::vector<TestCase> smaller;
@@ -227,107 +266,7 @@ class Minimizer {
     }
   }
 
-  // ---- Thresholds.
-
-  /// Tries those of the ascending `values` that are less than the one that fails, and moves the bounds.
-  void narrow(Threshold& bounds, std::vector<std::int64_t> values, const Change& change) {
-    std::erase_if(values, [&](std::int64_t value) { return value >= bounds.fails; });
-    std::vector<TestCase> milder;
-    for (const std::int64_t value : values) change(milder.emplace_back(test_), value);
-    const std::vector<Result> results = take_first(milder);
-    for (std::size_t i = 0; i < results.size(); ++i) {
-      if (results[i] == Result::fails) bounds.fails = values[i];
-      if (results[i] == Result::passes) bounds.passes = values[i];
-    }
-  }
-
-  /// Tries `values`, and then bisects. All values are multiples of `unit`.
-  void find(Threshold bounds, const std::vector<std::int64_t>& values, std::int64_t unit,
-            const Change& change) {
-    if (oracle_.is_spent()) return;
-    narrow(bounds, values, change);
-    while (const auto middle = round_between(bounds.passes.value_or(bounds.fails), bounds.fails, unit)) {
-      narrow(bounds, {*middle}, change);
-      if (bounds.passes != middle && bounds.fails != *middle) break;
-    }
-    bounds.is_least = bounds.fails <= values.front();
-    thresholds_.push_back(std::move(bounds));
-  }
-
-  void speed_up_links() {
-    const Duration slowest = test_.latency.value_or(DurationModel()).high;
-    if (slowest > kFastLinks.high &&
-        take_changed([](TestCase& test) { test.latency = kFastLinks; }) == Result::passes)
-      thresholds_.push_back({.of = Of::latency, .fails = slowest, .passes = kFastLinks.high});
-  }
-
-  /// Clients stay as many for each node.
-  void set_nodes(TestCase& test, std::int64_t nodes) const {
-    if (const std::uint32_t each = test.clients.value_or(0) / test.nodes; each > 0 && test.interval > 0)
-      test.clients = each * static_cast<NodeId>(nodes);
-    keep_nodes(test, static_cast<NodeId>(nodes), limits_.program);
-  }
-
-  /// Many servers refuse to form a cluster of two.
-  void find_nodes() {
-    std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
-    if (limits_.is_expensive) values.erase(values.begin());
-    if (!limits_.keeps_nodes && !limits_.needs_all_nodes)
-      find({Of::nodes, test_.nodes}, values, 1,
-           [this](TestCase& test, std::int64_t nodes) { set_nodes(test, nodes); });
-  }
-
-  void shorten_steps() {
-    std::vector<Duration> values = {10 * kMillisecond, 300 * kMillisecond, 2 * kSecond, 8 * kSecond,
-                                    30 * kSecond};
-    const Duration unit = limits_.is_expensive ? kSecond : kMillisecond;
-    std::erase_if(values, [unit](Duration value) { return value < unit; });
-    for (std::size_t i = 0; i < test_.steps.size(); ++i)
-      if (const std::optional<Duration> length = test_.steps[i].length())
-        find({.of = Of::length, .fails = *length, .step = test_.steps[i].name}, values, unit,
-             [i](TestCase& test, Duration less) { test.steps[i].set_length(less); });
-  }
-
-  /// The writes take as long as before. Few writes often pass by chance, so that is no threshold.
-  void write_less() {
-    constexpr std::int64_t kFew = 50;
-    if (std::cmp_less_equal(test_.versions, kFew)) return;
-    find({Of::writes, static_cast<std::int64_t>(test_.versions)}, {20, kFew, 150, 400}, 1,
-         [end = test_.writes_end()](TestCase& test, std::int64_t less) {
-           test = publishing(test, less, end);
-         });
-    std::erase_if(thresholds_,
-                  [&](const Threshold& each) { return each.of == Of::writes && each.passes < kFew; });
-  }
-
-  /// Some programs lose versions when they are left alone. A slow program needs the long time, so a shorter
-  /// one counts only if the usual one passes.
-  void find_quiet() {
-    constexpr Duration kUsual = 10 * kSecond;
-    const TestCase before = test_;
-    const Duration quiet = test_.quiet.value_or(0);
-    if (quiet > kUsual &&
-        take_changed([](TestCase& test) { test.quiet = Duration{kUsual}; }) == Result::passes)
-      find({Of::quiet, quiet, kUsual}, {quiet}, kSecond,
-           [](TestCase& test, Duration less) { test.quiet = less; });
-    test_ = before;
-  }
-
-  /// With distinct deltas, a wrong sum shows which adds it lacks. Only a counter takes this key.
-  void make_deltas_distinct() {
-    if (test_.versions <= 50 &&
-        take(TestCase(test_).set_text("clients", "deltas", "distinct")) == Result::passes)
-      thresholds_.push_back({.of = Of::deltas, .passes = 0});
-  }
-
   // ---- The load and the nodes.
-
-  /// So many versions, the last of them at `end`.
-  static TestCase publishing(TestCase test, std::int64_t versions, Tick end) {
-    test.versions = static_cast<std::uint64_t>(versions);
-    test.interval = end / std::max<std::int64_t>(versions, 1);
-    return test;
-  }
 
   void stop_writing() {
     if (oracle_.version() == 0) take(publishing(test_, 0, 0));
@@ -379,7 +318,7 @@ class Minimizer {
     for (const std::uint32_t less : kSizes)
       for (std::uint64_t i = 0; i < kSeeds && less < test_.nodes && (less > 1 || !limits_.is_expensive);
            ++i) {
-        set_nodes(smaller.emplace_back(test_), less);
+        set_nodes(smaller.emplace_back(test_), less, limits_.program);
         smaller.back().seed += i;
         TestCase once = smaller.back();
         for (Step& step : once.steps)
@@ -389,11 +328,11 @@ class Minimizer {
     take_first(smaller);
   }
 
-  TestCase test_;
-  Oracle& oracle_;
+  Candidates candidates_;
+  const TestCase& test_ = candidates_.test();
+  const Oracle& oracle_;
   Limits limits_;
-  std::vector<Threshold> thresholds_;
-  std::map<std::string, Result> known_;  // by their files
+  Thresholds thresholds_{candidates_, limits_};
   std::uint64_t too_few_versions_ = 0;
 };
 

@@ -42,6 +42,7 @@ struct Threshold {
   bool is_least = false;                    ///< the least value that is worth a try fails, too
   std::string step = {};                    ///< whose length it is
   Knob knob = {};                           ///< whose default passes
+  std::optional<TestCase> passing = {};     ///< the test case of `passes`
 };
 
 struct Minimal {
@@ -59,8 +60,9 @@ struct Limits {
   scenario::Programs program = {};  ///< for the names of nodes
 };
 
-/// Takes out steps, as delta debugging does. Then it makes one thing milder at a time, which gives the
-/// thresholds. Last it also tries other seeds and times. It never shortens the quiet time.
+/// Cuts to the round that fails, and takes out steps, as delta debugging does. Then it makes one thing milder
+/// at a time, which gives the thresholds. Last it also tries other seeds and times. It never shortens the
+/// quiet time.
 Minimal minimize(TestCase failing, Oracle& oracle, const Limits& limits);
 
 }  // namespace hearsay::search

@@ -49,7 +49,7 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
     if (each.source == scenario::Expectation::Source::written) test.expectations.push_back(each);
   if (test.find("network", "latency") != nullptr) test.latency = scenario.network.latency;
   if (test.find("publish", "deadline") != nullptr) test.deadline = scenario.publish.deadline;
-  if (test.find("run", "length") != nullptr) test.length = scenario.run.length;
+  if (scenario.run.length > 0) test.length = scenario.run.length;
   for (const auto& [section, key] : {std::pair("", "fault"),
                                      {"", "expect"},
                                      {"", "seed"},

@@ -67,6 +67,21 @@ RC_GTEST_PROP(Minimize, ReachesTheThreeStepsThatMatterAmongFortyInFortyRuns, ())
   RC_ASSERT(oracle.runs_until.at(3) <= 40U);
 }
 
+TEST(Minimize, CutsToTheFailingRoundWithItsFirstRun) {
+  TestCase test = with_pauses(40);
+  for (int round = 1; round < 10; ++round)
+    test.steps.push_back(
+        step_of(fmt::format("settle {}", round), "settle", "", 4 * kSecond * round - kMillisecond));
+  Duration end_of_first = 0;
+  FailsIf oracle([&](const TestCase& each) {
+    if (end_of_first == 0) end_of_first = each.steps_end();
+    return step_named(each, "38") != nullptr;
+  });
+  EXPECT_EQ(minimize(test, oracle, {.is_expensive = true}).test.steps.size(), 1U);
+  EXPECT_EQ(oracle.steps.front(), 4U);
+  EXPECT_LT(end_of_first, 5 * kSecond);
+}
+
 TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
   TestCase test = with_pauses(5);
   test.nodes = 7;
