@@ -107,8 +107,11 @@ class Partition final : public MessageFault {
 };
 
 /// The key "between": the focus and `first` - 1 other nodes against `second` nodes; 0: against all others.
-std::string drawn_sides(const Draw& draw, const Stage& stage, std::uint64_t first, std::uint64_t second = 0) {
+/// With `is_focus_last`, the focus is among those others.
+std::string drawn_sides(const Draw& draw, const Stage& stage, std::uint64_t first, std::uint64_t second = 0,
+                        bool is_focus_last = false) {
   std::vector<NodeId> all = stage.order(draw);
+  if (is_focus_last) std::ranges::reverse(all);
   const auto side = [&](std::uint64_t from, std::uint64_t count) {
     const std::span nodes = std::span(all).subspan(from, count);
     std::ranges::sort(nodes);
@@ -161,7 +164,8 @@ std::vector<Drawing> drawings_of_partition() {
            [](const Draw& draw, const Stage& stage) {
              const std::uint64_t first = draw.number("first", 1, stage.nodes - 1);
              const std::uint64_t second = draw.one_in(3, "one") ? 1 : 0;
-             return drawn_sides(draw, stage, first, second) + "\ndirection = \"one-way\"";
+             return drawn_sides(draw, stage, first, second, second == 0 && draw.one_in(2, "deaf")) +
+                    "\ndirection = \"one-way\"";
            },
        .weight = 2}};
 }

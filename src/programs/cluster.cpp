@@ -170,7 +170,8 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .disk = machine.disk.get(),
       .clock_step = machine.clock_step,
       .hangs_after = programs_.bound_of_hang(),
-      .private_paths = machine.private_paths};
+      .private_paths = machine.private_paths,
+      .absent = programs_.absent};
   for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;

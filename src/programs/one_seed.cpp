@@ -78,9 +78,12 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
 
   /// Completes the signatures of its findings, and tests their blame.
   void explain(engine::Observer& observer) {
-    SecondRuns second_runs(scenario_, observer, true, open_until_);
-    second_runs.add_stacks(found().findings);
-    if (!scenario_.programs.haste.trusts_causes) second_runs.verify_causes(found().findings);
+    SecondRuns(scenario_, observer, true, open_until_).add_stacks(found().findings);
+    if (scenario_.programs.haste.trusts_causes) return;
+    scenario::Scenario as_patient = scenario_;
+    if (const std::optional<measure::Overtime>& waited = found().waits.outlasted)
+      as_patient.clients.quiet = waited->quiet;
+    SecondRuns(as_patient, observer, true, open_until_).verify_causes(found().findings);
   }
 
   /// Tells the observer what happened.

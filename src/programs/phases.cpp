@@ -3,47 +3,34 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
+#include <bit>
 #include <cstdint>
 #include <optional>
 #include <utility>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
-#include "engine/finish.hpp"
 #include "faults/heal.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
-#include "programs/checks/signature.hpp"
+#include "programs/checks/wait.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/second_runs.hpp"
-#include "programs/timeout.hpp"
-#include "programs/world.hpp"
+#include "programs/stepper.hpp"
 
 namespace hearsay::programs {
 namespace {
 
-/// What is still wrong after so long without faults counts as a failure that was seen before, if it has its
-/// signature.
-constexpr Duration kToShowAgain = 20 * kSecond;
-
-constexpr Duration kStretchOfRound = 3 * kSecond;
-
-class Phases {
+class Phases : private Stepper {
  public:
   Phases(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
          Tick open_until)
-      : scenario_(scenario),
-        observer_(observer),
+      : Stepper(scenario, observer, transcript),
         pace_(transport_of(scenario).pace(scenario)),
-
-        last_(scenario::last_deadline(scenario)),
-        world_(scenario, observer, transcript),
         second_runs_(scenario, observer, transcript != nullptr, open_until) {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario))
       calm_since_ = std::min(outage->heals, last_);
     lasts_until_ = std::max(calm_since_, scenario.run.length);
-    if (haste_.ends_once_settled) pace_.stays_right = std::min(pace_.stays_right, kStretchOfRound);
+
     const bool never_ends = std::ranges::any_of(scenario.faults, faults::has_no_end);
     if (never_ends && (!pace_.is_watched || scenario::has_members(scenario)))
       lasts_until_ = std::max(lasts_until_, open_until);
@@ -108,11 +95,11 @@ class Phases {
                 &Phases::complete_stretch});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
-    const bool is_over = haste_.ends_once_settled || repeats_itself();
+
     measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
     const measure::Programs& found = world_.found();
-    if (!world_.has_lost_a_node() && !found.busy && !is_over && why_blind.empty() &&
-        !scenario_.faults.empty())
+    if (!world_.has_lost_a_node() && !found.busy && !haste_.ends_once_settled && !has_ended_early_ &&
+        why_blind.empty() && !scenario_.faults.empty())
       run_phases({&Phases::rest, &Phases::write_again});
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
     world_.finish(why_broken_off(), second_runs_);
@@ -133,88 +120,6 @@ class Phases {
     return goes_on()                  ? ""
            : world_.found().cut_short ? "\"budget\" in [clients] cut a run short"
                                       : "the run did not come to its end";
-  }
-
-  Tick now() const { return world_.now(); }
-  bool goes_on() { return !interrupted_ && !has_failed_ && !world_.found().cut_short; }
-
-  /// Goes on until `end`, or until the time that `may_end` returns.
-  void step_until(Tick end, auto may_end) {
-    for (Tick until = 0; goes_on() && (until = std::min(end, may_end())) > now();) {
-      world_.step(until);
-      watch();
-    }
-  }
-  void step_until(Tick end) {
-    step_until(end, [] { return kNever; });
-  }
-
-  /// The same for what programs must answer. In real time, they get longer than `most` while they compute.
-  void await(Duration most, auto may_end) {
-    Timeout timeout(most, now());
-    const auto work = [this] { return world_.cluster().is_virtual() ? 0 : world_.cluster().work(); };
-    step_until(kNever,
-               [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
-  }
-
-  /// Call this after each step.
-  void watch() {
-    if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
-      world_.found().cut_short = world_.found().work > *budget;
-    if (std::optional<measure::Finding> flood = world_.transport().flood()) {
-      note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {measure::Symptom::crash});
-      has_failed_ = true;
-    }
-    if (const std::size_t count = world_.found().findings.size();
-        std::exchange(findings_seen_, count) != count)
-      has_failed_ |= has_what_it_wants(
-          checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()));
-    interrupted_ = observer_.interrupted();
-    const auto real = std::chrono::steady_clock::now();
-    if (real < next_progress_) return;
-    next_progress_ = real + std::chrono::milliseconds(100);
-    observer_.progress(engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
-  }
-
-  /// Whether a run in haste has shown what it was made for.
-  bool has_what_it_wants(const checks::Rulings& rulings) const {
-    if (!scenario_.programs.traced.empty())
-      return std::ranges::count_if(
-                 rulings.all, [](const checks::Ruling& each) { return each.finding.ending.has_value(); }) >=
-                 std::ssize(scenario_.programs.traced) &&
-             std::ranges::all_of(scenario_.programs.traced,
-                                 [this](const auto& each) { return each.at <= now(); });
-    return haste_.ends_at_failure && std::ranges::any_of(rulings.all, [this](const checks::Ruling& each) {
-             return haste_.wanted.empty() ? each.standing == checks::Standing::fails && !was_seen(each)
-                                          : each.standing <= checks::Standing::known &&
-                                                checks::is_named_by(each.finding, haste_.wanted);
-           });
-  }
-
-  bool was_seen(const checks::Ruling& ruling) const {
-    return std::ranges::any_of(
-        haste_.seen, [&](const std::string& each) { return checks::is_named_by(ruling.finding, each); });
-  }
-
-  /// Whether the failures that time may still mend have been seen in earlier runs: the wanted one, or all.
-  bool repeats_itself() const {
-    if (haste_.seen.empty()) return false;
-    const std::vector<checks::Ruling> open = world_.checks().open_failures();
-    const auto seen =
-        std::ranges::count_if(open, [this](const checks::Ruling& each) { return was_seen(each); });
-    return seen > 0 && (!haste_.wanted.empty() || seen == std::ssize(open));
-  }
-
-  void note(const std::string& text, const measure::Flaw& flaw, NodeId node,
-            std::vector<measure::Symptom> symptoms) {
-    world_.history().add(
-        measure::Finding{.text = text,
-                         .flaw = flaw,
-                         .node = node,
-                         .at = now(),
-                         .figure = std::string(checks::kCrashes),
-                         .scope = {std::move(symptoms)},
-                         .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
   }
 
   /// Starts all nodes, and waits until the cluster has formed. Throws CannotRun if it does not, since the
@@ -264,9 +169,12 @@ class Phases {
       if (!settle()) {
         calm_since_ = std::min(calm_since_, ended);
         pace_.quiet = 0;  // it is over
+        if (haste_.ends_at_failure) end_early();
         return;
       }
       const Duration pause = world_.begin_round();
+      round_began_ = now();
+      work_before_round_ = world_.found().work;
       for (Tick* time : {&last_, &writes_end_, &lasts_until_, &calm_since_})
         if (*time > ended && *time != kNever) *time += pause;
     }
@@ -275,20 +183,72 @@ class Phases {
   /// Waits between two rounds, at most for the quiet time. What is still wrong then counts as a failure.
   /// Returns false if the run ends here.
   bool settle() {
-    const Tick end = now() + pace_.quiet;
-    if (!pace_.is_watched) step_until(end);
+    const Tick began = now();
+    const Duration stretch = scenario_.clients.recheck.value_or(checks::Wait::kShortStretch);
+    checks::Wait wait(haste_, pace_.quiet, began - round_began_);
+    if (!pace_.is_watched) step_until(began + wait.quiet());
     world_.client().ask_all();
-    Tick since = kNever;
-    const Tick shown = now() + kToShowAgain;
+    std::uint64_t looks = 0;
     do {
-      step_until(now() + kSecond);
-      since = world_.has_settled() ? std::min(since, now()) : kNever;
-      if (world_.has_fallen() || (now() == shown && !haste_.wanted.empty() && repeats_itself())) return false;
-    } while (goes_on() && now() < end && (since == kNever || now() < since + kStretchOfRound));
+      recheck(looks++);
+      step_until(now() + between_looks_);
+      world_.note_wait_of_round();
+      look(wait, began);
+      if (world_.has_fallen() || (!haste_.wanted.empty() && wait.repeats())) return false;
+    } while (goes_on() && now() < began + wait.quiet() && !wait.is_right_for(stretch));
     if (!goes_on()) return false;
-    if (since != kNever) return true;
+    wait.report(world_.found().waits);
+    if (wait.is_right_for(0)) return true;
     world_.give_up_round();
     return !has_what_it_wants(world_.checks().judge_now());
+  }
+
+  void look(checks::Wait& wait, Tick began) {
+    const std::uint64_t granted = wait.extra_budget();
+    wait.look(now() - began, world_.checks().open(), world_.is_busy(),
+              world_.found().work - work_before_round_);
+    extra_budget_ += wait.extra_budget() - granted;
+  }
+
+  /// With "recheck", asks the nodes again after 1, 2 and 4 looks, unless all is well.
+  void recheck(std::uint64_t looks) {
+    constexpr std::uint64_t kMostLooks = 4;
+    if (scenario_.clients.recheck && looks <= kMostLooks && std::has_single_bit(looks) &&
+        world_.settles() == kNever)
+      world_.client().ask_again();
+  }
+
+  /// Leaves out the last stretch, and all phases after the last read.
+  void end_early() {
+    has_ended_early_ = true;
+    pace_.stays_right = 0;
+  }
+
+  /// Waits until all has been well for the last stretch, at most for the quiet time.
+  void wait_and_watch() {
+    const Tick began = now();
+    world_.history().add(history::PhaseChange{began, history::Phase::wait});
+    world_.begin_stretch();
+    const auto may_end = [&] {
+      if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
+      const Tick settles = world_.settles();
+      return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
+    };
+    checks::Wait wait(haste_, pace_.quiet, began - round_began_);
+    measure::Waits& waits = world_.found().waits;
+    const auto is_over = [&] { return !goes_on() || now() >= std::min(began + wait.quiet(), may_end()); };
+    for (std::uint64_t looks = 1; !is_over(); ++looks) {
+      step_until(std::min(began + wait.quiet(), now() + between_looks_), may_end);
+      recheck(looks);
+      if (!haste_.recall || !goes_on() || !(wait.is_due(now() - began) || is_over())) continue;
+      look(wait, began);
+      const bool has_settled = wait.is_right_for(checks::Wait::kShortStretch);
+      waits.has_settled |= has_settled;
+      waits.is_short = haste_.ends_once_settled && has_settled && !world_.checks().needs_full_ending();
+      if (waits.is_short || wait.repeats()) end_early();
+      if (has_ended_early_ || (wait.quiet() > pace_.quiet && wait.is_right_for(pace_.stays_right))) break;
+    }
+    wait.report(waits);
   }
 
   void heal() { world_.heal(); }
@@ -298,19 +258,7 @@ class Phases {
   void wait() {
     history::History& history = world_.history();
     if (pace_.is_watched) {
-      history.add(history::PhaseChange{now(), history::Phase::wait});
-      world_.begin_stretch();
-      const auto may_end = [&] {
-        if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
-        const Tick settles = world_.settles();
-        return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
-      };
-      const Tick end = now() + pace_.quiet;
-      if (!haste_.seen.empty()) step_until(std::min(end, now() + kToShowAgain), may_end);
-      if (repeats_itself())
-        pace_.stays_right = 0;
-      else
-        step_until(end, may_end);
+      wait_and_watch();
     } else {
       while (goes_on() && world_.transport().last_arrival() == kNever) step_until(now() + kSecond);
       step_until(world_.transport().last_arrival());
@@ -390,22 +338,17 @@ class Phases {
         [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
   }
 
-  const scenario::Scenario& scenario_;
-  const scenario::Programs::Haste& haste_ = scenario_.programs.haste;
-  engine::Observer& observer_;
+  const scenario::Haste& haste_ = scenario_.programs.haste;
   Pace pace_;
-
-  Tick last_;  // the load ends then at the latest
   Tick writes_end_ = static_cast<Tick>(scenario_.publish.versions) * scenario_.publish.interval;
-  World world_;
   SecondRuns second_runs_;
-  Tick lasts_until_ = 0;  // and not before this
+  Tick lasts_until_ = 0;  // the load does not end before this
   Tick calm_since_ = 0;
   Duration idle_ = workload::idle_time(scenario_);
-  std::chrono::steady_clock::time_point next_progress_;
-  bool interrupted_ = false;
-  bool has_failed_ = false;  // so that the run cannot go on
-  std::size_t findings_seen_ = 0;
+  Duration between_looks_ = scenario_.clients.recheck.value_or(kSecond);  // of a wait
+  Tick round_began_ = 0;
+  std::uint64_t work_before_round_ = 0;
+  bool has_ended_early_ = false;
   Usages usages_;
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <mutex>
 #include <utility>
 
@@ -22,12 +23,13 @@ namespace {
 using measure::Finding;
 using scenario::Scenario;
 
-/// The same scenario for a second run. It writes no logs, and does not stop.
+/// The same scenario for a second run. It writes no logs, does not stop, and has a full ending.
 Scenario again(Scenario scenario) {
   scenario.programs.logs.clear();
   scenario.programs.keeps_journal = false;
   scenario.programs.stop.reset();
-  scenario.programs.haste = {.has_short_hangs = scenario.programs.haste.has_short_hangs};
+  const scenario::Haste haste = scenario.programs.haste;
+  scenario.programs.haste = {.has_short_hangs = haste.has_short_hangs, .recall = haste.recall};
   scenario.programs.is_second_run = true;
   return scenario;
 }
@@ -38,6 +40,7 @@ Scenario without_faults(const Scenario& scenario) {
   calm.faults.clear();
   calm.expectations.clear();
   calm.run = {};
+  calm.programs.haste = {.has_short_hangs = calm.programs.haste.has_short_hangs};
   calm.programs.checks.parameters.erase("check");
   return calm;
 }
@@ -57,6 +60,21 @@ std::string identity_of(Scenario calm) {
   return text;
 }
 
+/// Measures a yardstick once for all runs of the process. A thread that needs it meanwhile waits for the
+/// answer. If `measure` returns nothing, the next call tries again.
+template <typename Yardstick>
+std::optional<Yardstick> once(const Scenario& calm,
+                              const std::function<std::optional<Yardstick>()>& measure) {
+  static std::mutex of_all;
+  static std::map<std::string, std::pair<std::mutex, std::optional<Yardstick>>> all;
+  std::unique_lock lock(of_all);
+  auto& [own, answer] = all[identity_of(calm)];
+  lock.unlock();
+  const std::scoped_lock measuring(own);
+  if (!answer) answer = measure();
+  return answer;
+}
+
 /// How long a server's run lasts with all its faults.
 Duration length_with_faults(const Scenario& scenario) {
   Duration length = scenario.run.length;
@@ -74,8 +92,6 @@ SecondRuns::SecondRuns(const Scenario& scenario, engine::Observer& observer, boo
 // ---- Yardsticks.
 
 std::optional<history::Calm> SecondRuns::calm(NodeId nodes, bool has_writes, Duration age) try {
-  static std::mutex mutex;
-  static std::map<std::string, history::Calm> known;
   Scenario calm = without_faults(scenario_);
   if (calm.programs.groups.empty() && calm.network.groups.empty()) calm.cluster.nodes = nodes;
   calm.seed = 1;
@@ -88,25 +104,24 @@ std::optional<history::Calm> SecondRuns::calm(NodeId nodes, bool has_writes, Dur
     calm.publish.versions = 0;
     calm.publish.interval = kSecond;
   }
-  const std::string identity = identity_of(calm);
-  std::unique_lock lock(mutex);
-  if (!known.contains(identity)) {
-    lock.unlock();
-    const std::optional<history::Calm> measured = measure_calm(calm, unseen_);
-    if (!measured) return {};
-    lock.lock();
-    known.emplace(identity, *measured);
-  }
-  history::Calm answer = known.at(identity);
-  answer.has_writes = has_writes;
+  std::optional<history::Calm> answer =
+      once<history::Calm>(calm, [&] { return measure_calm(calm, unseen_); });
+  if (answer) answer->has_writes = has_writes;
   return answer;
 } catch (const CannotRun&) {
   return {};
 }
 
 NodeId SecondRuns::writers() {
-  if (!writers_) writers_ = count_writers(without_faults(scenario_), unseen_, is_virtual_);
-  return *writers_;
+  Scenario calm = without_faults(scenario_);
+  calm.seed = 1;
+  calm.publish.versions = 1;
+  calm.publish.interval = kSecond;
+  const auto count = [&] {
+    const NodeId writers = count_writers(calm, unseen_, is_virtual_);
+    return unseen_.interrupted() ? std::nullopt : std::optional(writers);
+  };
+  return once<NodeId>(calm, count).value_or(0);
 }
 
 std::string SecondRuns::why_blind() {
@@ -181,6 +196,7 @@ void SecondRuns::add_stacks(std::vector<Finding>& findings) {
     return each.lacks_frame() || (each.ending && scenario_.programs.keeps_journal);
   };
   Scenario traced = again(scenario_);
+  traced.programs.haste = scenario_.programs.haste;
   for (const Finding& finding : findings) {
     if (!needs_stack(finding)) continue;
     traced.programs.traced.push_back({finding.node, finding.at});
@@ -188,7 +204,6 @@ void SecondRuns::add_stacks(std::vector<Finding>& findings) {
   }
   if (traced.programs.traced.empty()) return;
 
-  traced.programs.haste.ends_once_settled = scenario_.programs.haste.ends_once_settled;
   std::vector<Finding> others = findings_of(traced).value_or(std::vector<Finding>());
   std::set<std::string> seen;
   std::vector<Finding> all;

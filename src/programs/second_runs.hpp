@@ -24,11 +24,10 @@ class SecondRuns {
   SecondRuns(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual,
              Tick open_until);
 
-  // ---- Yardsticks.
+  // ---- Yardsticks. The first two do not depend on the seed, so all runs of a process share them.
 
   /// What a cluster of this size does without faults, on the same links. It has either no writes, or the same
-  /// ones and at least this age. The answer does not depend on the seed, so all runs of a process share it.
-  /// Nothing if such a cluster does not run, or if the run is interrupted.
+  /// ones and at least this age. Nothing if such a cluster does not run, or if the run is interrupted.
   std::optional<history::Calm> calm(NodeId nodes, bool has_writes, Duration age);
 
   /// How many nodes take a write without faults.
@@ -69,7 +68,7 @@ class SecondRuns {
   Unseen unseen_;
   bool is_virtual_;
   Tick open_until_;
-  std::optional<NodeId> writers_;
+
   std::map<Changes, std::optional<std::vector<measure::Finding>>> answers_;
 };
 

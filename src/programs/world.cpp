@@ -206,13 +206,8 @@ void World::end_round() {
   round_ended_ = now();
   std::erase_if(ahead_, [this](const scenario::Fault& fault) { return fault.window.at <= now(); });
   generator_.pause();
-  history_.add(history::Round{now(), true, round_ended_});
+  note_wait_of_round();
   replace_faults({});
-}
-
-bool World::has_settled() {
-  history_.add(history::Round{now(), true, round_ended_});
-  return !is_busy() && checks_.open_failures().empty();
 }
 
 void World::give_up_round() { checks_.keep_open_failures(); }

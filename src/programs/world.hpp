@@ -50,8 +50,8 @@ class World final : private Cluster::Listener, private history::Observer {
   bool is_settling() const { return control_.is_settling(); }
   void end_round();
 
-  /// Whether no failure is left that the rest of the quiet time might mend.
-  bool has_settled();
+  /// Tells the checks the time while a round ends. They judge as if the run ended now.
+  void note_wait_of_round() { history_.add(history::Round{now(), true, round_ended_}); }
 
   /// The quiet time is over, so the failures that are left count.
   void give_up_round();
@@ -75,6 +75,9 @@ class World final : private Cluster::Listener, private history::Observer {
 
   /// Whether some node is about to go down.
   bool has_departures() const { return control_.next() != kNever; }
+
+  /// Whether clients still work, or some node is starting, leaving or silent.
+  bool is_busy() const { return !generator_.is_idle() || misses_a_node(); }
 
   /// From when on all is well, unless something changes; kNever: it is not.
   Tick settles() const { return is_busy() ? kNever : checks_.settles(); }
@@ -112,7 +115,7 @@ class World final : private Cluster::Listener, private history::Observer {
   void add_windows();
   void open_cued();
   bool misses_a_node() const;
-  bool is_busy() const { return !generator_.is_idle() || misses_a_node(); }
+
   void look();
 
   // Keeps the ledger, the events and the journal.

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +13,7 @@
 #include "base/ids.hpp"
 #include "base/subnet.hpp"
 #include "base/time.hpp"
+#include "scenario/haste.hpp"
 #include "scenario/parameters.hpp"
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
@@ -74,6 +74,7 @@ struct Programs {
 
   Duration hangs_after = 20 * kSecond;   ///< of processor time in one instant
   std::optional<Duration> expires = {};  ///< no node needs a version that is older
+  std::vector<std::string> absent = {};  ///< the paths of files that no node can open
 
   // Of servers as they are deployed.
   bool groups_differ = false;            ///< in more than their commands. Then their nodes are fixed
@@ -87,22 +88,7 @@ struct Programs {
   bool meters_usage = false;
   bool is_second_run = false;  ///< it only answers a question about another run
 
-  /// How a run of a search or of the minimizer may save work. It may end early, but never goes another way.
-  struct Haste {
-    bool trusts_causes = false;    ///< no second run tests the faults that a finding names
-    bool has_short_hangs = false;  ///< a twentieth of `hangs_after` stands in for it, but at least a second
-
-    /// The run ends as soon as the cluster has settled, as a round does. It misses what only comes later.
-    bool ends_once_settled = false;
-
-    /// The run ends at the failure `wanted`. If that is empty, it ends at any that is neither known nor
-    /// `seen`.
-    bool ends_at_failure = false;
-    std::string wanted = {};
-
-    /// Signatures that earlier runs have shown. A run does not wait out its quiet time for them.
-    std::set<std::string> seen = {};
-  } haste = {};
+  Haste haste = {};
 
   /// The run takes the stacks of these crashes or hangs, and ends after the last one.
   struct Traced {
@@ -118,10 +104,12 @@ struct Programs {
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].
 struct Clients {
-  std::optional<std::uint32_t> count = {};   ///< nothing: one for each node
-  std::optional<std::uint64_t> reads = {};   ///< among the writes; nothing: one for each write, up to a limit
-  std::optional<Duration> quiet = {};        ///< before the last read; nothing: longer if the program is slow
-  bool timed = true;                         ///< another run, with more reads, measures latency
+  std::optional<std::uint32_t> count = {};  ///< nothing: one for each node
+  std::optional<std::uint64_t> reads = {};  ///< among the writes; nothing: one for each write, up to a limit
+  std::optional<Duration> quiet = {};       ///< before the last read; nothing: longer if the program is slow
+  std::optional<Duration> recheck =
+      {};             ///< how soon a wait for servers asks them again; it ends rounds sooner
+  bool timed = true;  ///< another run, with more reads, measures latency
   std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
   std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
   std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short

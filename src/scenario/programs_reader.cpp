@@ -18,6 +18,15 @@
 namespace hearsay::scenario {
 namespace {
 
+ValueType<std::string> absolute_path() {
+  const std::string allowed = R"(an absolute path, such as "/proc/self/stat")";
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            const Text* const text = node.as<Text>();
+            if (text == nullptr || !text->text.starts_with('/')) return {{}, mismatch(allowed, node)};
+            return {text->text, {}};
+          }};
+}
+
 constexpr Duration kServersStartWithin = 60 * kSecond;
 constexpr std::int64_t kMostClients = 10'000;
 constexpr std::int64_t kMostReads = 1'000'000;
@@ -95,6 +104,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   for (const Parameter& key : known.keys_of_checks) read_parameter(key, members, fields, programs.checks);
   fields.read("start_within", duration(1, "10s"), programs.start_within);
   fields.read("hangs_after", duration(1, "1m"), programs.hangs_after);
+  fields.read("absent", one_or_more(absolute_path()), programs.absent);
   fields.read("expires", duration(1, "20s"), programs.expires);
   fields.read("stop_within", duration(0, "1s"), programs.stop_within);
   read_node_groups(fields, *nodes->node.as<Table>(), members, programs, problems);
@@ -116,6 +126,9 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   fields.read("count", whole_number(1, kMostClients, 10), clients.count);
   fields.read("reads", whole_number(0, kMostReads, 100), clients.reads);
   fields.read("quiet", duration(0, "10s"), clients.quiet);
+  if (fields.read("recheck", duration(kMillisecond, "500ms"), clients.recheck) && !scenario.programs.server)
+    fields.refuse(*fields.find("recheck"),
+                  "is only for servers: other programs are read only once in the end");
   fields.read("timed", yes_or_no(), clients.timed);
   fields.read("precision", duration(0, "1ms"), clients.precision);
   fields.read("deltas", choice({"small", "distinct"}), clients.deltas);

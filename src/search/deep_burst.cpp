@@ -59,8 +59,10 @@ class DeepDrawing {
   }
 
   void run(const Draw& draw) {
-    for (std::uint64_t i = 0; i < burst_.steps && !kinds_.empty(); ++i)
+    for (std::uint64_t i = 0;
+         i < burst_.steps && !kinds_.empty() && (made_.empty() || made_.back().at < burst_.until); ++i)
       draw_step(draw.of(fmt::format("step {}", i)));
+    if (odds().background.comes(draw, "has background")) draw_background(draw.of("background"));
     if (by_effect_.contains(Effect::asks) && !odds().no_work.comes(burst_.kinds, "no work"))
       draw_work(draw.of("work"));
   }
@@ -127,28 +129,61 @@ class DeepDrawing {
                                                                                               : &made_.back();
     if (last != nullptr && last->way->kind->known.effect == Effect::asks &&
         odds().rival.comes(draw, "rival")) {
-      choice = {last->way, last->draw, other_than(last->node),
+      const auto other = static_cast<NodeId>(
+          (last->node + draw.number("other", 1, std::max<NodeId>(sketch_.members - 1, 1))) % sketch_.members);
+      choice = {last->way, odds().same_action.comes(draw, "same") ? last->draw : draw, other,
                 last->at + draw.any_time("rival at", sketch_.exchange), 0};
+    } else if (last != nullptr && odds().again.comes(draw, "again")) {
+      choice = {last->way, last->draw, last->node, last->at + last->length + gap(draw), last->length};
     } else if (last != nullptr && odds().waits_for_line.comes(draw, "waits") &&
                wait_for_line(step_of(choice), *last, draw)) {
       return;
     }
     add(choice);
-    if (odds().has_preludes.comes(burst_.kinds, "has preludes") && odds().prelude.comes(draw, "prelude"))
-      draw_prelude(draw.of("prelude"));
+    if (choice.way->kind->known.effect == Effect::stops && odds().prelude.comes(draw, "prelude"))
+      odds().impairs.comes(draw, "impairs") ? draw_impairment(draw.of("prelude"))
+                                            : draw_prelude(draw.of("prelude"));
   }
 
-  /// A fault on what a node sends just before it goes down, and while it does. It takes effect after the
+  /// A way with one of these effects. Null if the menu lacks the effect that is drawn.
+  const Way* way_among(std::initializer_list<Effect> effects, const Draw& draw) const {
+    const Effect effect = draw.one_of("effect", effects);
+    return by_effect_.contains(effect) ? way_with(effect, draw) : nullptr;
+  }
+
+  /// The earliest time for a step that leads up to another one.
+  Duration earliest() const { return begin_ - kSecond / 4; }
+
+  /// Adds a fault on what a node sends just before it goes down, and while it does. It takes effect after the
   /// restart.
   void draw_prelude(const Draw& draw) {
     const Choice& last = made_.back();
-    if (last.way->kind->known.effect != Effect::stops || preludes_.empty()) return;
-    const Duration at =
-        std::max(last.at - draw.time("before", kMillisecond, burst_.longest / 2), begin_ - kSecond / 4);
+    if (preludes_.empty()) return;
+    const Duration at = std::max(last.at - draw.time("before", kMillisecond, burst_.longest / 2), earliest());
     const Duration until_back = last.at - at + last.length;
     sketch_.add(step_of({any_of(preludes_, draw, "way"), draw, last.node, at,
                          until_back + sketch_.exchange + gap(draw)})
                     .set_length(std::min(until_back, last.at - at + sketch_.exchange)));
+  }
+
+  /// Adds a fault on the node that goes down last, up to that moment. So the others are waiting for it, or
+  /// suspect it.
+  void draw_impairment(const Draw& draw) {
+    const Choice& last = made_.back();
+    const Duration at =
+        std::max(last.at - draw.time("before", burst_.longest / 4, burst_.longest), earliest());
+    const Duration end =
+        last.at + (odds().ends_before.comes(draw, "ends before") ? -soon(draw) / 4 : soon(draw));
+    if (const Way* const way = way_among({Effect::pauses, Effect::separates, Effect::drops}, draw);
+        way != nullptr && end > at + kMillisecond)
+      sketch_.add(step_of({way, draw, last.node, at, (end - at) / kMillisecond * kMillisecond}));
+  }
+
+  /// Adds a fault on messages that lasts for the whole burst.
+  void draw_background(const Draw& draw) {
+    const Duration length = std::max(sketch_.test.steps_end() - begin_, burst_.longest);
+    if (const Way* const way = way_among({Effect::separates, Effect::drops}, draw))
+      sketch_.add(step_of({way, draw, node(draw), begin_, length}));
   }
 
   /// Adds the step so that it waits for a line that faults like the last one have caused, if there is one.
@@ -169,6 +204,9 @@ class DeepDrawing {
     const Choice outage = {way_with(Effect::stops, choice.draw), choice.draw, choice.node, choice.at, down};
     sketch_.add(step_of(outage).set("nodes", scenario::Selector::of_nodes({choice.node})));
     made_.push_back(outage);
+    if (odds().aftermath_waits_for_line.comes(choice.draw, "waits") &&
+        wait_for_line(step_of(choice), outage, choice.draw))
+      return;
     choice.at += choice.draw.time("meanwhile", down / 4, down - kMillisecond);
     add(choice);
   }

@@ -13,6 +13,7 @@ struct DeepBurst {
   std::uint64_t steps;
   std::uint64_t variety;  ///< how many kinds
   Duration longest;       ///< step
+  Tick until;             ///< it has fewer steps if they would begin later
   NodeId focus;           ///< most steps are about this node
   NodeId peer;            ///< or about this one
 };

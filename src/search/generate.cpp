@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "base/units.hpp"
 #include "search/deep_burst.hpp"
 #include "search/sketch.hpp"
 
@@ -34,6 +35,9 @@ class Generator {
         sketch_{menu, menu.blank} {
     test_.seed = seed;
     test_.shape = &shape_;
+    test_.has_full_ending = shape_.full_ending.comes(draw_, "full ending");
+    if (scale_.recheck)
+      test_.set_text("clients", "recheck", format_duration(*scale_.recheck)).length = kSecond;
   }
 
   TestCase run() {
@@ -105,6 +109,7 @@ class Generator {
                        .steps = shape_.steps_of_burst.drawn(own, "steps"),
                        .variety = shape_.variety.drawn(draw_, "variety"),
                        .longest = longest_,
+                       .until = std::max(time, begin + 2 * longest_),
                        .focus = focus,
                        .peer = order.at(1 % members_)},
                       own, begin);
@@ -141,7 +146,9 @@ class Generator {
     const std::optional<scenario::Server>& server = menu_.program.programs.server;
     const bool has_roles = server && !server->roles.empty() && shape_.nodes.least < shape_.nodes.most;
     Between nodes = {shape_.nodes.least + (has_roles ? 2 : 0), shape_.nodes.most + (has_roles ? 1 : 0)};
-    if (shape_.large.comes(draw_, "large"))
+    if (shape_.small.comes(draw_, "small"))
+      nodes.most = nodes.least;
+    else if (shape_.large.comes(draw_, "large"))
       nodes.most = std::max<std::uint64_t>(turn_.lap->nodes, nodes.most + (has_roles ? 1 : 0));
     test_.nodes = menu_.nodes.value_or(nodes.drawn(draw_, "nodes"));
     const NodeId late = ways(joins).empty() ? 0 : std::min(shape_.late, test_.nodes - 1);
@@ -160,6 +167,7 @@ class Generator {
       return way->drawing->may_last || odds().way_in_run.comes(draw_, way->drawing->name);
     });
     if (half_.empty()) half_ = ordinary;
+    cuts_ = ways([](const Way* way) { return way->drawing->may_last; });
   }
 
   void draw_chains(const Draw& draw, std::uint64_t rounds_left) {
@@ -178,14 +186,15 @@ class Generator {
         longest_ = scale_.turn / 2;
       draw_chain(own, lead, static_cast<NodeId>(own.number("focus", 0, members_ - 1)), begin);
     }
-    if (rounds_left == 0) draw_ending(draw, begin);
+    if (rounds_left == 0 && shape_.ending.comes(draw, "has ending")) draw_ending(draw, begin);
     end_ = test_.steps_end() + scale_.pause_after;
   }
 
   /// The steps that give an excuse come last. A node that all others need to join keeps its address and its
   /// data.
   void draw_ending(const Draw& draw, Duration begin, std::optional<NodeId> victim = {}) {
-    const bool is_death = shape_.steps == Steps::bursts && destroys_ > 0 && odds().death.comes(draw, "death");
+    const bool is_death =
+        shape_.steps == Steps::bursts && destroys_ > 0 && !odds().other_than_death.comes(draw, "no death");
     const Ways all = ways([&](const Way* way) {
       return way->drawing->place == Place::destruction
                  ? destroys_ > 0 && !(is_death && way->drawing->has_length)
@@ -203,37 +212,51 @@ class Generator {
               ? *victim
               : static_cast<NodeId>(own.number(
                     "focus", first, odds().ending_on_first.comes(own, "first") ? first : members_ - 1));
-      const Duration at = draw_chain(own, lead, focus, begin);
+      const Duration at =
+          draw_chain(own, lead, focus, begin, is_death && odds().death_alone.comes(own, "alone"));
       draw_companion(own.of("companion"), lead, focus, at);
-      if (const Ways after = placed(Place::aftermath); lead.drawing->place == Place::destruction &&
-                                                       !lead.drawing->has_length && !after.empty() &&
-                                                       odds().aftermath.comes(own, "after"))
-        sketch_.add(any_of(after, own, "after")
-                        ->step(own, sketch_.stage(focus, longest_),
-                               at + own.time("after at", 3 * scale_.turn, 4 * scale_.turn)));
+      if (lead.drawing->place == Place::destruction && !lead.drawing->has_length)
+        draw_aftermath(own, focus, at);
     }
   }
 
-  /// It begins with the lead, and has an end only if the node comes back.
+  /// May add a step about a node that has died at `at`. After chains, it waits until all have missed that
+  /// node.
+  void draw_aftermath(const Draw& draw, NodeId dead, Duration at) {
+    const Ways all = placed(Place::aftermath);
+    const bool has_bursts = shape_.steps == Steps::bursts;
+    if (all.empty() || !(has_bursts ? odds().aftermath_of_bursts : odds().aftermath).comes(draw, "after"))
+      return;
+    const Duration later = has_bursts ? draw.time("after at", scale_.turn / 10, 2 * scale_.turn)
+                                      : draw.time("after at", 3 * scale_.turn, 4 * scale_.turn);
+    sketch_.add(any_of(all, draw, "after")->step(draw, sketch_.stage(dead, longest_), at + later));
+  }
+
+  /// Adds a step that begins with the lead. If the node stays away, it lasts until the others have had time
+  /// to miss it.
   void draw_companion(const Draw& draw, const Way& lead, NodeId focus, Duration at) {
     const Ways all = ways([&](const Way* way) {
       return way->drawing->place == Place::companion && way->drawing->has_length == lead.drawing->has_length;
     });
-    if (!all.empty() && !odds().no_companion.comes(draw, "none"))
-      sketch_.add(any_of(all, draw, "way")->step(draw, sketch_.stage(focus, longest_ + scale_.turn), at));
+    if (all.empty() || odds().no_companion.comes(draw, "none")) return;
+    const Duration length = longest_ + scale_.turn;
+    sketch_.add(any_of(all, draw, "way")->step(draw, sketch_.stage(focus, length), at).set_length(length));
   }
 
   /// Returns when the lead begins. Nothing can happen to a node before it joins.
-  Duration draw_chain(const Draw& draw, const Way& lead, NodeId focus, Duration begin) {
-    const std::uint64_t steps =
-        joins(&lead) ? shape_.steps_of_chain.most : shape_.steps_of_chain.drawn(draw, "steps");
+  Duration draw_chain(const Draw& draw, const Way& lead, NodeId focus, Duration begin,
+                      bool is_alone = false) {
+    const std::uint64_t steps = is_alone       ? 1
+                                : joins(&lead) ? shape_.steps_of_chain.most
+                                               : shape_.steps_of_chain.drawn(draw, "steps");
     const std::uint64_t place = joins(&lead) ? 0 : draw.number("place", 0, steps - 1);
     Duration at = begin + draw.any_time("at", longest_ / scale_.start_part);
     Duration lead_at = at;
     chains_.push_back(test_.steps.size());
     for (std::uint64_t i = 0; i < steps; ++i) {
       const Draw own = draw.of(fmt::format("step {}", i));
-      const Way& way = i == place ? lead : *any_of(half_, own, "way");
+      const bool cuts = joins(&lead) && !cuts_.empty() && odds().cut_after_join.comes(own, "cuts");
+      const Way& way = i == place ? lead : *any_of(cuts ? cuts_ : half_, own, "way");
       const Duration length = (joins(&lead) ? odds().short_after_join : odds().short_step).comes(own, "short")
                                   ? own.any_time("length", longest_)
                                   : own.time("length", longest_ / 2, longest_);
@@ -319,6 +342,7 @@ class Generator {
   NodeId& members_ = sketch_.members;
   NodeId destroys_ = 0;  // how many it may
   Ways half_;            // for the steps that lead no chain
+  Ways cuts_;
   std::uint64_t next_lead_ = 0;
   Duration longest_ = 0;             // a step of this round
   Duration end_ = 0;                 // of the last round so far

@@ -4,6 +4,7 @@
 // of their own to tune.
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -53,9 +54,11 @@ struct Shape {
   std::uint64_t early_weight = weight;  ///< the same among the first runs
   Steps steps;
   Load load;
+  Chance full_ending = {1};  ///< else a run of servers ends as soon as its cluster has settled
 
   // The cluster.
   Between nodes;
+  Chance small = {};  ///< it has the least nodes
   Chance large = {};  ///< the most nodes are those of the lap
   NodeId late = 0;    ///< so many of them join late, if the program allows that
 
@@ -63,6 +66,7 @@ struct Shape {
   Between rounds = {1};
   Between chains = {1};  ///< in a round
   Between steps_of_chain = {1, 3};
+  Chance ending = {1};      ///< the last round has a step that gives an excuse
   Chance short_round = {};  ///< its steps last only a part of the lap's longest fault
 
   // Of bursts.
@@ -91,6 +95,9 @@ struct Scale {
   std::uint64_t early_runs = 0;
   std::vector<Lap> laps;  ///< the first follows the last
   Duration turn;          ///< what a node needs to come back, and to be of use again
+
+  std::optional<Duration> recheck =
+      {};  ///< see scenario::Clients. With it, a run lasts no longer than its steps
 
   // Of rounds with chains.
   Duration pause_before = 0;
@@ -126,18 +133,21 @@ struct Odds {
   Chance way_in_run = {2};  ///< a way is among those that a run uses beside the first steps of its chains
   Chance short_step = {3};
   Chance short_after_join = {8};
-  Chance other_node = {4};  ///< a step is not about the node of its chain
+  Chance cut_after_join = {2};  ///< a step after a join parts the new node from others
+  Chance other_node = {4};      ///< a step is not about the node of its chain
   Chance aims_at_write = {2};
   Chance before_write = {2};  ///< else it begins while the write spreads
 
   // Of the steps that end a run, since they give an excuse.
-  Chance death = {2};  ///< after bursts
+  Chance other_than_death = {4};  ///< after bursts
   Chance two_endings = {3};
   Chance ending_on_first = {3};
   Chance ending_on_focus = {2};
+  Chance death_alone = {2};  ///< else it is part of a chain
   Chance ending_amid = {3};  ///< the last burst
   Chance no_companion = {3};
   Chance aftermath = {2};
+  Chance aftermath_of_bursts = {4};
 
   // Of bursts.
   Chance keeps_focus = {2};  ///< all bursts of a run are about the same node
@@ -145,10 +155,16 @@ struct Odds {
   Chance long_step = {2};
   Chance at_once = {3};      ///< a step follows another one within an exchange
   Chance aims_at_any = {3};  ///< of the earlier steps; else at the last one
-  Chance rival = {4};        ///< another node gets the same action
+  Chance rival = {3};        ///< another node gets an action at the same time
+  Chance same_action = {2};
+  Chance again = {6};  ///< a step comes again, on the same node
   Chance waits_for_line = {8};
-  Chance has_preludes = {2};
+  Chance aftermath_waits_for_line = {2};
+
   Chance prelude = {2};
+  Chance impairs = {2};      ///< as a prelude, the node is frozen, cut off or deaf until it goes down
+  Chance ends_before = {2};  ///< that ends just before it does, else just after
+  Chance background = {3};   ///< a fault on messages lasts for the whole burst
   Chance no_work = {4};
   Chance work_is_heard = {4};  ///< else a cut takes its first news
   Between workers = {1, 4};

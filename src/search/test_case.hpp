@@ -45,6 +45,7 @@ struct TestCase {
   scenario::Table rest = {};     ///< all other keys of the file
   Tick warmup = 0;               ///< as `rest` has it
   const Shape* shape = nullptr;  ///< in which a search has drawn it
+  bool has_full_ending = true;   ///< in the search. Its file always has
 
   /// A model gets the world "sim".
   static TestCase of(const scenario::Scenario& scenario);

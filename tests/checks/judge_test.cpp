@@ -187,9 +187,9 @@ TEST(Judge, AFailureOfARoundStaysThoughTheNextRoundMendsIt) {
   run.read_all(5 * kSecond, {0});
   run.read(6 * kSecond, 3, {});
   run.add(history::Round{20 * kSecond, true, 2 * kSecond});
-  EXPECT_EQ(run.checks().open_failures().size(), 1U);
+  EXPECT_EQ(run.checks().open().failures.size(), 1U);
   run.checks().keep_open_failures();
-  EXPECT_TRUE(run.checks().open_failures().empty());
+  EXPECT_TRUE(run.checks().open().failures.empty());
   run.add(history::Round{20 * kSecond, false});
   run.read_all(30 * kSecond, {0});
   EXPECT_EQ(run.end().count_of(kMissing), 1U);

@@ -73,6 +73,7 @@ class Written {
   }
 
   Checks& checks() { return checks_; }
+  measure::Programs& found() { return found_; }
   const history::History& history() const { return history_; }
 
   /// The end of the run. More records may follow before `finish`.

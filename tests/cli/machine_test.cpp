@@ -45,6 +45,12 @@ class OneMachine : public WithServers {
   static constexpr const char* kFalse = R"({"antithesis_assert": {"message": "m", "condition": false}})";
 };
 
+TEST_F(OneMachine, LacksTheFilesThatAreAbsent) {
+  const std::string log = log_of("cat /proc/self/stat /proc/self/comm", "absent = '/proc/self/stat'\n");
+  EXPECT_THAT(log, ::testing::AllOf(HasSubstr("/proc/self/stat: No such file"), ContainsRegex(" cat\n")));
+  EXPECT_THAT(run("", "absent = ['stat']\n").err, HasSubstr("an absolute path"));
+}
+
 TEST_F(OneMachine, ANodeCannotChangeTheRealMachine) {
   const std::string log = log_of("grep Cap /proc/self/status");
   for (const char* set : {"CapPrm:", "CapEff:", "CapAmb:"}) {

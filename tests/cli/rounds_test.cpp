@@ -32,6 +32,27 @@ TEST_F(Rounds, GoOnInTheSameCluster) {
   EXPECT_EQ(result["faults"][2]["hit"], 3) << result["faults"];
 }
 
+TEST_F(Rounds, EndSoonerWithRecheckAndStillShowAFailure) {
+  const std::string recheck = "clients.recheck = '200ms'\n";
+  const auto restarts_at = [&](const std::string& more) {
+    return result_of(more + two_rounds("", settle_), {"--repeat", "1"})["faults"][2]["times_ms"][0]
+        .get<double>();
+  };
+  EXPECT_LT(restarts_at(recheck), restarts_at("") - 3'000);
+  EXPECT_EQ(command("run", recheck + two_rounds("shuns", settle_), {"--repeat", "1"}).exit_code, 1);
+}
+
+TEST_F(Rounds, OfASearchGiveTheSameResultWithAnyNumberOfJobs) {
+  const auto result_with = [&](const char* jobs) {
+    const std::string file = folder_.write("it.toml", "publish.versions = 0\n" + server("shuns", kMembers));
+    const Ended ended =
+        hearsay({"try", "--jobs", jobs, "--runs", "8", "--json", "-", file}, {.folder = folder_.path("")});
+    EXPECT_EQ(ended.exit_code, 1) << ended.err;
+    return ended.out;
+  };
+  EXPECT_EQ(result_with("1"), result_with("4"));
+}
+
 TEST_F(Rounds, EndTheFaultsThatHaveNoEnd) {
   const std::string cut = "publish.versions = 0\n" + server("", kMembers) +
                           fault("cut", "partition", "between = [2, '*']\nat = '1s'");

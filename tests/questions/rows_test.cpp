@@ -148,7 +148,8 @@ TEST(DrawnRows, LackWhatTheDescriptionLeavesOut) {
   for (const char* part : {"power-off", "\"leave", "\"death", "wipe"}) EXPECT_THAT(all, Not(HasSubstr(part)));
   EXPECT_THAT(row_named("dead machine", subject, 1).why_not, HasSubstr("\"without\""));
   EXPECT_THAT(row_named("dead node", subject, 1).why_not, HasSubstr("\"destroys\""));
-  EXPECT_THAT(row_named("empty folder", subject, 1).why_not, HasSubstr("\"destroys\""));
+  EXPECT_THAT(row_named("empty folder", described("[search]\ndestroys = 0\n"), 1).why_not,
+              HasSubstr("\"destroys\""));
   EXPECT_EQ(row_named("seed restart", subject, 1).why_not, "");
 }
 

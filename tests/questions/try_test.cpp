@@ -297,6 +297,63 @@ TEST_F(Try, GoesOnPastAKnownFailureAndNamesAnEntryThatNeverCame) {
   EXPECT_THAT(lines_.back(), HasSubstr("no run showed \"crash: old\""));
 }
 
+Subject a_server() {
+  return subject_of(runner::load_text(
+      "[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = 'put {version}' }\nread = { log = 'got (.+)' }",
+      "it", {}));
+}
+
+TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
+  plan_ = {.subject = a_server(), .rounds = 90};
+  tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    outcome.programs->traffic.most_named = 0;
+    return outcome;
+  });
+  std::vector<std::string> names;
+  for (const Scenario& scenario : started_)
+    if (names.empty() || names.back() != scenario.name) names.push_back(scenario.name);
+  EXPECT_THAT(std::vector(names.begin() + 3, names.begin() + 8),
+              ElementsAre("frozen node", "lost name", "search", "resets", "search"));
+  EXPECT_THAT(std::vector(names.end() - 6, names.end()),
+              ElementsAre("search", "backlog", "new address", "empty folder", "flapping", "search"));
+}
+
+TEST_F(Try, RunsTheOtherRowsAfterAFailureOfTheSearchAndShrinksTheSimplerOne) {
+  plan_ = {.subject = a_server()};
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (scenario.name == "search" || scenario.name == "copies")
+      add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash", ""}});
+    return outcome;
+  });
+  EXPECT_EQ(trial.rounds, 1U);
+  EXPECT_THAT(lines_, Contains(::testing::StartsWith("+ mixed faults")));
+  EXPECT_EQ(trial.failures.at(0).row.name, "copies");
+  EXPECT_EQ(std::ranges::count(started_, "copies", &Scenario::name), trial.failures[0].smallest.value().runs);
+}
+
+TEST_F(Try, ConfirmsAFailureOfAShortEndingWithAFullOne) {
+  plan_ = {.subject = a_server(), .rounds = 10};
+  const Trial trial = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    outcome.programs->waits.is_short = scenario.programs.haste.ends_once_settled;
+    if (outcome.programs->waits.is_short)
+      add_finding(outcome, "crashes", {.text = "too soon", .flaw = {"crash", ""}});
+    return outcome;
+  });
+  EXPECT_TRUE(std::ranges::any_of(
+      started_, [](const Scenario& each) { return each.programs.haste.ends_once_settled; }));
+  EXPECT_THAT(trial.failures, IsEmpty());
+}
+
+TEST_F(Try, ShrinksOnlyAfterTheSearchHasHadAsMuchWork) {
+  plan_.keeps_going = true;
+  tried(with_two_bugs);
+  const auto is_candidate = [](const Scenario& each) { return !each.programs.haste.wanted.empty(); };
+  EXPECT_EQ(search::number_of_run((std::ranges::find_if(started_, is_candidate) - 1)->seed), 32U);
+}
+
 TEST_F(Try, DoesNotSearchInRealTime) {
   const Trial trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);

@@ -147,6 +147,10 @@ std::vector<Explained> explained_keys() {
        format_duration(programs.start_within) + "; 1m for servers"},
       {"nodes", "hangs_after", "the processor time after which a node that does not rest hangs",
        format_duration(programs.hangs_after)},
+      {"nodes", "absent",
+       "the paths of files that nodes cannot open, as if they did not exist; that saves time if a server "
+       "reads one very often",
+       "none"},
       {"nodes", "expires", "no node needs a version that is older than this", "never"},
       {"nodes", "stop_within",
        "how long a node may run on after its input has ended or SIGTERM, before it is killed",
@@ -177,6 +181,10 @@ std::vector<Explained> explained_keys() {
       {"clients", "timed",
        "run each seed of a Maelstrom program a second time, with more reads, to measure latency",
        to_string(plain.clients.timed)},
+      {"clients", "recheck",
+       "how soon Hearsay asks servers again while it waits for them; a round ends once they have been right "
+       "for so long",
+       "by \"every\"; a round needs 3s"},
       {"clients", "precision", "the least time between two of those reads of a node",
        "none in small runs, more in large ones"},
       {"clients", "deltas",

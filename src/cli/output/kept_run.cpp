@@ -62,24 +62,22 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
   return questions::report_on(result, bug, own_release());
 }
 
-/// Returns nothing if the run did not end.
+/// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
 std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string& toml,
-                                    const std::string& signature) {
+                                    const std::string& signature, Recorded recorded) {
   const std::string file = folder + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
-  Recorded recorded;
-  runner::LocalRunner local;
   runner::Watch watch;
-  const runner::Runs run =
-      local.run({.scenario = scenario,
-                 .wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); }},
-                watch);
-  if (run.thrown) std::rethrow_exception(run.thrown);
-  if (!run.outcome || run.outcome->interrupted) return {};
-  keep_run(folder, toml,
-           {scenario, *run.outcome, verdict::judge(scenario, *run.outcome), command_to_run(file)}, recorded,
-           signature);
-  return KeptRun{verdict::failures_of(scenario, *run.outcome), run.outcome->lag.has_value()};
+  if (!recorded.outcome) {
+    const auto wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); };
+    const runner::Runs run = runner::LocalRunner().run({.scenario = scenario, .wrap = wrap}, watch);
+    if (run.thrown) std::rethrow_exception(run.thrown);
+  }
+  if (!recorded.outcome || recorded.outcome->interrupted) return {};
+  const measure::Outcome& outcome = *recorded.outcome;
+  keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
+           recorded, signature);
+  return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value()};
 }
 
 std::string in_format_of_trial(const report::Tried& tried, std::size_t format) {
@@ -153,13 +151,13 @@ void TrialOutputs::keep_scenario(report::Tried::Failure& failure, const report::
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
-void TrialOutputs::keep_run_of(report::Tried::Failure& failure) const {
+void TrialOutputs::keep_run_of(report::Tried::Failure& failure, Recorded recorded) const {
   const std::string& path = failure.folder;
   if (path.empty()) return;
   std::optional<KeptRun> kept;
   try {
     const runner::Undisturbed undisturbed;
-    kept = run_and_keep(path, scenario_with_story(failure), failure.signature);
+    kept = run_and_keep(path, scenario_with_story(failure), failure.signature, std::move(recorded));
   } catch (const CannotRun& error) {
     complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
   }

@@ -40,9 +40,10 @@ class TrialOutputs {
   /// subfolder. If the folder cannot be written, only says so.
   void keep_scenario(report::Tried::Failure& failure, const report::Tried& tried) const;
 
-  /// Runs the scenario of a failure again, and replaces the files in its folder by those of that run. Says
-  /// where, and shows the log of a crash. Does nothing if the failure has no folder.
-  void keep_run_of(report::Tried::Failure& failure) const;
+  /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
+  /// unless `recorded` has it. Says where, and shows the log of a crash. Does nothing if the failure has no
+  /// folder.
+  void keep_run_of(report::Tried::Failure& failure, Recorded recorded = {}) const;
 
   /// Writes the formats that were asked for, and returns the exit code. After an interruption, nothing
   /// passes.

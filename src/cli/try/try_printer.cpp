@@ -195,6 +195,14 @@ report::Tried::Failure TryPrinter::report_of(const questions::Counterexample& fa
   return told;
 }
 
+/// Records the run for the folder.
+runner::Run TryPrinter::playing(const runner::Run& world) {
+  if (!options_.keeps_failure) return world;
+  return [this, world](const scenario::Scenario& scenario, engine::Observer& observer) {
+    return recording(world, scenario.seed, played_)(scenario, observer);
+  };
+}
+
 void TryPrinter::examined(const questions::Counterexample& failure) {
   progress("");
   report::Tried::Failure& told = *tried_.failure_with(failure.signature);
@@ -206,7 +214,8 @@ void TryPrinter::examined(const questions::Counterexample& failure) {
   told.scenario = shrunk.scenario;
   save_part();
   outputs_.say(text_of_failure(told));
-  if (failure.has_run) outputs_.keep_run_of(told);
+  Recorded played = std::exchange(played_, {});
+  if (failure.has_run) outputs_.keep_run_of(told, failure.smallest ? std::move(played) : Recorded());
 
   outputs_.say(fmt::format(
       "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "

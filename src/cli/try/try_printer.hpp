@@ -34,6 +34,7 @@ class TryPrinter final : public questions::TryListener {
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
   void found(const questions::TryLine& line) override;
+  runner::Run playing(const runner::Run& world) override;
   void examined(const questions::Counterexample& failure) override;
 
   void save_part() const;
@@ -48,6 +49,7 @@ class TryPrinter final : public questions::TryListener {
   report::Tried tried_;
   ShardPart* part_;
   Heartbeat heartbeat_;
+  Recorded played_;
 };
 
 /// Says what the program is, and which of its expectations are left out.

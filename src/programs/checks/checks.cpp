@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/shown.hpp"
+#include "programs/checks/excusing.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
 
@@ -63,8 +64,23 @@ void Checks::conclude(measure::Programs& found) const {
 }
 
 void Checks::conclude() {
+  const auto earlier = std::ssize(found_.findings);
   conclude(found_);
   has_concluded_ = true;
+  if (!found_.waits.is_short) {
+    for (auto each = found_.findings.begin() + earlier;
+         each != found_.findings.end() && scenario_.programs.haste.recall; ++each)
+      found_.concluded.insert(lesson_of(*each, history_.excuses().all()));
+    return;
+  }
+  std::set<std::string> failing;
+  for (const measure::Finding& failure :
+       judge(scenario_, found_.findings, history_.excuses().all()).failures())
+    failing.insert(failure.figure);
+  found_.findings.erase(
+      std::remove_if(found_.findings.begin() + earlier, found_.findings.end(),
+                     [&](const measure::Finding& each) { return !failing.contains(each.figure); }),
+      found_.findings.end());
 }
 
 void Checks::add_kept(std::vector<measure::Finding>& findings) const {
@@ -74,22 +90,38 @@ void Checks::add_kept(std::vector<measure::Finding>& findings) const {
     if (!present.contains(signature_of(finding))) findings.push_back(finding);
 }
 
-std::vector<Ruling> Checks::open_failures() const {
+Open Checks::open() const {
   std::set<std::string> kept;
   for (const measure::Finding& finding : kept_) kept.insert(signature_of(finding));
-  std::vector<Ruling> open = judge_now().all;
-  std::erase_if(open, [&](const Ruling& each) {
-    return each.standing > Standing::known || !each.figure->may_mend ||
-           kept.contains(signature_of(each.finding));
-  });
+  Open open;
+  for (Ruling& each : judge_now().all) {
+    open.has_lasting_failure |= each.standing == Standing::fails && !each.figure->may_mend;
+    if (each.standing <= Standing::known && each.figure->may_mend &&
+        (kept.empty() || !kept.contains(signature_of(each.finding))))
+      open.failures.push_back(std::move(each));
+  }
   return open;
 }
 
+bool Checks::needs_full_ending() const {
+  if (scenario_.programs.checks.has("check") && settles() == kNever) return true;
+  const scenario::Haste& haste = scenario_.programs.haste;
+  measure::Programs found = {found_.findings};
+  conclude(found);
+  return std::ranges::any_of(
+      std::span(found.findings).subspan(found_.findings.size()), [&](const measure::Finding& each) {
+        return haste.wanted.empty()
+                   ? haste.waits_for_news && !haste.knows({scenario::Lesson::Of::ending,
+                                                           lesson_of(each, history_.excuses().all())})
+                   : is_named_by(each, haste.wanted);
+      });
+}
+
 void Checks::keep_open_failures() {
-  for (Ruling& open : open_failures()) {
-    open.finding.text +=
+  for (Ruling& failure : open().failures) {
+    failure.finding.text +=
         fmt::format(". That was so when a round ended, at {}", shown_time(history_.phase().at));
-    kept_.push_back(std::move(open.finding));
+    kept_.push_back(std::move(failure.finding));
   }
 }
 

@@ -11,6 +11,13 @@
 
 namespace hearsay::checks {
 
+/// What is wrong with a cluster while a run waits for it.
+struct Open {
+  std::vector<Ruling> failures =
+      {};  ///< new or known, that time may mend. Those of earlier rounds are left out
+  bool has_lasting_failure = false;  ///< a new one that no time mends
+};
+
 class Checks {
  public:
   /// Makes the checks that apply, and lets them observe the history. All arguments must outlive this object.
@@ -41,15 +48,19 @@ class Checks {
 
   // ---- Rounds.
 
-  /// The failures, new or known, that time may still mend. Those of earlier rounds are left out.
-  std::vector<Ruling> open_failures() const;
+  Open open() const;
 
   /// The quiet time of a round is over, so these count, even if a later round mends them.
   void keep_open_failures();
 
   // ---- The end.
 
-  /// Call this after the record of the end, unless the run was broken off.
+  /// Whether a run in haste would lose something by a short ending now: a warning that the search has not
+  /// had, the test of an excuse, or the verdict of a checker on a cluster that is not right.
+  bool needs_full_ending() const;
+
+  /// Call this after the record of the end, unless the run was broken off. A short ending concludes only
+  /// failures.
   void conclude();
 
   bool are_in_doubt() const;
@@ -69,6 +80,7 @@ class Checks {
   };
 
   void conclude(measure::Programs& found) const;
+
   void add_kept(std::vector<measure::Finding>& findings) const;
   void judge_nothing(const Kind& kind, const std::string& why);
 

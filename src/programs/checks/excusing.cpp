@@ -6,10 +6,12 @@
 #include <iterator>
 #include <set>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -108,6 +110,13 @@ std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const E
   return left <= 1 ? used : std::vector<const Excuse*>();
 }
 
+std::string lesson_of(const Finding& finding, std::span<const Excuse> excuses) {
+  const std::vector<const Excuse*> used = excuses_for(finding, excuses);
+  return used.empty() ? stem_of(finding)
+                      : fmt::format("{} {} {}", static_cast<int>(used.front()->cause), used.front()->mark,
+                                    stem_of(finding));
+}
+
 bool are_alike(const Finding& one, const Finding& other) {
   const Figure* const first = figure_named(one.figure);
   const Figure* const second = figure_named(other.figure);
@@ -133,11 +142,16 @@ void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> e
     });
     const std::vector<const Excuse*> used = excuses_for(finding, valid);
     if (used.empty() || !is_mistake(finding)) continue;
-    const std::vector<Finding>* const control =
-        failing.contains(finding.figure) ? run_without(valid) : nullptr;
-    if (control == nullptr ||
-        std::ranges::none_of(*control, [&](const Finding& each) { return are_alike(finding, each); }))
-      excuse(finding, used, scenario);
+    const scenario::Haste& haste = scenario.programs.haste;
+    const scenario::Lesson lesson = {scenario::Lesson::Of::excuse, lesson_of(finding, valid)};
+    const bool is_tested = failing.contains(finding.figure) &&
+                           (haste.wanted.empty() ? !haste.knows(lesson) : is_named_by(finding, haste.wanted));
+    const std::vector<Finding>* const control = is_tested ? run_without(valid) : nullptr;
+    if (control != nullptr &&
+        std::ranges::any_of(*control, [&](const Finding& each) { return are_alike(finding, each); }))
+      continue;
+    if (control != nullptr) found.upheld.insert(lesson.signature);
+    excuse(finding, used, scenario);
   }
 }
 

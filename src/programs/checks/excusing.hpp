@@ -16,6 +16,10 @@ namespace hearsay::checks {
 std::vector<const history::Excuse*> excuses_for(const measure::Finding& finding,
                                                 std::span<const history::Excuse> excuses);
 
+/// Names a finding for a scenario::Lesson: by its signature, and by the kind of the likeliest excuse that
+/// explains it.
+std::string lesson_of(const measure::Finding& finding, std::span<const history::Excuse> excuses);
+
 /// Whether two findings, perhaps of different runs, show the same kind of trouble.
 bool are_alike(const measure::Finding& one, const measure::Finding& other);
 
@@ -24,7 +28,8 @@ using RunWithout =
     std::function<const std::vector<measure::Finding>*(std::span<const history::Excuse> excuses)>;
 
 /// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it. It asks
-/// for that run only if the finding would fail.
+/// for that run only if the finding would fail. A search asks once for each signature and kind of excuse, and
+/// the minimizer only for the failure that it wants.
 void apply_excuses(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
                    const RunWithout& run_without, measure::Programs& found);
 

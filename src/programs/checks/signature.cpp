@@ -95,6 +95,10 @@ bool is_named_by(const measure::Finding& finding, std::string_view signature) {
          (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
 }
 
+std::optional<Duration> lesson_on(const measure::Finding& finding, const scenario::Haste& haste) {
+  return haste.recall ? haste.recall({scenario::Lesson::Of::failure, signature_of(finding)}) : std::nullopt;
+}
+
 bool names_only_a_symptom(const measure::Finding& finding) {
   return finding.needs_a_fault.has_value() || finding.lacks_frame();
 }

@@ -3,10 +3,12 @@
 // A signature names one bug. It is the same for all seeds and sizes. Users keep signatures in their files, so
 // the words of a kind or a mark never change.
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "results/measure/outcome.hpp"
+#include "scenario/haste.hpp"
 
 namespace hearsay::checks {
 
@@ -21,6 +23,9 @@ std::string stem_of(const measure::Finding& finding);
 /// Whether the finding is the bug with this signature. A crash whose stack is not known may be any crash of
 /// its kind.
 bool is_named_by(const measure::Finding& finding, std::string_view signature);
+
+/// If an earlier run of the search has shown this bug: how long it must last to count again.
+std::optional<Duration> lesson_on(const measure::Finding& finding, const scenario::Haste& haste);
 
 /// Whether the signature of the finding names only a symptom, which other bugs may share.
 bool names_only_a_symptom(const measure::Finding& finding);

@@ -26,8 +26,8 @@ const Finding* one_like(const Finding& finding, const std::vector<Finding>* othe
   return found;
 }
 
-/// Verifies one failure. The finding of the run with fewer faults may name another fault. Then that one is
-/// tested, too.
+/// Verifies one failure. The findings of the run with fewer faults may name other faults. Those are tested
+/// next, all in one run.
 void verify_cause(const Finding& failure, const std::set<Fate>& all, const RunWithoutFaults& run_without,
                   std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? one_like(failure, run_without(all)) : nullptr;
@@ -35,10 +35,14 @@ void verify_cause(const Finding& failure, const std::set<Fate>& all, const RunWi
   std::set<Fate> innocent = without == nullptr ? std::set<Fate>() : all;
   for (std::set<Fate> named = failure.blamed; !std::ranges::includes(innocent, named);) {
     named.insert(innocent.begin(), innocent.end());
-    const Finding* const alike = one_like(failure, run_without(named));
+    const std::vector<Finding>* const others = run_without(named);
+    const Finding* const alike = one_like(failure, others);
     if (alike == nullptr) break;
     without = alike;
     innocent = std::exchange(named, alike->blamed);
+    for (const Finding& other : *others)
+      if (!alike->blamed.empty() && are_alike(failure, other))
+        named.insert(other.blamed.begin(), other.blamed.end());
   }
   if (without == nullptr) return;
   for (Finding& finding : findings) {
@@ -58,9 +62,11 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
                    std::vector<Finding>& findings) {
   std::set<Fate> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
+  const scenario::Haste& haste = scenario.programs.haste;
   std::set<std::string> verified;
   for (const Ruling& ruling : judge(scenario, findings).all)
-    if (ruling.standing <= Standing::known && verified.insert(stem_of(ruling.finding)).second)
+    if (ruling.standing <= Standing::known && !(haste.ends_at_failure && lesson_on(ruling.finding, haste)) &&
+        verified.insert(stem_of(ruling.finding)).second)
       verify_cause(ruling.finding, all, run_without, findings);
 }
 

@@ -15,7 +15,8 @@ namespace hearsay::checks {
 using RunWithoutFaults = std::function<const std::vector<measure::Finding>*(const std::set<Fate>& faults)>;
 
 /// Tests whether each failure needs the faults that it names, and whether a symptom needs any. If not, the
-/// failure gets the kind, the advice and the words of the one in the run without them.
+/// failure gets the kind, the advice and the words of the one in the run without them. A drawn run does not
+/// test a failure that the search has seen.
 void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
                    std::vector<measure::Finding>& findings);
 

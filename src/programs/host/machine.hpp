@@ -64,6 +64,7 @@ struct Machine {
   Nanos date_of_boot = kDateOfBoot;                           ///< a step of the wall clock moves it
   std::string folder = {};                                    ///< of the node
   Nanos hangs_after = 20 * kNanosInSecond;                    ///< see Setup
+  std::vector<std::string> absent = {};                       ///< see Setup
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
   std::vector<std::unique_ptr<Process>> processes = {};

@@ -131,7 +131,8 @@ void Node::launch(Tick now) {
   supervisor_ = std::make_unique<Supervisor>(
       Machine{standard_, filter->listener(), setup_.randomness->with(setup_.life++), filter->holds_signals(),
               setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
-              kDateOfBoot + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000},
+              kDateOfBoot + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000,
+              setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->run(now);
 }

@@ -66,6 +66,7 @@ struct Setup {
   Duration hangs_after = 20 * kSecond;
 
   std::shared_ptr<const PrivatePaths> private_paths = {};
+  std::vector<std::string> absent = {};  ///< in virtual time: the paths that it cannot open
 };
 
 class Node {

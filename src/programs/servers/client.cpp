@@ -188,11 +188,15 @@ bool ServerClient::shows_own_writes() const {
 
 void ServerClient::ask_all() {
   operator_.join_again();
+  ask_again();
+}
+
+void ServerClient::ask_again() {
   for (Watcher* watcher : watchers_) watcher->ask_again();
 }
 
 void ServerClient::ask_last() {
-  for (Watcher* watcher : watchers_) watcher->ask_again();
+  ask_again();
   if (versions_) versions_->ask_last();
 }
 

@@ -50,6 +50,7 @@ class ServerClient final : public workload::Client {
   const Holders* holders(const std::string& role) const override { return roles_.holders(role); }
   bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
   void ask_all() override;
+  void ask_again() override;
   void ask_last() override;
   bool has_last_answers() const override;
   void end_last_read() override;

@@ -51,6 +51,9 @@ class Client : public history::Observer {
   /// A round has ended. Asks each node for its present state.
   virtual void ask_all() = 0;
 
+  /// Repeats at once the requests that have a period.
+  virtual void ask_again() {}
+
   /// Asks each node for its final state, unless it has given that. The run may ask a few times, until
   /// `has_last_answers`. Then `end_last_read` adds which nodes stayed silent.
   virtual void ask_last() = 0;

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/batch.hpp"
 #include "base/ending.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"

@@ -188,6 +188,25 @@ struct MaelstromFigures {
   Duration max = 0;
 };
 
+/// A wait beyond the quiet time, for what time may mend.
+struct Overtime {
+  Duration quiet = 0;           ///< how long the cluster had in all
+  Duration too_short = 0;       ///< the longest time after which it still failed
+  bool has_progress = false;    ///< more time mended something
+  bool is_progressing = false;  ///< the last extension did
+};
+
+/// How a run in haste waited for its cluster.
+struct Waits {
+  /// How long a failure lasted at most that time then mended, by the stem of its signature.
+  std::map<std::string, Duration> mended_after = {};
+
+  std::optional<Overtime> needed = {};     ///< the longest that ended with a cluster that was right
+  std::optional<Overtime> outlasted = {};  ///< one that ended with a failure
+  bool has_settled = false;                ///< in the end, for as long as a short ending needs
+  bool is_short = false;                   ///< the run had a short ending
+};
+
 /// What a run showed of the user's own program, if nodes run it.
 struct Programs {
   std::vector<Finding> findings = {};  ///< by run
@@ -220,6 +239,11 @@ struct Programs {
   /// How many steps of the scenario did not meet a working cluster, since nodes had crashed or the run had
   /// failed before. Stores do not keep it.
   std::size_t unjudged_steps = 0;
+
+  // What a search learns from a run: see scenario::Lesson. Stores do not keep it.
+  Waits waits = {};
+  std::set<std::string> upheld = {};     ///< the excuses that a second run has upheld
+  std::set<std::string> concluded = {};  ///< the findings of a full ending
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
   std::map<std::string, bool> sometimes = {};

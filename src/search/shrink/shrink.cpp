@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/signature.hpp"
 #include "questions/story.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
@@ -17,26 +19,43 @@ namespace {
 
 bool is_hang(const verdict::Failure& failure) { return failure.finding.flaw.kind == checks::kHang.kind; }
 
-/// A run that only looks for one failure. If the result is checked later with all patience, the run need not
-/// wait out its quiet time.
-scenario::Scenario hurried(scenario::Scenario scenario, const ShrinkPlan& plan) {
-  scenario.programs.haste = {.trusts_causes = true,
-                             .has_short_hangs = plan.is_of_hang,
-                             .ends_once_settled = plan.ends_once_settled && scenario.programs.server,
-                             .ends_at_failure = !plan.signature.empty(),
-                             .wanted = plan.signature};
-  if (plan.patience) scenario.programs.haste.seen = {plan.signature};
-  return scenario;
-}
+/// For scenario::Haste::recall.
+std::optional<Duration> recall_nothing(const scenario::Lesson&) { return {}; }
 
 /// Runs the test cases of the minimizer, several at the same time.
 class Runs final : public search::Oracle {
  public:
+  /// All arguments but `target` must outlive it.
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
        verdict::Failure target, const ShrinkPlan& plan)
-      : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {
-    plan_.signature = target_.signature();
-    plan_.is_of_hang = is_hang(target_);
+      : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {}
+
+  /// Gives the candidates a short ending, unless the failure of this test case comes only after one.
+  void shorten_endings(const search::TestCase& test, bool may_come_late) {
+    haste_.ends_once_settled = true;
+    if (may_come_late) haste_.ends_once_settled = run({test}).front() == Result::fails;
+  }
+
+  /// Takes back each pass of a threshold that a run with a full ending does not confirm.
+  void confirm(std::vector<search::Threshold>& thresholds) {
+    if (!std::exchange(haste_.ends_once_settled, false)) return;
+    std::vector<scenario::Scenario> scenarios;
+    std::vector<std::pair<search::Threshold*, std::int64_t>> passes;
+    for (search::Threshold& each : thresholds)
+      if (each.passes) {
+        scenarios.push_back(variant_of(original_, each.passing.value()).value());
+        scenarios.back().programs.haste = haste_;
+        passes.emplace_back(&each, *std::exchange(each.passes, {}));
+      }
+    const auto take = [&](std::size_t i, const runner::Runs& run) {
+      ++count_;
+      if (const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
+          outcome != nullptr && passes_in(scenarios[i], *outcome))
+        passes[i].first->passes = passes[i].second;
+      return true;
+    };
+    runner::Watch watch;
+    runner_.run_each(scenarios, take, watch);
   }
 
   std::uint32_t count() const { return count_; }
@@ -47,7 +66,7 @@ class Runs final : public search::Oracle {
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const measure::Outcome& outcome) const {
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
-      if (each.signature() == plan_.signature ||
+      if (each.signature() == haste_.wanted ||
           (each.is_loss && target_.is_loss && (plan_.only_thresholds || target_.figure == nullptr)))
         return each;
 
@@ -61,7 +80,7 @@ class Runs final : public search::Oracle {
     std::vector<std::size_t> places;
     for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
       if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
-        scenarios.push_back(hurried(*std::move(valid), plan_));
+        scenarios.emplace_back(*std::move(valid)).programs.haste = haste_;
         places.push_back(i);
       }
     std::vector<Result> results(tests.size(), Result::unknown);
@@ -74,7 +93,7 @@ class Runs final : public search::Oracle {
       if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
       work_ += kWorkOfStart * scenarios[i].cluster.nodes +
                (outcome != nullptr && outcome->programs ? outcome->programs->work : 0);
-      if (plan_.is_of_hang && results[places[i]] == Result::fails) work_ += kWorkOfHang;
+      if (haste_.has_short_hangs && results[places[i]] == Result::fails) work_ += kWorkOfHang;
       return results[places[i]] != Result::fails && !is_spent();
     };
     runner::Watch watch;
@@ -96,6 +115,11 @@ class Runs final : public search::Oracle {
       target_ = *same;
       return Result::fails;
     }
+    return passes_in(scenario, outcome) ? Result::passes : Result::unknown;
+  }
+
+  /// Whether a run has judged the expectation of the target, and shows neither that bug nor a new one.
+  bool passes_in(const scenario::Scenario& scenario, const measure::Outcome& outcome) const {
     const verdict::Judgement judgement = verdict::judge(scenario, outcome);
     const std::vector<verdict::Failure> bugs =
         verdict::bugs_among(verdict::failures_in(judgement, scenario, outcome), scenario, outcome);
@@ -104,17 +128,49 @@ class Runs final : public search::Oracle {
     const bool is_judged = own != judgement.expectations.end() &&
                            own->verdict != verdict::Verdict::inconclusive &&
                            (!outcome.programs || outcome.programs->unjudged_steps == 0);
-    return is_judged && std::ranges::none_of(bugs, &verdict::Failure::is_new) ? Result::passes
-                                                                              : Result::unknown;
+    return is_judged && std::ranges::none_of(bugs, &verdict::Failure::is_new) && !same_in(scenario, outcome);
   }
 
   runner::Runner& runner_;
   const scenario::Scenario& original_;
   verdict::Failure target_;
-  ShrinkPlan plan_;
+  const ShrinkPlan& plan_;
+  scenario::Haste haste_ = {.trusts_causes = true,
+                            .has_short_hangs = is_hang(target_),
+                            .ends_at_failure = true,
+                            .wanted = target_.signature(),
+                            .recall = [this](const scenario::Lesson& lesson) {
+                              return lesson.signature == haste_.wanted ? std::optional(plan_.to_show)
+                                                                       : std::nullopt;
+                            }};
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;
+};
+
+/// The failing test case without the steps that hit nothing, or that follow the failure, if it still fails
+/// so.
+search::TestCase without_idle_steps(const search::TestCase& test, const measure::Outcome& outcome,
+                                    Runs& runs) {
+  search::TestCase busy = test;
+  std::erase_if(busy.steps, [&](const search::Step& step) {
+    return std::ranges::find(outcome.faults, step.name, &measure::Evidence::name)->eligible == 0;
+  });
+  return busy != test && runs.run({busy}).front() == search::Oracle::Result::fails ? busy : test;
+}
+
+/// How long candidates must show the target, now that time has mended the result of the minimizer. kNever:
+/// for their whole quiet time.
+Duration longer_to_show(Duration before, const verdict::Failure& target, const measure::Waits& waits) {
+  const auto mended = waits.mended_after.find(checks::stem_of(target.finding));
+  return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
+}
+
+/// Hears the events of the run that plays the result.
+class StoryWatch final : public runner::Watch {
+ public:
+  measure::EventSink* events() override { return &story; }
+  Story story;
 };
 
 }  // namespace
@@ -132,58 +188,54 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener, const ShrinkPlan& plan) {
   search::TestCase test = search::TestCase::of(scenario);
-  scenario::Scenario first = hurried(variant_of(scenario, test).value(), plan);
-  first.programs.haste.trusts_causes = plan.only_thresholds;
-  const measure::Outcome outcome = runner::run_once(runner, first);
+  scenario::Scenario first = variant_of(scenario, test).value();
+  first.programs.haste = {.trusts_causes = plan.only_thresholds, .recall = recall_nothing};
+  const measure::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
   if (runner.interrupted()) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
-  const bool is_wanted = target && (plan.signature.empty() || target->signature() == plan.signature);
-  if (first.programs.haste.ends_once_settled && !is_wanted) {  // the failure comes late
-    ShrinkPlan whole = plan;
-    whole.ends_once_settled = false;
-    return shrink(runner, scenario, listener, whole);
-  }
-  if (!is_wanted) return {};
+  if (!target || (!plan.signature.empty() && target->signature() != plan.signature)) return {};
   if (target->finding.needs_a_fault == false) {
     if (scenario.programs.server && !test.steps.empty())
       test.length = std::max(test.length.value_or(0), test.steps_end());
     test.steps.clear();
   }
-
   test.expectations = expectations_for(*target, first);
   Runs runs(runner, listener, scenario, *target, plan);
-  search::TestCase busy = test;  // without the steps that hit nothing, or that follow the failure
-  std::erase_if(busy.steps, [&](const search::Step& step) {
-    return std::ranges::find(outcome.faults, step.name, &measure::Evidence::name)->eligible == 0;
-  });
-  if (busy != test && runs.run({busy}).front() == search::Oracle::Result::fails) test = busy;
+  if (scenario.programs.server) runs.shorten_endings(test, outcome.programs.value().waits.has_settled);
   search::Minimal minimal =
-      search::minimize(test, runs,
+      search::minimize(without_idle_steps(test, outcome, runs), runs,
                        {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
                         plan.only_thresholds, first.programs.groups_differ, first.programs});
+  runs.confirm(minimal.thresholds);
   Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
   if (plan.only_thresholds) return found;
 
-  const auto be_patient = [&](search::TestCase& patient) {
-    patient.quiet = plan.patience;
-    patient.budget.reset();
+  const auto be_patient = [&](search::TestCase patient) {
+    if (plan.patience) patient.quiet = plan.patience;
+    if (plan.patience) patient.budget.reset();
+    return patient;
   };
-  if (plan.patience) be_patient(minimal.test);
+  minimal.test = be_patient(minimal.test);
   scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
-  smallest.programs.haste.has_short_hangs = is_hang(*target);  // the run that is kept has the full bound
-  Story story;
-  const std::optional<verdict::Failure> failure =
-      runs.same_in(smallest, runner::run_once(runner, smallest, &story));
+  smallest.programs.haste.recall = recall_nothing;
+  StoryWatch watch;
+  const runner::Runs played =
+      runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
   if (runner.interrupted()) return {};
-  if (!failure && plan.patience) {  // what is left is only slow
+  if (played.thrown) std::rethrow_exception(played.thrown);
+  const std::optional<verdict::Failure> failure = runs.same_in(smallest, played.outcome.value());
+  if (!failure && (plan.patience || scenario.programs.server) &&
+      plan.to_show != kNever) {  // what is left is only slow
     ShrinkPlan patient = plan;
-    patient.patience.reset();
-    be_patient(test);
-    return shrink(runner, variant_of(scenario, test).value(), listener, patient);
+    patient.failed = &outcome;
+    patient.signature = target->signature();
+    patient.to_show = longer_to_show(plan.to_show, *target, played.outcome->programs.value().waits);
+    return shrink(runner, variant_of(scenario, be_patient(search::TestCase::of(scenario))).value(), listener,
+                  patient);
   }
   if (!failure) return {};
   found.toml = minimal.test.toml();
-  found.story = story.of(smallest, *failure);
+  found.story = watch.story.of(smallest, *failure);
   if (runs.is_spent())
     found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
   found.runs = runs.count() + 1;

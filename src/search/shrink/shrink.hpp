@@ -2,7 +2,9 @@
 
 // Finds the smallest scenario that still fails, and tells its story. search/minimize.hpp chooses what to try.
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,20 +24,35 @@ struct Smallest {
   std::vector<search::Step> steps = {};  ///< those that are left at these thresholds
 };
 
+/// How long a failure must last to count as one that was seen before, unless runs have shown how soon time
+/// mends it.
+inline constexpr Duration kToShowAgain = 20 * kSecond;
+
+/// The same if time has mended a failure with that signature after this long.
+inline Duration to_show_again(Duration mended_after) {
+  return std::max(kToShowAgain / 2, mended_after * 3 / 2);
+}
+
 struct ShrinkPlan {
   std::optional<std::uint64_t> most = {};  ///< steps of work; it stops then, even if a smaller run may exist
   bool keeps_nodes = false;                ///< while it finds the thresholds
-  bool only_thresholds = false;            ///< the result has no story
-  std::string signature = {};              ///< of the failure that must remain; empty: of the first new one
+
+  bool only_thresholds = false;  ///< the result has no story
+  std::string signature = {};    ///< of the failure that must remain; empty: of the first new one
 
   /// The quiet time after which the failure was still there. The result has it, though most runs have a
   /// shorter one.
   std::optional<Duration> patience = {};
 
-  /// Servers that have settled pass at once, unless the failure shows only after that.
-  bool ends_once_settled = false;
+  /// A candidate with servers fails once the failure has lasted for so long. The result must outlast its
+  /// whole quiet time.
+  Duration to_show = kToShowAgain;
 
-  bool is_of_hang = false;  ///< so a short bound for a hang will do
+  /// Of the scenario, if it has run. It must outlive the call.
+  const measure::Outcome* failed = nullptr;
+
+  /// Adds something to the one run that plays the result. See runner::Job.
+  std::function<runner::Run(const runner::Run& world)> wrap = {};
 };
 
 /// The scenario of a test case, with the file and the command of the one that it comes from. Nothing if it is

@@ -81,13 +81,15 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
   if (failure.waited && !subject.server()) row.test.is_timed = false;  // else only the timed run may fail
   row.test.budget = 2 * failure.work + kWorkToWaitAgain;
   if (failure.can_shrink)
-    failure.smallest = shrink(runner, scenario_of(row, subject), listener,
-                              {.most = work,
-                               .keeps_nodes = subject.nodes.has_value(),
-                               .signature = failure.signature,
-                               .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
-                               .ends_once_settled = true,
-                               .is_of_hang = failure.kind == checks::kHang.kind});
+    failure.smallest =
+        shrink(runner, scenario_of(row, subject), listener,
+               {.most = work,
+                .keeps_nodes = subject.nodes.has_value(),
+                .signature = failure.signature,
+                .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
+                .to_show = failure.to_show,
+                .failed = failure.outcome.get(),
+                .wrap = [&listener](const runner::Run& world) { return listener.playing(world); }});
   if (runner.interrupted()) return;
   if (failure.smallest) {
     failure.thresholds = thresholds_in_words(*failure.smallest, row.test, "fails");
@@ -99,6 +101,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
       failure.beyond = subject.profile().beyond(failure.smallest->steps);
   }
   failure.is_examined = true;
+  failure.outcome.reset();
   listener.examined(failure);
 }
 
@@ -114,7 +117,7 @@ void examine_loss(Tester& tester, Counterexample& loss) {
                                 {.most = kToExplain,
                                  .keeps_nodes = tester.subject.nodes.has_value(),
                                  .only_thresholds = true,
-                                 .ends_once_settled = true}))
+                                 .to_show = kNever}))
     loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses versions");
 }
 

@@ -94,6 +94,7 @@ Profile maelstrom_profile() {
           .scale = search::scale_of_maelstrom,
 
           .work = 300'000,
+          .least_runs = 10,
           .beyond = beyond_maelstrom};
 }
 

@@ -18,7 +18,11 @@ struct Profile {
 
   Duration quiet;  ///< between the faults and the last read, at least
   const search::Scale& (*scale)();
-  std::uint64_t work;  ///< the steps of the usual search
+  std::uint64_t work;        ///< the steps of the usual search, at least
+  std::uint64_t least_runs;  ///< no run counts for more than this part of that work
+  std::uint64_t work_with_rows =
+      0;  ///< if the fixed rows are cheap, the search goes on until both have done this
+  std::size_t runs_before_row = 0;  ///< of the search. 0: the rows are so cheap that all come first
 
   /// What failing steps do that the users' usual tool does not, as a sentence. Null: there is no such tool.
   std::string (*beyond)(const std::vector<search::Step>& steps) = nullptr;

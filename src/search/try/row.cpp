@@ -76,7 +76,7 @@ std::string toml_of(const Row& row, const Subject& subject) {
     if (std::ranges::none_of(test.expectations,
                              [&](const auto& each) { return each.condition.figure == own.condition.figure; }))
       test.expectations.push_back(own);
-  if (test.length) test.length = std::max(*test.length, test.steps_end());
+
   if (!subject.server())
     test.deadline =
         std::max(test.deadline.value_or(0), ((test.steps_end() - test.writes_end()) / kSecond + 2) * kSecond);

@@ -31,7 +31,7 @@ struct Row {
   std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
   std::string remark = {};   ///< for the end of its text
   std::string why_not = {};  ///< it does not apply to this description; empty: it may
-  bool is_early = false;     ///< it comes before the first runs of the search, which learn from it
+  bool is_early = false;     ///< it comes first, and the search learns rare lines of the log from it
   bool is_extra = false;     ///< it costs as much as many others, so it comes last
   bool has_two_releases = false;
   bool only_warns = false;     ///< its cluster may be larger than the program allows

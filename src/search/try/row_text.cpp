@@ -108,9 +108,9 @@ std::string what_held(const Row& row, const TestResult& result) {
   return fmt::format("{}{}", fmt::join(parts, "; "), refusals_in(result));
 }
 
-std::string how_late(const Waited& waited) {
-  return fmt::format("after more than {} and at most {} without faults", format_duration(waited.too_short),
-                     format_duration(waited.quiet));
+std::string how_late(const measure::Overtime& overtime) {
+  return fmt::format("after more than {} and at most {} without faults", format_duration(overtime.too_short),
+                     format_duration(overtime.quiet));
 }
 
 std::string what_failed(const verdict::Failure& failure, const TestResult& result) {

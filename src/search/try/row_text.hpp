@@ -9,7 +9,6 @@
 #include "results/measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 #include "search/try/row.hpp"
-#include "search/try/waiting.hpp"
 
 namespace hearsay::questions {
 
@@ -23,7 +22,7 @@ std::string refusals_in(const TestResult& result);
 std::string what_held(const Row& row, const TestResult& result);
 
 /// "after more than 20s and at most 40s without faults"
-std::string how_late(const Waited& waited);
+std::string how_late(const measure::Overtime& overtime);
 
 std::string what_failed(const verdict::Failure& failure, const TestResult& result);
 

@@ -1,50 +1,79 @@
 #pragma once
 
-// The search of `hearsay try`: drawn runs, until the budget is spent or a new failure comes.
+// The search of `hearsay try`: it draws runs and judges them, until its budget is spent or a new failure
+// comes.
 
 #include <atomic>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "runner/progress.hpp"
 #include "search/try/row_text.hpp"
 #include "search/try/tester.hpp"
 
 namespace hearsay::questions {
 
-class Search final : private runner::Watch {
+/// A row that waits for its run.
+struct Turn {
+  Row row;
+  std::optional<std::uint64_t> round = {};  ///< of the search; nothing: it is a fixed row
+};
+
+class Search {
  public:
-  explicit Search(Tester& tester) : tester_(tester), plan_(tester.plan) {}
+  /// What the fixed rows have shown until now decides the menu.
+  explicit Search(Tester& tester);
 
-  /// Makes the first few runs. What the fixed rows have shown until now decides the menu.
-  void begin();
+  /// If the fixed rows were slow, the search still gets half of its time from now on.
+  void grant_half_time();
 
-  /// Makes all others, and tells the result. If the fixed rows were slow, it still gets half the time.
-  void finish();
+  /// Until now, the search has ended with its least work. From now on, it also gets what the fixed rows have
+  /// left of the usual work, or what --for and --runs ask for.
+  void go_on_after_rows(std::uint64_t work_of_rows);
+
+  bool goes_on();
+  std::uint64_t work() const { return work_; }
+
+  /// Draws at most so many of the next runs. Give their results to `take`, in their order, before you call
+  /// this again.
+  std::vector<Turn> draw(std::size_t most);
+
+  scenario::Haste haste_of(const Turn& turn) const;
+
+  /// Whether the drawn runs that are left are no longer needed. Runs call this from their threads.
+  bool skips();
+
+  void take(const Turn& turn, runner::Runs run);
+
+  /// Tells the line of the search.
+  void tell_result() const;
 
  private:
   std::uint64_t usual_work() const;
   bool has_done_enough() const;
-  bool interrupted() override;
-  void run_until(std::uint64_t most);
-  void run_some(std::uint64_t most);
-  void tell_progress();
-  Row row_of(std::uint64_t round) const;
-  std::vector<scenario::Scenario> scenarios_of(const std::vector<Row>& rows) const;
-  bool is_affordable(const Row& row, std::uint64_t round) const;
-  std::optional<TestResult> result_of(const Row& row, measure::Outcome outcome);
-  std::optional<TestResult> note_unless_news(const Row& row, runner::Runs run);
+  bool is_out_of_time();
 
+  Row row_of(std::uint64_t round) const;
+  bool is_affordable(const Row& row, std::uint64_t round) const;
+  std::optional<TestResult> result_of(const Row& row, runner::Runs run);
+  std::optional<TestResult> confirmed(const Row& row, TestResult result);
   void note(const Row& row, const Waited& waited);
 
   Tester& tester_;
   const TryPlan& plan_;
-  std::optional<search::Menu> menu_;
+  search::Menu menu_;
+  std::uint64_t most_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
+
   std::optional<runner::TimeLimit> half_;
   std::uint64_t rounds_done_ = plan_.rounds_before;
-  std::atomic<std::uint64_t> work_ = 0;  // runs ask for it from their threads
+  std::atomic<std::uint64_t> work_ = 0;
+  std::atomic<bool> is_held_ = false;  // the drawn runs that are left do not count
+  std::uint64_t enough_work_ = usual_work();
   Reach reach_;
-  std::string slowest_;  // how long the slowest run needed, in words
+  std::optional<measure::Overtime> slowest_;
   bool has_left_out_ = false;
   bool computes_long_ = false;  // a node has outlasted the short bound of a hang, but not the full one
 };

@@ -264,7 +264,10 @@ Profile server_profile() {
           .quiet = kQuietOfTry,
           .scale = search::scale_of_servers,
 
-          .work = 120'000};
+          .work = 85'000,
+          .least_runs = 14,
+          .work_with_rows = 205'000,
+          .runs_before_row = 5};
 }
 
 }  // namespace hearsay::questions

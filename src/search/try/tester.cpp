@@ -9,18 +9,44 @@
 #include "faults/kinds.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
+#include "scenario/written.hpp"
 #include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
 #include "search/try/row_text.hpp"
 
 namespace hearsay::questions {
 
-std::vector<scenario::Scenario> Tester::scenarios_of(const std::vector<Row>& rows) const {
-  std::vector<scenario::Scenario> scenarios;
-  scenarios.reserve(rows.size());
-  for (const Row& row : rows)  // the run that waits longer verifies the causes
-    scenarios.emplace_back(scenario_of(row, subject)).programs.haste.trusts_causes = true;
-  return scenarios;
+namespace {
+
+constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Python program
+
+/// A fixed row explains more than a drawn run, and shrinks sooner.
+bool is_simpler(const Row& row, const Row& other) { return row.name != kSearch && other.name == kSearch; }
+
+}  // namespace
+
+/// Other programs than servers wait longer in further runs, and those verify the causes.
+scenario::Haste Tester::haste() const {
+  return subject.server() ? scenario::Haste{.patience = kWorkToWait} : scenario::Haste{.trusts_causes = true};
+}
+
+std::optional<TestResult> Tester::run(const Row& row) {
+  scenario::Haste own = haste();
+  memory.lend_to(own);
+  return run_row(runner, subject, row, own);
+}
+
+void Tester::learn(const TestResult& result) {
+  const measure::Waits& waits = result.found().waits;
+  for (const auto& [stem, after] : waits.mended_after)
+    mended_after[stem] = std::max(mended_after[stem], after);
+  if (waits.needed) quiet = std::max(quiet, waits.needed->quiet);
+  for (const std::string& each : result.found().upheld) memory.add({scenario::Lesson::Of::excuse, each});
+  for (const std::string& each : result.found().concluded) memory.add({scenario::Lesson::Of::ending, each});
+}
+
+Duration Tester::to_show(const std::string& stem) const {
+  return mended_after.contains(stem) ? to_show_again(mended_after.at(stem)) : kToShowAgain;
 }
 
 std::uint64_t Tester::budget_by_time(const Row& row) const {
@@ -77,24 +103,29 @@ void Tester::tell_what_never_came() const {
 }
 
 Waited Tester::wait_for(const Row& row, const TestResult& failed) {
-  constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Python program
   const auto ends_trial = [this](const verdict::Failure& bug) {
     return bug.is_new() && !may_mend(bug) && !plan.keeps_going;
   };
+  learn(failed);
   if (failed.lacking() == 0 || !trial.has_virtual_time || std::ranges::any_of(failed.bugs, ends_trial))
-    return Waited::not_at_all(row, failed);
+    return Waited::in(failed);
   runner::ProgressLine line(listener);
   line.say(row.name + ": waiting longer");
-  Waited waited = wait_longer(runner, subject, row, failed,
-                              must_stop() && quiet == kUsualQuiet ? kWorkToWaitAgain : kWorkToWait);
-  if (waited.end == Waited::End::agrees) quiet = std::max(quiet, waited.quiet);
+  scenario::Haste of_reruns;
+  memory.lend_to(of_reruns);
+  Waited waited =
+      wait_longer(runner, subject, row, failed,
+                  must_stop() && quiet == kUsualQuiet ? kWorkToWaitAgain : kWorkToWait, of_reruns);
+  learn(waited.result);
+
+  if (waited.end == Waited::End::agrees) quiet = std::max(quiet, waited.overtime.value().quiet);
   return waited;
 }
 
 void Tester::note_pass(const Row& row, const TestResult& result) {
   for (const measure::Evidence& fault : result.outcome.faults)
     if (fault.hit > 0) survived.insert(fault.kind);
-  if (!trial.loss && result.loses_versions())
+  if (result.loses_versions() && (!trial.loss || is_simpler(row, trial.loss->row)))
     trial.loss.emplace(Counterexample{row}).work = result.found().work;
 }
 
@@ -119,15 +150,21 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row&
                             .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry),
                             .entry = bug.entry,
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
-                            .work = waited.result.found().work};
-  if (waited.runs > 0 && (waited.has_progress || quiet > kUsualQuiet || !may_mend(bug)))
-    failure.row.test.quiet = waited.quiet;
-  if (waited.runs > 0 && may_mend(bug)) failure.waited = waited.quiet;
+                            .work = waited.result.found().work,
+                            .outcome = std::make_shared<const measure::Outcome>(waited.result.outcome),
+                            .stem = checks::stem_of(bug.finding)};
+  if (const std::optional<measure::Overtime>& overtime = waited.overtime) {
+    if (overtime->has_progress || quiet > kUsualQuiet || !may_mend(bug))
+      failure.row.test.quiet = overtime->quiet;
+    if (may_mend(bug)) failure.waited = overtime->quiet;
+  }
+
   failure.row.test.budget.reset();
   return failure;
 }
 
-/// With two releases, the first failure says how each does alone.
+/// With two releases, the first failure says how each does alone. A simpler row takes the place of the first
+/// one with a signature.
 bool Tester::note_bugs(const Row& row, const Waited& waited) {
   std::vector<verdict::Failure> bugs = waited.result.bugs;
   const bool has_waited = waited.end == Waited::End::fails || !trial.has_virtual_time;
@@ -145,7 +182,8 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
     Counterexample failure = counterexample_of(bug, row, waited);
     const auto earlier = std::ranges::find(trial.failures, failure.signature, &Counterexample::signature);
     if (earlier != trial.failures.end()) {
-      ++earlier->count;
+      failure.count = ++earlier->count;
+      if (is_simpler(row, earlier->row) && !earlier->is_examined) *earlier = failure;
       if (!std::exchange(must_tell, false)) continue;
     } else {
       if (!subject.from.empty() && trial.failures.empty())
@@ -154,6 +192,9 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
         failure.text +=
             fmt::format(". Its entry may also accept other bugs; a narrower one is: signature = {}",
                         scenario::toml_string(failure.signature));
+      memory.add({scenario::Lesson::Of::failure, failure.signature}, to_show(failure.stem));
+      if (bug.finding.ending)
+        memory.add({scenario::Lesson::Of::failure, failure.stem});  // until its stack is known
       trial.failures.push_back(failure);
       listener.failed(trial);
     }
@@ -164,13 +205,17 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
   return std::ranges::any_of(bugs, &verdict::Failure::is_new);
 }
 
-void Tester::examine_new_failures() {
-  for (Counterexample& failure : trial.failures)
-    if (failure.is_new() && !failure.is_examined && (plan.keeps_going || &failure == trial.first_new()) &&
-        !runner.interrupted()) {
-      failure.can_shrink &= trial.has_virtual_time;
-      examine(runner, subject, failure, listener, plan.keeps_going ? kToExamine / 4 : kToExamine);
-    }
+void Tester::examine_new_failures(std::uint64_t work) {
+  const std::uint64_t of_each = plan.keeps_going ? kToExamine / 4 : kToExamine;
+  for (Counterexample& failure : trial.failures) {
+    if (!failure.is_new() || (!plan.keeps_going && &failure != trial.first_new())) continue;
+    if (work < of_each || runner.interrupted()) return;
+    work -= of_each;
+    if (failure.is_examined) continue;
+    failure.can_shrink &= trial.has_virtual_time;
+    failure.to_show = to_show(failure.stem);
+    examine(runner, subject, failure, listener, of_each);
+  }
 }
 
 }  // namespace hearsay::questions

@@ -3,6 +3,7 @@
 // What the steps of `hearsay try` share: what they know of the program, and how they tell it.
 
 #include <functional>
+#include <limits>
 #include <map>
 #include <set>
 #include <string>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "search/menu.hpp"
+#include "search/try/memory.hpp"
 #include "search/try/try.hpp"
 #include "search/try/waiting.hpp"
 
@@ -32,13 +34,25 @@ struct Tester {
   search::Traffic traffic = {};             ///< in that run
   std::set<std::string> calm_phrases = {};  ///< of its logs
   search::RareLines rare_lines = {};
+  Memory memory = {};
+  std::map<std::string, Duration> mended_after = {};  ///< in all runs: see measure::Waits
   std::vector<Row> undecided = {};
   std::set<std::string> survived = {};         ///< the kinds of faults that hit in a run that passed
   std::map<std::string, bool> sometimes = {};  ///< assertions: whether they held in some run
 
   bool must_stop() { return !plan.keeps_going && trial.first_new() != nullptr; }
 
-  std::vector<scenario::Scenario> scenarios_of(const std::vector<Row>& rows) const;
+  /// That of each row. It has no lessons yet.
+  scenario::Haste haste() const;
+
+  /// Runs a row now, with a full ending. Nothing if it could not run, or was interrupted.
+  std::optional<TestResult> run(const Row& row);
+
+  /// Notes what a run has shown of waits and of excuses.
+  void learn(const TestResult& result);
+
+  /// How long a failure with this stem of a signature must last to count again.
+  Duration to_show(const std::string& stem) const;
 
   /// For programs that never rest. Only a storm takes ten times as much as calm.
   std::uint64_t budget_by_time(const Row& row) const;
@@ -50,7 +64,7 @@ struct Tester {
   void warn(const Row& row, const TestResult& result);
 
   /// Waits longer for what time may mend, unless the run has another new bug that ends the trial. If the
-  /// program is only slow, later runs wait as long from the start.
+  /// program is only slow, `quiet` becomes that time.
   Waited wait_for(const Row& row, const TestResult& failed);
 
   void note_pass(const Row& row, const TestResult& result);
@@ -65,18 +79,15 @@ struct Tester {
   /// whether one that counts is new.
   bool note_bugs(const Row& row, const Waited& waited);
 
-  /// Examines the first new failure. If the search keeps going, all.
-  void examine_new_failures();
+  /// Examines the first new failure. If the search keeps going, it examines the new failures in their order,
+  /// as long as that takes at most `work` steps for all of them together.
+  void examine_new_failures(std::uint64_t work = std::numeric_limits<std::uint64_t>::max());
 
   /// Names the assertions that should hold some time and never did, and the known failures that never came.
   void tell_what_never_came() const;
 
   Counterexample counterexample_of(const verdict::Failure& bug, const Row& row, const Waited& waited) const;
 };
-
-/// Runs each fixed row once, but only the first one if the program fails even there. Calls `search_early`
-/// after the early rows, unless one failed. Returns whether the search is worth more time.
-bool run_fixed_rows(Tester& tester, const std::function<void()>& search_early);
 
 /// Finds how much it takes to lose versions, for a program that may.
 void examine_loss(Tester& tester, Counterexample& loss);

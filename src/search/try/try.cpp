@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "faults/kinds.hpp"
-#include "search/try/search.hpp"
 #include "search/try/tester.hpp"
+#include "search/try/turns.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -32,8 +32,7 @@ Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& list
   Tester tester = {runner, plan, listener};
   Trial& trial = tester.trial;
   trial.rounds = plan.rounds_before;
-  Search search(tester);
-  if (run_fixed_rows(tester, [&search] { search.begin(); })) search.finish();
+  take_turns(tester);
   trial.has_stopped = tester.must_stop();
   if (!trial.has_stopped) tester.tell_what_never_came();
   if (trial.first_new() != nullptr) trial.loss.reset();

@@ -3,6 +3,7 @@
 // Which faults a user's program survives.
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -55,6 +56,9 @@ struct Counterexample {
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
   std::string also = {};                ///< a later row that fails, too, and that Maelstrom can do
   std::uint64_t work = 0;               ///< of the run that failed
+  std::shared_ptr<const measure::Outcome> outcome = {};  ///< of that run, until the failure is examined
+  std::string stem = {};                                 ///< of the signature
+  Duration to_show = kToShowAgain;                       ///< see ShrinkPlan
   bool can_shrink = true;
   bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
 
@@ -72,6 +76,9 @@ struct Trial;
 class TryListener : public runner::Listener {
  public:
   virtual void found(const TryLine& /*line*/) {}
+
+  /// May add something to the run that plays the smallest scenario of a failure. `examined` comes next.
+  virtual runner::Run playing(const runner::Run& world) { return world; }
 
   /// A new failure has got its thresholds and its smallest run, as far as there are any.
   virtual void examined(const Counterexample& /*failure*/) {}
@@ -101,16 +108,16 @@ struct Trial {
   std::vector<Counterexample> failures = {};           ///< in the order in which they came
   std::map<std::string, std::uint64_t> warnings = {};  ///< how many runs showed each, by signature
 
-  /// Without a new failure: the first run in which a program that does not promise delivery lost versions.
+  /// Without a new failure: a run in which a program that does not promise delivery lost versions.
   std::optional<Counterexample> loss = {};
 
   /// The first failure that [[known]] does not accept; null: there is none.
   Counterexample* first_new();
 };
 
-/// Runs the program on each fixed row. Then searches until a new failure comes, or the budget is spent. After
-/// an interruption, the result is incomplete, but it has the failures that were told. Throws what the run of
-/// a fixed row threw.
+/// Runs the program on each fixed row, and searches in between, until a new failure comes or the budget is
+/// spent. After an interruption, the result is incomplete, but it has the failures that were told. Throws
+/// what the run of a fixed row threw.
 Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& listener);
 
 inline constexpr std::uint64_t kToExamine = 400'000;  // steps of work

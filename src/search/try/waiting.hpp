@@ -1,7 +1,7 @@
 #pragma once
 
-// Slow is not wrong. Before `try` blames a program for missing versions, it repeats the run with longer quiet
-// times.
+// Slow is not wrong. Before `try` blames a program for what time may mend, it waits longer. A run of servers
+// does that by itself. A read may help any other program, so that is run again with longer quiet times.
 
 #include <cstdint>
 
@@ -12,7 +12,8 @@
 namespace hearsay::questions {
 
 /// Runs a row once. Nothing if it could not run, or was interrupted.
-std::optional<TestResult> run_row(runner::Runner& runner, const Subject& subject, const Row& row);
+std::optional<TestResult> run_row(runner::Runner& runner, const Subject& subject, const Row& row,
+                                  const scenario::Haste& haste = {});
 
 struct Waited {
   enum class End {
@@ -22,21 +23,16 @@ struct Waited {
   };
 
   End end;
-  Duration quiet;      ///< of the run that decided
-  Duration too_short;  ///< the longest quiet time that failed
-  bool has_progress;   ///< more time brought more versions
-  TestResult result;   ///< of the run that decided
-  std::uint64_t runs = 0;
+  TestResult result;                               ///< of the run that decided
+  std::optional<measure::Overtime> overtime = {};  ///< nothing: there was no longer wait
 
-  static Waited not_at_all(const Row& row, TestResult result) {
-    return {End::unknown, row.quiet(), row.quiet(), false, std::move(result)};
-  }
+  /// What a run has shown by itself.
+  static Waited in(TestResult result);
 };
 
-/// `failed` is the result of `row`, in virtual time. Waits five minutes where `budget` allows, and
-/// longer while that shows progress or costs little. `budget`: the steps of work that waiting may add to each
-/// run.
-Waited wait_longer(runner::Runner& runner, const Subject& subject, const Row& row, TestResult failed,
-                   std::uint64_t budget);
+/// `failed` is the result of `row`, in virtual time. Unless that run has waited longer by itself, repeats it
+/// with the quiet times of checks::Patience. `budget`: the steps of work that waiting may add to each run.
+Waited wait_longer(runner::Runner& runner, const Subject& subject, Row row, TestResult failed,
+                   std::uint64_t budget, const scenario::Haste& haste = {});
 
 }  // namespace hearsay::questions

@@ -10,6 +10,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
@@ -83,6 +84,7 @@ Answer on_open(Call& call) {
   const Opening opening = opening_of(call).value();
   const std::string path = call.process.text_at(opening.path);
   const int flags = opening.flags;
+  if (std::ranges::count(call.machine.absent, path) > 0) return Answer::give(-ENOENT);
   call.machine.creates_files |= (flags & O_CREAT) != 0;
   keep_assertions(call.machine, path, flags);
   if (path == "/proc/uptime") {

@@ -1,0 +1,48 @@
+#pragma once
+
+// Slow is not wrong. This decides how much longer to wait if a failure that time may mend outlasts the quiet
+// time.
+
+#include <cstdint>
+#include <optional>
+
+#include "base/time.hpp"
+#include "results/measure/outcome.hpp"
+
+namespace hearsay::checks {
+
+/// Waits five minutes where its budget allows, and longer while that shows progress or costs little.
+class Patience {
+ public:
+  /// A cluster after some time without faults.
+  struct State {
+    Duration quiet;
+    std::uint64_t work;      ///< of the faults and of that time
+    std::uint64_t mistakes;  ///< that are left
+  };
+
+  /// `busy`: how long the faults lasted. `budget`: the steps of work that waiting may add.
+  Patience(Duration busy, const State& first, std::uint64_t budget);
+
+  /// The most work of the faults and the whole wait together.
+  std::uint64_t budget() const { return budget_; }
+
+  /// The next quiet time. Nothing if a longer wait is not needed, or too dear.
+  std::optional<Duration> next() const;
+
+  /// Call this when that time is over.
+  void note(const State& state);
+
+  const measure::Overtime& overtime() const { return overtime_; }
+
+ private:
+  Duration paid_by(std::uint64_t work) const;
+
+  Duration busy_;
+  Duration first_;  // quiet time
+  std::uint64_t budget_;
+  State last_;
+  measure::Overtime overtime_;
+};
+
+}  // namespace hearsay::checks

@@ -1,0 +1,53 @@
+#include "programs/stepper.hpp"
+
+#include <optional>
+#include <utility>
+
+#include "base/shown.hpp"
+#include "engine/finish.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/wait.hpp"
+
+namespace hearsay::programs {
+
+/// Call this after each step.
+void Stepper::watch() {
+  if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
+    world_.found().cut_short = world_.found().work > *budget + extra_budget_;
+  if (std::optional<measure::Finding> flood = world_.transport().flood()) {
+    note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {measure::Symptom::crash});
+    has_failed_ = true;
+  }
+  if (const std::size_t count = world_.found().findings.size(); std::exchange(findings_seen_, count) != count)
+    has_failed_ |= has_what_it_wants(
+        checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()));
+  interrupted_ = observer_.interrupted();
+  const auto real = std::chrono::steady_clock::now();
+  if (real < next_progress_) return;
+  next_progress_ = real + std::chrono::milliseconds(100);
+  observer_.progress(engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
+}
+
+bool Stepper::has_what_it_wants(const checks::Rulings& rulings) const {
+  if (!scenario_.programs.traced.empty())
+    return std::ranges::count_if(
+               rulings.all, [](const checks::Ruling& each) { return each.finding.ending.has_value(); }) >=
+               std::ssize(scenario_.programs.traced) &&
+           std::ranges::all_of(scenario_.programs.traced,
+                               [this](const auto& each) { return each.at <= now(); });
+  return checks::has_what_it_wants(scenario_.programs.haste, rulings);
+}
+
+void Stepper::note(const std::string& text, const measure::Flaw& flaw, NodeId node,
+                   std::vector<measure::Symptom> symptoms) {
+  world_.history().add(
+      measure::Finding{.text = text,
+                       .flaw = flaw,
+                       .node = node,
+                       .at = now(),
+                       .figure = std::string(checks::kCrashes),
+                       .scope = {std::move(symptoms)},
+                       .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
+}
+
+}  // namespace hearsay::programs

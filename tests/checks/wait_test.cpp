@@ -1,0 +1,138 @@
+// How long a run in haste waits for its cluster, and what a short ending concludes.
+
+#include "programs/checks/wait.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "programs/checks/signature.hpp"
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using scenario::Haste;
+using scenario::Lesson;
+
+constexpr Duration kQuietOfWait = 90 * kSecond;
+
+/// Looks as a run does, until the wait is over. `lacking` says how many versions nodes lack after some time.
+/// A second takes 100 steps of work.
+std::pair<Duration, measure::Waits> waited(const Haste& haste,
+                                           const std::function<std::uint64_t(Duration)>& lacking,
+                                           Standing standing = Standing::fails) {
+  Wait wait(haste, kQuietOfWait, 10 * kSecond);
+  Duration time = 0;
+  while (time < wait.quiet() && !wait.repeats() && !wait.is_right_for(Wait::kShortStretch)) {
+    if (time += kSecond; !wait.is_due(time)) continue;
+    Open open;
+    if (const std::uint64_t left = lacking(time); left > 0)
+      open.failures.push_back({{.flaw = {"lacks"}, .lacking = left}, figure_named(kMissing), standing});
+    wait.look(time, open, false, static_cast<std::uint64_t>(100 * time / kSecond));
+  }
+  measure::Waits waits;
+  wait.report(waits);
+  return {time, waits};
+}
+
+std::uint64_t for_ever(Duration) { return 5; }
+
+Haste patient(bool has_seen_it = false) {
+  return {.ends_at_failure = true, .patience = 80'000, .recall = [has_seen_it](const Lesson&) {
+            return has_seen_it ? std::optional(20 * kSecond) : std::nullopt;
+          }};
+}
+
+TEST(Wait, GivesANewFailureFiveMinutes) {
+  const auto [time, waits] = waited(patient(), for_ever);
+  EXPECT_EQ(time, 5 * kMinute);
+  EXPECT_EQ(waits.outlasted.value().quiet, 5 * kMinute);
+  EXPECT_FALSE(waits.outlasted->is_progressing);
+}
+
+TEST(Wait, EndsWithTheQuietTimeWithoutPatienceOrForAKnownFailure) {
+  EXPECT_EQ(waited({}, for_ever).first, kQuietOfWait);
+  const auto [time, waits] = waited(patient(), for_ever, Standing::known);
+  EXPECT_EQ(time, kQuietOfWait);
+  EXPECT_FALSE(waits.outlasted);
+}
+
+TEST(Wait, GoesOnWhileThatShowsProgressAndSaysHowLongItTook) {
+  const measure::Waits waits = waited(patient(), [](Duration time) {
+                                 return time < 200 * kSecond ? 2U : time < 8 * kMinute ? 1U : 0U;
+                               }).second;
+  EXPECT_FALSE(waits.outlasted);
+  EXPECT_LT(waits.needed.value().too_short, 8 * kMinute);
+  EXPECT_THAT(waits.needed->quiet, ::testing::AllOf(::testing::Ge(8 * kMinute), ::testing::Le(10 * kMinute)));
+}
+
+TEST(Wait, EndsOnceAFailureThatWasSeenHasLastedLongEnough) {
+  EXPECT_THAT(waited(patient(true), for_ever).first,
+              ::testing::AllOf(::testing::Gt(20 * kSecond), ::testing::Lt(25 * kSecond)));
+}
+
+TEST(Wait, NotesHowSoonTimeMendsAFailure) {
+  const measure::Waits waits =
+      waited(patient(), [](Duration time) { return time < 7 * kSecond ? 1U : 0U; }).second;
+  EXPECT_THAT(waits.mended_after, ::testing::ElementsAre(::testing::Pair(::testing::_, 7 * kSecond)));
+  EXPECT_FALSE(waits.needed);
+}
+
+/// Node 2 lacks a version, which only warns.
+Written& with_a_loss(Written& run) {
+  run.write(kSecond, 0);
+  for (const NodeId node : {0U, 1U, 2U}) run.read(2 * kSecond, node, std::vector<Slot>(node < 2 ? 1 : 0, 0));
+  return run;
+}
+
+scenario::Scenario of_best_effort(Haste haste) {
+  scenario::Scenario scenario = written_server();
+  scenario.expectations.push_back(scenario::expectation_that("missing == 0", {}, {}, figures()));
+  scenario.expectations[0].severity = scenario::Severity::warn;
+  scenario.programs.haste = std::move(haste);
+  return scenario;
+}
+
+TEST(AShortEnding, NeitherWarnsOfALossNorCountsIt) {
+  for (const bool is_short : {false, true}) {
+    Written run(of_best_effort(patient()));
+    run.found().waits.is_short = is_short;
+    const measure::Programs found = with_a_loss(run).end();
+    EXPECT_EQ(found.count_of(kMissing), is_short ? 0U : 1U);
+    EXPECT_EQ(found.lacking, is_short ? 0U : 1U);
+    EXPECT_EQ(found.concluded.empty(), is_short);
+  }
+}
+
+TEST(AShortEnding, WaitsOnlyForAWarningThatTheSearchHasNotHad) {
+  for (const bool has_had_it : {false, true}) {
+    Haste haste = patient(has_had_it);
+    haste.waits_for_news = true;
+    Written run(of_best_effort(haste));
+    EXPECT_EQ(with_a_loss(run).checks().needs_full_ending(), !has_had_it);
+  }
+}
+
+TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
+  std::set<std::string> upheld;
+  for (const int second_runs : {1, 0}) {
+    scenario::Scenario scenario = written_server();
+    scenario.faults.emplace_back().name = "damage";
+    scenario.programs.haste.recall = [&](const Lesson& lesson) {
+      return lesson.of == Lesson::Of::excuse && upheld.contains(lesson.signature) ? std::optional<Duration>(0)
+                                                                                  : std::nullopt;
+    };
+    Written run(scenario);
+    run.add(history::Message{
+        .at = kSecond, .from = 0, .to = 2, .what = history::Message::What::delivered, .damaged_by = 1});
+    const measure::Programs found = with_a_loss(run).end();
+    EXPECT_EQ(run.second_runs, second_runs);
+    EXPECT_EQ(found.count_of(kDamaged), 1U);
+    upheld = found.upheld;
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::checks
