@@ -51,7 +51,8 @@ set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/Pus
          LimitTest.StatisticsOfCoverage* ShippedChanges.* *.MemberlistShowsItsKnownBugs *.SentinelMissesAFailover*
          KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*
          TwentyMoments/*/1 TwentyMoments/*/2 TwentyMoments/*/3 KeptFailures.OfAShardOutlast* MuchWork.IsNoHang*
-         Membership.LimitSaysHowMuchLoss* Turns.ShowARace* TryWithServers.PassesACorrectNodeOfSwim*)
+         Membership.LimitSaysHowMuchLoss* Turns.ShowARace* TryWithServers.PassesACorrectNodeOfSwim*
+         Rounds.OfASearchGiveTheSameResult*)
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
 if(NOT HEARSAY_SANITIZE)
