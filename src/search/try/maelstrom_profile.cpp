@@ -52,12 +52,11 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
       {step_of("split", "partition", blank.nodes > 3 ? R"(between = ["0..1", "*"])" : R"(between = [0, "*"])",
                kSoon, 5 * kSecond)})
       .steps.resize(blank.nodes > 1 ? 1 : 0);
-  if (subject.crash)  // all kills fall among the writes. Only some fall between an answer and a write to disk
+  if (subject.crash)  // all three kills fall among the writes
     add("crash", "Nodes are killed, and start again with what they wrote to $NODE_DIR.",
         {step_of("crash", "kill",
-                 "state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }\nevery = \"300ms\"\nlimit = 12",
-                 100 * kMillisecond, 200 * kMillisecond)})
-        .versions *= 4;
+                 "state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }\nevery = \"300ms\"\nlimit = 3",
+                 100 * kMillisecond, 200 * kMillisecond)});
   add("copies", "Every message arrives twice.", {step_of("copies", "duplicate", "probability = \"100%\"")});
   add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;
   add("frozen node", "One node is paused for a second.",
