@@ -345,7 +345,7 @@ class Phases : private Stepper {
   Tick lasts_until_ = 0;  // the load does not end before this
   Tick calm_since_ = 0;
   Duration idle_ = workload::idle_time(scenario_);
-  Duration between_looks_ = scenario_.clients.recheck.value_or(kSecond);  // of a wait
+  Duration between_looks_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);  // of a wait
   Tick round_began_ = 0;
   std::uint64_t work_before_round_ = 0;
   bool has_ended_early_ = false;
