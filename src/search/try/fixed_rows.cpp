@@ -78,6 +78,7 @@ std::optional<std::vector<Row>> FixedRows::begin() {
     row.test.budget = subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work;
     if (!trial_.has_virtual_time) {
       row.test.deadline = deadline_for(*calm);
+      if (row.test.has(scenario::Effect::settles)) row.why_not = "its rounds take too long in real time";
     } else if (!subject_.server()) {
       row.test.quiet = tester_.quiet;
       if (row.test.latency == search::kFastLinks) row.test.is_timed = false;  // timing takes a second run

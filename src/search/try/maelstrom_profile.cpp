@@ -13,6 +13,21 @@ namespace hearsay::questions {
 namespace {
 
 constexpr Duration kSoon = 300 * kMillisecond;
+constexpr std::string_view kBusyKill = "state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }";
+
+/// One kill in each round. Within one round, a later restart may mend what an earlier kill has lost.
+std::vector<search::Step> rounds_of_kills() {
+  constexpr Duration kRounds = 6;
+  constexpr Duration kRound = 150 * kMillisecond;
+  std::vector<search::Step> steps;
+  for (Duration round = 0; round < kRounds; ++round) {
+    if (round > 0)
+      steps.push_back(search::step_of(fmt::format("settle {}", round), "settle", "", round * kRound));
+    steps.push_back(search::step_of(fmt::format("crash {}", round + 1), "kill", std::string(kBusyKill),
+                                    round * kRound + 10 * kMillisecond, 120 * kMillisecond));
+  }
+  return steps;
+}
 
 /// Two to four short faults that also work in real time. With --crash, one of them kills nodes.
 std::vector<search::Step> mixture(const search::TestCase& test, const Subject& subject) {
@@ -52,11 +67,13 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
       {step_of("split", "partition", blank.nodes > 3 ? R"(between = ["0..1", "*"])" : R"(between = [0, "*"])",
                kSoon, 5 * kSecond)})
       .steps.resize(blank.nodes > 1 ? 1 : 0);
-  if (subject.crash)  // all three kills fall among the writes
+  if (subject.crash) {  // all kills fall among the writes
     add("crash", "Nodes are killed, and start again with what they wrote to $NODE_DIR.",
-        {step_of("crash", "kill",
-                 "state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }\nevery = \"300ms\"\nlimit = 3",
+        {step_of("crash", "kill", fmt::format("{}\nevery = \"300ms\"\nlimit = 3", kBusyKill),
                  100 * kMillisecond, 200 * kMillisecond)});
+    add("crash rounds", "The same, but the cluster is judged after each kill.", rounds_of_kills()).nodes =
+        subject.nodes.value_or(3);  // each of them gets more of the writes
+  }
   add("copies", "Every message arrives twice.", {step_of("copies", "duplicate", "probability = \"100%\"")});
   add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;
   add("frozen node", "One node is paused for a second.",

@@ -87,7 +87,7 @@ std::vector<std::string> row_names() {
 
 Row row_named(std::string_view name, Subject subject, std::uint64_t seed) {
   if (name == kSearch) return drawn_row(subject, menu_of(subject), seed);
-  subject.crash |= name == "crash";
+  subject.crash |= name.starts_with("crash");
   const std::vector<Row> rows = fixed_rows(subject, seed);
   const auto found = std::ranges::find(rows, name, &Row::name);
   if (found != rows.end()) return *found;
