@@ -20,6 +20,8 @@ struct Profile {
   const search::Scale& (*scale)();
   std::uint64_t work;        ///< the steps of the usual search, at least
   std::uint64_t least_runs;  ///< no run counts for more than this part of that work
+  std::uint64_t work_of_run =
+      0;  ///< each counts for at least this, since starting its processes takes no steps
   std::uint64_t work_with_rows =
       0;  ///< if the fixed rows are cheap, the search goes on until both have done this
   std::size_t runs_before_row = 0;  ///< of the search. 0: the rows are so cheap that all come first

@@ -103,8 +103,9 @@ void Search::take(const Turn& turn, runner::Runs run) {
   if (!has_ended || has_done_enough()) is_held_ = true;
   if (is_held_) return;
   rounds_done_ = turn.round.value() + 1;
-  work_ += std::min(run.outcome ? run.outcome->programs.value().work : usual_work(),
-                    usual_work() / tester_.subject.profile().least_runs);
+  const Profile& profile = tester_.subject.profile();
+  work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
+                      usual_work() / profile.least_runs);
   const auto how_runs_are_made = [this] {
     return std::pair(computes_long_, tester_.haste().patience ? 0 : tester_.quiet);
   };

@@ -264,9 +264,10 @@ Profile server_profile() {
           .quiet = kQuietOfTry,
           .scale = search::scale_of_servers,
 
-          .work = 85'000,
+          .work = 76'000,
           .least_runs = 14,
-          .work_with_rows = 205'000,
+          .work_of_run = 850,
+          .work_with_rows = 200'000,
           .runs_before_row = 5};
 }
 
