@@ -137,6 +137,9 @@ target_compile_definitions(${host_tests} PRIVATE HEARSAY_HOST_CASES="$<TARGET_FI
                                                  HEARSAY_HOST_SOCKETS="${CMAKE_CURRENT_SOURCE_DIR}/host/programs/sockets.py"
                                                  HEARSAY_HOST_CONFINED="$<TARGET_FILE:host_confined>")
 
+# Tests compile this server themselves, with the sanitizers that they need. The target gives the linter its flags.
+add_library(host_locks OBJECT EXCLUDE_FROM_ALL host/programs/locks.cpp)
+
 # A node speaks plain HTTP, so a peer can be written in any language. The test needs the program hearsay,
 # which is not built for the thread sanitizer.
 if(NOT HEARSAY_SANITIZE STREQUAL "thread")

@@ -48,6 +48,15 @@ void set_variable(std::vector<std::string>& environment, const std::string& assi
   environment.push_back(assignment);
 }
 
+/// Puts options before and after those that a sanitizer has in this variable. Later ones win.
+void add_options(std::vector<std::string>& environment, const std::string& name, std::string_view before,
+                 std::string_view after) {
+  const auto own = std::ranges::find_if(
+      environment, [&](const std::string& each) { return each.starts_with(name + '='); });
+  const std::string options = own == environment.end() ? "" : own->substr(name.size() + 1);
+  set_variable(environment, (name + '=').append(before).append(options).append(after));
+}
+
 /// Where a shell would find the program. Empty if that is not clear.
 std::string find_program(const std::string& name, const std::vector<std::string>& environment) {
   if (name.find('/') != std::string::npos) return name;
@@ -85,6 +94,9 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
     set_variable(shell.environment,
                  "PWD=" + std::filesystem::weakly_canonical(command.folder, error).string());
   for (const std::string& assignment : command.environment) set_variable(shell.environment, assignment);
+  // The check for leaks attaches to each thread, and would wait for ever for one in a trapped call.
+  add_options(shell.environment, "LSAN_OPTIONS", "", ":detect_leaks=0");
+  add_options(shell.environment, "UBSAN_OPTIONS", "print_stacktrace=1:", "");
   const std::optional<std::vector<std::string>> words = plain_words(command.line);
   if (!words || is_assignment(words->front())) return {shell};
   const std::string path = find_program(words->front(), shell.environment);

@@ -1,7 +1,5 @@
 #include "programs/host/go_runtime.hpp"
 
-#include <elf.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -12,11 +10,10 @@
 #include <map>
 #include <mutex>
 #include <string>
-#include <string_view>
 #include <tuple>
-#include <vector>
 
 #include "programs/host/arch/processor.hpp"
+#include "programs/host/elf_file.hpp"
 #include "programs/host/machine.hpp"
 
 namespace hearsay::host {
@@ -28,41 +25,16 @@ struct GoProgram {
   std::int64_t cycles = 0;  // from its entry to the code that returns the cycle counter; 0: leave it alone
 };
 
-std::string bytes_of_file(const Descriptor& file, std::uint64_t offset, std::uint64_t size) {
-  constexpr std::uint64_t kMost = 1 << 20;  // the runtime comes first
-  std::string bytes(std::min(size, kMost), '\0');
-  const ssize_t count = pread(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
-  bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
-  return bytes;
-}
-
-GoProgram read_go_program(const Descriptor& file) {
-  Elf64_Ehdr header = {};
-  if (pread(file.number(), &header, sizeof header, 0) != sizeof header) return {};
-  std::vector<Elf64_Shdr> sections(header.e_shnum);
-  const auto size = static_cast<ssize_t>(sections.size() * sizeof(Elf64_Shdr));
-  if (header.e_shstrndx >= sections.size() ||
-      pread(file.number(), sections.data(), static_cast<std::size_t>(size),
-            static_cast<off_t>(header.e_shoff)) != size)
-    return {};
-  const auto contents = [&](const Elf64_Shdr& section) {
-    return bytes_of_file(file, section.sh_offset, section.sh_size);
-  };
-  const std::string names = contents(sections[header.e_shstrndx]);
-  const auto named = [&](std::string_view name) {
-    return std::ranges::find_if(sections, [&](const Elf64_Shdr& section) {
-      return section.sh_name < names.size() && name == names.c_str() + section.sh_name;
-    });
-  };
-  const auto build = named(".go.buildinfo");
-  const auto text = named(".text");
-  if (build == sections.end() || text == sections.end()) return {};
-  const std::string about = contents(*build);
+/// The runtime comes first in the code.
+GoProgram read_go_program(const ElfFile& file) {
+  const Elf64_Shdr* const text = file.section(".text");
+  if (file.section(".go.buildinfo") == nullptr || text == nullptr) return {};
+  const std::string about = file.contents(".go.buildinfo");
   const std::size_t version = about.find("go1.");  // before 1.18 it stands elsewhere
   if (version != std::string::npos && std::strtol(about.c_str() + version + 4, nullptr, 10) >= 22)
     return {.is_go = true};
-  const std::optional<std::size_t> at = find_cycles_of_go(contents(*text));
-  return {true, at ? static_cast<std::int64_t>(text->sh_addr + *at - header.e_entry) : 0};
+  const std::optional<std::size_t> at = find_cycles_of_go(file.contents(".text"));
+  return {true, at ? static_cast<std::int64_t>(text->sh_addr + *at - file.entry()) : 0};
 }
 
 /// Reads each file once.
@@ -74,7 +46,7 @@ GoProgram go_program_of(pid_t process) {
   if (stat(path.c_str(), &is) != 0) return {};
   const std::scoped_lock lock(mutex);
   const auto [found, is_new] = known.try_emplace({is.st_dev, is.st_ino, nanos(is.st_mtim)});
-  if (is_new) found->second = read_go_program(Descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC)));
+  if (is_new) found->second = read_go_program(ElfFile(process));
   return found->second;
 }
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/random.hpp"
+#include "base/stall.hpp"
 #include "programs/host/descriptor.hpp"
 #include "programs/host/end.hpp"
 #include "programs/host/process.hpp"
@@ -66,6 +67,8 @@ struct Machine {
   Nanos hangs_after = 20 * kNanosInSecond;                    ///< see Setup
   std::vector<std::string> absent = {};                       ///< see Setup
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
+
+  std::vector<Stall> stalls = {};  ///< see Setup
 
   std::vector<std::unique_ptr<Process>> processes = {};
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls

@@ -134,6 +134,7 @@ void Node::launch(Tick now) {
               kDateOfBoot + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000,
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
+  supervisor_->machine().stalls = setup_.stalls;
   supervisor_->run(now);
 }
 
@@ -169,6 +170,18 @@ void Node::terminate() {
 void Node::step_clock(Duration step) {
   setup_.clock_step += step;
   if (supervisor_) supervisor_->step_clock(step * 1000);
+}
+
+void Node::set_stalls(std::vector<Stall> stalls) {
+  setup_.stalls = std::move(stalls);
+  if (supervisor_) supervisor_->machine().stalls = setup_.stalls;
+}
+
+pid_t Node::main_process() const {
+  if (!supervisor_ || supervisor_->machine().processes.empty()) return process_;
+  const auto& all = supervisor_->machine().processes;
+  const auto found = std::ranges::find_if(all, [](const auto& each) { return each->files.sockets() > 0; });
+  return (found == all.end() ? all.back() : *found)->id();
 }
 
 bool Node::has_stopped() const { return supervisor_ && supervisor_->machine().has_stopped; }

@@ -15,6 +15,7 @@
 
 #include "base/ending.hpp"
 #include "base/random.hpp"
+#include "base/stall.hpp"
 #include "base/time.hpp"
 #include "programs/host/command.hpp"
 #include "programs/host/end.hpp"
@@ -67,6 +68,7 @@ struct Setup {
 
   std::shared_ptr<const PrivatePaths> private_paths = {};
   std::vector<std::string> absent = {};  ///< in virtual time: the paths that it cannot open
+  std::vector<Stall> stalls = {};        ///< in virtual time. Their delays add up
 };
 
 class Node {
@@ -111,6 +113,10 @@ class Node {
   /// Empty if there is none.
   std::vector<Frame> take_stack(bool hangs);
 
+  /// In virtual time: returns the stacks of all threads or goroutines of the resting program, as lines of
+  /// text. The node can then only be killed.
+  std::vector<std::string> dump_stacks(Tick now);
+
   /// Kills the program at once, with all its processes. Drops what waits in `standard()`.
   void kill();
 
@@ -120,6 +126,9 @@ class Node {
 
   /// In virtual time: moves its wall clock. Other clocks and timers go on.
   void step_clock(Duration step);
+
+  /// Replaces the stalls of Setup.
+  void set_stalls(std::vector<Stall> stalls);
 
   /// In virtual time: lets the running program stop for good, in the middle of its work. It stops after the
   /// first write to standard output for which `stops` returns true.
@@ -135,6 +144,9 @@ class Node {
 
   bool runs() const { return process_ > 0; }
   pid_t process() const { return process_; }
+
+  /// The process that does the work, and not a wrapper: the first with a socket, or else the youngest.
+  pid_t main_process() const;
 
   /// A debugger can attach only while the node runs, or while this is called again and again.
   void serve_debugger();

@@ -8,8 +8,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <sys/syscall.h>
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <cmath>
 #include <utility>
 
 #include "programs/host/calls/disk.hpp"
@@ -157,7 +160,7 @@ void Supervisor::hear(const seccomp_notif& call) {
   Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
   thread.call = call;
   thread.state = Thread::State::unhandled;
-  thread.has_signal = false;
+  thread.has_signal = thread.is_late = false;
   ++thread.calls;
   if (spinner_ == &thread) spinner_ = nullptr;
   mind_loops();
@@ -181,6 +184,20 @@ bool Supervisor::loses_turn(const Thread& thread) {
          0;
 }
 
+/// For how long a thread stalls before its call begins. The seed draws that apart from the turns, so a run
+/// without stalls stays the same.
+Nanos Supervisor::stall_before(const TrappedCall& row) const {
+  constexpr std::array kOthers = {SYS_read, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_connect};
+  constexpr std::uint32_t kHalvings = 12;
+  if (machine_.stalls.empty() || (!row.is_write && std::ranges::count(kOthers, row.number) == 0)) return 0;
+  const Key key = machine_.randomness.with("stalls").with(machine_.calls);
+  Nanos sum = 0;
+  for (std::uint32_t i = 0; i < machine_.stalls.size(); ++i)
+    if (const Block drawn = key.block(i, 0, 0, 0); std::ldexp(drawn[0], -32) < machine_.stalls[i].probability)
+      sum += machine_.stalls[i].longest * 1000 >> drawn[1] % kHalvings;
+  return sum;
+}
+
 void Supervisor::handle(Thread& thread) {
   Call call(machine_, thread);
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
@@ -188,6 +205,10 @@ void Supervisor::handle(Thread& thread) {
   note_bound_socket(machine_);
   take_passed_files(machine_);
   signal_owners(machine_);
+  if (const Nanos stall = std::exchange(thread.is_late, false) ? 0 : stall_before(row); stall > 0) {
+    thread.is_late = true;
+    return settle(thread, Answer::wait({.until = call.after(stall)}));
+  }
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
   if (!machine_.has_stopped) mind_synced_write(call);
   settle(thread, machine_.has_stopped ? Answer::wait({}) : row.handle(call));
@@ -262,7 +283,8 @@ bool Supervisor::give_turn(const Thread* not_to) {
 }
 
 bool Supervisor::try_turn(Thread& thread) {
-  if (thread.state == Thread::State::unhandled) {
+  if (thread.is_late && thread.wait.until > machine_.now) return false;  // a signal waits, too
+  if (thread.state == Thread::State::unhandled || thread.is_late) {
     ++happenings_;
     handle(thread);
     return true;

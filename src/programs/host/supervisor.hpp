@@ -35,6 +35,8 @@
 
 namespace hearsay::host {
 
+struct TrappedCall;
+
 /// Runs one node: a process, and all that it starts.
 class Supervisor {
  public:
@@ -106,6 +108,7 @@ class Supervisor {
   void hear_call();
   void hear(const seccomp_notif& call);
   bool loses_turn(const Thread& thread);
+  Nanos stall_before(const TrappedCall& row) const;
   void handle(Thread& thread);
   void settle(Thread& thread, const Answer& answer);
   void resume(Thread& thread, const Answer& answer);
