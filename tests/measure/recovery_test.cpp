@@ -87,6 +87,19 @@ TEST(Recovery, WhatWasOverCountsIfAFaultWipedANodeThatHeldIt) {
   EXPECT_EQ(longest(ledger), 40);
 }
 
+TEST(Recovery, BeginsAnewIfANodeDropsAVersionAfterTheHealing) {
+  Ledger ledger = asked(Required::every_node, 60);
+  all_learn(ledger, 0, 50);
+  ledger.settle(0, 50);
+  all_learn(ledger, 1, 150);
+  ledger.excuse(1);
+  ledger.healed(200);
+  for (const Slot slot : {0U, 1U}) ledger.forgot(slot, 2);
+  EXPECT_EQ(longest(ledger), kNever);
+  ledger.learned(0, 2, 240);
+  EXPECT_EQ(longest(ledger), 40);
+}
+
 TEST(Recovery, WhatIsPublishedLaterDoesNotCount) {
   Ledger ledger = asked();
   all_learn(ledger, 0, 50);

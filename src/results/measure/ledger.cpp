@@ -145,18 +145,21 @@ void Ledger::up(NodeId node) {
 void Ledger::wiped(NodeId node) {
   lives_.put(node, lives_[node] + 1);
   released_at_wipe_.put(node, released());
-  for (const Slot slot : unreleased_) forgot(slot, node);
+  for (const Slot slot : unreleased_) lose(slot, node, &RecoveryMeter::wiped);
 }
 
-void Ledger::forgot(Slot slot, NodeId node) {
+void Ledger::forgot(Slot slot, NodeId node) { lose(slot, node, &RecoveryMeter::dropped); }
+
+void Ledger::lose(Slot slot, NodeId node, void (RecoveryMeter::*how)(Slot)) {
   Entry& entry = entries_[slot];
   if (entry.lacked_by(node)) return;
-  recovery_.wiped(slot);
+  const bool has_counted = recovery_.counts(slot);
+  (recovery_.*how)(slot);
   entry.holders -= entry.held.test(node) ? 1 : 0;
   entry.held.clear(node);
   if (!entry.overtaken.empty()) entry.overtaken.clear(node);
   if (must_hold(node)) ++entry.lacking;
-  if (is_up(node) && recovery_.counts(slot)) recovery_.lack(1);
+  if (recovery_.counts(slot)) recovery_.lack(has_counted ? NodeId{is_up(node)} : lacking_nodes(entry));
 }
 
 /// How many of the versions that count for recovery a node lacks.

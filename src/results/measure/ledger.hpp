@@ -72,7 +72,7 @@ class Ledger {
   void ask_recovery(Tick begin) { recovery_.ask(begin); }
 
   /// Recovery does not wait for this version. Call it just before `healed`.
-  void excuse(Slot slot) { recovery_.settled(slot, -1); }
+  void excuse(Slot slot) { recovery_.excuse(slot); }
 
   /// Whether recovery is to be measured, and has not come yet.
   bool awaits_recovery() const { return recovery_.awaited(); }
@@ -196,6 +196,7 @@ class Ledger {
   Slot released() const { return opened() - static_cast<Slot>(unreleased_.size()); }
   bool commit(Entry& entry, Tick at);
   void overtake(Slot slot, NodeId node, Tick at);
+  void lose(Slot slot, NodeId node, void (RecoveryMeter::*how)(Slot));
   std::uint64_t lacked(NodeId node) const;
   NodeId lacking_nodes(const Entry& entry) const;
   double coverage(const Entry& entry) const;

@@ -12,6 +12,11 @@ void RecoveryMeter::wiped(Slot slot) {
   if (!healed() && over_before(slot)) over_before_[slot] = false;
 }
 
+void RecoveryMeter::dropped(Slot slot) {
+  if (over_before(slot)) over_before_[slot] = false;
+  if (counts(slot)) recovered_ = kNever;
+}
+
 void RecoveryMeter::heal(Tick at, Slot before) {
   healed_ = at;
   before_ = before;

@@ -2,10 +2,11 @@
 
 // How long a cluster takes to recover after its faults healed. It has recovered when every node that is up
 // holds every version that the faults may have kept from it: a version that was on its way when they began,
-// that was published before they healed, or that was wiped from a node.
+// that was published before they healed, or that a node lost.
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "base/ids.hpp"
@@ -14,8 +15,8 @@
 
 namespace hearsay::measure {
 
-/// Counts how many of these versions each node that is up lacks. When the sum is 0 for the first time, the
-/// cluster has recovered, for good.
+/// Counts how many of these versions each node that is up lacks. When the sum is 0, the cluster has
+/// recovered. That holds for good, unless a node drops such a version.
 class RecoveryMeter {
  public:
   /// Starts to measure; the faults begin at `begin`. Without this call, nothing is measured.
@@ -27,9 +28,13 @@ class RecoveryMeter {
   /// Whether the holders of a version must be known even after it has settled.
   bool needs(Slot slot) const { return asked_ && (!healed() || slot < before_); }
 
-  /// A version settled, or was wiped from a node.
+  /// A version settled, was wiped from a node, or was dropped by a program.
   void settled(Slot slot, Tick at);
   void wiped(Slot slot);
+  void dropped(Slot slot);
+
+  /// Recovery never waits for this version.
+  void excuse(Slot slot) { excused_.insert(slot); }
 
   /// The faults healed at `at`; `before` versions were opened by then. Next, call `lack` with how many of
   /// these versions the nodes lack.
@@ -43,7 +48,7 @@ class RecoveryMeter {
   void look(Tick at);
 
   /// Whether recovery waits for this version. If so, report its changes with `lack` and `hold`.
-  bool counts(Slot slot) const { return slot < before_ && !over_before(slot); }
+  bool counts(Slot slot) const { return slot < before_ && !over_before(slot) && !excused_.contains(slot); }
 
   /// Whether recovery is measured, and has not come yet.
   bool awaited() const { return asked_ && recovered_ == kNever; }
@@ -58,6 +63,7 @@ class RecoveryMeter {
   bool asked_ = false;
   Tick begin_ = 0;
   std::vector<bool> over_before_;  // by slot: it was over before the faults began
+  std::set<Slot> excused_;
   Slot before_ = 0;
   std::uint64_t lacking_ = 0;
   Tick healed_ = kNever;
