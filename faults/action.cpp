@@ -36,12 +36,34 @@ class Action final : public Momentary {
   std::optional<Selection> targets_;
 };
 
-std::vector<std::string_view> plain_actions(const Stage& stage) {
+/// `must_be_in_time`: only those that fail a run if they are late.
+std::vector<std::string_view> plain_actions(const Stage& stage, bool must_be_in_time = false) {
   std::vector<std::string_view> names;
   if (stage.program.server)
     for (const auto& [name, ask] : stage.program.server->actions)
-      if (name != scenario::kRemove) names.emplace_back(name);
+      if (name != scenario::kRemove && (!must_be_in_time || (ask.within > 0 && !ask.only_warns)))
+        names.emplace_back(name);
   return names;
+}
+
+/// An action with a role is told to a node with that role, unless `may_lack_role`.
+std::string keys_of_action(const std::string& name, const Draw& draw, const Stage& stage,
+                           bool may_lack_role) {
+  const scenario::Ask& action = stage.program.server.value().actions.at(name);
+  Stage able = stage;  // about a node that has the action
+  for (const NodeId node : stage.order(draw))
+    if (!scenario::server_of(stage.program, able.focus).actions.contains(name)) able.focus = node;
+  std::string keys =
+      fmt::format("do = \"{}\"\n{}", name,
+                  action.role.empty() || may_lack_role ? able.one() : able.with_role(draw, action.role));
+  if (scenario::has_target(action, stage.program.values))
+    keys += fmt::format("\ntarget = {}", able.order(draw).at(1 % stage.nodes));
+  return keys;
+}
+
+std::string drawn_timed_action(const Draw& draw, const Stage& stage) {
+  const std::vector<std::string_view> names = plain_actions(stage, true);
+  return keys_of_action(std::string(names[draw.number("do", 0, names.size() - 1)]), draw, stage, false);
 }
 
 /// Each run leaves out a random half of the actions, so that one with a plain bug does not end them all.
@@ -51,17 +73,8 @@ std::string drawn_action(const Draw& draw, const Stage& stage) {
     return half.one_in(2, name);
   };
   if (names.size() > 2 && !std::ranges::all_of(names, is_left_out)) std::erase_if(names, is_left_out);
-  const std::string name(names[draw.number("do", 0, names.size() - 1)]);
-  const scenario::Ask& action = stage.program.server.value().actions.at(name);
-  Stage able = stage;  // about a node that has the action
-  for (const NodeId node : stage.order(draw))
-    if (!scenario::server_of(stage.program, able.focus).actions.contains(name)) able.focus = node;
-  std::string keys = fmt::format(
-      "do = \"{}\"\n{}", name,
-      action.role.empty() || draw.one_in(3, "focus") ? able.one() : able.with_role(draw, action.role));
-  if (scenario::has_target(action, stage.program.values))
-    keys += fmt::format("\ntarget = {}", able.order(draw).at(1 % stage.nodes));
-  return keys;
+  return keys_of_action(std::string(names[draw.number("do", 0, names.size() - 1)]), draw, stage,
+                        draw.one_in(3, "focus"));
 }
 
 std::vector<Drawing> drawings_of_action() {
@@ -71,6 +84,13 @@ std::vector<Drawing> drawings_of_action() {
        .keys = drawn_action,
        .fits = [](const Stage& stage) { return !plain_actions(stage).empty(); },
        .weight = 4,
+       .least_nodes = 1,
+       .has_length = false},
+      {.name = "timed action",
+       .noun = "an action",
+       .keys = drawn_timed_action,
+       .fits = [](const Stage& stage) { return !plain_actions(stage, true).empty(); },
+       .place = Drawing::Place::at_rest,
        .least_nodes = 1,
        .has_length = false},
       {.name = "remove",

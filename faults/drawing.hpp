@@ -135,6 +135,7 @@ struct Drawing {
     destruction,  ///< the same, and its node dies for good or is emptied
     aftermath,    ///< only after a destruction, on the same node
     companion,    ///< only together with a destruction or a move, on the same node
+    at_rest,      ///< only as the last step, when the cluster has had time to settle
     prelude,      ///< only just before a restart, on the same node; `Stage::length` outlasts that
   };
 

@@ -166,10 +166,10 @@ const std::vector<Kind>& kinds() {
     return name();      \
   }()
   static const std::vector<Kind> table = {
-      ROW(action), ROW(burst),     ROW(churn),   ROW(corrupt),  ROW(delay),  ROW(dns),
-      ROW(drop),   ROW(duplicate), ROW(hold),    ROW(join),     ROW(kill),   ROW(partition),
-      ROW(pause),  ROW(power_off), ROW(reorder), ROW(reset),    ROW(settle), ROW(skew),
-      ROW(slow),   ROW(stale),     ROW(stop),    ROW(throttle), ROW(upgrade)};
+      ROW(action), ROW(burst),     ROW(churn),   ROW(corrupt), ROW(delay),    ROW(dns),
+      ROW(drop),   ROW(duplicate), ROW(hold),    ROW(join),    ROW(kill),     ROW(partition),
+      ROW(pause),  ROW(power_off), ROW(reorder), ROW(reset),   ROW(settle),   ROW(skew),
+      ROW(slow),   ROW(stale),     ROW(stall),   ROW(stop),    ROW(throttle), ROW(upgrade)};
 #undef ROW
   return table;
 }

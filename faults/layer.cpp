@@ -113,6 +113,14 @@ std::vector<std::size_t> Layer::open_at(Tick at) const {
   return open;
 }
 
+Tick Layer::last_open(Tick at) const {
+  Tick last = kEver;
+  for (const scenario::Fault& fault : in_force_)
+    if (const Window window(fault.window); is_lasting(fault) && !evidence_[find_evidence(fault.name)].off)
+      last = std::max(last, window.opening(at) ? at : window.changed(at));
+  return last;
+}
+
 std::vector<std::size_t> Layer::replace(const std::vector<scenario::Fault>& faults, Tick since,
                                         NodeControl& control) {
   refuse_more_than_fates(faults);

@@ -103,6 +103,9 @@ class Layer {
   Tick last_opened(Tick at) const { return last_change(at, true); }
   Tick last_closed(Tick at) const { return last_change(at, false); }
 
+  /// The last instant, at `at` or before, at which the window of any lasting fault was open; kEver: none was.
+  Tick last_open(Tick at) const;
+
   /// Whether a fault may still take nodes down.
   bool may_kill() const;
 

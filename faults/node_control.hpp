@@ -6,6 +6,7 @@
 
 #include "base/ids.hpp"
 #include "base/name_fault.hpp"
+#include "base/stall.hpp"
 #include "base/time.hpp"
 
 namespace hearsay::faults {
@@ -86,6 +87,9 @@ class NodeControl {
 
   /// Begins or ends a fault on the names that a node looks up. Only servers do that.
   virtual void mislead(NodeId, const NameFault& /*fault*/, bool /*begins*/) {}
+
+  /// Adds a stall to the threads of a node, or removes it. Only servers have that.
+  virtual void stall(NodeId, const Stall&, bool /*begins*/) {}
 
   /// Ends a round. Only programs have rounds.
   virtual void settle() {}

@@ -134,7 +134,8 @@ scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
           .first = details.first.value_or(first()),
           .target = details.target,
           .key = details.key,
-          .programs = &programs_};
+          .programs = &programs_,
+          .is_founder = node == first() && of(node).lives <= 1};
 }
 
 void Cluster::set_late(NodeId node, bool is_listed) {
@@ -171,7 +172,8 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .clock_step = machine.clock_step,
       .hangs_after = programs_.bound_of_hang(),
       .private_paths = machine.private_paths,
-      .absent = programs_.absent};
+      .absent = programs_.absent,
+      .stalls = is_client ? std::vector<Stall>() : machine.stalls};
   for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;
@@ -214,6 +216,7 @@ void Cluster::prepare_folder(NodeId node) {
 void Cluster::start(NodeId node, Duration after) {
   if (runs(node)) return;
   Machine& machine = of(node);
+  ++machine.lives;
   prepare_folder(node);
   if (machine.stack) machine.stack->set_power(true);
   machine.assertions.remove();
@@ -280,6 +283,15 @@ void Cluster::step_clock(NodeId node, Duration step) {
   step = std::clamp(machine.clock_step + step, -kYears, 3 * kYears) - machine.clock_step;
   machine.clock_step += step;
   if (machine.runs) machine.program->step_clock(step);
+}
+
+void Cluster::stall(NodeId node, const Stall& stall, bool begins) {
+  Machine& machine = of(node);
+  if (begins)
+    machine.stalls.push_back(stall);
+  else
+    machine.stalls.erase(std::ranges::find(machine.stalls, stall));
+  if (machine.runs) machine.program->set_stalls(machine.stalls);
 }
 
 std::unique_ptr<host::Node> Cluster::command(NodeId node, std::string_view line, const Details& details) {

@@ -142,6 +142,9 @@ class Cluster {
   /// Moves the wall clock of a machine, for its program and for all later ones. Works only in virtual time.
   void step_clock(NodeId node, Duration step);
 
+  /// Adds a stall to the threads of the node's program and of all later ones, or removes it.
+  void stall(NodeId node, const Stall& stall, bool begins);
+
   /// The date that the clocks showed at the start, in microseconds since 1970.
   Tick date() const;
 
@@ -178,6 +181,10 @@ class Cluster {
 
   /// The program of each machine; null: it is down.
   std::vector<host::Node*> programs() const;
+
+  /// Ends the program, and returns the stacks of its threads as lines of text. Its log gets them, too. Empty
+  /// if they cannot be taken.
+  std::vector<std::string> dump_stacks(NodeId node);
 
   /// Gives the node a line, which has no line end. `is_read`: it is the read of a client.
   void send(NodeId node, std::string_view line, bool is_read = false);
@@ -224,6 +231,8 @@ class Cluster {
     bool is_late = false;
     bool is_listed = true;
     Duration clock_step = 0;
+    std::vector<Stall> stalls = {};
+    std::uint32_t lives = 0;  // how often its program was started
     bool runs = false;
     Tick starts = kNever;       // in virtual time, until it has started
     std::uint64_t started = 0;  // how many programs and commands it has had

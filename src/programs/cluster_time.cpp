@@ -180,6 +180,19 @@ std::uint64_t Cluster::run(Listener& listener) {
   return steps;
 }
 
+std::vector<std::string> Cluster::dump_stacks(NodeId node) {
+  std::vector<std::string> lines;
+  try {
+    lines = program(node).dump_stacks(clock_of(node));
+  } catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
+    lines.clear();
+  }
+  kill(node, false);
+  log(node).remark(now(), "(the server no longer answers, so Hearsay takes its stacks)");
+  for (const std::string& line : lines) log(node).remark(now(), line);
+  return lines;
+}
+
 void Cluster::flush_logs(Listener& listener) {
   for (NodeId node = 0; node < all_.size(); ++node) {
     log(node).follow(true, [&](std::string_view line) { tell_log(node, line, false, listener); });

@@ -46,7 +46,11 @@ void Control::tell(NodeId node, NodeChange::What what, std::string words, std::o
 /// Whoever tells all nodes to join the first one starts that one first.
 void Control::start_all(Duration within) {
   const Key offsets(scenario_.seed, "starts");
-  const Duration head_start = scenario::starts_with_placeholder(scenario_.programs, "first") ? within / 2 : 0;
+  const auto has = [this](std::string_view word) {
+    return scenario::starts_with_placeholder(scenario_.programs, word);
+  };
+  const Duration head_start =
+      has("first") || has(scenario::kFounder) || has(scenario::kJoiner) ? within / 2 : 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
     set_command(node, "");
     const auto drawn = static_cast<Duration>(

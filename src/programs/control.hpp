@@ -68,6 +68,7 @@ class Control final : public faults::NodeControl {
   void unskew(NodeId node, double factor) override { cluster_.faults().unskew(node, factor, cluster_.now()); }
   void step_clock(NodeId node, Duration step) override;
   void mislead(NodeId node, const NameFault& fault, bool begins) override;
+  void stall(NodeId node, const Stall& stall, bool begins) override { cluster_.stall(node, stall, begins); }
 
  private:
   /// A node that is about to go down. Computing takes no virtual time, so a kill at a given instant always

@@ -42,6 +42,7 @@ class Inspector {
   void add(measure::Journal::Step step);
   void add(measure::Journal::Start start);
   void add(const measure::Usage& usage);
+  void add_stacks(NodeId node, std::vector<std::string> lines) { journal_->stacks[node] = std::move(lines); }
 
   /// The journal is then one of packets.
   void add_to_pcap(const std::string& bytes);

@@ -35,7 +35,8 @@ struct Parts {
   EventLog& events;
   Inspector& inspector;
   faults::NodeControl& control;
-  Transcript* transcript;  ///< gets what nodes write; null in real time
+  Transcript* transcript;          ///< gets what nodes write; null in real time
+  std::function<bool()> is_right;  ///< whether no check has a complaint now
 };
 
 /// It hears all records, so it knows when the run begins and when nodes change. All times are those of the
@@ -70,6 +71,9 @@ class Transport : public history::Observer {
 
   /// Who floods whom, if more is on its way than any machine could carry for long.
   virtual std::optional<measure::Finding> flood() const = 0;
+
+  /// Whether a node that runs no longer answers clients, or has long sent its peers nothing.
+  virtual bool is_mute(NodeId /*node*/) const { return false; }
 
   /// After the checks: adds what only the transport and its client know.
   virtual void conclude(measure::Programs& /*found*/) const {}

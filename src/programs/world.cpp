@@ -17,6 +17,7 @@
 #include "programs/checks/excusing.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/host/build.hpp"
 #include "programs/learnings.hpp"
 #include "programs/time_modes.hpp"
 
@@ -60,8 +61,9 @@ World::World(const scenario::Scenario& scenario, engine::Observer& observer, Tra
       timeline_(scenario, history_),
       usage_(scenario, cluster_, history_),
       control_(scenario, cluster_, history_, network_.faults(), transport_),
-      transport_(transport_of(scenario).make({scenario, cluster_, history_, generator_, network_, ledger_,
-                                              events_, inspector_, control_, transcript})),
+      transport_(
+          transport_of(scenario).make({scenario, cluster_, history_, generator_, network_, ledger_, events_,
+                                       inspector_, control_, transcript, [this] { return is_right(); }})),
       cuts_(scenario, network_.faults()) {
   if (scenario.programs.keeps_journal || scenario.programs.checks.has("check"))
     history_.tell(lines_.emplace(scenario));
@@ -229,7 +231,23 @@ bool World::misses_a_node() const {
          transport_->client().misses_a_node();
 }
 
+/// A version that was just written need not have spread.
+bool World::is_right() const {
+  constexpr Duration kToSpread = 10 * kSecond;
+  return !misses_a_node() && std::ranges::all_of(checks_.open().failures, [this](const checks::Ruling& each) {
+    const Version version = each.finding.version;
+    return version > 0 && history_.holdings().write(static_cast<Slot>(version - 1)).asked > now() - kToSpread;
+  });
+}
+
 // ---- What programs do.
+
+/// Reads the file of each program once.
+void World::note_build(NodeId node) {
+  const pid_t process = cluster_.program(node).main_process();
+  if (const std::string path = host::program_of(process); programs_.insert(path).second)
+    found_.builds.insert(checks::is_interpreter(path) ? Build::other : host::build_of(process));
+}
 
 void World::logged(NodeId node, std::string_view line, bool is_about_reads) {
   history_.add(history::LogLine{now(), node, line, is_about_reads});
@@ -308,6 +326,9 @@ void World::observe(const history::Record& record) {
   if (const auto* change = std::get_if<NodeChange>(&record);
       change != nullptr && change->what == NodeChange::What::starts && inspector_.is_on())
     inspector_.add(cluster_.start_of(change->node));
+  if (const auto* change = std::get_if<NodeChange>(&record);
+      change != nullptr && change->what == NodeChange::What::ready)
+    note_build(change->node);
   if (!history_.has_begun()) return;
   if (const auto* line = std::get_if<history::LogLine>(&record)) cues_.hear(*line);
   if (const auto* belief = std::get_if<history::Belief>(&record))
@@ -357,6 +378,17 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
   return outcome;
 }
 
+/// Takes the stacks of the first few nodes that run but are mute, if the run has a failure.
+void World::dump_stacks() {
+  constexpr int kMostNodes = 3;
+  int left = checks::mistakes_in(found_).empty() ? 0 : kMostNodes;
+  for (NodeId node = 0; node < cluster_.nodes() && left > 0; ++node)
+    if (cluster_.runs(node) && history_.duties(node).is_member && transport_->is_mute(node)) {
+      inspector_.add_stacks(node, cluster_.dump_stacks(node));
+      --left;
+    }
+}
+
 void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
   cluster_.flush_logs(*this);
   checks_.finish(why_broken_off);
@@ -366,6 +398,7 @@ void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
   checks_.count();
   transport_->conclude(found_);
 
+  if (scenario_.programs.keeps_journal && !scenario_.programs.stop && why_broken_off.empty()) dump_stacks();
   found_.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
   if (!checks::mistakes_in(found_).empty()) cluster_.check_room();
   if (why_broken_off.empty()) transport_->stop_programs(found_);

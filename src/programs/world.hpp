@@ -77,7 +77,9 @@ class World final : private Cluster::Listener, private history::Observer {
   bool has_departures() const { return control_.next() != kNever; }
 
   /// Whether clients still work, or some node is starting, leaving or silent.
-  bool is_busy() const { return !generator_.is_idle() || misses_a_node(); }
+  bool is_busy() const {
+    return !generator_.is_idle() || misses_a_node() || transport_->client().is_timing();
+  }
 
   /// From when on all is well, unless something changes; kNever: it is not.
   Tick settles() const { return is_busy() ? kNever : checks_.settles(); }
@@ -115,6 +117,9 @@ class World final : private Cluster::Listener, private history::Observer {
   void add_windows();
   void open_cued();
   bool misses_a_node() const;
+  bool is_right() const;
+  void note_build(NodeId node);
+  void dump_stacks();
 
   void look();
 
@@ -163,6 +168,7 @@ class World final : private Cluster::Listener, private history::Observer {
   bool is_in_stretch_ = false;
   bool has_unread_assertions_ = false;
   std::map<NodeId, int> crashes_inside_;  // how many each node has had
+  std::set<std::string> programs_;        // the paths of those that got ready
   bool has_lost_a_node_ = false;          // by a crash
   Tick fell_at_ = kNever;
 };

@@ -12,6 +12,7 @@
 #include "programs/checks/signature.hpp"
 #include "results/report/markdown.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::questions {
@@ -51,10 +52,34 @@ class BugReport {
       for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i].text());
       text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, as_block(frames));
     }
-    return text + cluster() + steps() + logs() + repeat();
+    if (finding_.figure == checks::kReports)
+      text += "\nThe report of the detector:\n" + as_block(fmt::format("{}", fmt::join(finding_.log, "\n")));
+    return text + stacks() + cluster() + steps() + logs() + repeat();
   }
 
  private:
+  /// An empty line ends the stack of a thread. Those that wait for a lock come first.
+  std::string stacks() const {
+    constexpr std::size_t kMostThreads = 40;
+    static const scenario::Pattern locks(
+        R"(semacquire|sync\.(?:RW)?Mutex|chan send|mutex_lock|rwlock|BLOCKED|acquire_lock)");
+    std::string text;
+    for (const auto& [node, lines] : journal_.stacks) {
+      std::vector<std::string> threads(1);
+      for (const std::string& line : lines)
+        line.empty() ? threads.emplace_back() : threads.back().append(line) += '\n';
+      std::erase(threads, "");
+      if (threads.empty()) continue;
+      std::ranges::stable_partition(threads, [](const std::string& each) { return locks.is_in(each); });
+      const std::string which =
+          threads.size() > kMostThreads ? fmt::format("{} of its {}", kMostThreads, threads.size()) : "its";
+      threads.resize(std::min(threads.size(), kMostThreads));
+      text += fmt::format("\nNode {} runs, but no longer answers in the end. The stacks of {} threads:\n{}",
+                          node, which, as_block(fmt::format("{}", fmt::join(threads, "\n"))));
+    }
+    return text;
+  }
+
   std::string cluster() const {
     std::string commands;
     for (const Journal::Start& start : journal_.starts)
@@ -89,8 +114,10 @@ class BugReport {
     for (const auto& [name, action] : server.actions)
       if (std::ranges::any_of(scenario_.faults, [&, &own = name](const scenario::Fault& each) {
             return each.effect == scenario::Effect::asks && scenario::action_of(each) == own;
-          }))
+          })) {
         add("the action " + quote(name), action);
+        if (action.effect) add("its effect", *action.effect);
+      }
     if (!finding_.request.empty())
       add("the invariant " + quote(finding_.request),
           scenario::server_of(scenario_.programs, finding_.node).invariants.at(finding_.request));

@@ -57,7 +57,7 @@ std::optional<std::string> bytes_in_hex(std::string_view text) {
 
 bool may_have_text(std::string_view word) {
   return is_list(word) || word == kTarget || word == "first" || word == "version" || word == kKey ||
-         word == kBytes;
+         word == kBytes || word == kFounder || word == kJoiner;
 }
 
 bool takes_text(std::string_view word, std::string_view text) {
@@ -180,6 +180,10 @@ class Filler {
       add_list(braces);
       return true;
     }
+    if (with_.server != nullptr && braces.text && (braces.word == kFounder || braces.word == kJoiner)) {
+      if (with_.is_founder == (braces.word == kFounder)) add(*braces.text, node);
+      return true;
+    }
     const auto own = braces.text ? with_.values.end() : with_.values.find(braces.word);
     if (const std::optional<NodeId> other = node_named_by(braces.word); other && own == with_.values.end()) {
       add(braces.text.value_or("{address}"), *other);
@@ -267,8 +271,9 @@ std::vector<std::string_view> words_in_braces(std::string_view text, bool is_com
 bool has_target(const Ask& ask, const Values& values) {
   std::string texts = ask.text + ' ' + ask.body;
   for (const auto& [name, value] : ask.headers) texts += ' ' + value;
-  return !values.contains(kTarget) &&
-         std::ranges::count(words_in_braces(texts, ask.form == Ask::Form::run), kTarget) > 0;
+  return (!values.contains(kTarget) &&
+          std::ranges::count(words_in_braces(texts, ask.form == Ask::Form::run), kTarget) > 0) ||
+         (ask.effect && has_target(*ask.effect, values));
 }
 
 std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names) {

@@ -26,6 +26,11 @@ inline constexpr std::string_view kTarget = "target";
 /// Only `write` and `delete` have this one. A value of this name wins.
 inline constexpr std::string_view kKey = "key";
 
+/// {founder:TEXT} gives TEXT only at the first start of the first node, and {joiner:TEXT} at all other
+/// starts.
+inline constexpr std::string_view kFounder = "founder";
+inline constexpr std::string_view kJoiner = "joiner";
+
 /// What placeholders stand for.
 struct Filling {
   const Values& values;
@@ -40,6 +45,7 @@ struct Filling {
   std::optional<NodeId> target = {};
   std::uint32_t key = 0;               ///< 0: there is none
   const Programs* programs = nullptr;  ///< tells of the other nodes; null: all are like this one
+  bool is_founder = false;
 };
 
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and

@@ -56,6 +56,21 @@ void refuse_what_is_simulated(Fields& top) {
     top.refuse(*gossip, "cannot be combined with [nodes]: the program decides how it gossips");
 }
 
+/// Reports `owned` unless reads can show that a version is gone.
+void check_owners(const Programs& programs, Fields& fields) {
+  const Member& owned = *fields.find("owned");
+  const auto shows_only_news = [](const Server* each) { return each->read && each->read->every == 0; };
+  if (!programs.server || !programs.server->read)
+    fields.refuse(owned, R"(needs a server with "write" and "read")");
+  else if (programs.workload == kWorkloadOfMaps)
+    fields.refuse(
+        owned,
+        R"(cannot be combined with {key} in "write": give each entry a key of its own, with {version})");
+  else if (std::ranges::any_of(servers_in(programs), shows_only_news))
+    fields.refuse(owned,
+                  R"(needs "every" in "read": only a whole answer shows what a node no longer serves)");
+}
+
 /// Reports keys of [nodes] that servers cannot follow.
 void refuse_what_is_maelstroms(const Programs& programs, Fields& fields) {
   for (const std::string_view key : {"speaks", "workload", "topology"})
@@ -112,6 +127,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
     complete_servers(programs, members.nodes.value_or(0), fields.where(), problems);
     read_addresses(fields, members, programs, problems);
   }
+  if (fields.read("owned", yes_or_no(), programs.owned) && programs.owned && problems.empty())
+    check_owners(programs, fields);
   check_placeholders(programs, fields, top, problems);
   fields.finish();
   refuse_what_is_simulated(top);

@@ -135,6 +135,7 @@ enum class Effect : std::uint8_t {
   stops,
   pauses,
   slows,
+  stalls,    ///< their threads
   skews,     ///< clocks
   steps,     ///< wall clocks
   misleads,  ///< their lookups of names

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -50,9 +51,17 @@ struct Ask {
       false;  ///< of `join`: after the faults, the operator repeats it for a node that is still outside
   std::string until = {};  ///< a pattern for the last line of an answer that has no other end
   std::string role = {};   ///< of an action: its node must have this role
+
+  // Of an action with a bound.
+  Duration within = 0;  ///< it must succeed in this time, and so must its effect; 0: it has no bound
+  std::shared_ptr<const Ask> effect = {};
+  bool only_warns = false;  ///< if it misses its bound
 };
 
 using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name
+
+/// The bound of an action is judged only if no fault has acted for so long before it.
+inline constexpr Duration kCalmBeforeAction = 30 * kSecond;
 
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
 inline constexpr std::string_view kRemove = "remove";

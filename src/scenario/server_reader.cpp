@@ -20,6 +20,7 @@ constexpr std::array<std::string_view, 24> kKeysOfServers = {
     "port",       "one_process", "ready",  "setup", "write",   "delete",  "read",     "members",
     "agree",      "files",       "join",   "leave", "remove",  "actions", "one_host", "roles",
     "invariants", "hostname",    "member", "after", "restart", "private", "subnet",   "names"};
+constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
 constexpr std::int64_t kHighestPort = 65'535;
 
 ValueType<std::string> any_text(std::string_view example) {
@@ -54,8 +55,9 @@ ValueType<std::string> json_pointer() {
 /// Reads one request, such as `write` or an action.
 class AskReader {
  public:
-  AskReader(std::string_view key, Node& node, std::vector<Problem>& problems)
+  AskReader(std::string_view key, Node& node, std::vector<Problem>& problems, bool is_effect = false)
       : key_(key),
+        is_effect_(is_effect),
         table_(std::get<Table>(node.value)),
         problems_(problems),
         fields_(table_, node.where, fmt::format(" in {} of [nodes]", quote(key)), problems) {
@@ -78,6 +80,7 @@ class AskReader {
  private:
   bool watches() const { return key_ == "read" || key_ == "members"; }
   bool is_invariant() const { return key_.starts_with("invariants."); }
+  bool is_action() const { return !is_effect_ && (key_.starts_with("actions.") || key_ == kRemove); }
   bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
 
   /// Returns how many forms are written.
@@ -116,14 +119,28 @@ class AskReader {
       ask_.is_partial = view == "partial";
     }
     if (key_ == "read") fields_.read("own", yes_or_no(), ask_.shows_own);
-    if (watches() || key_ == "agree" || is_invariant())
+    if (watches() || key_ == "agree" || is_invariant() || is_effect_)
       fields_.read("every", duration(1, "500ms"), ask_.every);
     if (is_invariant()) fields_.read("always", yes_or_no(), ask_.is_always);
-    if (key_.starts_with("actions.")) fields_.read("role", plain_text("replica"), ask_.role);
+    if (is_action() && key_ != kRemove) fields_.read("role", plain_text("replica"), ask_.role);
+    if (is_action()) read_bound();
     if (key_ == "join") fields_.read("repeat", yes_or_no(), ask_.repeats);
     std::string on;
     if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
     ask_.on_first = on == "first";
+  }
+
+  void read_bound() {
+    std::string severity;
+    fields_.read("within", duration(kMillisecond, "5s"), ask_.within);
+    fields_.read("severity", choice({"fail", "warn"}), severity);
+    ask_.only_warns = severity == "warn";
+    Member* const effect = fields_.find("effect");
+    if (effect != nullptr && effect->node.as<Table>() == nullptr)
+      fields_.refuse(*effect, mismatch(std::string(kAnAsk), effect->node));
+    else if (effect != nullptr)
+      ask_.effect = std::make_shared<Ask>(
+          AskReader(fmt::format("{}.effect", key_), effect->node, problems_, true).read());
   }
 
   void read_headers() {
@@ -165,6 +182,10 @@ class AskReader {
                   "cannot be combined with \"every\": a node that an answer lacks is gone");
     refuse_unless("own", ask_.every == 0,
                   "cannot be combined with \"every\": each answer is all that a node has");
+    for (const std::string_view key : {"effect", "severity"})
+      refuse_unless(key, ask_.within != 0,
+                    "needs \"within\": the time in which the action must succeed, such as \"5s\"");
+    if (is_effect_ && ask_.every == 0) ask_.every = (ask_.form == Ask::Form::run ? 500 : 100) * kMillisecond;
     if (ask_.form == Ask::Form::wire)
       ask_.shows_own = false;  // the write of a client never passes the network
     if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
@@ -172,7 +193,7 @@ class AskReader {
     if (key_ == "agree" && ask_.match.empty()) ask_.match = ".+";
     if (key_ == "agree" && ask_.every == 0) ask_.every = 5 * kSecond;
     if (is_invariant() && ask_.every == 0) ask_.every = ask_.is_always ? kSecond : 5 * kSecond;
-    if ((is_invariant() || key_.starts_with("roles.")) && ask_.match.empty() &&
+    if ((is_invariant() || is_effect_ || key_.starts_with("roles.")) && ask_.match.empty() &&
         (ask_.form == Ask::Form::send || ask_.form == Ask::Form::input))
       report(R"(needs "match": only a pattern can tell a good answer to "send" or "stdin" from a bad one)");
     if (key_ != "members") return;
@@ -195,14 +216,13 @@ class AskReader {
   }
 
   std::string_view key_;
+  bool is_effect_;
   Table& table_;
   std::vector<Problem>& problems_;
   Fields fields_;
   std::vector<std::string_view> forms_;
   Ask ask_;
 };
-
-constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
 
 std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
   Member* member = nodes.find(key);

@@ -165,8 +165,11 @@ void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
     for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), false);
     check.look_at(server->hostname, "hostname", server->where_hostname, false);
     for (const auto& [key, ask] : kSingleAsks) check.look_at(server->*ask, key);
-    for (const auto& [name, action] : server->actions)
-      check.look_at(action, name == kRemove ? name : "actions." + name);
+    for (const auto& [name, action] : server->actions) {
+      const std::string key = name == kRemove ? name : "actions." + name;
+      check.look_at(action, key);
+      if (action.effect) check.look_at(*action.effect, key + ".effect");
+    }
     for (const auto& [name, role] : server->roles) check.look_at(role, "roles." + name);
     for (const auto& [name, invariant] : server->invariants) check.look_at(invariant, "invariants." + name);
     if (server->write && !check.is_used("version") && problems.empty())

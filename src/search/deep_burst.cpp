@@ -179,10 +179,10 @@ class DeepDrawing {
       sketch_.add(step_of({way, draw, last.node, at, (end - at) / kMillisecond * kMillisecond}));
   }
 
-  /// Adds a fault on messages that lasts for the whole burst.
+  /// Adds a fault on messages or threads that lasts for the whole burst.
   void draw_background(const Draw& draw) {
     const Duration length = std::max(sketch_.test.steps_end() - begin_, burst_.longest);
-    if (const Way* const way = way_among({Effect::separates, Effect::drops}, draw))
+    if (const Way* const way = way_among({Effect::separates, Effect::drops, Effect::stalls}, draw))
       sketch_.add(step_of({way, draw, node(draw), begin_, length}));
   }
 

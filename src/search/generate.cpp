@@ -52,6 +52,7 @@ class Generator {
       draw_rounds_of_chains();
     if (Chance{menu_.writes_one_in}.comes(draw_, "has writes"))
       shape_.load == Load::steady || menu_.program.programs.server ? draw_steady_load() : draw_load();
+    draw_step_at_rest();
     if (number_of_run(test_.seed) < odds().gentle_runs) std::erase_if(test_.steps, crashes_many_programs);
     std::ranges::stable_sort(test_.steps, {}, &Step::at);
     return std::move(test_);
@@ -118,6 +119,17 @@ class Generator {
     draw_ending(draw_.of("ending"), odds().ending_amid.comes(draw_, "amid") ? begin : end_,
                 odds().ending_on_focus.comes(draw_, "on the focus") ? std::optional(focus) : std::nullopt);
     end_ = test_.steps_end();
+  }
+
+  /// May add a step that needs a settled cluster, after all others.
+  void draw_step_at_rest() {
+    const Ways all = placed(Place::at_rest);
+    const Draw draw = draw_.of("at rest");
+    if (all.empty() || !odds().step_at_rest.comes(draw, "comes")) return;
+    const auto focus = static_cast<NodeId>(draw.number("focus", 0, members_ - 1));
+    sketch_.add(any_of(all, draw, "way")
+                    ->step(draw, sketch_.stage(focus, 0),
+                           test_.steps_end() + scenario::kCalmBeforeAction + scale_.turn));
   }
 
   /// Each knob that the description leaves open gets one of its choices.

@@ -221,7 +221,8 @@ const Odds& odds() {
                   {Effect::separates, 6},
                   {Effect::pauses, 4},
                   {Effect::drops, 4},
-                  {Effect::delays, 2}}};
+                  {Effect::delays, 2},
+                  {Effect::stalls, 2}}};
   return all;
 }
 

@@ -125,6 +125,8 @@ struct Odds {
   std::uint64_t gentle_runs = 6;  ///< the first ones have no step that crashes many programs
   std::vector<DurationModel> latencies;
 
+  Chance step_at_rest = {2};  ///< a run ends with an action whose time is judged
+
   // Of a step.
   Chance one_end = {3};      ///< a fault on messages hits only one sender, or one receiver
   Chance one_traffic = {5};  ///< or only one protocol or port
@@ -164,7 +166,7 @@ struct Odds {
   Chance prelude = {2};
   Chance impairs = {2};      ///< as a prelude, the node is frozen, cut off or deaf until it goes down
   Chance ends_before = {2};  ///< that ends just before it does, else just after
-  Chance background = {3};   ///< a fault on messages lasts for the whole burst
+  Chance background = {3};   ///< a fault on messages or threads lasts for the whole burst
   Chance no_work = {4};
   Chance work_is_heard = {4};  ///< else a cut takes its first news
   Between workers = {1, 4};

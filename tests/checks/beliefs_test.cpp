@@ -54,6 +54,26 @@ TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   EXPECT_TRUE(mistakes_in(found_).empty());
 }
 
+TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
+  for (const auto& [at, mistakes] : {std::pair(480, 0U), {100, 1U}}) {
+    beliefs_.went_down(2, at * kSecond);
+    beliefs_.ended_by_itself(2, at * kSecond);
+    EXPECT_EQ(figure(kDetection).greatest == kNever, mistakes > 0);
+    EXPECT_EQ(found_.count_of(kMistaken), mistakes);
+  }
+}
+
+TEST_F(BeliefsOfThree, ANodeThatIsUpMustListItselfAgain) {
+  beliefs_.believes_itself(1, false, 10 * kSecond);
+  beliefs_.look(10 * kSecond);
+  EXPECT_EQ(beliefs_.settles(), kNever);
+  figure(kDetection);
+  EXPECT_EQ(mistakes_in(found_).at(0).flaw.kind, "evicts-itself");
+  beliefs_.believes_itself(1, true, 20 * kSecond);
+  figure(kDetection);
+  EXPECT_TRUE(mistakes_in(found_).empty());
+}
+
 TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
   beliefs_.leaves(2, 10 * kSecond);
   believes(0, 2, false, 11);

@@ -127,7 +127,8 @@ std::vector<Explained> explained_keys() {
       {"nodes", "remove", "how to tell a server that another one is gone", "none",
        "a table with run, http, send or stdin, such as { run = \"serf force-leave {target:{name}}\" }"},
       {"nodes", "actions",
-       "what an operator may do to a server at any time; it may have {target}, and need a \"role\". inherit "
+       "what an operator may do to a server at any time; it may have {target}, and need a \"role\". With "
+       "\"within\", it must succeed in that time, and so must its \"effect\". inherit "
        "= true keeps those of the file that this one extends",
        "none", "a table of requests, such as { failover = { send = \"CLUSTER FAILOVER\\r\\n\" } }"},
       {"nodes", "roles",
@@ -151,6 +152,10 @@ std::vector<Explained> explained_keys() {
        "the paths of files that nodes cannot open, as if they did not exist; that saves time if a server "
        "reads one very often",
        "none"},
+      {"nodes", "owned",
+       "a version belongs to the node that acknowledged it: in the end, all serve exactly those that their "
+       "owners serve",
+       "false"},
       {"nodes", "expires", "no node needs a version that is older than this", "never"},
       {"nodes", "stop_within",
        "how long a node may run on after its input has ended or SIGTERM, before it is killed",

@@ -139,6 +139,18 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
     death_after_step_ = {node, about, step, now};
 }
 
+void Beliefs::believes_itself(NodeId node, bool is_alive, Tick now) {
+  nodes_[node].evicted = is_alive ? kNever : has_begun_ ? now : 0;
+  has_changed_ = true;
+}
+
+/// After a fault, nodes get the whole quiet time. After an exit, they must have had half of it.
+bool Beliefs::has_just_ended(NodeId node, Tick end, Tick calm_since) const {
+  const auto ended = ended_.find(node);
+  return ended != ended_.end() && ended->second > calm_since &&
+         end - ended->second < std::max(kGrace, (end - calm_since) / 2);
+}
+
 std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
   std::vector<NodeId> nodes;
   if (nodes_[about].is_absent || nodes_[about].is_leaving()) return nodes;
@@ -167,7 +179,7 @@ void Beliefs::look(Tick now) {
   for (NodeId about = 0; about < count(); ++about) {
     Node& own = nodes_[about];
     const bool is_right = wrong_about(about).empty() && (!own.runs || own.watches());
-    all_are_right &= is_right;
+    all_are_right &= is_right && !has_evicted_itself(about);
     if (own.runs) all_see_all &= is_right;
     if (is_right && std::exchange(own.is_awaited, false) && is_watched)
       add({own.last_to_see, about, own.killed, now}, false, waits_.detections, waits_.detection);

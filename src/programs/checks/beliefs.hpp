@@ -3,6 +3,7 @@
 // Membership: whom each server believes alive, held against the truth.
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -54,6 +55,9 @@ class Beliefs {
   void ready(NodeId node, Tick now);
   void leaves(NodeId node, Tick now);
   void went_down(NodeId node, Tick now);
+
+  /// No fault has caused that end, so it may come too late for the others to notice.
+  void ended_by_itself(NodeId node, Tick now) { ended_[node] = now; }
   /// The wall clock of the node has jumped. A false death within kAfterStep gives a warning that blames this.
   static constexpr Duration kAfterStep = 10 * kSecond;
   void stepped(NodeId node, Tick now) { nodes_[node].stepped = now; }
@@ -68,6 +72,7 @@ class Beliefs {
   // ---- What nodes believe.
 
   void believes(NodeId node, NodeId about, bool is_alive, Tick now);
+  void believes_itself(NodeId node, bool is_alive, Tick now);
 
   /// Call this when all changes of an instant are told.
   void look(Tick now);
@@ -97,6 +102,7 @@ class Beliefs {
     Tick joined = kNever;    // when it started, if it came late and has not gone down since
     bool is_new = false;     // not all have seen that yet
     Tick stepped = kLongAgo;
+    Tick evicted = kNever;  // since when it no longer lists itself
 
     bool is_leaving() const { return runs && left != kNever; }
     bool watches() const { return is_ready && !is_paused && !is_leaving(); }
@@ -137,6 +143,10 @@ class Beliefs {
   const Pair& pair(NodeId node, NodeId about) const { return pairs_[std::size_t{node} * count() + about]; }
   bool is_excused(NodeId node, NodeId about, Tick now) const;
   std::vector<NodeId> wrong_about(NodeId about) const;
+  bool has_evicted_itself(NodeId node) const {
+    return nodes_[node].watches() && nodes_[node].evicted != kNever;
+  }
+  bool has_just_ended(NodeId node, Tick end, Tick calm_since) const;
   void find_parts();
   void healed(const std::string& cause, Tick now);
   void end_merge(Tick now);
@@ -157,7 +167,8 @@ class Beliefs {
   bool are_partial_;
   std::vector<bool> is_apart_;  // from the largest part that partial views connect
   std::vector<bool> is_silent_;
-  std::size_t hindrances_ = 0;  // how many pairs are cut, and nodes paused
+  std::map<NodeId, Tick> ended_;  // when each last ended by itself
+  std::size_t hindrances_ = 0;    // how many pairs are cut, and nodes paused
   bool has_begun_ = false;
   bool has_changed_ = true;
   Tick right_since_ = kNever;  // all beliefs

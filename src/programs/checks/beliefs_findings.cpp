@@ -18,6 +18,16 @@
 namespace hearsay::checks {
 namespace {
 
+measure::Finding eviction_of(NodeId node, Tick since, Tick end) {
+  return {.text = fmt::format(
+              "node {} is up, but no longer lists itself among its members: from {} until the end, at {}",
+              node, shown_time(since), shown_time(end)),
+          .flaw = kEvictsItself,
+          .node = node,
+          .at = since,
+          .scope = {{measure::Symptom::belief}}};
+}
+
 std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fate>& blamed) {
   const history::Outages::Absence* down = outages.absence(node, kNever - 1);
   return down == nullptr ? fmt::format("node {} is down", node)
@@ -237,11 +247,17 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
   std::optional<measure::Finding> warning;
   for (NodeId about = 0; about < count(); ++about) {
     std::vector<NodeId> nodes = wrong_about(about);
+    const bool is_too_soon = has_just_ended(about, end, calm_since);
     if (nodes_[about].is_awaited && !nodes.empty())
-      add({nodes.front(), about, nodes_[about].killed, kNever}, false, waits.detections, waits.detection);
+      add({nodes.front(), about, nodes_[about].killed, is_too_soon ? end : kNever}, is_too_soon,
+          waits.detections, waits.detection);
     if (nodes_[about].is_new && !nodes.empty())
       add({nodes.front(), about, nodes_[about].joined, kNever}, false, waits.joins, waits.join);
-    std::erase_if(nodes, [&](NodeId node) { return std::ranges::count(mute, node) > 0; });
+    std::erase_if(nodes, [&](NodeId node) {
+      return is_too_soon || has_just_ended(node, end, calm_since) || std::ranges::count(mute, node) > 0;
+    });
+    if (has_evicted_itself(about) && !is_too_soon && std::ranges::count(mute, about) == 0)
+      found.add(kMistaken, eviction_of(about, nodes_[about].evicted, end));
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
 
     std::optional<measure::Finding> mistake = returns_of(about, calm_since + kGrace, 2, outages);

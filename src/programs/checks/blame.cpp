@@ -22,7 +22,8 @@ Blame::Blame(const Context& context)
       outages_(history_.outages()),
       hints_fit_(holdings_.hints_fit()),
       forgets_all_(forgets_all()),
-      expires_(context.scenario.programs.expires.has_value()) {}
+      expires_(context.scenario.programs.expires.has_value()),
+      can_have_owners_(context.scenario.programs.server && !context.scenario.programs.owned) {}
 
 /// Clients of some workloads write another number than that of the version.
 std::string Blame::name_of(Slot slot) const {
@@ -35,6 +36,10 @@ measure::Finding Blame::why_gone(Slot slot) const {
   Seen seen = what_was_seen(slot, write.node);
   if (holdings_.trail(slot, write.node).lacked != kNever && has_spread(slot) && !expires_)
     seen.text += ". If versions expire by design, \"expires\" in [nodes] can say when";
+  if (may_be_owned(slot))
+    seen.text +=
+        ". The others dropped it after that. If a version ends with the node that took it, write owned = "
+        "true in [nodes]";
   return finding(fmt::format("node {} acknowledged {} at {}, and in the end no node has it: {}", write.node,
                              name_of(slot), shown_time(write.acknowledged), seen.text),
                  seen, slot, write.node);
@@ -196,6 +201,15 @@ Blame::Seen Blame::unexplained(Slot slot, NodeId node) const {
     seen.blamed = takers;
   }
   return seen;
+}
+
+/// Whether a node that stayed up has dropped the version after its writer went down.
+bool Blame::may_be_owned(Slot slot) const {
+  const Tick killed = holdings_.trail(slot, holdings_.write(slot).node).killed;
+  for (NodeId node = 0; can_have_owners_ && node < holdings_.nodes(); ++node)
+    if (const Tick lacked = holdings_.trail(slot, node).lacked; lacked != kNever && lacked >= killed)
+      return true;
+  return false;
 }
 
 bool Blame::has_spread(Slot slot) const {

@@ -42,6 +42,7 @@ class Blame {
   Seen never_told(Slot slot, NodeId node) const;
   Seen unexplained(Slot slot, NodeId node) const;
   bool has_spread(Slot slot) const;
+  bool may_be_owned(Slot slot) const;
   std::string losses_of(Slot slot, NodeId node, std::set<Fate>& blamed) const;
   std::string name_of(Slot slot) const;
   measure::Finding finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const;
@@ -52,6 +53,7 @@ class Blame {
   bool hints_fit_;
   bool forgets_all_;
   bool expires_;
+  bool can_have_owners_;
 };
 
 }  // namespace hearsay::checks

@@ -39,28 +39,20 @@ std::string first_frame(Lines lines, const Pattern& frame, const Pattern& runtim
   return "";
 }
 
-/// What a message quotes is data, such as a key that is missing.
-std::string without_data(std::string_view message) {
-  static const Pattern quoted(R"(\B(?:"[^"]*"|'[^']*')\B)");
-  return masked(quoted.replaced(message, "#"));
-}
-
 /// A trace may have several panics. The first one is the cause.
 Report of_go(Lines lines) {
   static const Pattern panic(R"(^(?:panic: |fatal error: |SIG[A-Z]+: \w))");
   static const Pattern goroutine(R"(^goroutine \d+ )");
   static const Pattern remark(R"( \[recovered.*\]$)");
-  static const Pattern frame(R"(^(?:\S*/)?([^\s/]+)\([^()]*\)$)");
-  static const Pattern runtime(
-      R"(^(?:panic\(|(?:runtime|internal|sync|reflect|syscall|os|io|net|log|fmt|time|context|bufio|bytes|strings|)"
-      R"(strconv|sort|slices|maps|math|encoding|container|crypto|compress|unicode)[./]))");
   const std::size_t first = last_line_with(panic, lines);
   if (first == lines.size()) return {};
   const Lines rest = lines.subspan(first);
   const auto trace = std::ranges::find_if(rest, [](std::string_view line) { return goroutine.is_in(line); });
   if (trace == rest.end() && !lines[first].starts_with("panic: ")) return {};
+  const auto own = std::find_if(trace, rest.end(),
+                                [](std::string_view line) { return !own_function_of_go(line).empty(); });
   return {{first, without_data(remark.replaced(lines[first], "")),
-           first_frame({trace, rest.end()}, frame, runtime)}};
+           std::string(own == rest.end() ? "" : own_function_of_go(*own))}};
 }
 
 /// Rust prints a trace only on demand, so the file stands for the frame. A later panic is often only that of
@@ -197,12 +189,29 @@ std::optional<CrashReport> crash_report_in(Lines lines, const Ending& ending) {
   return of_giving_up(lines, ending);
 }
 
-std::string own_frame_in(std::span<const Frame> stack) {
-  static const Pattern library(
-      R"(^\[|^/(?:usr/)?lib\w*/.*\.so\b|/lib(?:c|m|gcc_s|stdc\+\+|c\+\+\w*|\wsan|ubsan)\.so\b)");
+std::string without_data(std::string_view message) {
+  static const Pattern quoted(R"(\B(?:"[^"]*"|'[^']*')\B)");
+  return masked(quoted.replaced(message, "#"));
+}
+
+std::string_view own_function_of_go(std::string_view line) {
+  static const Pattern frame(R"(^(?:\S*/)?([^\s/]+)\([^()]*\)$)");
+  static const Pattern runtime(
+      R"(^(?:panic\(|(?:runtime|internal|sync|reflect|syscall|os|io|net|log|fmt|time|context|bufio|bytes|strings|)"
+      R"(strconv|sort|slices|maps|math|encoding|container|crypto|compress|unicode)[./]))");
+  return runtime.is_in(line) ? "" : group_in(frame, line);
+}
+
+bool is_interpreter(std::string_view path) {
   static const Pattern interpreter(
       R"(/(?:bin/|lib)(?:python|pypy|java|jvm|jli|ruby|perl|php|lua|luajit|beam\.smp|[bd]?a?sh)[\d.]*(?:\.so[\d.]*)?$|)"
       R"(^/usr/.*/(?:lib)?node(?:\.so[\d.]*)?$)");
+  return interpreter.is_in(path);
+}
+
+std::string own_frame_in(std::span<const Frame> stack) {
+  static const Pattern library(
+      R"(^\[|^/(?:usr/)?lib\w*/.*\.so\b|/lib(?:c|m|gcc_s|stdc\+\+|c\+\+\w*|\wsan|ubsan)\.so\b)");
 
   static const Pattern runtime(
       R"(^(?:__|_Unwind|(?:\w+ )?(?:std|core|alloc|__gnu_cxx)::|runtime\.|rust_|pthread_|(?:abort|raise|gsignal|kill|malloc|free|mem[a-z]+|str[a-z]{3,4})$))");
@@ -213,7 +222,7 @@ std::string own_frame_in(std::span<const Frame> stack) {
   };
   if (std::ranges::any_of(stack, is_of_node)) return "";  // a program of the user may be called "node", too
   for (const Frame& frame : stack) {
-    if (interpreter.is_in(frame.file)) return "";
+    if (is_interpreter(frame.file)) return "";
     if (frame.is_left || frame.file.empty() || library.is_in(frame.file) || runtime.is_in(frame.function))
       continue;
     return frame.function.empty()

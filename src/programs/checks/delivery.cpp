@@ -47,7 +47,9 @@ class Delivery final : public Check {
       const history::Debt lack = debts.of(slot, witnesses);
       if (lack.sure.empty() && lack.unsure) blind.push_back(*lack.unsure);
       const bool has_expired = context_.scenario.programs.expires && debts.has_reached(slot, witnesses);
-      judged += !lack.sure.empty() || (!lack.unsure && (lack.is_owed || has_expired)) ? 1U : 0U;
+      judged += !lack.sure.empty() || (!lack.unsure && (lack.is_owed || has_expired || debts.is_orphan(slot)))
+                    ? 1U
+                    : 0U;
       if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(slot);
       if (lack.sure.empty() || is_sum) continue;
       const bool is_held = lack.is_held || lack.unsure;

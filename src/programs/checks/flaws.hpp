@@ -27,6 +27,7 @@ inline constexpr std::string_view kBroken = "broken";
 inline constexpr std::string_view kBreaches = "breaches";
 inline constexpr std::string_view kObjections = "objections";
 inline constexpr std::string_view kForbidden = "forbidden";
+inline constexpr std::string_view kReports = "reports";
 inline constexpr std::string_view kRestless = "restless";
 inline constexpr std::string_view kWarning;  ///< no figure
 
@@ -99,6 +100,18 @@ inline const measure::Flaw kNeverJoins = {"never-joins", "a cluster should take 
 inline const measure::Flaw kHasty = {"hasty", "a node should not declare a peer dead that is only slow"};
 inline const measure::Flaw kComesBack = {"comes-back",
                                          "a node should not take old news of a dead peer for a sign of life"};
+
+inline const measure::Flaw kEvictsItself = {"evicts-itself",
+                                            "a node that is up should count itself among the members"};
+
+// Of detectors.
+inline const measure::Flaw kDataRace = {"data-race",
+                                        "threads should synchronize when they share data that changes"};
+inline const measure::Flaw kThreadError = {"thread-error",
+                                           "a program should use its threads and locks by their rules"};
+inline const measure::Flaw kMemoryError = {"memory-error", "a program should touch only memory that it owns"};
+inline const measure::Flaw kUndefined = {"undefined-behaviour",
+                                         "a program should do nothing that its language leaves undefined"};
 
 // These only warn.
 inline const measure::Flaw kGivesUpJoining = {"gives-up-joining", "a node should try again to join"};

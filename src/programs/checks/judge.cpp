@@ -136,7 +136,9 @@ std::string entry_for(const Finding& finding, const scenario::Search& search) {
   for (std::string own : {signature_of(finding), old_signature_of(finding)})
     if (search.known.contains(own)) return own;
   for (const auto& [signature, why] : search.known)
-    if (finding.lacks_frame() && is_named_by(finding, signature)) return signature;
+    if ((finding.lacks_frame() && is_named_by(finding, signature)) ||
+        finding.old_signatures.contains(signature))
+      return signature;
   return "";
 }
 

@@ -22,7 +22,8 @@ const std::vector<Kind>& kinds() {
                                           ROW(agreement),  ROW(assertions), ROW(checker),
                                           ROW(rest),       ROW(growth),     ROW(duplicates),
                                           ROW(progress),   ROW(invariants), ROW(lasting_invariants),
-                                          ROW(bystanders), ROW(restarts)};
+                                          ROW(bystanders), ROW(restarts),   ROW(detectors),
+                                          ROW(owners),     ROW(actions),    ROW(warning_actions)};
 #undef ROW
   return table;
 }

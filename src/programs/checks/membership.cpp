@@ -36,6 +36,8 @@ class Membership final : public Check {
       beliefs_.passed(message->from, message->to, message->at);
     if (const auto* belief = std::get_if<history::Belief>(&record))
       beliefs_.believes(belief->node, belief->about, belief->is_alive, belief->at);
+    if (const auto* own = std::get_if<history::SelfBelief>(&record))
+      beliefs_.believes_itself(own->node, own->is_alive, own->at);
     if (const auto* link = std::get_if<history::LinkChange>(&record);
         link != nullptr && is_member(link->one) && is_member(link->other))
       beliefs_.set_cut(link->one, link->other, link->is_cut, link->at);
@@ -84,6 +86,7 @@ class Membership final : public Check {
     if (change.what == What::stepped && are_only_steps_until(change.at + Beliefs::kAfterStep))
       beliefs_.stepped(change.node, change.at);
     if (change.goes_down()) beliefs_.went_down(change.node, change.at);
+    if (change.ending && context_.history.has_begun()) beliefs_.ended_by_itself(change.node, change.at);
     if (change.what == What::paused || change.what == What::resumed)
       beliefs_.set_paused(change.node, change.what == What::paused, change.at);
   }

@@ -9,6 +9,7 @@ bool Debts::is_owed(Slot slot) const {
   if (!lives_.has_changes()) return true;
   const Holdings::Write& write = holdings_.write(slot);
   if (write.asked < lives_.owed_from()) return false;
+  if (lives_.are_owners()) return !is_orphan(slot);
   for (NodeId node = 0; node < holdings_.nodes(); ++node) {
     const Holdings::Trail& trail = holdings_.trail(slot, node);
     const Lives::Life& life = lives_.of(node);
@@ -17,6 +18,13 @@ bool Debts::is_owed(Slot slot) const {
     if ((node == write.node || trail.had != kNever) && !life.is_given_up && !is_emptied) return true;
   }
   return false;
+}
+
+bool Debts::is_orphan(Slot slot) const {
+  const Holdings::Write& write = holdings_.write(slot);
+  const NodeChange& end = lives_.last_end(write.node);
+  return lives_.are_owners() && end.goes_down() && end.at >= write.asked &&
+         !(lives_.runs(write.node) && holdings_.trail(slot, write.node).held);
 }
 
 bool Debts::lacks_any(NodeId node, Tick since) const {
@@ -89,6 +97,7 @@ Debt Debts::of(Slot slot, const std::vector<NodeId>& among) const {
   Debt debt = {holdings_.lack_of(slot, among)};
   if (!lives_.has_changes() || (debt.sure.empty() && !debt.unsure)) return debt;
   if (!is_owed(slot)) return {{.is_held = debt.is_held}, false};
+  if (lives_.are_owners()) return debt;  // a newcomer needs all that the owners serve
   const Holdings::Write& write = holdings_.write(slot);
   if (debt.unsure && !holdings_.holder(*debt.unsure).shows_all && lives_.of(*debt.unsure).needs_join &&
       is_older(slot, *debt.unsure, *debt.unsure))

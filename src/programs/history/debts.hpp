@@ -14,7 +14,8 @@ namespace hearsay::history {
 
 /// Which of some nodes lack a version. `sure` has only those that must have it.
 struct Debt : Holdings::Lack {
-  bool is_owed = true;  ///< false: all that had it are gone, it has expired, or the program is not durable
+  bool is_owed = true;  ///< false: all that had it are gone, it has expired, it is an orphan, or the program
+                        ///< is not durable
 
   /// These lack it because it was written before they and its writer knew each other.
   std::vector<NodeId> behind = {};
@@ -28,6 +29,9 @@ class Debts {
 
   /// Whether any node owes the version.
   bool is_owed(Slot slot) const;
+
+  /// Whether the version is owned, and its owner went down after the write and has not served it since.
+  bool is_orphan(Slot slot) const;
 
   /// Whether the node lacks an acknowledged version that is owed, and was written at `since` or later.
   bool lacks_any(NodeId node, Tick since) const;

@@ -3,6 +3,7 @@
 // The excuses of a run. After some faults, even a correct program may show certain findings. An excuse says
 // which ones, on which nodes, and for how long. programs/checks/excusing.hpp applies them.
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -47,6 +48,8 @@ class Excuses {
   void observe(const Record& record);
 
   const std::vector<Excuse>& all() const { return all_; }
+
+  bool has(Excuse::Cause cause) const { return std::ranges::count(all_, cause, &Excuse::cause) > 0; }
 
   /// Whether some excuse would end if the cluster were found right.
   bool may_end() const;

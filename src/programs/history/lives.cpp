@@ -15,6 +15,7 @@ Lives::Lives(const scenario::Scenario& scenario, const Holdings& holdings, const
       outages_(outages),
       is_durable_(scenario.programs.durable),
       expires_(scenario.programs.expires),
+      are_owners_(scenario.programs.owned),
       lives_(scenario.cluster.nodes),
       ends_(lives_.size(), NodeChange{0, 0, NodeChange::What::starts}),
       is_removed_(lives_.size()),
@@ -64,7 +65,7 @@ void Lives::take(const NodeChange& change) {
     removed.may_stay_outside = has_changes_ = true;
   }
   const bool is_back = change.what == NodeChange::What::ready && ends_[change.node].is_killed();
-  if (!is_durable_ && (is_back || change.goes_down())) {
+  if (!is_durable_ && !are_owners_ && (is_back || change.goes_down())) {
     owed_from_ = change.at;
     has_changes_ = true;
   }

@@ -49,8 +49,12 @@ class Lives {
   /// False as long as all nodes must have all versions.
   bool has_changes() const { return has_changes_; }
 
-  /// No node needs a version that was written before this. That is 0, unless the program is not durable, or
-  /// its data expires.
+  /// Whether a version belongs to the node that acknowledged it.
+  bool are_owners() const { return are_owners_; }
+  bool runs(NodeId node) const { return runs_[node]; }
+
+  /// No node needs a version that was written before this. That is 0, unless the data expires, or is neither
+  /// durable nor owned.
   Tick owed_from() const { return expires_ ? std::max(owed_from_, now_ - *expires_) : owed_from_; }
 
   /// Since when a node has believed another one alive, in the present lives of both; kNever: it has not.
@@ -69,7 +73,8 @@ class Lives {
   bool is_durable_;
   bool has_begun_ = false;
   std::optional<Duration> expires_;
-  bool has_changes_ = expires_.has_value();
+  bool are_owners_;
+  bool has_changes_ = expires_.has_value() || are_owners_;
   Tick now_ = 0;
   Tick owed_from_ = 0;
   std::vector<Life> lives_;

@@ -93,6 +93,24 @@ struct Belief {
   bool is_alive;
 };
 
+/// A node that usually lists itself among its members no longer does, or does again.
+struct SelfBelief {
+  Tick at;
+  NodeId node;
+  bool is_alive;
+};
+
+/// What came of an action that has a bound. Its name is valid only while the record is told.
+struct BoundAction {
+  enum class Is : std::uint8_t { in_time, late, without_effect, not_judged };
+
+  Tick at;  ///< when it was asked for
+  NodeId node;
+  std::string_view name;
+  Is is;
+  std::string why = {};  ///< unless it is in time
+};
+
 /// What a node answered to `agree`.
 struct Statement {
   Tick at;
@@ -273,7 +291,7 @@ struct Step {
 /// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
 using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
                             LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
-                            measure::Usage, Calm, FoundRight, Round, Inquiry, Cue>;
+                            measure::Usage, Calm, FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction>;
 
 class Observer {
  public:

@@ -15,13 +15,15 @@
 
 namespace hearsay::programs {
 
-ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history)
+ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
+                           const faults::Layer& faults, std::function<bool()> is_right)
     : programs_(scenario.programs),
       server_(programs_.server.value()),
       cluster_(cluster),
       history_(history),
       requests_(cluster),
-      operator_(scenario, cluster, requests_, history),
+      bounds_(cluster, requests_, history, faults, std::move(is_right)),
+      operator_(scenario, cluster, requests_, history, bounds_),
       roles_(server_, cluster, requests_, history),
       startup_(programs_, cluster, requests_, history, [this](NodeId node) {
         history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
@@ -37,6 +39,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 }
 
 void ServerClient::observe(const history::Record& record) {
+  bounds_.observe(record);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
     if (change->phase == history::Phase::idle)
@@ -80,13 +83,14 @@ void ServerClient::take(const history::NodeChange& change) {
 }
 
 Tick ServerClient::next() const {
-  Tick next = std::min({requests_.next(), startup_.next(), operator_.next()});
+  Tick next = std::min({requests_.next(), startup_.next(), operator_.next(), bounds_.next()});
   for (const Watcher* watcher : watchers_) next = std::min(next, watcher->next());
   return next == kNever ? kNever : next - cluster_.began();
 }
 
 std::uint64_t ServerClient::work() {
   operator_.repeat_joins();
+  bounds_.work();
   for (Watcher* watcher : watchers_) watcher->act();
   return requests_.work();
 }

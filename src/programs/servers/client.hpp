@@ -22,11 +22,16 @@ namespace hearsay::programs {
 
 class ServerClient final : public workload::Client {
  public:
-  /// The scenario must describe a server. All arguments must outlive the client.
-  ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history);
+  /// The scenario must describe a server. All arguments must outlive the client. See ActionBounds for the
+  /// last two.
+  ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
+               const faults::Layer& faults, std::function<bool()> is_right);
 
   /// Bytes that the network delivered to a node.
   void hear_wire(NodeId node, std::string_view bytes);
+
+  /// Whether the last request to the node got no answer in time.
+  bool is_mute(NodeId node) const { return requests_.has_timed_out(node); }
 
   /// Adds the warnings that may explain the findings.
   void conclude(measure::Programs& found) const;
@@ -49,6 +54,7 @@ class ServerClient final : public workload::Client {
   void ask_for(const std::string& role) override { roles_.ask(role); }
   const Holders* holders(const std::string& role) const override { return roles_.holders(role); }
   bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
+  bool is_timing() const override { return bounds_.is_waiting(); }
   void ask_all() override;
   void ask_again() override;
   void ask_last() override;
@@ -71,6 +77,7 @@ class ServerClient final : public workload::Client {
   Cluster& cluster_;
   history::History& history_;
   Requests requests_;
+  ActionBounds bounds_;
   Operator operator_;
   Roles roles_;
   Startup startup_;

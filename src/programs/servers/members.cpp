@@ -45,6 +45,19 @@ void Members::see(const Matches& matches) {
     if (history_.believes_alive(matches.node, about) != is_alive || is_first)
       history_.add(history::Belief{cluster_.run_time(), matches.node, about, is_alive});
   }
+  if (!first_.is_partial) see_itself(matches, is_named[matches.node]);
+}
+
+/// Many programs list only their peers, and some list themselves only while they are alone.
+void Members::see_itself(const Matches& matches, bool is_named) {
+  const NodeId node = matches.node;
+  Self& self = selves_[node];
+  const std::optional<bool> before = self.is_listed;
+  if (matches.is_whole || is_named) self.is_listed = is_named && !matches.is_gone;
+  for (NodeId other = 0; other < cluster_.nodes(); ++other)
+    self.is_usual |= self.is_listed == true && history_.believes_alive(node, other);
+  if (self.is_usual && self.is_listed != before)
+    history_.add(history::SelfBelief{cluster_.run_time(), node, self.is_listed == true});
 }
 
 void Members::started(NodeId node) {
@@ -56,6 +69,7 @@ void Members::started(NodeId node) {
 
 void Members::went_down(NodeId node) {
   watcher_.stop(node);
+  selves_[node].is_listed.reset();
   std::erase_if(told_, [node](const auto& each) { return each.first == node; });
 }
 

@@ -35,9 +35,16 @@ class Members {
   std::string why_apart() const;
 
  private:
+  /// Whether a node is among its own members.
+  struct Self {
+    std::optional<bool> is_listed;  // nothing: it has not told since it started
+    bool is_usual = false;          // it has listed itself beside another node
+  };
+
   bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.duties(node).is_member; }
   std::vector<bool> apart() const;
   void see(const Matches& matches);
+  void see_itself(const Matches& matches, bool is_named);
 
   const scenario::Ask& first_;
   const Cluster& cluster_;
@@ -45,7 +52,8 @@ class Members {
   Watcher watcher_;
   std::set<std::pair<NodeId, NodeId>> told_;                // who has told of whom, since it started
   std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
-  bool has_found_ = false;                                  // any node
+  std::map<NodeId, Self> selves_;
+  bool has_found_ = false;  // any node
 };
 
 }  // namespace hearsay::programs

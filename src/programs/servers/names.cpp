@@ -1,7 +1,9 @@
 #include "programs/servers/names.hpp"
+#include "scenario/pattern.hpp"
 
 #include <charconv>
 #include <cstdint>
+#include <set>
 
 namespace hearsay::programs {
 
@@ -21,6 +23,37 @@ std::optional<NodeId> node_named(std::string_view text, const std::string& names
   text = text.substr(0, text.find_last_of(kOfPort) + 1);
   const auto port = number_in(text.substr(text.find_last_not_of(kOfPort) + 1));
   return port ? cluster.node_at(*port) : std::nullopt;
+}
+
+std::vector<std::string_view> words_for_nodes(std::string_view text) {
+  static const scenario::Pattern whole(R"(\w(?:[\w.:-]*\w)?)");
+  static const scenario::Pattern later(R"([:-]([\w.]))");
+  std::vector<std::string_view> words;
+  for (const std::string_view word : whole.all_in(text)) {
+    words.push_back(word);
+    for (const std::string_view begin : later.all_in(word))
+      words.push_back(word.substr(static_cast<std::size_t>(begin.data() - word.data())));
+  }
+  return words;
+}
+
+/// A small number alone is more likely a setting than an id. A name of several machines names them all.
+std::vector<NodeId> seeds_of(const Cluster& cluster) {
+  std::set<NodeId> seeds;
+  for (NodeId node = 0; node < cluster.directory().size(); ++node) {
+    const measure::Journal::Start start = cluster.start_of(node);
+    std::string text = start.command;
+    for (const auto& [name, file] : start.files) text += '\n' + file;
+    for (const std::string_view word : words_for_nodes(text)) {
+      if (word.size() < 4 && word.find_first_not_of("0123456789") == std::string_view::npos) continue;
+      if (const std::optional<NodeId> named = node_named(word, "", cluster); named && named != node)
+        seeds.insert(*named);
+      if (const auto* const entry = cluster.directory().find(word.substr(0, word.find(':'))))
+        for (const std::size_t machine : entry->machines)
+          if (machine != node) seeds.insert(static_cast<NodeId>(machine));
+    }
+  }
+  return {seeds.begin(), seeds.end()};
 }
 
 }  // namespace hearsay::programs

@@ -13,11 +13,11 @@ namespace hearsay::programs {
 using history::NodeChange;
 
 Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
-                   history::History& history)
-    : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history) {}
+                   history::History& history, ActionBounds& bounds)
+    : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
 
 void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
-                    const Cluster::Details& details, Duration timeout, std::function<void(bool)> done) {
+                    const Cluster::Details& details, Duration timeout, Requests::Done done) {
   requests_.tell(
       key, ask, node, details, timeout,
       [this, key, node, done = std::move(done)](const std::string& failure) {
@@ -33,7 +33,7 @@ void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
                        .node = node,
                        .at = cluster_.run_time()});
         }
-        done(failure.empty());
+        done(failure);
       });
 }
 
@@ -66,8 +66,8 @@ void Operator::join(NodeId node, std::string words) {
   history_.add(NodeChange{
       .at = cluster_.run_time(), .node = node, .what = NodeChange::What::joins, .words = std::move(words)});
   tell(cluster_.server(node).join ? "join" : "setup", *join_of(node), node, details,
-       scenario_.programs.start_within, [this, node](bool has_succeeded) {
-         if (has_succeeded) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::What::joined});
+       scenario_.programs.start_within, [this, node](const std::string& failure) {
+         if (failure.empty()) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::What::joined});
        });
 }
 
@@ -110,8 +110,8 @@ void Operator::join_again() {
 bool Operator::ask_to_leave(NodeId node) {
   const std::optional<scenario::Ask>& leave = cluster_.server(node).leave;
   if (!leave) return false;
-  tell("leave", *leave, node, {}, kNever, [this, node](bool has_succeeded) {
-    if (!has_succeeded) cluster_.program(node).terminate();
+  tell("leave", *leave, node, {}, kNever, [this, node](const std::string& failure) {
+    if (!failure.empty()) cluster_.program(node).terminate();
   });
   return true;
 }
@@ -122,7 +122,9 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
     removed_.insert(target.value());
   else
     touched_.insert(node);
-  tell(name, ask, node, {.target = target}, scenario_.programs.start_within, [](bool) {});
+  const Cluster::Details details = {.target = target};
+  tell(name, ask, node, details, std::max(scenario_.programs.start_within, 2 * ask.within),
+       bounds_.begin(node, name, ask, details));
 }
 
 void Operator::conclude(measure::Programs& found) const {

@@ -11,6 +11,7 @@
 
 #include "programs/cluster.hpp"
 #include "programs/history/history.hpp"
+#include "programs/servers/action_bounds.hpp"
 #include "programs/servers/requests.hpp"
 #include "scenario/scenario.hpp"
 
@@ -20,7 +21,7 @@ class Operator {
  public:
   /// All arguments must outlive this object.
   Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
-           history::History& history);
+           history::History& history, ActionBounds& bounds);
 
   /// Call this when a node has got ready. Returns whether it is told to join.
   bool welcome(NodeId node);
@@ -48,12 +49,13 @@ class Operator {
   void join(NodeId node, std::string words);
   bool is_outside(NodeId node) const;
   void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
-            Duration timeout, std::function<void(bool has_succeeded)> done);
+            Duration timeout, Requests::Done done);
 
   const scenario::Scenario& scenario_;
   Cluster& cluster_;
   Requests& requests_;
   history::History& history_;
+  ActionBounds& bounds_;
   std::set<NodeId> told_;     // to join, since they last started
   std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
   std::set<NodeId> removed_;

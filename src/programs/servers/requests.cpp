@@ -36,6 +36,7 @@ void Requests::inquire(std::string_view key, const scenario::Ask& ask, NodeId no
 }
 
 void Requests::cancel(NodeId node) {
+  timed_out_.erase(node);
   requests_.remove_if([node](const Request& request) { return request.node == node; });
 }
 
@@ -67,7 +68,11 @@ std::uint64_t Requests::work() {
     if (!request->is_over && request->last_line != nullptr &&
         (request->has_last_line || request->last_line->is_in(request->partial)))
       end(*request, "");
-    if (!request->is_over && request->gives_up() <= cluster_.now()) give_up(*request);
+    if (request->is_over) timed_out_.erase(request->node);
+    if (!request->is_over && request->gives_up() <= cluster_.now()) {
+      give_up(*request);
+      if (!request->failure.empty() && !request->says_no) timed_out_.insert(request->node);
+    }
     if (request->is_over) {
       request->command.reset();
       request->socket.reset();

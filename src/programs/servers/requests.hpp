@@ -10,6 +10,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -70,6 +71,9 @@ class Requests {
   /// Ends the requests to a node. Do not call this from `Done` or `Line`.
   void cancel(NodeId node);
 
+  /// Whether the last request to the node that has ended got no answer in time.
+  bool has_timed_out(NodeId node) const { return timed_out_.contains(node); }
+
   /// When `work` is next needed, besides after each work of a server.
   Tick next() const;
 
@@ -127,6 +131,7 @@ class Requests {
   Cluster& cluster_;
   std::list<Request> requests_;
   std::map<std::string, scenario::Pattern> patterns_;
+  std::set<NodeId> timed_out_;
   std::uint64_t steps_ = 0;
 };
 

@@ -16,6 +16,7 @@
 #include "programs/checks/signature.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/client.hpp"
+#include "programs/servers/names.hpp"
 #include "programs/servers/wires.hpp"
 #include "programs/transport.hpp"
 #include "scenario/written.hpp"
@@ -28,8 +29,9 @@ class Packets final : public Transport {
   explicit Packets(const Parts& parts)
       : cluster_(parts.cluster),
         holdings_(parts.history.holdings()),
+        has_no_faults_(parts.scenario.faults.empty()),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
-        client_(parts.scenario, parts.cluster, parts.history),
+        client_(parts.scenario, parts.cluster, parts.history, parts.network.faults(), parts.is_right),
         wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {
     for (host::net::Stack* stack : cluster_.stacks())
       stack->has_route = [this, &faults = parts.network.faults(), &history = parts.history,
@@ -80,10 +82,16 @@ class Packets final : public Transport {
     return {};
   }
 
+  bool is_mute(NodeId node) const override {
+    const Tick lately = cluster_.now() - 30 * kSecond;
+    return client_.is_mute(node) || (spoke_[node] < lately && std::ranges::max(spoke_) >= lately);
+  }
+
   void conclude(measure::Programs& found) const override {
     client_.conclude(found);
     found.phrases.insert(phrases_.begin(), phrases_.end());
     add_traffic(found.traffic);
+    if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
     if (checks::mistakes_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
@@ -145,6 +153,7 @@ class Packets final : public Transport {
         .is_up = [this](NodeId node) { return cluster_.runs(node); },
         .sent =
             [this, &history](NodeId from, NodeId to, std::size_t bytes) {
+              if (bytes > 0 && from != kInitiator) spoke_[from] = cluster_.now();
               history.add(history::Message{
                   .at = cluster_.run_time(), .from = from, .to = to, .what = What::sent, .bytes = bytes});
             },
@@ -170,10 +179,12 @@ class Packets final : public Transport {
 
   Cluster& cluster_;
   const history::Holdings& holdings_;
+  bool has_no_faults_;
   Causes causes_;
   ServerClient client_;
   Wires wires_;
   std::set<std::string, std::less<>> phrases_;
+  std::vector<Tick> spoke_ = std::vector<Tick>(cluster_.nodes());  // when each node last sent bytes
 };
 
 /// Runs that may go on side by side differ in one of these.

@@ -25,10 +25,12 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
       watcher_("read", Watcher::single(&scenario::Server::read), cluster, requests,
                {.saw = [this](const Matches& matches) { see(matches); },
                 .wants =
-                    [this, is_map = scenario::is_map(scenario)](NodeId node) {
+                    [this, may_lose =
+                               scenario::is_map(scenario) || scenario::asks_recovery(scenario)](NodeId node) {
                       const history::Holdings& holdings = history_.holdings();
                       const history::Phase phase = history_.phase().phase;
-                      const bool is_watched = is_map || history_.is_waiting() || history_.excuses().may_end();
+                      const bool is_watched =
+                          may_lose || history_.is_waiting() || history_.excuses().may_end();
                       return (is_watched && holdings.versions() > 0 && phase < history::Phase::end) ||
                              holdings.holder(node).held < holdings.versions() ||
                              answered_[node] < last_from_ || needs_first_read(node);
@@ -144,7 +146,8 @@ void Versions::note_stray(NodeId node, const std::string& number) {
   if (history_.phase().phase >= history::Phase::end || strays_.size() == most ||
       !strays_.insert(number).second)
     return;
-  if (!read.takes_any_number && history_.holdings().versions() == 0)
+  if (!read.takes_any_number && history_.holdings().versions() == 0 &&
+      !history_.excuses().has(history::Excuse::Cause::damage))
     throw CannotRun(
         fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
                     "run: keep that in the folder {{dir}}. "

@@ -48,6 +48,9 @@ class Client : public history::Observer {
   /// Whether some node that is up cannot be asked now, so that the run must not end.
   virtual bool misses_a_node() const { return false; }
 
+  /// Whether it still times an action, so that the run must not end.
+  virtual bool is_timing() const { return false; }
+
   /// A round has ended. Asks each node for its present state.
   virtual void ask_all() = 0;
 

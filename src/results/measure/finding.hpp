@@ -55,7 +55,8 @@ struct Finding {
   Version version = 0;       ///< the version that a node lacks; 0: none
   NodeId node = kInitiator;  ///< the node that lacks it, or made the mistake; kInitiator: no single one
   Tick at = kNever;          ///< the moment that matters; kNever: there is none
-  std::vector<std::string> log = {};  ///< of a crash: the end of the node's log. Stores do not keep it
+  std::vector<std::string> log =
+      {};  ///< the end of the log at a crash, or a detector's report. Stores do not keep it
 
   /// The figure that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
   /// expectation judges. A run has at most one of those for each kind of flaw.
@@ -77,10 +78,11 @@ struct Finding {
   std::optional<Ending> ending = {};  ///< of the process that crashed or hung
 
   // The parts of its signature: see programs/checks/signature.hpp.
-  std::string mark = {};                     ///< what tells it from other bugs of its kind
-  std::optional<std::string> old_mark = {};  ///< that of release 0.5, if it may be another one
-  std::optional<std::string> frame = {};     ///< of an ending; empty: the mark names the place
-  std::optional<bool> needs_a_fault = {};    ///< of a symptom
+  std::string mark = {};                      ///< what tells it from other bugs of its kind
+  std::optional<std::string> old_mark = {};   ///< that of release 0.5, if it may be another one
+  std::optional<std::string> frame = {};      ///< of an ending; empty: the mark names the place
+  std::set<std::string> old_signatures = {};  ///< those of release 0.5 of the findings that are a part of it
+  std::optional<bool> needs_a_fault = {};     ///< of a symptom
 
   // What it causes, or what has caused it.
   std::optional<NodeId> takes_out = {};  ///< the cluster has lost this node by it

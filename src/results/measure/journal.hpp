@@ -85,6 +85,8 @@ struct Journal {
   std::vector<Step> steps = {};
   std::vector<Start> starts = {};  ///< each different one once
   std::vector<Usage> usage = {};
+  std::map<NodeId, std::vector<std::string>> stacks =
+      {};                    ///< of nodes that run, but no longer answer in the end
   std::string history = {};  ///< as lines of JSON
   std::string pcap = {};     ///< of servers: all packets between machines, as a file
   bool is_whole = true;

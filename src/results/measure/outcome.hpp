@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/batch.hpp"
+#include "base/build.hpp"
 #include "base/digest.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
@@ -231,7 +232,11 @@ struct Programs {
     std::set<std::uint16_t> udp = {};  ///< the ports on which they listen in the end
     std::set<std::uint16_t> tcp = {};
     std::optional<NodeId> most_named = {};  ///< whose name the others looked up most; nothing: none did
+    std::vector<NodeId> seeds =
+        {};  ///< in a run without faults: those that the commands or files of others name
   } traffic = {};
+
+  std::set<Build> builds = {};  ///< of the programs that got ready. Stores do not keep them
 
   /// The longest run of plain words in each line that servers logged. Stores do not keep them.
   std::set<std::string> phrases = {};

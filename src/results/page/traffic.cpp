@@ -144,8 +144,8 @@ Json hold_rows(const scenario::Scenario& scenario, const measure::Outcome& run) 
     const std::size_t index = step.fault - 1U;
     const scenario::Fault fault = faults::rule_of(step, scenario);
     using scenario::Effect;
-    const bool holds =
-        fault.effect == Effect::pauses || fault.effect == Effect::slows || fault.effect == Effect::skews;
+    const bool holds = fault.effect == Effect::pauses || fault.effect == Effect::slows ||
+                       fault.effect == Effect::stalls || fault.effect == Effect::skews;
     if (!holds || run.faults.at(index).off) continue;
     const faults::Window window(fault.window);
     faults::Selection chosen(fault.get<scenario::Selector>("nodes"),

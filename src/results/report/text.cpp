@@ -318,7 +318,9 @@ std::string reasons(const verdict::Judgement& judgement, const TextStyle& style)
 }  // namespace
 
 std::string end_of_log(const measure::Finding& crash) {
-  std::string text = crash.log.empty() ? "" : fmt::format("\nthe log of node {} ends:\n", crash.node);
+  std::string text = crash.log.empty() ? ""
+                                       : fmt::format("\nthe log of node {} {}:\n", crash.node,
+                                                     crash.figure == checks::kReports ? "has" : "ends");
   for (const std::string& line : crash.log) text += "  | " + printable(line, "\t") + '\n';
   return text;
 }

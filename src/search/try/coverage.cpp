@@ -78,6 +78,11 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
       "the removal of a dead node", R"("remove" in [nodes])");
   add(is_server && !subject.has_agree(), "other state, such as a leader", R"("agree" in [nodes])");
   add(is_server && !subject.has_invariants(), "what must hold within one node", "[nodes.invariants]");
+  if (!trial.builds.contains(Build::with_detector)) {
+    add(trial.builds.contains(Build::plain_go), "data races", "a build by `go build -race`");
+    add(trial.builds.contains(Build::plain_c), "memory errors and data races",
+        "for C or C++, a build with -fsanitize=address,undefined, and one with -fsanitize=thread");
+  }
   add(!search.without.empty(), fmt::format("{}", fmt::join(search.without, ", ")),
       R"(no "without" in [search])");
   add(has_machines && search.destroys.has_value(),

@@ -70,6 +70,7 @@ std::optional<std::vector<Row>> FixedRows::begin() {
 
   Subject seen = subject_;
   seen.most_named = tester_.traffic.most_named;
+  seen.seeds = tester_.traffic.seeds;
   rows = fixed_rows(seen, tester_.plan.seed);
   rows.erase(rows.begin());
   if (trial_.has_virtual_time && trial_.warnings.contains(checks::kSlow.kind))
@@ -108,6 +109,7 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
   tester_.calm_work = calm.found().work;
   tester_.calm_phrases = calm.found().phrases;
   tester_.traffic = calm.found().traffic;
+  trial_.builds = calm.found().builds;
   tester_.work_of_second = tester_.calm_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
   if (calm.found().cut_short && !calm.fails()) {
     give_up(row, outcome);

@@ -8,6 +8,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/placeholders.hpp"
 #include "search/try/profile.hpp"
 
 namespace hearsay::questions {
@@ -47,6 +48,11 @@ class ServerRows {
     if (!is_one && blank_.nodes > 1 && subject_.most_named) add_lost_name(*subject_.most_named);
     if (subject_.is_map()) add_rows_of_maps();
     for (Row& row : rows_) row.is_early = true;
+    if (!is_one && members_.size() > 1) add_quick_restarts();
+    if (!is_one)
+      add("slow threads", "Single threads of all nodes are late at their system calls.", kHalfMinute,
+          {step_of("stalls", "stall", "", 0, kHalfMinute)});
+    add_timed_actions(false);
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
         .if_idle = "nothing over TCP";
@@ -72,6 +78,7 @@ class ServerRows {
           0)
           .is_extra = true;
     if (!is_one && blank_.nodes > 2) add_outsiders();
+    add_timed_actions(true);
     if (blank_.nodes > 1) add_repeats();
     // All fixed rows share one calm run, so it costs little to hold each against it.
     scenario::Expectation no_storm = scenario::expectation_of_none(*checks::figure_named(checks::kRestless));
@@ -103,7 +110,7 @@ class ServerRows {
     const std::string keep = fmt::format("state = \"keep\"\n{}\n", any_node_);
     if (subject_.has_members() && blank_.nodes > 1) {
       add("dead node", "One node is killed for good.", 2 * kSecond, {step_of("death", "kill", keep, kSecond)},
-          0);
+          subject_.file.programs.owned ? 20 : 0);
       add("restart", "One node is killed, and starts again with its folder.", kHalfMinute,
           {step_of("outage", "kill", keep, kSecond, kHalfMinute)}, 0);
     }
@@ -183,6 +190,50 @@ class ServerRows {
            step_of("dead machine", "power-off", last, kAt));
     change("seed restart", "The first node is stopped, and starts again with its folder.",
            step_of("restart", "stop", "nodes = 0", kAt, 10 * kSecond));
+    if (const std::vector<NodeId>& seeds = subject_.seeds;
+        !seeds.empty() && !std::ranges::includes(seeds, members_))
+      change("seeds down", "All nodes that the others name are down for a minute.",
+             step_of("outage", "kill", fmt::format("nodes = [{}]\nstate = \"keep\"", fmt::join(seeds, ", ")),
+                     kAt, kMinute),
+             kAt + kMinute + 20 * kSecond);
+  }
+
+  /// A supervisor starts a node again before any peer has missed it.
+  void add_quick_restarts() {
+    const auto restart = [](const std::string& nodes) {
+      return step_of("restart", "kill", fmt::format("nodes = [{}]\nstate = \"keep\"", nodes), kAt, kSecond);
+    };
+    change("quick restart", "The last node is killed, and is back after a second.",
+           restart(std::to_string(members_.back())), 15 * kSecond);
+    if (members_.size() > 2)
+      change("double restart", "The last two nodes are killed, and are back after a second.",
+             restart(fmt::format("{}, {}", members_.end()[-2], members_.back())), 15 * kSecond);
+  }
+
+  /// Each action with a bound of this severity comes once, when the cluster has had time to settle.
+  void add_timed_actions(bool only_warn) {
+    std::vector<Step> steps;
+    Duration at = kSecond;
+    for (const auto& [name, action] : subject_.server().value().actions) {
+      if (action.within == 0 || action.only_warns != only_warn || name == scenario::kRemove ||
+          subject_.has_one_process())
+        continue;
+      NodeId node = blank_.nodes - 1;
+      while (node > 0 && !scenario::server_of(subject_.file.programs, node).actions.contains(name)) --node;
+      std::string keys =
+          fmt::format("do = \"{}\"\nnodes = {}", name,
+                      action.role.empty() ? std::to_string(node)
+                                          : fmt::format("{{ role = \"{}\", count = 1 }}", action.role));
+      if (scenario::has_target(action, subject_.file.programs.values))
+        keys += fmt::format("\ntarget = {}", node == 0 ? blank_.nodes - 1 : 0);
+      steps.push_back(step_of(name, "action", keys, at, {}, subject_.file.programs));
+      at += std::max(scenario::kCalmBeforeAction, action.within) + 2 * kSecond;
+    }
+    if (steps.empty()) return;
+    Row& row = add(only_warn ? "slow actions" : "timed actions",
+                   "Each action with a bound comes once, without any fault.", kSecond, std::move(steps), 0);
+    row.is_extra = only_warn;
+    row.may_not_apply = true;
   }
 
   bool can_join() const { return faults::Stage{subject_.file.programs, blank_.nodes, 0, 0}.can_join(); }

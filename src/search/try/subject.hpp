@@ -29,6 +29,8 @@ struct Subject {
   /// The node whose name the others look up most; nothing: a run has shown that they look up none.
   std::optional<NodeId> most_named = 0;
 
+  std::vector<NodeId> seeds = {0};  ///< the nodes that the others name, as far as a run has shown
+
   const Profile& profile() const;
   const std::optional<scenario::Server>& server() const { return file.programs.server; }
   bool has_versions() const { return file.publish.versions > 0; }

@@ -77,6 +77,8 @@ std::vector<std::string> row_names() {
   server.workload = scenario::kWorkloadOfMaps;
   server.file.programs.transport = scenario::Transport::packets;
   server.file.programs.server.emplace().members.emplace();
+  server.file.programs.server->actions = {{"one", {.within = kSecond}},
+                                          {"other", {.within = kSecond, .only_warns = true}}};
   std::vector<std::string> names;
   for (const Subject& subject : {maelstrom, server})
     for (const Row& row : fixed_rows(subject, 1))

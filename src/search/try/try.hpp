@@ -104,6 +104,7 @@ struct Trial {
   bool had_marathon = false;   ///< one of them had a very long fault
   Reached reached = {};
   std::set<std::string> drawn_kinds = {};  ///< of fault, that the search may draw
+  std::set<Build> builds = {};             ///< of the programs
 
   std::vector<Counterexample> failures = {};           ///< in the order in which they came
   std::map<std::string, std::uint64_t> warnings = {};  ///< how many runs showed each, by signature

@@ -1,0 +1,61 @@
+#include "base/stall.hpp"
+
+#include <fmt/format.h>
+
+#include "faults/lasting.hpp"
+
+namespace hearsay::faults {
+namespace {
+
+class Stalling final : public Lasting {
+ public:
+  explicit Stalling(const Context& context)
+      : Lasting(context),
+        stall_{context.rule.get<double>("probability"), context.rule.get<Duration>("delay")} {}
+
+  bool off() const override { return stall_.probability == 0 || stall_.longest == 0; }
+
+ private:
+  void begin(NodeId node, NodeControl& control) override { control.stall(node, stall_, true); }
+  void end(NodeId node, NodeControl& control) override { control.stall(node, stall_, false); }
+
+  Stall stall_;
+};
+
+/// Often and briefly, or seldom and for as long as a timeout.
+std::string drawn_stall(const Draw& draw, const Stage& stage) {
+  return fmt::format("{}\n{}", draw.one_in(2, "all") ? "nodes = \"*\"" : stage.one(),
+                     draw.one_of("how", {"", "probability = \"25%\"", "delay = \"2s\""}));
+}
+
+}  // namespace
+
+Kind stall() {
+  return {
+      .known = {.declaration =
+                    {.name = "stall",
+                     .summary =
+                         "makes one thread of a server late at a system call, while its other threads run on",
+                     .parameters = {{"nodes", ParameterType::nodes, "*",
+                                     "which nodes; a random choice is drawn at each opening"},
+                                    {"probability", ParameterType::share, "6%",
+                                     "for each call that reads, writes or connects"},
+                                    Parameter::duration(
+                                        "delay", "200ms", {0, kMinute},
+                                        "the longest stall; each is this, halved 0 to 11 times")},
+                     .worlds = "servers"},
+                .on_messages = false,
+                .lasting = true,
+                .effect = Effect::stalls},
+      .drawings =
+          {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .least_nodes = 1}},
+      .outlasts = [](const scenario::Fault& rule, NodeId) { return rule.get<Duration>("delay"); },
+      .why_not_elsewhere = "Hearsay sees all system calls only of servers",
+      .instruction = "Delay single threads of {nodes} at their system calls, by up to {delay}",
+      .on_messages = nullptr,
+      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
+        return std::make_unique<Stalling>(context);
+      }};
+}
+
+}  // namespace hearsay::faults

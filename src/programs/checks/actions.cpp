@@ -1,0 +1,102 @@
+// An action with `within` must succeed in that time, and so must its effect. servers/action_bounds.hpp times
+// it.
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "base/shown.hpp"
+#include "programs/checks/check.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kLateActions = "late_actions";
+constexpr std::string_view kSlowActions = "slow_actions";
+
+/// Whether some step asks for an action with a bound of this severity.
+template <bool kWarns>
+bool has_bounds(const scenario::Scenario& scenario) {
+  for (const scenario::Fault& step : scenario.faults)
+    for (const scenario::Server* server : scenario::servers_in(scenario.programs))
+      if (const auto action = step.effect == scenario::Effect::asks
+                                  ? server->actions.find(scenario::action_of(step))
+                                  : server->actions.end();
+          action != server->actions.end() && action->second.within > 0 && action->second.only_warns == kWarns)
+        return true;
+  return false;
+}
+
+template <bool kWarns>
+class Actions final : public Check {
+ public:
+  explicit Actions(const Context& context) : context_(context) {}
+
+  void observe(const history::Record& record) override {
+    using Is = history::BoundAction::Is;
+    const auto* const action = std::get_if<history::BoundAction>(&record);
+    if (action == nullptr) return;
+    const scenario::Ask& ask =
+        scenario::server_of(context_.scenario.programs, action->node).actions.find(action->name)->second;
+    if (ask.only_warns != kWarns) return;
+    const std::string told =
+        fmt::format("node {} was told {} at {}", action->node, shown(action->name), shown_time(action->at));
+    has_judged_ |= action->is != Is::not_judged;
+    if (action->is == Is::not_judged) why_not_ = fmt::format("{}, but {}", told, action->why);
+    if (action->is != Is::late && action->is != Is::without_effect) return;
+
+    const bool is_late = action->is == Is::late;
+    const std::string mark = (is_late ? "" : "the effect of ") + std::string(action->name);
+    if (marks_.emplace(mark, action->node).second)
+      context_.found.add(
+          kFigure, {.text = fmt::format("{}, while no fault acted, and {} within {}: {}", told,
+                                        is_late ? "did not succeed" : "its effect did not show",
+                                        format_duration(ask.within), action->why),
+                    .flaw = {"late-action",
+                             "an action should succeed, and take effect, in the time that \"within\" allows"},
+                    .node = action->node,
+                    .at = action->at,
+                    .scope = {.symptoms = {measure::Symptom::silence},
+                              .since = action->at,
+                              .until = action->at + ask.within},
+                    .mark = mark});
+  }
+
+  void finish(measure::Programs& found) const override {
+    if (!has_judged_) found.cannot_judge(kFigure, why_not_);
+  }
+
+ private:
+  static constexpr std::string_view kFigure = kWarns ? kSlowActions : kLateActions;
+
+  Context context_;
+  std::set<std::pair<std::string, NodeId>> marks_;
+  bool has_judged_ = false;
+  std::string why_not_ = "no node was told an action with \"within\"";
+};
+
+}  // namespace
+
+Kind actions() {
+  return {.name = "actions",
+          .figures =
+              {{.name = kLateActions,
+                .meaning =
+                    "actions that did not succeed or take effect \"within\" their time, once for each node",
+                .gravity = 1,
+                .title = "An action on node {node} is late"}},
+          .applies = has_bounds<false>,
+          .make = make<Actions<false>>,
+          .subject = "the times of actions"};
+}
+
+Kind warning_actions() {
+  return {.name = "actions that warn",
+          .figures = {wished(kSlowActions, "the same for actions with severity = \"warn\"",
+                             "An action on node {node} is slow")},
+          .applies = has_bounds<true>,
+          .make = make<Actions<true>>};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,66 @@
+#pragma once
+
+// Times the actions that have `within`, and asks for their effects. A bound is judged only if the cluster had
+// settled, and no fault acts meanwhile.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "faults/layer.hpp"
+#include "programs/history/history.hpp"
+#include "programs/servers/requests.hpp"
+
+namespace hearsay::programs {
+
+class ActionBounds {
+ public:
+  /// `is_right` says whether no check has a complaint now. All arguments must outlive this object.
+  ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
+               const faults::Layer& faults, std::function<bool()> is_right);
+
+  void observe(const history::Record& record);
+
+  /// The node is told the action now. Call the result when that request has ended.
+  Requests::Done begin(NodeId node, std::string_view name, const scenario::Ask& ask,
+                       const Cluster::Details& details);
+
+  /// When `work` is next needed, in the time of the cluster.
+  Tick next() const;
+  void work();
+
+  bool is_waiting() const { return !timed_.empty(); }
+
+ private:
+  struct Timed {
+    NodeId node;
+    std::string_view name;
+    const scenario::Ask* ask;
+    Cluster::Details details;
+    Fate by;
+    Tick asked;
+    bool has_succeeded = false;
+    Tick next_look = kNever;  // for its effect
+    std::string why = "no answer came";
+
+    Tick deadline() const { return asked + ask->within; }
+  };
+
+  Tick now() const { return cluster_.run_time(); }
+  std::string why_not_judged() const;
+  void disturb(Fate by);
+  void take_answer(std::uint64_t number, const std::string& failure);
+  void end(std::uint64_t number, history::BoundAction::Is is, std::string why);
+
+  const Cluster& cluster_;
+  Requests& requests_;
+  history::History& history_;
+  const faults::Layer& faults_;
+  std::function<bool()> is_right_;
+  std::map<std::uint64_t, Timed> timed_;
+  std::uint64_t count_ = 0;
+  std::map<Fate, Tick> disturbed_;  // when each action was last told; kGoesOn stands for all other changes
+};
+
+}  // namespace hearsay::programs

@@ -1,0 +1,83 @@
+// Builds with sanitizers, threads that stall, and the stacks of a node that no longer answers.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <string>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class Threads : public WithServers {
+ protected:
+  /// Builds tests/host/programs/locks.cpp with these options, and returns its description. `more` continues
+  /// [nodes].
+  std::string built(const std::string& options, const std::string& more = "") const {
+    const std::string line = "c++ -g -pthread " + options + " -o '" + folder_.path("locks") +
+                             "' " HEARSAY_SOURCE_DIR "/tests/host/programs/locks.cpp";
+    EXPECT_EQ(std::system(line.c_str()), 0);  // NOLINT(cert-env33-c, concurrency-mt-unsafe)
+    return R"(cluster.nodes = 2
+run.length = "10s"
+clients.quiet = "10s"
+[nodes]
+command = "./locks"
+port = 8000
+agree = { send = "ping\n", every = "1s" }
+invariants.answers = { send = "ping\n", match = "ok", always = true, every = "330ms" }
+actions.free = { send = "free\n" }
+actions.overflow = { send = "overflow\n" }
+)" + more;
+  }
+
+  Ended play(const std::string& scenario) const {
+    return command("run", scenario, {"--repeat", "1", "--keep", "kept"});
+  }
+  std::string report() const { return text_of(folder_.path("kept/report.md")); }
+};
+
+TEST_F(Threads, EachReportOfASanitizerFailsAlsoUnderARestartPolicy) {
+  const std::string scenario = built("-fsanitize=address,undefined", "restart = 'always'\n") +
+                               fault("one", "action", "do = 'overflow'\nnodes = 0\nat = '1s'") +
+                               fault("other", "action", "do = 'free'\nnodes = 0\nat = '2s'");
+  EXPECT_EQ(play(scenario).exit_code, 1);
+  EXPECT_THAT(report(), AllOf(HasSubstr("runtime error: signed integer overflow"), HasSubstr("in main")));
+  EXPECT_THAT(result_of(scenario, {"--repeat", "1"}).dump(),
+              AllOf(HasSubstr("undefined-behaviour: signed integer overflow in serve"),
+                    HasSubstr("memory-error: heap-use-after-free in serve")));
+}
+
+TEST_F(Threads, TheCheckForLeaksHoldsNoStopUp) {
+  const Ended ran = play(built("-fsanitize=address", "env.ASAN_OPTIONS = 'detect_leaks=1'\n") +
+                         fault("stop", "stop", "nodes = 1\nat = '1s'"));
+  EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
+  EXPECT_THAT(ran.out, HasSubstr("reports == 0 it is 0"));
+  EXPECT_THAT(text_of(folder_.path("kept/history.jsonl")), HasSubstr("has left"));
+}
+
+TEST_F(Threads, AStallShowsADeadlockAndTheReportHasTheStacks) {
+  EXPECT_EQ(play(built("")).exit_code, 0);
+  const Ended ran = play(built("") + fault("late", "stall", "nodes = 1\nprobability = '50%'\nfor = '10s'"));
+  EXPECT_EQ(ran.exit_code, 1) << ran.out << ran.err;
+  EXPECT_THAT(report(), AllOf(HasSubstr("Node 1 runs, but no longer answers"), HasSubstr("serve("),
+                              HasSubstr("tick("), Not(HasSubstr("Node 0 runs, but"))));
+}
+
+TEST_F(Threads, TrySaysHowToBuildWithADetector) {
+  const std::string only_calm =
+      "[search]\nwithout = ['stall', 'kill', 'stop', 'join', 'power-off', 'upgrade', 'partition', 'drop', "
+      "'pause']\n";
+  EXPECT_THAT(command("try", built("", only_calm), {"--runs", "0"}).out,
+              HasSubstr("-fsanitize=address,undefined"));
+  EXPECT_THAT(command("try", built("-fsanitize=undefined", only_calm), {"--runs", "0"}).out,
+              Not(HasSubstr("-fsanitize")));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
