@@ -121,7 +121,7 @@ struct InitOptions {
 };
 
 /// The scenario in which `hearsay try` tries a program. For an unknown server, a description to start from.
-std::string text_for_program(const InitOptions& options) {
+Drafted text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
   const std::string file = options.name == "-" ? kFile : options.name;
   try {
@@ -129,7 +129,8 @@ std::string text_for_program(const InitOptions& options) {
     const std::optional<Probed> probed = probe_subject(command, options.subject);
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;
-    return questions::toml_of(questions::row_named(row, probed->subject, options.seed), probed->subject);
+    return {questions::toml_of(questions::row_named(row, probed->subject, options.seed), probed->subject),
+            ""};
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
     return draft_description(command, server.ports, file);
@@ -139,10 +140,10 @@ std::string text_for_program(const InitOptions& options) {
 void init(const InitOptions& options) {
   const std::string& name = options.name;
   const auto text = [&] {
-    return options.node.empty() ? text_for(name == "-" ? kFile : name, options.like)
+    return options.node.empty() ? Drafted{text_for(name == "-" ? kFile : name, options.like), ""}
                                 : text_for_program(options);
   };
-  if (name == "-") return print(Verbatim{text()});
+  if (name == "-") return print(Verbatim{text().text});
   const auto refuse = [&](const std::string& why) {
     throw InputError(fmt::format("{}: cannot be created: {}", name, why));
   };
@@ -150,10 +151,11 @@ void init(const InitOptions& options) {
   if (std::filesystem::exists(std::filesystem::symlink_status(name, error)))
     refuse("it exists already; give another name");
   if (const std::string why = why_not_replaceable(name); !why.empty()) refuse(why);
-  if (const std::string why = replace_file(name, text()); !why.empty())
+  const Drafted drafted = text();
+  if (const std::string why = replace_file(name, drafted.text); !why.empty())
     throw CannotRun(fmt::format("cannot write {}: {}", name, why));
-  print(fmt::format("created {}; edit it, then run: {} run {}\n", printable(name), program_name(),
-                    printable(shell_file(name))));
+  print(fmt::format("{}created {}; edit it, then run: {} run {}\n", drafted.remarks, printable(name),
+                    program_name(), printable(shell_file(name))));
 }
 
 }  // namespace

@@ -11,12 +11,17 @@
 #include <utility>
 #include <vector>
 
+#include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "programs/host/private_paths.hpp"
+#include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
 
@@ -34,6 +39,7 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 # The command must tell each node where it is, and who the others are:
 # {{address}}, {{port}}, {{name}}, {{id}}, and its folder {{dir}}. A word with {{peer}} is
 # repeated for each other node: --join={{peer}}:{{port}}. {{peers}} lists them all.
+# {{founder:--bootstrap}} is there only at the first start of the first node.
 {remarks}command = {command}
 {port:<30} # where it takes requests of clients
 {shape}{date:<30} # what the clocks show at the start
@@ -41,7 +47,7 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 # How to give a node a version, and how to see which versions it has.
 {versions}
 # Whom a node believes alive. With this, "write" and "read" may be left out.
-{members}# members = {{ log = 'joined: (\S+)', gone = 'failed: (\S+)' }}
+{members}
 
 # ready = {{ log = 'is ready' }}           # default: it listens on its port
 # setup = {{ run = "my-client join {{first}}" }}   # when all nodes are ready
@@ -244,39 +250,117 @@ std::string sample_of(const std::vector<std::string>& log) {
              : "\n# The first node logged lines such as these:\n" + text;
 }
 
-}  // namespace
+/// The lines for `write` and `read`, and those for `members`.
+struct DraftedRequests {
+  std::string versions;
+  std::string members;
+};
+
+std::string shape_of(const Draft& draft) {
+  if (draft.nodes_in_process > 0)
+    return fmt::format("{:<30} # one process has all nodes, each on its port\n", "one_process = true");
+  return draft.programs.server.value().one_host
+             ? fmt::format("{:<30} # all nodes share localhost; node i has port + i\n", "one_host = true")
+             : "";
+}
+
+std::uint16_t port_of(const Draft& draft) {
+  const bool is_fixed = !shape_of(draft).empty() || draft.programs.command.find("{port") != std::string::npos;
+  return draft.seen.http.empty() || is_fixed ? draft.programs.server.value().port : draft.seen.http.front();
+}
 
 /// The date is late in the day, so that a certificate of today is valid.
-std::string draft_description(const std::string& command, const programs::Listening& alone,
-                              const std::string& file) {
+std::string text_of(const Draft& draft, const DraftedRequests& requests, const programs::Listening& alone,
+                    const std::string& file) {
+  return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", program_name()),
+                     fmt::arg("file", printable(shell_file(file))),
+                     fmt::arg("cluster", draft.nodes_in_process > 0
+                                             ? fmt::format("\ncluster.nodes = {}\n", draft.nodes_in_process)
+                                             : ""),
+                     fmt::arg("remarks", remarks_on(draft)),
+                     fmt::arg("command", scenario::toml_string(draft.programs.command)),
+                     fmt::arg("port", fmt::format("port = {}", port_of(draft))),
+                     fmt::arg("shape", shape_of(draft) + deployment_of(draft.programs)),
+                     fmt::arg("date", fmt::format("date = {:%F}T23:59:00", fmt::gmtime(std::time(nullptr)))),
+                     fmt::arg("versions", requests.versions), fmt::arg("members", requests.members),
+                     fmt::arg("log", sample_of(draft.seen.log)));
+}
+
+/// Runs a description once with five nodes, so that some learn of a death only by gossip. Returns the first
+/// line of what went wrong; empty: it passed.
+std::string why_it_fails(const std::string& text) try {
+  const scenario::Scenario scenario =
+      runner::load_text(text, "the draft", {"cluster.nodes=5", "publish.deadline=10s", "clients.quiet=2m"});
+  runner::LocalRunner runner(1);
+  const measure::Outcome outcome = runner::run_once(runner, scenario);
+  if (outcome.interrupted) throw runner::Interrupted();
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome);
+  return bugs.empty() ? "" : printable(bugs.front().text());
+} catch (const CannotRun& error) {
+  std::string_view why = error.what();
+  why = why.substr(0, why.find('\n'));
+  return printable(why.ends_with(':') ? why.substr(0, why.rfind(';'))
+                                      : why);  // that clause leads to the next lines
+}
+
+std::string as_comments(std::string_view lines) {
+  std::string text;
+  for (std::size_t end = lines.find('\n'); end != std::string_view::npos; end = lines.find('\n')) {
+    text.append(lines.starts_with('#') ? "" : "# ").append(lines.substr(0, end + 1));
+    lines.remove_prefix(end + 1);
+  }
+  return text;
+}
+
+}  // namespace
+
+/// A guess that does not work stays in force only if there is nothing else to judge.
+Drafted draft_description(const std::string& command, const programs::Listening& alone,
+                          const std::string& file) {
+  constexpr std::string_view kKill =
+      "\n[[fault]]\nname = \"kill\"\nkind = \"kill\"\nnodes = 2\nat = \"1s\"\n";
   const Draft draft = best_draft(command, alone);
+  const bool can_try = draft.seen.end.empty() && draft.nodes_in_process == 0;
+  const std::optional<programs::MemberPatterns> patterns =
+      can_try && draft.seen.talks ? programs::look_for_members(draft.programs, runner::interrupted)
+                                  : std::nullopt;
   if (runner::interrupted()) throw runner::Interrupted();
-  const scenario::Server& server = draft.programs.server.value();
-  const bool is_one = draft.nodes_in_process > 0;
-  const std::string shape =
-      is_one ? fmt::format("{:<30} # one process has all nodes, each on its port\n", "one_process = true")
-      : server.one_host
-          ? fmt::format("{:<30} # all nodes share localhost; node i has port + i\n", "one_host = true")
-          : "";
-  const Ports& http = draft.seen.http;
-  const std::uint16_t port = http.empty() || !shape.empty() || command.find("{port") != std::string::npos
-                                 ? server.port
-                                 : http.front();
-  return fmt::format(
-      kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", program_name()),
-      fmt::arg("file", printable(shell_file(file))),
-      fmt::arg("cluster", is_one ? fmt::format("\ncluster.nodes = {}\n", draft.nodes_in_process) : ""),
-      fmt::arg("remarks", remarks_on(draft)),
-      fmt::arg("command", scenario::toml_string(draft.programs.command)),
-      fmt::arg("port", fmt::format("port = {}", port)),
-      fmt::arg("shape", shape + deployment_of(draft.programs)),
-      fmt::arg("date", fmt::format("date = {:%F}T23:59:00", fmt::gmtime(std::time(nullptr)))),
-      fmt::arg("versions", requests_for(draft.seen, port)),
-      fmt::arg("members",
-               http.empty()
-                   ? ""
-                   : "# members = { http = \"GET /members\", match = '(n\\d+) alive', every = \"1s\" }\n"),
-      fmt::arg("log", sample_of(draft.seen.log)));
+
+  Drafted drafted;
+  const auto remark = [&](const std::string& sentence) {
+    drafted.remarks += sentence + '\n';
+    return "# " + capitalized(sentence) + ".\n";
+  };
+  DraftedRequests requests = {
+      requests_for(draft.seen, port_of(draft)),
+      std::string(
+          draft.seen.http.empty()
+              ? ""
+              : "# members = { http = \"GET /members\", match = '(n\\d+) alive', every = \"1s\" }\n") +
+          "# members = { log = 'joined: (\\S+)', gone = 'failed: (\\S+)' }\n"};
+  bool has_members = false;
+  if (patterns) {
+    const std::string line =
+        fmt::format("members = {{ log = '{}', gone = '{}' }}\n", patterns->alive, patterns->gone);
+    const std::string why = why_it_fails(text_of(draft, {"", line}, alone, file).append(kKill));
+    has_members = why.empty();
+    requests.members =
+        has_members
+            ? remark("\"members\" comes from the logs, and held in a run with one kill") + line
+            : remark("\"members\" comes from the logs, but did not hold in a run with one kill: " + why) +
+                  as_comments(line);
+  } else if (can_try && draft.seen.talks) {
+    requests.members.insert(0, remark("the logs of a run with one kill had no lines for \"members\""));
+  }
+  if (can_try) {
+    const std::string why = why_it_fails(text_of(draft, requests, alone, file));
+    requests.versions =
+        why.empty() ? remark("\"write\" and \"read\" held in a run without faults") + requests.versions
+                    : remark("\"write\" and \"read\" are guesses, and did not work: " + why) +
+                          (has_members ? as_comments(requests.versions) : requests.versions);
+  }
+  drafted.text = text_of(draft, requests, alone, file);
+  return drafted;
 }
 
 }  // namespace hearsay::cli

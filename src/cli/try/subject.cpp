@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/shell_command.hpp"
@@ -50,7 +51,7 @@ std::string SubjectOptions::options() const {
 UnknownServer::UnknownServer(const std::string& command, programs::Listening its_ports)
     : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
 
-void refuse_server(const std::string& command) {
+programs::Listening refuse_server(const std::string& command) {
   host::be_guarded();
   runner::catch_interrupts();
   programs::Listening ports = programs::first_look(command, runner::interrupted);
@@ -60,18 +61,34 @@ void refuse_server(const std::string& command) {
   };
   if (!ports.end.empty() && std::ranges::any_of(scenario::words_in_braces(command, true), is_of_server))
     throw CannotRun("the server listened on no port: " + ports.end + why_it_may_not_start(command));
+  return ports;
 }
 
 namespace {
 
+/// The probe quotes only standard error, and a server may complain on its standard output.
+std::string why_it_ends_at_once(const std::string& command, const programs::Listening& alone,
+                                const std::string& of_probe) {
+  const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));
+  return fmt::format(
+      "{} ends at once, before it listens on a port or gets any input. A program for Maelstrom would wait. "
+      "If it is a server, "
+      "give it the options and files that it needs to keep running.\n{}{}",
+      command, of_probe, of_probe.find(last) == std::string::npos ? "; it says: " + shown(last) : "");
+}
+
 std::optional<Probed> probe_unknown(const std::string& command, const SubjectOptions& options) {
-  refuse_server(command);
+  const programs::Listening alone = refuse_server(command);
   const programs::Found found = programs::probe({.command = command,
                                                  .nodes = options.nodes.value_or(questions::kUsualNodes),
                                                  .workload = options.workload,
                                                  .is_interrupted = runner::interrupted});
   if (found.interrupted) return {};
-  if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(command));
+  const std::string hint = found.workloads.empty() ? why_it_may_not_start(command) : "";
+  if (found.workloads.empty() && alone.ends_unasked && hint.empty())
+    throw CannotRun(why_it_ends_at_once(command, alone, found.why_not));
+
+  if (found.workloads.empty()) throw CannotRun(found.why_not + hint);
   return Probed{{command, found.workloads.front()}, {found.workloads.begin() + 1, found.workloads.end()}};
 }
 

@@ -39,8 +39,9 @@ struct UnknownServer : CannotRun {
   programs::Listening ports;
 };
 
-/// Starts the program on a virtual machine. Throws UnknownServer if it opens ports there.
-void refuse_server(const std::string& command);
+/// Starts the program on a virtual machine, and returns what that showed. Throws UnknownServer if it opens
+/// ports.
+programs::Listening refuse_server(const std::string& command);
 
 /// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
 /// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.

@@ -10,12 +10,14 @@
 #include <string_view>
 #include <utility>
 
+#include "programs/checks/crash_report.hpp"
 #include "programs/cluster.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/host/guard.hpp"
 #include "programs/maelstrom/protocol.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/http_client.hpp"
+#include "programs/servers/names.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::programs {
@@ -33,12 +35,18 @@ class Look final : Cluster::Listener {
                  {.randomness = Key(1, "probe"),
                   .is_abandoned = is_interrupted,
                   .has_network = true,
-                  .environment = {"no_proxy=*", "PYTHONUNBUFFERED=1"}}) {}
+                  .environment = {"no_proxy=*", "PYTHONUNBUFFERED=1"}}),
+        has_ids_(programs.command.find("{id}") != std::string::npos) {}
 
   Listening alone() {
     Json init = programs::init(0, 1);
     init["msg_id"] = 1;
     cluster_.start(0);
+    pass(100 * kMillisecond);
+    const std::vector<std::string_view> lines(seen_.log.begin(), seen_.log.end());
+    const std::optional<checks::CrashReport> trace =
+        ending_ ? checks::crash_report_in(lines, *ending_) : std::nullopt;
+    seen_.ends_unasked = ending_ && !ending_->could_not_start() && !(trace && trace->is_panic);
     cluster_.send(0, line_of("c1", name_of(0), init));
     pass(5 * kSecond);
     return speaks_maelstrom_ ? Listening() : conclude();
@@ -47,7 +55,7 @@ class Look final : Cluster::Listener {
   Listening to_its_end() {
     cluster_.start(0);
     pass(kSecond);
-    return has_succeeded_ ? seen_ : Listening();
+    return ending_ && ending_->has_status(0) ? seen_ : Listening();
   }
 
   Listening with_others() {
@@ -66,8 +74,28 @@ class Look final : Cluster::Listener {
     return seen;
   }
 
+  /// A small number names a node only if the command tells nodes their ids.
+  Listening around_a_kill() {
+    using When = LineAroundKill::When;
+    when_ = When::before;
+    for (NodeId node = 0; node < kNodes; ++node) cluster_.start(node, 100 * kMillisecond * node);
+    pass(30 * kSecond);
+    when_ = When::down;
+    cluster_.kill(LineAroundKill::kVictim, false);
+    pass(90 * kSecond);
+    when_ = When::after;
+    cluster_.start(LineAroundKill::kVictim);
+    pass(30 * kSecond);
+    return {.members = member_patterns_in(around_kill_, [this](std::string_view word) {
+              return word.size() > 1 || has_ids_ ? node_named(word, "", cluster_) : std::nullopt;
+            })};
+  }
+
  private:
   void logged(NodeId node, std::string_view line, bool) override {
+    constexpr std::size_t kMostAroundKill = 20'000;
+    if (when_ && around_kill_.size() < kMostAroundKill)
+      around_kill_.push_back({node, *when_, std::string(line)});
     constexpr std::size_t kMostLines = 200;
     speaks_maelstrom_ |= line.find("init_ok") != std::string_view::npos;
     if (node == 0 && seen_.log.size() < kMostLines) seen_.log.emplace_back(line);
@@ -76,7 +104,7 @@ class Look final : Cluster::Listener {
   void ended(NodeId node, const Ending& ending) override {
     if (!seen_.end.empty()) return;
     seen_.end = fmt::format("node {} {}{}", node, ending.words, cluster_.log(node).last_words());
-    has_succeeded_ = ending.has_status(0);
+    ending_ = ending;
   }
 
   void pass(Duration time) {
@@ -144,7 +172,10 @@ class Look final : Cluster::Listener {
   Cluster cluster_;
   Listening seen_;
   bool speaks_maelstrom_ = false;
-  bool has_succeeded_ = false;  // the first node that ended
+  std::optional<Ending> ending_;  // of the first node that ended
+  bool has_ids_;
+  std::optional<LineAroundKill::When> when_;
+  std::vector<LineAroundKill> around_kill_;
 };
 
 Listening look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted,
@@ -193,6 +224,11 @@ std::vector<std::string> output_of(const std::string& command, const std::functi
   return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
               &Look::to_its_end)
       .log;
+}
+
+std::optional<MemberPatterns> look_for_members(const scenario::Programs& programs,
+                                               const std::function<bool()>& is_interrupted) {
+  return look(programs, is_interrupted, &Look::around_a_kill).members;
 }
 
 Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted) {

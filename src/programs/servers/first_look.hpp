@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/servers/member_lines.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
@@ -23,11 +24,14 @@ struct Listening {
   bool reads_input = false;
   bool talks = false;                 ///< with other nodes
   std::string end = {};               ///< "node 1 exited with status 2"; empty: all still run
+  bool ends_unasked = false;          ///< it ended before it had any input, and printed no stack trace
   std::string causes = {};            ///< what the machines lack, or what nodes share; may be empty
   std::vector<std::string> log = {};  ///< its first lines
 
   std::set<std::string> shared_folders = {};  ///< see Causes
   std::set<std::string> unknown_names = {};
+
+  std::optional<MemberPatterns> members = {};
 
   std::string ports_in_words() const;
   bool any() const { return !tcp.empty() || !udp.empty(); }
@@ -48,5 +52,10 @@ std::vector<std::string> output_of(const std::string& command, const std::functi
 /// The same as `first_look` for the first of three nodes of a server, which all run. It also asks that node a
 /// little.
 Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted);
+
+/// Runs three nodes, kills one and starts it again. Returns the patterns that their logs suggest for
+/// `members`.
+std::optional<MemberPatterns> look_for_members(const scenario::Programs& programs,
+                                               const std::function<bool()>& is_interrupted);
 
 }  // namespace hearsay::programs
