@@ -59,6 +59,8 @@ class Replay {
   }
 
   void take(const Happening& each) {
+    if (each.what == What::learns && states_[each.node] != What::is_ready)
+      return put_off_[each.node].push_back(each);
     if (each.what == What::learns) return learn(each);
     if (each.what == What::forgets) return ledger_.forgot(each.slot, each.node);
     if (each.what == What::is_paused) paused_.insert(each.node);
@@ -67,6 +69,11 @@ class Replay {
     if (!spread_.writes.empty())
       ledger_.state().serve(each.node, states_[each.node] == What::is_ready && !paused_.contains(each.node),
                             each.at);
+    if (each.what != What::is_ready) return;
+    for (Happening earlier : std::exchange(put_off_[each.node], {})) {
+      earlier.at = each.at;
+      learn(earlier);
+    }
   }
 
   void change(const Happening& each) {
@@ -107,6 +114,9 @@ class Replay {
   bool is_timed_;
   std::vector<What> states_;  // the last change of each node
   std::set<NodeId> paused_;
+
+  // What a map showed in the very instant in which its node went down. It counts when the node is back.
+  std::map<NodeId, std::vector<Happening>> put_off_;
   Slot before_heal_ = 0;
   Slot due_ = 0;  // the first version whose deadline has not passed
   Tick now_ = 0;

@@ -99,6 +99,7 @@ const std::map<std::string, std::function<bool(const Nodes&)>, std::less<>> kNod
      [](const Nodes& nodes) {
        return nodes.slowness.size() == kNodes && nodes.slowness.at(3)->takes(3, 0) == kSecond;
      }},
+    {"stall", [](const Nodes& nodes) { return nodes.stalled.size() == kNodes; }},
     {"dns", [](const Nodes& nodes) { return nodes.misled.size() == kNodes; }},
     {"upgrade", [](const Nodes& nodes) { return nodes.down.size() == 1; }},
 };
@@ -146,6 +147,7 @@ TEST(Kinds, OnNodesHealAltogether) {
     EXPECT_THAT(nodes.slowness, IsEmpty());
     EXPECT_THAT(nodes.factors, IsEmpty());
     EXPECT_THAT(nodes.misled, IsEmpty());
+    EXPECT_THAT(nodes.stalled, IsEmpty());
   }
 }
 

@@ -64,6 +64,10 @@ class Nodes final : public NodeControl {
     did("unslow", node);
   }
 
+  void stall(NodeId node, const Stall&, bool begins) override {
+    begins ? static_cast<void>(stalled.insert(node)) : static_cast<void>(stalled.erase(node));
+    did("stall", node);
+  }
   void mislead(NodeId node, const NameFault&, bool begins) override {
     begins ? static_cast<void>(misled.insert(node)) : static_cast<void>(misled.erase(node));
     did("mislead", node);
@@ -85,6 +89,7 @@ class Nodes final : public NodeControl {
   std::map<NodeId, Slowness*> slowness;
   std::map<NodeId, double> factors;
   std::set<NodeId> misled;
+  std::set<NodeId> stalled;
   std::map<NodeId, int> pauses;
   std::vector<std::string> done;
 

@@ -314,7 +314,7 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
   for (const Scenario& scenario : started_)
     if (names.empty() || names.back() != scenario.name) names.push_back(scenario.name);
   EXPECT_THAT(std::vector(names.begin() + 3, names.begin() + 8),
-              ElementsAre("frozen node", "lost name", "search", "resets", "search"));
+              ElementsAre("frozen node", "lost name", "search", "quick restart", "search"));
   EXPECT_THAT(std::vector(names.end() - 6, names.end()),
               ElementsAre("search", "backlog", "new address", "empty folder", "flapping", "search"));
 }

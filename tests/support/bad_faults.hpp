@@ -37,6 +37,7 @@ inline const std::map<std::string_view, Lines>& needed_lines() {
       {"upgrade", {}},
       {"settle", {}},
       {"dns", {}},
+      {"stall", {}},
       {"action", {{"do", "'poke'"}}},
       {"join", {{"nodes", "1"}}},
       {"power-off", {{"nodes", "1"}}},

@@ -145,16 +145,14 @@ void Ledger::up(NodeId node) {
 void Ledger::wiped(NodeId node) {
   lives_.put(node, lives_[node] + 1);
   released_at_wipe_.put(node, released());
-  for (const Slot slot : unreleased_) lose(slot, node, &RecoveryMeter::wiped);
+  for (const Slot slot : unreleased_) forgot(slot, node);
 }
 
-void Ledger::forgot(Slot slot, NodeId node) { lose(slot, node, &RecoveryMeter::dropped); }
-
-void Ledger::lose(Slot slot, NodeId node, void (RecoveryMeter::*how)(Slot)) {
+void Ledger::forgot(Slot slot, NodeId node) {
   Entry& entry = entries_[slot];
   if (entry.lacked_by(node)) return;
   const bool has_counted = recovery_.counts(slot);
-  (recovery_.*how)(slot);
+  is_up(node) ? recovery_.dropped(slot) : recovery_.wiped(slot);
   entry.holders -= entry.held.test(node) ? 1 : 0;
   entry.held.clear(node);
   if (!entry.overtaken.empty()) entry.overtaken.clear(node);

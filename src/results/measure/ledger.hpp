@@ -196,7 +196,6 @@ class Ledger {
   Slot released() const { return opened() - static_cast<Slot>(unreleased_.size()); }
   bool commit(Entry& entry, Tick at);
   void overtake(Slot slot, NodeId node, Tick at);
-  void lose(Slot slot, NodeId node, void (RecoveryMeter::*how)(Slot));
   std::uint64_t lacked(NodeId node) const;
   NodeId lacking_nodes(const Entry& entry) const;
   double coverage(const Entry& entry) const;

@@ -28,7 +28,7 @@ class RecoveryMeter {
   /// Whether the holders of a version must be known even after it has settled.
   bool needs(Slot slot) const { return asked_ && (!healed() || slot < before_); }
 
-  /// A version settled, was wiped from a node, or was dropped by a program.
+  /// A version settled, was wiped from a node that is down, or was dropped by one that is up.
   void settled(Slot slot, Tick at);
   void wiped(Slot slot);
   void dropped(Slot slot);
