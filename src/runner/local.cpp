@@ -28,6 +28,7 @@ class SignalWatch final : public Watch {
   measure::EventSink* events() override { return watch_.events(); }
   void done(std::uint32_t runs) override { watch_.done(runs); }
   bool skips(std::size_t index) override { return watch_.skips(index); }
+  bool may_skip(std::size_t index) override { return watch_.may_skip(index); }
 
   bool interrupted() override { return runner::interrupted() || watch_.interrupted(); }
 
@@ -56,7 +57,11 @@ measure::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Ob
 class Batch {
  public:
   Batch(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch)
-      : scenarios_(scenarios), take_(take), watch_(watch), refused_(scenarios.size()) {}
+      : scenarios_(scenarios),
+        take_(take),
+        watch_(watch),
+        refused_(scenarios.size()),
+        is_started_(scenarios.size()) {}
 
   void run(std::uint32_t threads, Listener& listener) {
     for (std::size_t i = 0; i < scenarios_.size(); ++i) {
@@ -66,17 +71,30 @@ class Batch {
         refused_[i] = std::current_exception();
       }
     }
-    on_threads(std::min<std::size_t>(threads, scenarios_.size()), [this] { work(); });
+    on_threads(std::min<std::size_t>(threads, scenarios_.size()), [this, threads] { work(threads); });
     if (thrown_) std::rethrow_exception(thrown_);
   }
 
  private:
   bool is_over() const { return !is_needed_ || watch_.interrupted(); }
 
-  void work() {
+  /// Takes the next run. If that is far ahead of the results, it may be in vain, so one that is surely needed
+  /// comes first. Returns the number of runs if none is left.
+  std::uint32_t start_next(std::uint32_t threads) {
+    const std::lock_guard lock(mutex_);
+    while (next_ < scenarios_.size() && is_started_[next_]) ++next_;
+    std::uint32_t index = next_;
+    if (next_ > ended_.taken() + threads)
+      while (index < scenarios_.size() && (is_started_[index] || watch_.may_skip(index))) ++index;
+    if (index == scenarios_.size()) index = next_;
+    if (index < scenarios_.size()) is_started_[index] = true;
+    return index;
+  }
+
+  void work(std::uint32_t threads) {
     try {
       while (!is_over()) {
-        const std::uint32_t index = next_++;
+        const std::uint32_t index = start_next(threads);
         if (index >= scenarios_.size()) return;
         ended(index, attempt(index));
       }
@@ -121,9 +139,10 @@ class Batch {
   const Take& take_;
   Watch& watch_;
   std::vector<std::exception_ptr> refused_;  // why a scenario cannot start
-  std::atomic<std::uint32_t> next_ = 0;
   std::atomic<bool> is_needed_ = true;
   std::mutex mutex_;  // of all that follows
+  std::vector<bool> is_started_;
+  std::uint32_t next_ = 0;  // all runs before it have started
   InOrder<Runs> ended_;
   bool is_taking_ = false;
   std::exception_ptr thrown_;  // by `take_`, or if memory runs out

@@ -26,6 +26,9 @@ class Watch : public engine::Observer {
   /// For `Runner::run_each`: whether the scenario with this index is no longer needed. Its run then does not
   /// start, or is interrupted. Runs call this from their threads.
   virtual bool skips(std::size_t /*index*/) { return false; }
+
+  /// Whether `skips` may ever say so. While a slow run holds up the results, the other runs start first.
+  virtual bool may_skip(std::size_t /*index*/) { return false; }
 };
 
 /// What came of all runs of a scenario.

@@ -110,6 +110,8 @@ class Turns final : private runner::Watch {
     return turns_[index].round && (has_failed_ || search_.value().skips());
   }
 
+  bool may_skip(std::size_t index) override { return turns_[index].round.has_value(); }
+
   Tester& tester_;
   FixedRows rows_;
   std::optional<Search> search_;
