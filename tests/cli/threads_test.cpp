@@ -22,7 +22,7 @@ class Threads : public WithServers {
   std::string built(const std::string& options, const std::string& more = "") const {
     const std::string line = "c++ -g -pthread " + options + " -o '" + folder_.path("locks") +
                              "' " HEARSAY_SOURCE_DIR "/tests/host/programs/locks.cpp";
-    EXPECT_EQ(std::system(line.c_str()), 0);  // NOLINT(cert-env33-c, concurrency-mt-unsafe)
+    EXPECT_EQ(std::system(line.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
     return R"(cluster.nodes = 2
 run.length = "10s"
 clients.quiet = "10s"

@@ -51,13 +51,13 @@ int main() {
   const int door = socket(AF_INET, SOCK_STREAM, 0);
   const sockaddr_in here = {AF_INET, htons(8000), {htonl(INADDR_LOOPBACK)}, {}};
   pthread_t timer = {};
-  if (bind(door, reinterpret_cast<const sockaddr*>(&here), sizeof here) != 0 || listen(door, 16) != 0 ||
-      pthread_create(&timer, nullptr, tick, nullptr) != 0)
+  if (door < 0 || bind(door, reinterpret_cast<const sockaddr*>(&here), sizeof here) != 0 ||
+      listen(door, 16) != 0 || pthread_create(&timer, nullptr, tick, nullptr) != 0)
     return 1;
   while (is_ending == 0) {
     std::array<char, 32> line = {};
     const int client = accept(door, nullptr, nullptr);
-    if (read(client, line.data(), line.size() - 1) <= 0) continue;
+    if (client < 0 || read(client, line.data(), line.size() - 1) <= 0) continue;
     serve(line.data());
     send(client, "ok\n", 3, MSG_NOSIGNAL);
     close(client);
