@@ -41,7 +41,7 @@ Kind stall() {
                                     {"probability", ParameterType::share, "6%",
                                      "for each call that reads, writes or connects"},
                                     Parameter::duration(
-                                        "delay", "200ms", {0, kMinute},
+                                        "delay", "200ms", {0},
                                         "the longest stall; each is this, halved 0 to 11 times")},
                      .worlds = "servers"},
                 .on_messages = false,
@@ -49,7 +49,6 @@ Kind stall() {
                 .effect = Effect::stalls},
       .drawings =
           {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .least_nodes = 1}},
-      .outlasts = [](const scenario::Fault& rule, NodeId) { return rule.get<Duration>("delay"); },
       .why_not_elsewhere = "Hearsay sees all system calls only of servers",
       .instruction = "Delay single threads of {nodes} at their system calls, by up to {delay}",
       .on_messages = nullptr,

@@ -174,7 +174,14 @@ void Node::step_clock(Duration step) {
 
 void Node::set_stalls(std::vector<Stall> stalls) {
   setup_.stalls = std::move(stalls);
-  if (supervisor_) supervisor_->machine().stalls = setup_.stalls;
+  if (!supervisor_) return;
+  Machine& machine = supervisor_->machine();
+  machine.stalls = setup_.stalls;
+  for (const auto& thread : machine.threads)
+    if (thread->is_late && machine.stalls.empty()) {  // no thread stays late beyond the last fault
+      thread->wait.until = machine.now;
+      *machine.has_news = true;
+    }
 }
 
 pid_t Node::main_process() const {
