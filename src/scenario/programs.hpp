@@ -74,8 +74,8 @@ struct Programs {
 
   Duration hangs_after = 20 * kSecond;   ///< of processor time in one instant
   std::optional<Duration> expires = {};  ///< no node needs a version that is older
-  bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
   std::vector<std::string> absent = {};  ///< the paths of files that no node can open
+  bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
 
   // Of servers as they are deployed.
   bool groups_differ = false;            ///< in more than their commands. Then their nodes are fixed

@@ -32,10 +32,10 @@ struct Ask {
   std::string body = {};   ///< of http, with placeholders
   std::string match = {};  ///< a pattern for each line of the answer, the log or the wire; may be empty
   std::string gone = {};   ///< of `members`: a pattern for lines which say that a node is dead
-  std::uint16_t port = 0;  ///< of http and send; 0: that of the server
   Duration every = 0;      ///< ask again and again: each answer is the whole state; 0: follow one answer
-  bool on_first = false;   ///< of `setup` and `write`: only node 0 is asked
   Location where = {};
+  std::uint16_t port = 0;         ///< of http and send; 0: that of the server
+  bool on_first = false;          ///< of `setup` and `write`: only node 0 is asked
   bool has_keys = false;          ///< of the `read` of a map: its pattern finds a key before each version
   bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
   std::map<std::string, std::string> headers = {};  ///< of http, with placeholders
