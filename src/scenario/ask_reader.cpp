@@ -1,0 +1,261 @@
+#include "scenario/ask_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/text.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
+
+ValueType<std::string> any_text(std::string_view example) {
+  const std::string allowed = fmt::format("a string, such as {}", example);
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            const Text* text = node.as<Text>();
+            if (text == nullptr) return {{}, mismatch(allowed, node)};
+            return {text->text, {}};
+          }};
+}
+
+ValueType<std::string> request_line() {
+  const std::string allowed = R"(a method and a path, such as "GET /versions")";
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            static const Pattern form(R"(^[A-Z]+ /[^\x00-\x20\x7f]*$)");
+            const Text* text = node.as<Text>();
+            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
+            return {text->text, {}};
+          }};
+}
+
+ValueType<std::string> json_pointer() {
+  const std::string allowed = R"(a JSON pointer, such as "/items")";
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            static const Pattern form(R"(^(/([^~]|~[01])*)?$)");
+            const Text* text = node.as<Text>();
+            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
+            return {text->text, {}};
+          }};
+}
+
+/// Reads one request, such as `write` or an action.
+class AskReader {
+ public:
+  AskReader(std::string_view key, Node& node, std::vector<Problem>& problems, bool is_effect = false)
+      : key_(key),
+        is_effect_(is_effect),
+        table_(std::get<Table>(node.value)),
+        problems_(problems),
+        fields_(table_, node.where, fmt::format(" in {} of [nodes]", quote(key)), problems) {
+    ask_.where = node.where;
+  }
+
+  Ask read() {
+    const std::size_t before = problems_.size();
+    const int forms = read_form();
+    read_details();
+    fields_.finish();
+    if (problems_.size() > before) return ask_;
+    if (forms == 1)
+      check();
+    else
+      report(fmt::format("must have {}one of {}", forms > 1 ? "only " : "", listed(forms_, "and")));
+    return ask_;
+  }
+
+ private:
+  bool watches() const { return key_ == "read" || key_ == "members"; }
+  bool is_invariant() const { return key_.starts_with("invariants."); }
+  bool is_action() const { return !is_effect_ && (key_.starts_with("actions.") || key_ == kRemove); }
+  bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
+
+  /// Returns how many forms are written.
+  int read_form() {
+    int written = 0;
+    const auto form = [&](std::string_view key, Ask::Form as, const ValueType<std::string>& type) {
+      forms_.push_back(key);
+      if (!fields_.read(key, type, as == Ask::Form::log || as == Ask::Form::wire ? ask_.match : ask_.text))
+        return;
+      ask_.form = as;
+      ++written;
+    };
+    form("run", Ask::Form::run, plain_text("serf members"));
+    form("http", Ask::Form::http, request_line());
+    form("send", Ask::Form::send, any_text(R"("PING\r\n")"));
+    form("stdin", Ask::Form::input, any_text(R"("put {version}\n")"));
+    if (watches() || key_ == "ready") form("log", Ask::Form::log, regular_expression());
+    if (key_ == "read") form("wire", Ask::Form::wire, regular_expression());
+    return written;
+  }
+
+  void read_details() {
+    const std::string of_form = ask_.match;
+    if (fields_.read("match", regular_expression(), ask_.match) && ask_.form == Ask::Form::log && watches())
+      ask_.list = of_form;
+    read_headers();
+    if (std::string pointer; fields_.read("json", json_pointer(), pointer)) ask_.json = pointer;
+    fields_.read("until", regular_expression(), ask_.until);
+    fields_.read("body", any_text("\"{version}\""), ask_.body);
+    fields_.read("port", whole_number(1, kHighestPort, 8080), ask_.port);
+    if (key_ == "members") {
+      std::string view;
+      fields_.read("gone", regular_expression(), ask_.gone);
+      fields_.read("names", plain_text("node-{id+1}"), ask_.names);
+      fields_.read("view", choice({"full", "partial"}), view);
+      ask_.is_partial = view == "partial";
+    }
+    if (key_ == "read") fields_.read("own", yes_or_no(), ask_.shows_own);
+    if (watches() || key_ == "agree" || is_invariant() || is_effect_)
+      fields_.read("every", duration(1, "500ms"), ask_.every);
+    if (is_invariant()) fields_.read("always", yes_or_no(), ask_.is_always);
+    if (is_action() && key_ != kRemove) fields_.read("role", plain_text("replica"), ask_.role);
+    if (is_action()) read_bound();
+    if (key_ == "join") fields_.read("repeat", yes_or_no(), ask_.repeats);
+    std::string on;
+    if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
+    ask_.on_first = on == "first";
+  }
+
+  void read_bound() {
+    std::string severity;
+    fields_.read("within", duration(kMillisecond, "5s"), ask_.within);
+    fields_.read("severity", choice({"fail", "warn"}), severity);
+    ask_.only_warns = severity == "warn";
+    Member* const effect = fields_.find("effect");
+    if (effect != nullptr && effect->node.as<Table>() == nullptr)
+      fields_.refuse(*effect, mismatch(std::string(kAnAsk), effect->node));
+    else if (effect != nullptr)
+      ask_.effect = std::make_shared<Ask>(
+          AskReader(fmt::format("{}.effect", key_), effect->node, problems_, true).read());
+  }
+
+  void read_headers() {
+    const Member* headers = fields_.find("headers");
+    if (headers == nullptr) return;
+    static const Pattern name(R"(^[\w!#$%&'*+.^`|~-]+$)");
+    const Table* table = headers->node.as<Table>();
+    const auto is_right = [](const Member& header) {
+      const Text* value = header.node.as<Text>();
+      return name.is_in(header.key) && value != nullptr &&
+             value->text.find_first_of("\r\n") == std::string::npos;
+    };
+    if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+      return fields_.refuse(
+          *headers,
+          R"(must be a table of names and texts of one line, such as { Authorization = "Bearer 123" })");
+    for (const Member& header : table->members) ask_.headers[header.key] = header.node.as<Text>()->text;
+  }
+
+  void check() {
+    refuse_unless("headers", ask_.form == Ask::Form::http, "is only for \"http\"");
+    refuse_unless("json", is_asked() && ask_.form != Ask::Form::input,
+                  R"(is only for "http", "run" and "send")");
+    refuse_unless("until", is_asked(), "is not for \"log\" and \"wire\": they have no end");
+    refuse_unless("until", !watches() || ask_.every != 0,
+                  "needs \"every\": without it, Hearsay follows one endless answer");
+    refuse_unless("gone", ask_.list.empty(),
+                  "cannot be combined with \"log\" and \"match\": a node that a list lacks is gone");
+    refuse_unless("names", !words_in_braces(ask_.names, false).empty(),
+                  "needs a placeholder, such as {id+1}");
+    refuse_unless("body", ask_.form == Ask::Form::http, "is only for \"http\"");
+    refuse_unless("port", ask_.form == Ask::Form::http || ask_.form == Ask::Form::send,
+                  "is only for \"http\" and \"send\"");
+    refuse_unless("match", is_asked() || !ask_.list.empty(),
+                  "is not needed: \"log\" and \"wire\" are patterns themselves");
+    refuse_unless("every", is_asked(), "is not for \"log\" and \"wire\": they are followed all the time");
+    refuse_unless("every", ask_.every >= kMillisecond, "must be at least 1ms");
+    refuse_unless("gone", ask_.every == 0,
+                  "cannot be combined with \"every\": a node that an answer lacks is gone");
+    refuse_unless("own", ask_.every == 0,
+                  "cannot be combined with \"every\": each answer is all that a node has");
+    for (const std::string_view key : {"effect", "severity"})
+      refuse_unless(key, ask_.within != 0,
+                    "needs \"within\": the time in which the action must succeed, such as \"5s\"");
+    if (is_effect_ && ask_.every == 0) ask_.every = (ask_.form == Ask::Form::run ? 500 : 100) * kMillisecond;
+    if (ask_.form == Ask::Form::wire)
+      ask_.shows_own = false;  // the write of a client never passes the network
+    if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
+    ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";
+    if (key_ == "agree" && ask_.match.empty()) ask_.match = ".+";
+    if (key_ == "agree" && ask_.every == 0) ask_.every = 5 * kSecond;
+    if (is_invariant() && ask_.every == 0) ask_.every = ask_.is_always ? kSecond : 5 * kSecond;
+    if ((is_invariant() || is_effect_ || key_.starts_with("roles.")) && ask_.match.empty() &&
+        (ask_.form == Ask::Form::send || ask_.form == Ask::Form::input))
+      report(R"(needs "match": only a pattern can tell a good answer to "send" or "stdin" from a bad one)");
+    if (key_ != "members") return;
+    if (ask_.match.empty())
+      report(
+          R"(needs "match": a pattern that finds the name or the address of each live node, such as '^(\S+) alive')");
+    else if (ask_.every == 0 && ask_.gone.empty() && ask_.list.empty())
+      report(
+          is_asked()
+              ? R"(needs "every", such as "500ms"; or "gone", if one endless answer tells each change)"
+              : R"(needs "gone": a pattern for lines which say that a node is dead, such as 'failed: (\S+)'; or "match", if one line lists all members)");
+  }
+
+  void refuse_unless(std::string_view key, bool is_right, const std::string& why) {
+    if (const Member* member = table_.find(key); member != nullptr && !is_right) fields_.refuse(*member, why);
+  }
+
+  void report(const std::string& why) {
+    problems_.push_back({ask_.where, fmt::format("{} in [nodes] {}", quote(key_), why)});
+  }
+
+  std::string_view key_;
+  bool is_effect_;
+  Table& table_;
+  std::vector<Problem>& problems_;
+  Fields fields_;
+  std::vector<std::string_view> forms_;
+  Ask ask_;
+};
+
+}  // namespace
+
+std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
+  Member* member = nodes.find(key);
+  if (member == nullptr) return {};
+  if (member->node.as<Table>() != nullptr) return AskReader(key, member->node, problems).read();
+  nodes.refuse(*member, mismatch(std::string(kAnAsk), member->node));
+  return {};
+}
+
+Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, std::string_view key,
+               std::vector<Problem>& problems) {
+  Member* all = nodes.find(key);
+  if (all == nullptr) return {};
+  Table* table = std::get_if<Table>(&all->node.value);
+  if (table == nullptr) {
+    nodes.refuse(*all, fmt::format(R"(must be a table of requests, such as {{ {} = {{ run = "COMMAND" }} }})",
+                                   example));
+    return {};
+  }
+  static const Pattern word(R"(^[A-Za-z][\w-]{0,63}$)");
+  Asks asks;
+  for (Member& each : table->members) {
+    const auto refuse = [&](std::string_view why) {
+      problems.push_back(
+          {each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key, why)});
+    };
+    if (const bool* flag = each.node.as<bool>();
+        flag != nullptr && (!*flag || (key == "actions" && each.key == "inherit")))
+      continue;  // both are about the file that this one extends
+    if (!word.is_in(each.key))
+      refuse("must have a name of 1 to 64 letters, digits, - and _ that begins with a letter");
+    else if (key == "actions" && each.key == kRemove)
+      refuse("has a key of its own: write it in [nodes]");
+    else if (each.node.as<Table>() == nullptr)
+      refuse(mismatch(std::string(kAnAsk), each.node));
+    else
+      asks[each.key] = AskReader(fmt::format("{}.{}", key, each.key), each.node, problems).read();
+  }
+  return asks;
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,24 @@
+#pragma once
+
+// Reads the requests of a server, such as `write` or an action.
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "scenario/fields.hpp"
+#include "scenario/server.hpp"
+
+namespace hearsay::scenario {
+
+inline constexpr std::int64_t kHighestPort = 65'535;
+
+/// Reads the request at a key of [nodes]. Nothing if there is none.
+std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems);
+
+/// Reads a table of requests, such as [nodes.actions]. `noun` is what one of them is called.
+Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, std::string_view key,
+               std::vector<Problem>& problems);
+
+}  // namespace hearsay::scenario
