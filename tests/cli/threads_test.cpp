@@ -69,6 +69,15 @@ TEST_F(Threads, AStallShowsADeadlockAndTheReportHasTheStacks) {
                               HasSubstr("tick("), Not(HasSubstr("Node 0 runs, but"))));
 }
 
+TEST_F(Threads, AStallEndsWithItsFault) {
+  const Ended ran =
+      command("run",
+              server("", kMembers) +
+                  fault("late", "stall", "nodes = 1\nprobability = '100%'\ndelay = '1h'\nfor = '5s'"),
+              {"--repeat", "1"});
+  EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
+}
+
 TEST_F(Threads, TrySaysHowToBuildWithADetector) {
   const std::string only_calm =
       "[search]\nwithout = ['stall', 'kill', 'stop', 'join', 'power-off', 'upgrade', 'partition', 'drop', "
