@@ -54,6 +54,17 @@ TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   EXPECT_TRUE(mistakes_in(found_).empty());
 }
 
+TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
+  beliefs_.went_down(2, 10 * kSecond);
+  beliefs_.set_paused(1, true, 11 * kSecond);
+  believes(0, 2, false, 12);
+  beliefs_.set_paused(1, false, 111 * kSecond);
+  beliefs_.look(111 * kSecond);
+  EXPECT_EQ(figure(kDetection).greatest, kNever);
+  believes(1, 2, false, 115);
+  EXPECT_EQ(figure(kDetection), (measure::Tally{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
+}
+
 TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
   for (const auto& [at, mistakes] : {std::pair(480, 0U), {100, 1U}}) {
     beliefs_.went_down(2, at * kSecond);

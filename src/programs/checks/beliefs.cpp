@@ -19,7 +19,7 @@ void Beliefs::restarted(NodeId node, Tick now) {
   }
   own.left = kNever;
   if (std::exchange(own.is_awaited, false))
-    add({kInitiator, node, own.killed, now}, true, waits_.detections, waits_.detection);
+    break_off(node, own.killed, now, waits_.detections, waits_.detection);
   own.runs = true;
   for (NodeId other = 0; other < count(); ++other) pair(other, node).returns.clear();
   healed(fmt::format("node {} restarted", node), now);
@@ -44,7 +44,7 @@ void Beliefs::went_down(NodeId node, Tick now) {
     for (NodeId about = 0; about < count(); ++about) pair(node, about) = {};
     return;
   }
-  if (before.is_new) add({kInitiator, node, before.joined, now}, true, waits_.joins, waits_.join);
+  if (before.is_new) break_off(node, before.joined, now, waits_.joins, waits_.join);
   nodes_[node] = {.runs = false,
                   .is_paused = before.is_paused,
                   .killed = now,
@@ -62,6 +62,7 @@ void Beliefs::went_down(NodeId node, Tick now) {
 void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
   if (std::exchange(nodes_[node].is_paused, is_paused) == is_paused) return;
   if (is_paused) {
+    nodes_[node].paused = now;
     ++hindrances_;
     return end_merge(now);
   }
@@ -98,7 +99,7 @@ void Beliefs::end_merge(Tick now) {
 }
 
 void Beliefs::add(Case wait, bool is_broken_off, measure::Tally& times, std::optional<Case>& longest) {
-  const Duration time = wait.until == kNever ? kNever : wait.until - wait.from;
+  const Duration time = wait.time();
   if (is_broken_off) wait.node = kInitiator;
   if (!longest || time > std::max(times.greatest, times.greatest_censored)) longest = std::move(wait);
   is_broken_off ? times.censor(time) : times.add(time);
@@ -151,16 +152,43 @@ bool Beliefs::has_just_ended(NodeId node, Tick end, Tick calm_since) const {
          end - ended->second < std::max(kGrace, (end - calm_since) / 2);
 }
 
+bool Beliefs::is_wrong(NodeId node, NodeId about) const {
+  if (node == about || is_silent_[node] || nodes_[about].is_absent || nodes_[about].is_leaving())
+    return false;
+  if (are_partial_ && nodes_[about].runs) return is_apart_[about] && !is_apart_[node];
+  return pair(node, about).is_known && pair(node, about).is_alive != nodes_[about].runs;
+}
+
 std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
   std::vector<NodeId> nodes;
-  if (nodes_[about].is_absent || nodes_[about].is_leaving()) return nodes;
-  const auto is_wrong = [&](NodeId node) {
-    if (are_partial_ && nodes_[about].runs) return is_apart_[about] && !is_apart_[node];
-    return pair(node, about).is_known && pair(node, about).is_alive != nodes_[about].runs;
-  };
   for (NodeId node = 0; node < count(); ++node)
-    if (node != about && nodes_[node].watches() && !is_silent_[node] && is_wrong(node)) nodes.push_back(node);
+    if (nodes_[node].watches() && is_wrong(node, about)) nodes.push_back(node);
   return nodes;
+}
+
+/// Call this when all nodes that are awake are right about a node. Ends the wait, and returns true, unless a
+/// paused node is still wrong. Its pause then does not count, but the time that it needs afterwards does.
+bool Beliefs::end_wait(NodeId about, Tick from, Tick now, measure::Tally& times,
+                       std::optional<Case>& longest) {
+  std::optional<Case>& of_awake = nodes_[about].of_awake;
+  Case wait = {nodes_[about].last_to_see, about, from, now};
+  if (of_awake && wait.node != kInitiator && wait.node != of_awake->node) {
+    const Node& last = nodes_[wait.node];
+    wait.paused = std::clamp<Duration>(last.back - std::max(last.paused, from), 0, now - from);
+  }
+  if (!of_awake || (wait.node != of_awake->node && wait.time() > of_awake->time())) of_awake = wait;
+  for (NodeId node = 0; node < count(); ++node)
+    if (nodes_[node].is_ready && nodes_[node].is_paused && is_wrong(node, about)) return false;
+  add(*std::exchange(of_awake, std::nullopt), false, times, longest);
+  return true;
+}
+
+/// Ends a wait, since the node that it is about has changed again.
+void Beliefs::break_off(NodeId about, Tick from, Tick now, measure::Tally& times,
+                        std::optional<Case>& longest) {
+  const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
+  const bool has_ended = of_awake && wrong_about(about).empty();
+  add(has_ended ? *of_awake : Case{kInitiator, about, from, now}, !has_ended, times, longest);
 }
 
 void Beliefs::find_parts() {
@@ -181,10 +209,9 @@ void Beliefs::look(Tick now) {
     const bool is_right = wrong_about(about).empty() && (!own.runs || own.watches());
     all_are_right &= is_right && !has_evicted_itself(about);
     if (own.runs) all_see_all &= is_right;
-    if (is_right && std::exchange(own.is_awaited, false) && is_watched)
-      add({own.last_to_see, about, own.killed, now}, false, waits_.detections, waits_.detection);
-    if (is_right && std::exchange(own.is_new, false))
-      add({own.last_to_see, about, own.joined, now}, false, waits_.joins, waits_.join);
+    if (is_right && own.is_awaited)
+      own.is_awaited = is_watched && !end_wait(about, own.killed, now, waits_.detections, waits_.detection);
+    if (is_right && own.is_new) own.is_new = !end_wait(about, own.joined, now, waits_.joins, waits_.join);
   }
   right_since_ = all_are_right ? std::min(right_since_, now) : kNever;
   if (!merge_) return;

@@ -89,6 +89,18 @@ class Beliefs {
  private:
   static constexpr Tick kLongAgo = -kGrace;
 
+  /// A wait, or a false death.
+  struct Case {
+    NodeId node = kInitiator;
+    NodeId about = kInitiator;
+    Tick from = 0;
+    Tick until = kNever;
+    std::string cause = {};  // of a merge
+    Duration paused = 0;     // for so long of that time, `node` could see nothing
+
+    Duration time() const { return until == kNever ? kNever : until - from - paused; }
+  };
+
   struct Node {
     bool runs = true;
     bool is_ready = false;
@@ -102,7 +114,9 @@ class Beliefs {
     Tick joined = kNever;    // when it started, if it came late and has not gone down since
     bool is_new = false;     // not all have seen that yet
     Tick stepped = kLongAgo;
-    Tick evicted = kNever;  // since when it no longer lists itself
+    Tick evicted = kNever;              // since when it no longer lists itself
+    Tick paused = kLongAgo;             // when its last pause began
+    std::optional<Case> of_awake = {};  // the wait until all had seen it but paused nodes
 
     bool is_leaving() const { return runs && left != kNever; }
     bool watches() const { return is_ready && !is_paused && !is_leaving(); }
@@ -119,15 +133,6 @@ class Beliefs {
     std::vector<Tick> returns = {};  // when it took the dead node for alive again
   };
 
-  /// A wait, or a false death.
-  struct Case {
-    NodeId node = kInitiator;
-    NodeId about = kInitiator;
-    Tick from = 0;
-    Tick until = kNever;
-    std::string cause = {};  // of a merge
-  };
-
   /// The figures, and the longest case of each wait.
   struct Waits {
     measure::Tally detections = {};
@@ -142,7 +147,10 @@ class Beliefs {
   Pair& pair(NodeId node, NodeId about) { return pairs_[std::size_t{node} * count() + about]; }
   const Pair& pair(NodeId node, NodeId about) const { return pairs_[std::size_t{node} * count() + about]; }
   bool is_excused(NodeId node, NodeId about, Tick now) const;
+  bool is_wrong(NodeId node, NodeId about) const;
   std::vector<NodeId> wrong_about(NodeId about) const;
+  bool end_wait(NodeId about, Tick from, Tick now, measure::Tally& times, std::optional<Case>& longest);
+  void break_off(NodeId about, Tick from, Tick now, measure::Tally& times, std::optional<Case>& longest);
   bool has_evicted_itself(NodeId node) const {
     return nodes_[node].watches() && nodes_[node].evicted != kNever;
   }
