@@ -110,7 +110,7 @@ struct Clients {
   std::optional<Duration> quiet = {};       ///< before the last read; nothing: longer if the program is slow
   std::optional<Duration> recheck =
       {};             ///< how soon a wait for servers asks them again; it ends rounds sooner
-  bool timed = true;  ///< another run, with more reads, measures latency
+  bool timed = true;  ///< more reads measure latency; for a Maelstrom program, in another run
   std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
   std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
   std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short

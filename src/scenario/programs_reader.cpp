@@ -152,7 +152,7 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   fields.read("budget", whole_number(1, kMostSteps, 100'000), clients.budget);
   fields.finish();
   if (top.find("nodes") == nullptr) top.refuse(*table, "needs [nodes]: only programs have clients");
-  for (const std::string_view key : {"count", "reads", "timed", "precision", "deltas"})
+  for (const std::string_view key : {"count", "reads", "deltas"})
     if (const Member* member = fields.find(key); member != nullptr && scenario.programs.server)
       fields.refuse(*member,
                     "is not for servers: \"write\" and \"read\" in [nodes] say what their clients do");

@@ -129,8 +129,9 @@ Drafted text_for_program(const InitOptions& options) {
     const std::optional<Probed> probed = probe_subject(command, options.subject);
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;
-    return {questions::toml_of(questions::row_named(row, probed->subject, options.seed), probed->subject),
-            ""};
+    questions::Row written = questions::row_named(row, probed->subject, options.seed);
+    written.test.is_timed |= probed->subject.is_polled();  // for check and compare
+    return {questions::toml_of(written, probed->subject), ""};
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
     return draft_description(command, server.ports, file);

@@ -184,7 +184,8 @@ std::vector<Explained> explained_keys() {
       {"clients", "quiet", "the time without faults and clients before the last read",
        "10s, and twice the deadline if that is not enough; up to 3m for servers"},
       {"clients", "timed",
-       "run each seed of a Maelstrom program a second time, with more reads, to measure latency",
+       "measure latency with more reads: of a server with \"every\" in \"read\", soon after it has worked; "
+       "of a Maelstrom program, in a second run of each seed",
        to_string(plain.clients.timed)},
       {"clients", "recheck",
        "how soon Hearsay asks servers again while it waits for them; a round ends once they have been right "

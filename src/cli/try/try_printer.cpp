@@ -147,6 +147,7 @@ std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
   };
   set("publish.deadline", row.test.deadline, written.test.deadline);
   set("clients.quiet", row.quiet(), written.quiet());
+  if (subject_.is_polled() && !row.test.is_timed) settings += " --set clients.timed=false";
   for (std::size_t i = 0; i < row.test.steps.size(); ++i) {
     const search::Step& step = row.test.steps[i];
     set(fmt::format("fault.{}.{}", step.name, faults::kind_named(step.kind).length_key), step.length(),

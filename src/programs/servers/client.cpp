@@ -41,6 +41,10 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 void ServerClient::observe(const history::Record& record) {
   bounds_.observe(record);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+  if (const auto* message = std::get_if<history::Message>(&record);
+      message != nullptr && message->what == history::Message::What::delivered && versions_ &&
+      versions_->watcher().last_asked(message->to) == cluster_.now())
+    versions_->stir(message->to);  // `woke` would miss it
   if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
     if (change->phase == history::Phase::idle)
       for (Watcher* watcher : watchers_) watcher->slow_down();
@@ -58,6 +62,12 @@ void ServerClient::observe(const history::Record& record) {
     requests_.hear_log(node, line->text);
   }
   for (Watcher* watcher : watchers_) watcher->hear(scenario::Ask::Form::log, line->node, line->text);
+}
+
+/// A read itself wakes the program, so a wake in the instant of a read does not count.
+void ServerClient::woke(NodeId first) {
+  for (NodeId node = first; versions_ && node < cluster_.end_of_machine(first); ++node)
+    if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
 }
 
 void ServerClient::hear_wire(NodeId node, std::string_view bytes) {

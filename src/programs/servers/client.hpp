@@ -30,6 +30,9 @@ class ServerClient final : public workload::Client {
   /// Bytes that the network delivered to a node.
   void hear_wire(NodeId node, std::string_view bytes);
 
+  /// The program on the machine of a node has worked.
+  void woke(NodeId first);
+
   /// Whether the last request to the node got no answer in time.
   bool is_mute(NodeId node) const { return requests_.has_timed_out(node); }
 

@@ -18,7 +18,8 @@ using history::Operation;
 
 Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
                    history::History& history)
-    : cluster_(cluster),
+    : scenario_(scenario),
+      cluster_(cluster),
       has_deletes_(scenario.programs.server.value().erase.has_value()),
       requests_(requests),
       history_(history),
@@ -67,6 +68,8 @@ Tick Versions::may_begin() const {
 
 void Versions::write(const Operation& operation) {
   history_.add(open_[operation.number] = operation);
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (watcher_.is_stirred(node)) stir(node);
   const scenario::Server& server = cluster_.server(operation.node);
   if (operation.deletes && !server.erase)
     return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
@@ -78,6 +81,7 @@ void Versions::write(const Operation& operation) {
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
                  failure);
         if (failure.empty()) {
+          stir(node);
           if (watcher_.watches(node) && !watcher_.ask(node).shows_own &&
               operation.purpose == history::Purpose::load &&
               history_.holdings().trail(static_cast<Slot>(operation.version - 1), node).seen == kNever)
@@ -110,6 +114,26 @@ void Versions::went_down(NodeId node) {
 
 // ---- Reads.
 
+void Versions::stir(NodeId node) {
+  const history::Holdings& holdings = history_.holdings();
+  if (!scenario_.clients.timed || !watcher_.watches(node) || watcher_.follows(node) ||
+      !history_.is_up(node) || history_.phase().phase >= history::Phase::read ||
+      holdings.holder(node).held >= holdings.versions())
+    return;
+  Slot youngest = holdings.versions() - 1;
+  while (youngest > 0 && holdings.trail(youngest, node).held) --youngest;
+  watcher_.stir(node, gap_of_reads(cluster_.run_time() - holdings.write(youngest).asked));
+}
+
+/// The least time between two reads of a node that lacks a version of this age. A latency is then at most 3 %
+/// too long. A large run has fewer reads, since each answer lists all versions.
+Duration Versions::gap_of_reads(Duration age) const {
+  constexpr Duration kOfNodeAndVersion = 5;
+  const auto size = static_cast<Duration>(scenario_.publish.versions * cluster_.nodes());
+  return std::max(age / 32,
+                  scenario_.clients.precision.value_or(std::max(kMillisecond, size * kOfNodeAndVersion)));
+}
+
 void Versions::see(const Matches& matches) {
   history::Sample sample = {cluster_.run_time(), matches.node, {}, matches.is_whole};
   for (std::size_t i = 0; i < matches.found.size(); ++i) {
@@ -127,7 +151,8 @@ void Versions::see(const Matches& matches) {
   has_read_ |= !sample.versions.empty();
   if (matches.is_whole) {
     sample.asked = matches.asked - cluster_.began();
-    sample.unchanged_until = std::exchange(answered_[matches.node], matches.asked) - cluster_.began();
+    const Tick before = std::exchange(answered_[matches.node], matches.asked);
+    sample.unchanged_until = (matches.stirred == kNever ? before : matches.stirred) - cluster_.began();
   }
   history_.add(std::move(sample));
 }

@@ -29,6 +29,10 @@ class Versions {
   void write(const history::Operation& operation);
   bool has_open_writes() const { return !open_.empty(); }
 
+  /// The node has worked, or has got a packet, so it may show more. If it lacks a version, a timed run reads
+  /// it soon, whatever "every" says. That gives true latencies.
+  void stir(NodeId node);
+
   /// The node's requests are cancelled by others.
   void went_down(NodeId node);
 
@@ -48,11 +52,12 @@ class Versions {
   void see(const Matches& matches);
   bool was_written(Version version, std::string_view key) const;
   void note_stray(NodeId node, const std::string& number);
+  Duration gap_of_reads(Duration age) const;
   bool needs_first_read(NodeId node) const;
   Tick followed_from(NodeId node) const;
 
+  const scenario::Scenario& scenario_;
   const Cluster& cluster_;
-
   bool has_deletes_;
   Requests& requests_;
   history::History& history_;

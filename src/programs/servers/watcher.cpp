@@ -68,8 +68,14 @@ void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text)
   }
 }
 
+void Watcher::stir(NodeId node, Duration gap) {
+  Watched& watched = nodes_[node];
+  watched.stirred = std::min(watched.stirred, cluster_.now());
+  watched.sooner = std::min(watched.sooner, std::max(cluster_.now(), last_asked(node) + gap));
+}
+
 Tick Watcher::due(NodeId node) const {
-  const Tick due = nodes_[node].due;
+  const Tick due = nodes_[node].due == kNever ? kNever : std::min(nodes_[node].due, nodes_[node].sooner);
   return due == kNever || follows(node) || nodes_[node].is_stale || !hooks_.wants || hooks_.wants(node)
              ? due
              : kNever;
@@ -100,10 +106,13 @@ void Watcher::act() {
 
 void Watcher::request(NodeId node) {
   Watched& watched = nodes_[node];
-  watched.due = kNever;
+  watched.due = watched.sooner = kNever;
   watched.is_open = true;
   watched.windows = {};
-  watched.answer = {.node = node, .is_whole = true, .asked = cluster_.now()};
+  watched.answer = {.node = node,
+                    .is_whole = true,
+                    .asked = cluster_.now(),
+                    .stirred = std::exchange(watched.stirred, kNever)};
   follow(node, cluster_.now());
   if (follows(node)) watched.failure.clear();
   if (hooks_.answered)
@@ -163,6 +172,10 @@ void Watcher::ended(NodeId node, const std::string& failure) {
   watched.due = cluster_.now() + (follows(node) ? kToFollowAgain : watched.is_stale ? 0 : period);
   follow(node, kNever);
   watched.failure = failure;
+  if (!failure.empty()) {
+    watched.stirred = std::min(watched.stirred, watched.answer.stirred);
+    watched.sooner = kNever;
+  }
   if (!failure.empty())
     last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
   else if (follows(node))

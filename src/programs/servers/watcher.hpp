@@ -26,6 +26,7 @@ struct Matches {
   bool is_gone = false;                ///< `gone` found it, not `match`
   Tick asked = 0;                      ///< on the clock of the machines
   std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them
+  Tick stirred = kNever;  ///< when `stir` was first called since the answer before; kNever: it was not
 };
 
 class Watcher {
@@ -60,6 +61,11 @@ class Watcher {
 
   /// A line of the node's log, or bytes that the network delivered to it.
   void hear(scenario::Ask::Form form, NodeId node, std::string_view text);
+
+  /// What the node shows may have changed. So it is asked again, at least `gap` after the last time.
+  void stir(NodeId node, Duration gap);
+  bool is_stirred(NodeId node) const { return nodes_[node].stirred != kNever; }
+  Tick last_asked(NodeId node) const { return nodes_[node].answer.asked; }
 
   /// When `act` next has something to ask.
   Tick next() const;
@@ -100,6 +106,8 @@ class Watcher {
   struct Watched {
     Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
     Tick since = kNever;
+    Tick stirred = kNever;
+    Tick sooner = kNever;   // when that makes the next request due
     bool is_open = false;   // a request
     bool is_stale = false;  // no request has begun and ended since `ask_again`
     std::string failure = {};

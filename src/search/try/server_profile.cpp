@@ -37,7 +37,7 @@ class ServerRows {
 
   std::vector<Row> all() {
     const bool is_one = subject_.has_one_process();
-    add("calm", "Nothing is wrong.", 10 * kSecond);
+    add("calm", "Nothing is wrong.", 10 * kSecond).test.is_timed = true;
     add("partition",
         is_one ? "Nothing reaches one node for about a minute."
                : "The cluster is split in two for about a minute.",
@@ -93,6 +93,7 @@ class ServerRows {
   Row& add(std::string_view name, const char* about, Duration during, std::vector<Step> steps = {},
            Duration writes = 20) {
     search::TestCase& test = rows_.emplace_back(Row{std::string(name), about, blank_}).test;
+    test.is_timed = !subject_.is_polled();  // those reads cost time
     test.length = during;
     test.steps = std::move(steps);
     test.versions = subject_.has_versions() ? static_cast<std::uint64_t>(writes) : 0;

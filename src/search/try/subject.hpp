@@ -36,6 +36,7 @@ struct Subject {
   bool has_versions() const { return file.publish.versions > 0; }
   bool has_members() const { return scenario::has_members(file); }
   bool has_one_process() const { return scenario::has_one_process(file); }
+  bool is_polled() const { return server() && server()->read && server()->read->every > 0; }
   bool has_agree() const { return server() && server()->agree; }
   bool has_invariants() const { return server() && !server()->invariants.empty(); }
   bool is_map() const { return workload == scenario::kWorkloadOfMaps; }

@@ -46,7 +46,7 @@ search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
       blank_test(subject, 1), subject.file,  subject.profile().scale(),
       subject.nodes,          subject.crash, !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
   menu.blank.quiet = subject.profile().quiet;
-  if (!subject.server()) menu.blank.is_timed = false;
+  if (!subject.server() || subject.is_polled()) menu.blank.is_timed = false;
   if (!subject.server() && subject.keys.find("time") == nullptr)
     menu.blank.set_text("nodes", "time", "virtual");
   search::add_ways(menu, traffic, [&subject](search::TestCase test) {
