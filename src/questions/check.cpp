@@ -10,6 +10,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "programs/checks/kinds.hpp"
 #include "questions/earlier_presets.hpp"
 #include "results/report/result_tables.hpp"
 #include "results/verdict/change.hpp"
@@ -233,6 +234,27 @@ std::optional<measure::Outcome> measure_sides(runner::Runner& runner, Comparison
   return now;
 }
 
+/// Says which figures of traffic the earlier side lacks. Empty if it has all.
+std::string lacking_traffic(const Comparison& work, const measure::Outcome& now) {
+  std::vector<std::string_view> labels;
+  for (const checks::Figure* figure : checks::figures())
+    if (figure->is_traffic && now.programs && now.programs->tally_of(figure->name) &&
+        !work.before->figures.named.contains(std::string(figure->name)))
+      labels.push_back(figure->label);
+  return labels.empty() ? ""
+                        : fmt::format("not compared, since the baseline lacks them: {}; --update adds them",
+                                      fmt::join(labels, ", "));
+}
+
+/// Why the reads of a server are too coarse to show a change of latency. Empty if they are not.
+std::string coarse_reads(const Scenario& scenario, const measure::Outcome& now) {
+  const std::optional<Duration> median = measure::latency(measure::summarize(now), 0.5);
+  const bool is_by_choice =
+      scenario.programs.server && (!scenario.clients.timed || scenario.clients.precision);
+  return is_by_choice && median && now.programs.value().precision > *median / 10 ? verdict::why_unsure(now)
+                                                                                 : "";
+}
+
 /// `error`: the probability of a false alarm that each figure may have.
 report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
                            double error) {
@@ -248,6 +270,8 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     check.reasons.push_back(outsiders + ", so these runs are not judged; keep other clients away");
     return check;
   }
+  if (std::string lacking = lacking_traffic(work, now); !lacking.empty())
+    check.told.push_back(std::move(lacking));
   check.changes = changes_since(before, work.before->keys, check.result, error);
   if (asks_the_same(work.before->keys, work.keys))
     std::ranges::move(verdict::no_longer_judged(before, now), std::back_inserter(check.changes));
@@ -257,7 +281,8 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
   }
   for (std::string& line : no_longer_held(work, check.result.judgement))
     check.reasons.push_back(std::move(line));
-  const std::string unsure = not_sure_yet(work, check.changes, verdict::least_runs(error), now);
+  std::string unsure = not_sure_yet(work, check.changes, verdict::least_runs(error), now);
+  if (unsure.empty()) unsure = coarse_reads(work.scenario, now);
   if (!unsure.empty()) check.reasons.push_back(unsure);
   check.verdict = check.reasons.empty() ? Verdict::pass : Verdict::inconclusive;
   constexpr std::uint32_t kFew = 200;

@@ -92,7 +92,7 @@ struct FieldName {
   std::string_view name;
 };
 
-constexpr std::array<FieldName, 11> kFieldsOfMessages = {{{"sent"},
+constexpr std::array<FieldName, 12> kFieldsOfMessages = {{{"sent"},
                                                           {"delivered"},
                                                           {"dropped"},
                                                           {"failed"},
@@ -101,6 +101,7 @@ constexpr std::array<FieldName, 11> kFieldsOfMessages = {{{"sent"},
                                                           {"delayed"},
                                                           {"rejected"},
                                                           {"foreign"},
+                                                          {"bytes"},
                                                           {"per_version"},
                                                           {"redundancy"}}};
 constexpr std::array<FieldName, 2> kFieldsOfFaults = {{{"hit"}, {"eligible"}}};

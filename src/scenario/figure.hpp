@@ -19,7 +19,7 @@ struct Figure {
   };
 
   /// Which part of a tally is the figure, within a run and over several runs.
-  enum class Total : std::uint8_t { sum, greatest };
+  enum class Total : std::uint8_t { sum, greatest, mean };
 
   /// When it must be 0, unless the scenario expects something else. More is worse for every figure.
   enum class Zero : std::uint8_t {
@@ -56,7 +56,8 @@ struct Figure {
   Duration (*precision)(const Scenario& scenario) = nullptr;  ///< by how much a time may be too long
 
   std::string_view word = {};  ///< an expectation that says alone that it is 0: "converged"
-  bool may_pay = false;        ///< more of it is not worse if versions spread better
+  bool is_traffic = false;     ///< more of it is not worse if that brings a gain
+  int rank = 0;                ///< a narrow table leaves out the highest rank first; 0: never
 
   /// No key of a description asks for it. So its default expectation counts only if the run can judge it.
   bool is_optional = false;

@@ -23,7 +23,8 @@ const std::vector<Kind>& kinds() {
                                           ROW(rest),       ROW(growth),     ROW(duplicates),
                                           ROW(progress),   ROW(invariants), ROW(lasting_invariants),
                                           ROW(bystanders), ROW(restarts),   ROW(detectors),
-                                          ROW(owners),     ROW(actions),    ROW(warning_actions)};
+                                          ROW(owners),     ROW(actions),    ROW(warning_actions),
+                                          ROW(load)};
 #undef ROW
   return table;
 }

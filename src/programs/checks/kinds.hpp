@@ -2,6 +2,7 @@
 
 // The table of checks: one file each, and one row in kinds.cpp.
 
+#include <cmath>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -22,7 +23,9 @@ const Figure* figure_named(std::string_view name);
 
 /// The part of a tally that is the figure. Of a share, this is the count; see `share_of`.
 inline std::int64_t value_of(const Figure& figure, const measure::Tally& tally) {
-  return figure.total == Figure::Total::sum ? tally.sum : tally.greatest;
+  if (figure.total == Figure::Total::mean && tally.count > 1)
+    return std::llround(static_cast<double>(tally.sum) / static_cast<double>(tally.count));
+  return figure.total == Figure::Total::greatest ? tally.greatest : tally.sum;
 }
 inline double share_of(const measure::Tally& tally) {
   return tally.count == 0 ? 0 : static_cast<double>(tally.sum) / static_cast<double>(tally.count);

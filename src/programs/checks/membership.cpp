@@ -106,6 +106,7 @@ Kind membership() {
     figure.zero = Figure::Zero::never;
     figure.story = Story::members;
     figure.label = figure.name;
+    figure.rank = 1;
     figure.precision = scenario::period_of_members;
     return figure;
   };

@@ -126,7 +126,8 @@ Kind rest() {
                    .meaning = "the packets of servers in the last 10 s of a run, when they should be at rest",
                    .zero = Figure::Zero::never,
                    .label = "packets at rest",
-                   .may_pay = true},
+                   .is_traffic = true,
+                   .rank = 8},
                   of_usage(
                       wished(kRestless,
                              "1 if servers send far more than without faults, for minutes after all is well",

@@ -226,6 +226,7 @@ struct Message {
   std::string_view line = {};            ///< if it is delivered: the whole message as JSON
   const nlohmann::json* body = nullptr;  ///< if it is sent, and the transport can read it
   std::size_t bytes = 0;                 ///< of a packet that is sent
+  bool opens = false;                    ///< that packet opens a connection
 
   Fate damaged_by = kGoesOn;  ///< if it is delivered: the fault that changed its bytes
 };

@@ -103,9 +103,11 @@ std::uint16_t Streams::folded(std::uint16_t port) const {
 }
 
 Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Verdict()>& judge) {
+  bool opens = false;
   if (packet.syn && packet.acknowledged == 0) {
     std::unique_ptr<Connection>& known = connections_[{packet.from, packet.to}];
-    if (known == nullptr || known->first != packet.sequence)
+    opens = known == nullptr || known->first != packet.sequence;
+    if (opens)
       known = std::make_unique<Connection>(
           Connection{packet.sequence, packet.to.port, RequestParser(options_.keeps_bodies)});
   }
@@ -118,7 +120,7 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
   Connection& connection = *found->second;
   Stream& own = is_up ? connection.up : connection.down;
   Stream& other = is_up ? connection.down : connection.up;
-  Reading reading = {.is_of_opener = is_up};
+  Reading reading = {.is_of_opener = is_up, .opens = opens};
   if (!packet.is_resent && !packet.bytes.empty()) {
     if (is_up)
       reading.is_cut = !read_requests(connection, packet, judge);

@@ -38,6 +38,7 @@ class Streams {
     bool is_http = false;
     std::optional<bool> is_of_opener =
         {};               ///< whether its sender opened the connection; nothing: that is not known
+    bool opens = false;   ///< it is the first SYN of its connection
     bool is_cut = false;  ///< the packet must not go on
     std::vector<std::string> bodies = {};  ///< of the requests whose last byte this packet acknowledges
   };

@@ -59,6 +59,7 @@ class Packets final : public Transport {
   void advance() override { wires_.advance(cluster_.now()); }
   void deliver() override { wires_.deliver(cluster_.now()); }
   void collect() override { wires_.collect(cluster_.now()); }
+  void woke(NodeId node) override { client_.woke(node); }
 
   /// Servers send all the time, and seldom write to a file. So every second kill waits for a file.
   Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
@@ -149,29 +150,32 @@ class Packets final : public Transport {
   Wires::Hooks hooks(const Parts& parts) {
     using What = history::Message::What;
     history::History& history = parts.history;
-    Wires::Hooks hooks = {
-        .is_up = [this](NodeId node) { return cluster_.runs(node); },
-        .sent =
-            [this, &history](NodeId from, NodeId to, std::size_t bytes) {
-              if (bytes > 0 && from != kInitiator) spoke_[from] = cluster_.now();
-              history.add(history::Message{
-                  .at = cluster_.run_time(), .from = from, .to = to, .what = What::sent, .bytes = bytes});
-            },
-        .arrived =
-            [this, &history](NodeId from, NodeId to, Fate damaged_by) {
-              history.add(history::Message{.at = cluster_.run_time(),
-                                           .from = from,
-                                           .to = to,
-                                           .what = What::delivered,
-                                           .damaged_by = damaged_by});
-            },
-        .lost =
-            [this, &history](NodeId from, NodeId to, std::size_t fault) {
-              history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
-                                           static_cast<Fate>(fault + 1)});
-            },
-        .inspector = &parts.inspector,
-        .date = cluster_.date()};
+    Wires::Hooks hooks = {.is_up = [this](NodeId node) { return cluster_.runs(node); },
+                          .sent =
+                              [this, &history](NodeId from, NodeId to, std::size_t bytes, bool opens) {
+                                if (bytes > 0 && from != kInitiator) spoke_[from] = cluster_.now();
+                                history.add(history::Message{.at = cluster_.run_time(),
+                                                             .from = from,
+                                                             .to = to,
+                                                             .what = What::sent,
+                                                             .bytes = bytes,
+                                                             .opens = opens});
+                              },
+                          .arrived =
+                              [this, &history](NodeId from, NodeId to, Fate damaged_by) {
+                                history.add(history::Message{.at = cluster_.run_time(),
+                                                             .from = from,
+                                                             .to = to,
+                                                             .what = What::delivered,
+                                                             .damaged_by = damaged_by});
+                              },
+                          .lost =
+                              [this, &history](NodeId from, NodeId to, std::size_t fault) {
+                                history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
+                                                             static_cast<Fate>(fault + 1)});
+                              },
+                          .inspector = &parts.inspector,
+                          .date = cluster_.date()};
     if (scenario::form_of_read(parts.scenario) == "wire")
       hooks.payload = [this](NodeId to, std::string_view bytes) { client_.hear_wire(to, bytes); };
     return hooks;

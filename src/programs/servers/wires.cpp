@@ -110,6 +110,7 @@ void Wires::send(Packet packet, Tick now) {
   is_addressed_[link.to] = true;
   const bool is_judged = between && now >= began_;
   Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
+  bool opens = false;
   if (journal_.is_on()) journal_.capture(packet, hooks_.date + now);
   if (packet.protocol == host::net::Protocol::tcp) {
     const std::string whole = journal_.is_on() ? packet.bytes : "";
@@ -122,6 +123,7 @@ void Wires::send(Packet packet, Tick now) {
       journal_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
                          {link.from, link.to, run_time(now)});
     if (reading.is_cut) return cut(packet, link, now);
+    opens = reading.opens;
     if (reading.is_of_opener) traffic.opener = *reading.is_of_opener ? link.from : link.to;
     traffic.unit = reading.is_http ? Traffic::Unit::http_packet : Traffic::Unit::packet;
   }
@@ -132,7 +134,7 @@ void Wires::send(Packet packet, Tick now) {
   batch_.carry(traffic);
   batch_.weigh(carried_[what].packet.bytes.size());
   const auto sent = [&](const Batch& batch) {
-    note_sent(batch);
+    note_sent(batch, opens && batch.copy() == 0);
     if (journal_.is_on()) {
       const std::uint64_t number = journal_.add(carried_[what].packet, {link.from, link.to, run_time(now)},
                                                 batch.copy() != 0, batch.fate()[0]);
@@ -195,10 +197,10 @@ void Wires::cut(const Packet& packet, const Link& link, Tick now) {
   send_unjudged(host::net::reset_in_answer_to(packet), link.back(), now);
 }
 
-void Wires::note_sent(const Batch& batch) {
+void Wires::note_sent(const Batch& batch, bool opens) {
   ledger_.sent(batch, {});
   const Fate fate = batch.fate()[0];
-  if (hooks_.sent) hooks_.sent(batch.from()[0], batch.to()[0], batch.bytes());
+  if (hooks_.sent) hooks_.sent(batch.from()[0], batch.to()[0], batch.bytes(), opens);
   if (fate != kGoesOn && hooks_.lost) hooks_.lost(batch.from()[0], batch.to()[0], fate - std::size_t{1});
   const Traffic::Unit unit = batch.traffic().unit;
   events_.add({.at = batch.at()[0],

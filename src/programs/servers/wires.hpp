@@ -38,7 +38,7 @@ class Wires {
     std::function<bool(NodeId node)> is_up = {};
 
     /// From time 0 on: a packet left, and a packet arrived at a node that is up.
-    std::function<void(NodeId from, NodeId to, std::size_t bytes)> sent = {};
+    std::function<void(NodeId from, NodeId to, std::size_t bytes, bool opens)> sent = {};
     std::function<void(NodeId from, NodeId to, Fate damaged_by)> arrived = {};
 
     /// A fault took a packet, a request or a response. `fault` is an index into the evidence.
@@ -121,7 +121,7 @@ class Wires {
   void address(Content what, const Link& link, Series series, Tick now);
   void send_unjudged(Packet packet, const Link& link, Tick now);
   void cut(const Packet& packet, const Link& link, Tick now);
-  void note_sent(const Batch& batch);
+  void note_sent(const Batch& batch, bool opens = false);
   void leave(const Batch& batch, Tick now);
   void leave_late(const Batch& held, Tick now);
   void enqueue(const Arrival& arrival, Tick at);

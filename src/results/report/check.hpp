@@ -31,6 +31,9 @@ struct Checks {
 /// "commit rate", "p50", "messages a run".
 std::string name(const verdict::Change& change);
 
+/// "99.8%", "200ms" or "never": `before` or `now` of a change.
+std::string shown_value(const verdict::Change& change, double value);
+
 /// "commit rate: 99.8% before, 97.1% now".
 std::string change_text(const verdict::Change& change);
 

@@ -17,24 +17,6 @@ namespace {
 
 using verdict::Change;
 
-std::string shown_value(const Change& change, double value) {
-  switch (change.of) {
-    case Change::Of::share:
-      return rounded_share(value);
-    case Change::Of::latency:
-      return value >= static_cast<double>(kNever) ? "lost" : rounded_duration(static_cast<Duration>(value));
-    case Change::Of::wait:
-      return value >= static_cast<double>(kNever) ? "never" : rounded_duration(static_cast<Duration>(value));
-    case Change::Of::expectation:
-    case Change::Of::unjudged:
-      return "-";
-    case Change::Of::count:
-    case Change::Of::messages:
-      break;
-  }
-  return rounded_number(value);
-}
-
 Table table_of(const std::vector<Check>& checks, const TextStyle& style) {
   Table table({{"verdict", Align::left},
                {"scenario", Align::left, 1},
@@ -103,6 +85,24 @@ std::vector<std::string> to_see(const Checks& checks) {
 }
 
 }  // namespace
+
+std::string shown_value(const Change& change, double value) {
+  switch (change.of) {
+    case Change::Of::share:
+      return rounded_share(value);
+    case Change::Of::latency:
+      return value >= static_cast<double>(kNever) ? "lost" : rounded_duration(static_cast<Duration>(value));
+    case Change::Of::wait:
+      return value >= static_cast<double>(kNever) ? "never" : rounded_duration(static_cast<Duration>(value));
+    case Change::Of::expectation:
+    case Change::Of::unjudged:
+      return "-";
+    case Change::Of::count:
+    case Change::Of::messages:
+      break;
+  }
+  return rounded_number(value);
+}
 
 std::string name(const Change& change) {
   if (change.subject == "commit_rate") return "commit rate";

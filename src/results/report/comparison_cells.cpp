@@ -96,11 +96,8 @@ std::vector<const checks::Figure*> figures_in(const Comparison& comparison) {
 }
 
 std::string legend_of_servers() {
-  std::string labels;
-  for (const checks::Figure* figure : checks::figures())
-    if (figure->is_compared()) labels += fmt::format("{}{}", labels.empty() ? "" : ", ", figure->label);
-  labels.replace(labels.rfind(','), 1, " or");
-  return wrapped(fmt::format("For servers, 10 % of {} count; messages do not.", labels), 0, 80) + '\n';
+  return "For servers, 10 % of a time or a count matter. Their traffic is worse only if\n"
+         "it brings no gain. Their messages are not judged, since runs differ in length.\n";
 }
 
 bool has_versions(const Comparison& comparison) {
@@ -187,10 +184,15 @@ std::vector<Table::Column> columns(const Comparison& comparison) {
                            {"p90", Align::right, 8},
                            {"p99", Align::right, 1},
                            {"coverage", Align::right, 8},
-                           {"per version", Align::right, 2},
-                           {"difference", Align::right, 5}});
-  for (const checks::Figure* figure : figures_in(comparison))
-    all.push_back({std::string(figure->label), Align::right});
+                           {"per version", Align::right, figures_in(comparison).empty() ? 2 : 9},
+                           {"difference", Align::right, figures_in(comparison).empty() ? 5 : 7}});
+  for (const checks::Figure* figure : figures_in(comparison)) {
+    const auto decides = [figure](const Row& row) {
+      return row.standing && row.standing->in == figure->name;
+    };
+    all.push_back({std::string(figure->label), Align::right,
+                   std::ranges::any_of(comparison.rows, decides) ? 0 : figure->rank});
+  }
   all.push_back({"", Align::left});
   return all;
 }

@@ -48,13 +48,26 @@ std::string in_colour(const Row& row, const std::string& text, const TextStyle& 
                   text, style);
 }
 
+/// A line that says how many runs would show a difference, if the rows have fewer.
+std::string too_few_runs(const Comparison& comparison) {
+  const Result& first = comparison.rows.front().result;
+  if (first.outcome.interrupted) return "";
+  const std::size_t tests = verdict::count_changes(verdict::figures_of(first.scenario, first.outcome)) *
+                            std::max<std::size_t>(comparison.rows.size() - 1, 1);
+  const std::uint64_t least = verdict::least_runs(verdict::kFalseAlarm / static_cast<double>(tests));
+  return first.outcome.runs >= least
+             ? ""
+             : fmt::format("So few runs show no sure difference; give --repeat {} or more.\n", least);
+}
+
 std::string with_plot(const Comparison& comparison, const TextStyle& style, std::size_t steps) {
   std::vector<Table::Column> all = columns(comparison);
   const bool any_bad = std::ranges::any_of(
       comparison.rows, [](const Row& row) { return good_runs(row.result) < row.result.outcome.runs; });
   if (any_bad) all.insert(all.end() - 1, {"good runs", Align::right});
   if (has_versions(comparison))
-    all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, 3});
+    all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left,
+                               figures_in(comparison).empty() ? 3 : 7});
   Table table(all);
   for (const Row& row : comparison.rows) {
     std::vector<std::string> line = cells(comparison, row);
@@ -69,7 +82,10 @@ std::string with_plot(const Comparison& comparison, const TextStyle& style, std:
          (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
          legend(text.find("  interval") != std::string::npos) +
          (!figures_in(comparison).empty()
-              ? legend_of_servers() + "Their times are the longest of all runs, and their counts the sum.\n"
+              ? legend_of_servers() +
+                    "Their times are the longest of all runs. Packets, bytes and connections are the\nmean "
+                    "of a run under load; other counts are the sum of all runs.\n" +
+                    too_few_runs(comparison)
               : "");
 }
 

@@ -10,6 +10,8 @@
 
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "programs/checks/kinds.hpp"
+#include "results/report/check.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/next_setting.hpp"
 #include "results/report/result_tables.hpp"
@@ -145,6 +147,67 @@ std::string subject_of(const Comparison& comparison) {
   return text;
 }
 
+/// The changes for which a row is worse than the reference.
+std::vector<verdict::Change> losses_of(const Row& row) {
+  std::vector<verdict::Change> all = row.standing ? row.standing->changes : std::vector<verdict::Change>();
+  std::erase_if(all, [](const verdict::Change& each) {
+    return !each.worse || each.of == verdict::Change::Of::expectation;
+  });
+  return all;
+}
+
+/// A figure of one run: the mean of a count, or the longest time.
+std::optional<double> plotted(const checks::Figure& figure, const Row& row) {
+  const std::optional<measure::Tally> tally = tally_of(figure, row);
+  if (!tally || tally->count == 0 || tally->greatest == kNever) return {};
+  return figure.unit == checks::Figure::Unit::time
+             ? static_cast<double>(tally->greatest)
+             : static_cast<double>(tally->sum) / row.result.outcome.runs;
+}
+
+/// The four figures that say most: those in which some row is worse, and then those that tables never leave
+/// out.
+std::vector<const checks::Figure*> figures_to_plot(const Comparison& comparison) {
+  std::vector<const checks::Figure*> all = figures_in(comparison);
+  std::erase_if(all, [&](const checks::Figure* figure) {
+    return std::ranges::none_of(comparison.rows,
+                                [figure](const Row& row) { return plotted(*figure, row).has_value(); });
+  });
+  std::ranges::stable_sort(all, {}, [&](const checks::Figure* figure) {
+    const auto is_worse = [figure](const Row& row) {
+      return std::ranges::count(losses_of(row), figure->name, &verdict::Change::subject) > 0;
+    };
+    return std::pair(figure->rank > 0 && std::ranges::none_of(comparison.rows, is_worse), figure->rank);
+  });
+  all.resize(std::min<std::size_t>(all.size(), 4));
+  return all;
+}
+
+/// Makes the last row that is worse the headline, preferably one of the first line. Returns whether there is
+/// one.
+bool tell_worse_row(const Comparison& comparison, const std::string& key, Slide& slide) {
+  const Row* worse = nullptr;
+  const auto is_first = [&](const Row& row) {
+    return line_of(comparison, row, key) == line_of(comparison, comparison.rows.front(), key);
+  };
+  for (const Row& row : comparison.rows)
+    if (!losses_of(row).empty() && (worse == nullptr || is_first(row) || !is_first(*worse))) worse = &row;
+  if (worse == nullptr) return false;
+  std::vector<std::string> losses;
+  for (const verdict::Change& each : losses_of(*worse))
+    losses.push_back(fmt::format("{} {}, not {}", name(each), shown_value(each, each.now),
+                                 shown_value(each, each.before)));
+  const std::string value = value_in(comparison, *worse, key);
+  slide.headline =
+      fmt::format("Worse {}: {}", key.empty() ? "in " + value : "at " + named(key, value), losses.front());
+  if (slide.lines.size() > 1)
+    slide.below = "The headline is about " + line_of(comparison, *worse, key) + ". ";
+  losses.resize(std::min<std::size_t>(losses.size(), 5));
+  if (losses.size() > 1)
+    slide.below += fmt::format("Also: {}. ", fmt::join(losses.begin() + 1, losses.end(), "; "));
+  return true;
+}
+
 /// "99% of versions commit" for `commit_rate >= 99%`; all else as it is written.
 std::string in_words(const std::string& condition) {
   constexpr std::string_view kRate = "commit_rate >= ";
@@ -183,35 +246,45 @@ Slide slide_of(const Comparison& comparison) {
   values.reserve(comparison.rows.size());
   for (const Row& row : comparison.rows) values.push_back(value_in(comparison, row, key));
   const Axis axis(values);
+  const std::vector<const checks::Figure*> figures = figures_to_plot(comparison);
+  for (const checks::Figure* figure : figures) {
+    const bool is_time = figure->unit == checks::Figure::Unit::time;
+    slide.panels.push_back({fmt::format("{}{}", figure->label, is_time ? ", at most" : " a run"), is_time});
+  }
+  slide.has_rate = has_versions(comparison);
+
   std::vector<std::string> of_first;
   for (const Row& row : comparison.rows) {
     const verdict::CommitRate rate(row.result.outcome);
-    if (!rate.value()) continue;
+    if (!rate.value() && slide.has_rate) continue;
     const std::string name = line_of(comparison, row, key);
     auto line = std::ranges::find(slide.lines, name, &Slide::Line::name);
     if (line == slide.lines.end()) line = slide.lines.insert(line, {name});
     const measure::Summary summary = measure::summarize(row.result.outcome);
-    line->points.push_back({axis.position(value_in(comparison, row, key)), *rate.value(), rate.interval(),
-                            latency(summary, 0.5), latency(summary, 0.99)});
+    line->points.push_back({axis.position(value_in(comparison, row, key)), rate.value().value_or(0),
+                            rate.interval(), latency(summary, 0.5), latency(summary, 0.99)});
+    for (const checks::Figure* figure : figures) line->points.back().figures.push_back(plotted(*figure, row));
     if (line == slide.lines.begin()) of_first.push_back(value_in(comparison, row, key));
   }
   slide.axis = axis_name(key);
   slide.ticks = axis.ticks();
   if (slide.lines.empty()) {
-    slide.headline = has_versions(comparison) ? "Nothing was measured"
-                                              : "A slide shows versions, and these rows have none";
+    slide.headline = "Nothing was measured";
     return slide;
   }
   if (slide.lines.size() == 1) slide.lines.front().name.clear();
-  const scenario::Scenario& scenario = comparison.rows.front().result.scenario;
   slide.scenario = subject_of(comparison);
-  if (axis.is_numeric()) slide.bend = bend_of(slide.lines.front().points, of_first);
-  const bool all = scenario.cluster.commit == scenario::CommitRule::all;
-  slide.headline = ends_of(slide, key, of_first, all ? "reach all nodes" : "reach all nodes that are up");
-  if (!slide.lines.front().name.empty())
-    slide.below = "The headline is about " + slide.lines.front().name + ". ";
-  slide.below += next_setting(comparison, key);
-  slide.below += "Bars: the true rate lies there in 19 of 20 cases.";
+  if (axis.is_numeric() && figures.empty()) slide.bend = bend_of(slide.lines.front().points, of_first);
+  if (figures.empty() || !tell_worse_row(comparison, key, slide)) {
+    const bool all = comparison.rows.front().result.scenario.cluster.commit == scenario::CommitRule::all;
+    slide.headline = slide.has_rate ? ends_of(slide, key, of_first,
+                                              all ? "reach all nodes" : "reach all nodes that are up")
+                                    : "No row is surely worse than the reference";
+    if (slide.has_rate && !slide.lines.front().name.empty())
+      slide.below = "The headline is about " + slide.lines.front().name + ". ";
+  }
+  if (slide.has_rate)
+    slide.below += next_setting(comparison, key) + "Bars: the true rate lies there in 19 of 20 cases.";
   return slide;
 }
 

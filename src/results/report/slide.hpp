@@ -21,6 +21,13 @@ struct Slide {
     verdict::Interval interval;        ///< the true rate lies there in 19 of 20 cases
     std::optional<Duration> p50 = {};  ///< of the commit latency; nothing: it falls on a lost version
     std::optional<Duration> p99 = {};
+    std::vector<std::optional<double>> figures =
+        {};  ///< one for each panel; nothing: it is unknown or infinite
+  };
+  /// A small plot of a figure of servers.
+  struct Panel {
+    std::string title;
+    bool is_time;
   };
   struct Line {
     std::string name;  ///< "gossip.fanout 4"; empty: there is only one line
@@ -44,8 +51,10 @@ struct Slide {
   std::vector<Tick> ticks = {};
   std::optional<Break> breaking = {};
   std::string measures = "versions that commit";
-  std::string scenario = {};      ///< "loss-30, 50 nodes"; empty: not shown
-  std::optional<Tick> bend = {};  ///< where the first line bends, and a text that says so
+  std::string scenario = {};       ///< "loss-30, 50 nodes"; empty: not shown
+  std::optional<Tick> bend = {};   ///< where the first line bends, and a text that says so
+  std::vector<Panel> panels = {};  ///< at most four
+  bool has_rate = true;            ///< else it has only panels
 };
 
 Slide slide_of(const Comparison& comparison);

@@ -18,6 +18,7 @@ namespace {
 
 constexpr double kLeft = 112;
 constexpr double kRight = 1500;
+constexpr double kMiddle = 720;  // where panels begin, if they stand beside the rate
 constexpr double kTop = 270;
 constexpr double kBottom = 770;
 constexpr double kRateBottom = 490;  // if the latency stands below the rate
@@ -46,21 +47,6 @@ constexpr std::string_view kStyle = R"(<style>
 </style>
 )";
 
-std::string markup(std::string_view text) {
-  std::string safe;
-  for (const char letter : xml_text(text)) {
-    if (letter == '&')
-      safe += "&amp;";
-    else if (letter == '<')
-      safe += "&lt;";
-    else if (letter == '>')
-      safe += "&gt;";
-    else
-      safe += letter;
-  }
-  return safe;
-}
-
 std::string text_at(double x, double y, std::string_view anchor, std::string_view text) {
   return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" text-anchor=\"{}\">{}</text>\n", x, y, anchor,
                      markup(text));
@@ -80,18 +66,36 @@ std::string paragraph(std::string_view kind, double& y, double height, std::size
   return svg;
 }
 
+/// The top of an axis that shows this value: an even number of round steps.
+std::int64_t round_top(double value) {
+  for (std::int64_t power = 1;; power *= 10)
+    for (const std::int64_t factor : {2, 4, 6, 8, 10})
+      if (static_cast<double>(factor * power) >= value) return factor * power;
+}
+
+/// "400k", for a round number.
+std::string short_number(std::int64_t number) {
+  if (number >= 1'000'000) return fmt::format("{}M", number / 1'000'000);
+  return number >= 10'000 ? fmt::format("{}k", number / 1'000) : std::to_string(number);
+}
+
 /// Maps values to positions in the picture.
 class Scale {
  public:
-  explicit Scale(const Slide& slide) : right_(slide.lines.size() > 1 ? kRight - 260 : kRight - 40) {
+  /// For a plot between two places. `margin` stays free at its right.
+  Scale(const Slide& slide, double left, double right, double margin)
+      : left_(left), right_(right), margin_(margin) {
     for (const Slide::Line& line : slide.lines)
       for (const Slide::Point& point : line.points) take(point.x);
     for (const Slide::Tick& tick : slide.ticks) take(tick.x);
     for (const Slide::Line& line : slide.lines)
       for (const Slide::Point& point : line.points)
         for (const auto& shown : {point.p50, &line == &slide.lines.front() ? point.p99 : std::nullopt})
-          if (shown) fit(*shown);
+          if (shown) longest_ = std::max(longest_, round_top(static_cast<double>(*shown)));
   }
+
+  double left() const { return left_; }
+  double right() const { return right_; }
 
   /// The top of the axis of latency: an even number of round steps. 0: the picture has no latency.
   Duration longest() const { return longest_; }
@@ -106,45 +110,34 @@ class Scale {
   }
 
   double operator()(double x) const {
-    return greatest_ > least_ ? kLeft + 40 + (x - least_) / (greatest_ - least_) * (right_ - kLeft - 40)
-                              : (kLeft + right_) / 2;
+    return greatest_ > least_
+               ? left_ + 40 + (x - least_) / (greatest_ - least_) * (right_ - margin_ - left_ - 40)
+               : (left_ + right_ - margin_) / 2;
   }
 
  private:
-  void fit(Duration latency) {
-    for (Duration power = 1; longest_ < std::max<Duration>(latency, 1); power *= 10)
-      for (const Duration factor : {2, 4, 6, 8, 10})
-        if (longest_ < std::max<Duration>(latency, 1)) longest_ = std::max(longest_, factor * power);
-  }
-
   void take(double x) {
     least_ = empty_ ? x : std::min(least_, x);
     greatest_ = empty_ ? x : std::max(greatest_, x);
     empty_ = false;
   }
 
-  double right_;  // the names of lines are right of this
+  double left_;
+  double right_;
+  double margin_;
   bool empty_ = true;
   double least_ = 0;
   double greatest_ = 0;
   Duration longest_ = 0;
 };
 
-std::string frame(const Slide& slide, const Scale& scale) {
+std::string gridline(const Scale& scale, double y, const std::string& text) {
+  return fmt::format("<path class=\"grid\" d=\"M{} {:.1f}H{}\"/>\n", scale.left(), y, scale.right()) +
+         text_at(scale.left() - 12, y + 8, "end", text);
+}
+
+std::string ticks_of(const Slide& slide, const Scale& scale) {
   std::string svg;
-  const auto add_gridline = [&svg](double y, const std::string& text) {
-    svg += fmt::format("<path class=\"grid\" d=\"M{} {:.1f}H{}\"/>\n", kLeft, y, kRight);
-    svg += text_at(kLeft - 12, y + 8, "end", text);
-  };
-  for (int percent = 0; percent <= 100; percent += scale.longest() > 0 ? 50 : 25)
-    add_gridline(scale.of_rate(percent / 100.0), fmt::format("{}%", percent));
-  if (scale.longest() > 0) {
-    for (const Duration latency : {Duration{0}, scale.longest() / 2, scale.longest()})
-      add_gridline(scale.of_latency(latency), format_duration(latency));
-    svg += text_at(kLeft, kLatencyTop - 26, "start",
-                   "commit latency: p50, and p99 dotted. A line ends where too many versions are lost");
-  }
-  svg += text_at(kLeft, kBottom + 78, "start", slide.scenario);
   double last = 0;
   for (const Slide::Tick& tick : slide.ticks) {
     const double x = scale(tick.x);
@@ -152,8 +145,21 @@ std::string frame(const Slide& slide, const Scale& scale) {
     svg += text_at(x, kBottom + 38, "middle", tick.text);
     last = x;
   }
-  svg += text_at(kRight, kBottom + 78, "end", slide.axis);
-  return svg + text_at(kLeft, kTop - 26, "start", slide.measures);
+  return svg;
+}
+
+std::string frame(const Slide& slide, const Scale& scale) {
+  std::string svg;
+  for (int percent = 0; percent <= 100; percent += scale.longest() > 0 ? 50 : 25)
+    svg += gridline(scale, scale.of_rate(percent / 100.0), fmt::format("{}%", percent));
+  if (scale.longest() > 0) {
+    for (const Duration latency : {Duration{0}, scale.longest() / 2, scale.longest()})
+      svg += gridline(scale, scale.of_latency(latency), format_duration(latency));
+    svg += text_at(kLeft, kLatencyTop - 26, "start",
+                   fmt::format("commit latency: p50, and p99 dotted{}",
+                               slide.panels.empty() ? ". A line ends where too many versions are lost" : ""));
+  }
+  return svg + ticks_of(slide, scale) + text_at(kLeft, kTop - 26, "start", slide.measures);
 }
 
 std::string line_of(const Slide::Line& line, const Scale& scale, bool first) {
@@ -171,26 +177,62 @@ std::string line_of(const Slide::Line& line, const Scale& scale, bool first) {
                      path, marks);
 }
 
-/// One quantile of the latency. The line has a gap where the quantile falls on a lost version.
-std::string latencies_of(const Slide::Line& line, std::optional<Duration> Slide::Point::*quantile,
-                         const Scale& scale, bool first) {
-  const std::string_view look = quantile == &Slide::Point::p99 ? "tail" : "median";
+/// A line with marks. It has a gap where `height` gives a point none.
+std::string curve_of(const Slide::Line& line,
+                     const std::function<std::optional<double>(const Slide::Point&)>& height,
+                     std::string_view look, const Scale& scale, bool first) {
   std::string path;
   std::string marks;
   bool goes_on = false;
   for (const Slide::Point& point : line.points) {
-    const std::optional<Duration>& latency = point.*quantile;
-    if (latency) {
-      const double y = scale.of_latency(*latency);
-      path += fmt::format("{}{:.1f} {:.1f}", goes_on ? "L" : "M", scale(point.x), y);
+    const std::optional<double> y = height(point);
+    if (y) {
+      path += fmt::format("{}{:.1f} {:.1f}", goes_on ? "L" : "M", scale(point.x), *y);
       marks += fmt::format("<circle class=\"{}\" cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"6\"/>\n", look,
-                           scale(point.x), y);
+                           scale(point.x), *y);
     }
-    goes_on = latency.has_value();
+    goes_on = y.has_value();
   }
   if (path.empty()) return "";
   return fmt::format("<g{}>\n<path class=\"rate {}\" d=\"{}\"/>\n{}</g>\n", first ? " class=\"first\"" : "",
                      look, path, marks);
+}
+
+/// One quantile of the latency. The line has a gap where the quantile falls on a lost version.
+std::string latencies_of(const Slide::Line& line, std::optional<Duration> Slide::Point::*quantile,
+                         const Scale& scale, bool first) {
+  const auto height = [&](const Slide::Point& point) {
+    return point.*quantile ? std::optional(scale.of_latency(*(point.*quantile))) : std::nullopt;
+  };
+  return curve_of(line, height, quantile == &Slide::Point::p99 ? "tail" : "median", scale, first);
+}
+
+/// The panels stand in two columns, at the heights of the rate and of the latency.
+std::string panel_of(const Slide& slide, std::size_t number) {
+  constexpr double kForTexts = 110;
+  const double begin = slide.has_rate ? kMiddle : kLeft - kForTexts;
+  const double width = (kRight - begin) / 2;
+  const double left = begin + (number % 2 == 0 ? 0 : width);
+  const Scale scale(slide, left + kForTexts, left + width, 30);
+  const auto [top, bottom] = number < 2 ? std::pair(kTop, kRateBottom) : std::pair(kLatencyTop, kBottom);
+  std::int64_t most = 2;
+  for (const Slide::Line& line : slide.lines)
+    for (const Slide::Point& point : line.points)
+      most = std::max(most, round_top(point.figures[number].value_or(0)));
+  const auto y_of = [most, top = top, bottom = bottom](double value) {
+    return bottom - value / static_cast<double>(most) * (bottom - top);
+  };
+
+  std::string svg = text_at(scale.left(), top - 26, "start", slide.panels[number].title);
+  for (const std::int64_t value : {std::int64_t{0}, most / 2, most})
+    svg += gridline(scale, y_of(static_cast<double>(value)),
+                    slide.panels[number].is_time ? format_duration(value) : short_number(value));
+  const auto height = [&](const Slide::Point& point) {
+    return point.figures[number] ? std::optional(y_of(*point.figures[number])) : std::nullopt;
+  };
+  for (const Slide::Line& line : slide.lines)
+    svg += curve_of(line, height, "median", scale, &line == &slide.lines.front());
+  return svg + (number < 2 ? ticks_of(slide, scale) : "");
 }
 
 std::string bend_mark(const Slide::Tick& bend, const Scale& scale) {
@@ -222,6 +264,14 @@ std::string names_of(const Slide& slide, const Scale& scale) {
   return svg;
 }
 
+/// Panels leave no room for names beside the lines, so these stand below the picture.
+std::string legend_of(const Slide& slide) {
+  if (slide.lines.size() < 2) return "";
+  const std::string others = slide.lines.size() == 2 ? slide.lines.back().name : "the other settings";
+  return "<g class=\"first\">" + text_at(800 - 20, kBottom + 112, "end", "● " + slide.lines.front().name) +
+         "</g>\n" + text_at(800 + 20, kBottom + 112, "start", "● " + others);
+}
+
 std::string break_of(const Slide::Break& breaking, const Scale& scale) {
   const double holds = scale(breaking.holds);
   const double fails = scale(breaking.fails);
@@ -237,7 +287,9 @@ std::string break_of(const Slide::Break& breaking, const Scale& scale) {
 }  // namespace
 
 std::string to_svg(const Slide& slide) {
-  const Scale scale(slide);
+  const bool has_panels = !slide.panels.empty();
+  const Scale scale(slide, kLeft, has_panels ? kMiddle : kRight,
+                    slide.lines.size() > 1 && !has_panels ? 260 : 40);
   std::string svg =
       "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 1600 900\" role=\"img\" "
       "font-family=\"Inter, system-ui, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif\">\n";
@@ -247,7 +299,13 @@ std::string to_svg(const Slide& slide) {
   svg += paragraph("headline", y, 50, 54, slide.headline);
   y -= 4;
   svg += paragraph("below", y, 30, 108, slide.below);
-  svg += frame(slide, scale) + names_of(slide, scale);
+  svg += text_at(kLeft, kBottom + 78, "start", slide.scenario) +
+         text_at(kRight, kBottom + 78, "end", slide.axis);
+  for (std::size_t number = 0; number < slide.panels.size(); ++number) svg += panel_of(slide, number);
+  svg += has_panels ? legend_of(slide) : names_of(slide, scale);
+  if (!slide.has_rate) return svg + "</svg>\n";
+
+  svg += frame(slide, scale);
   if (slide.breaking) svg += break_of(*slide.breaking, scale);
   if (slide.bend) svg += bend_mark(*slide.bend, scale);
   for (const Slide::Line& line : slide.lines) {

@@ -209,7 +209,8 @@ void add_checks(const measure::Programs& programs, const scenario::Scenario& sce
                            ? times(*figure, *tally, scenario)
                            : fmt::to_string(checks::value_of(*figure, *tally));
     if (const std::optional<measure::Tally> per = programs.tally_of(figure->per))
-      text += " in " + rounded_duration(per->sum);
+      text +=
+          " in " + rounded_duration(figure->total == checks::Figure::Total::mean ? per->greatest : per->sum);
     if (!text.empty()) table.add({std::string(figure->label), text});
   }
 }

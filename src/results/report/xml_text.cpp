@@ -12,4 +12,19 @@ std::string xml_text(std::string_view text) {
   return out;
 }
 
+std::string markup(std::string_view text) {
+  std::string safe;
+  for (const char letter : xml_text(text)) {
+    if (letter == '&')
+      safe += "&amp;";
+    else if (letter == '<')
+      safe += "&lt;";
+    else if (letter == '>')
+      safe += "&gt;";
+    else
+      safe += letter;
+  }
+  return safe;
+}
+
 }  // namespace hearsay::report

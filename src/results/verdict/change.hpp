@@ -8,8 +8,8 @@
 // unless they bring a gain that is itself significant and large enough to matter. A difference that matters
 // but is not significant is `unsure`: then nobody can say that nothing got worse.
 //
-// Of the figures of checks, 10 % matter. The messages of servers are not judged: the number of a single run
-// is not known, and depends on how soon the run could end.
+// Of the figures of checks, 10 % matter. Servers send as long as a run lasts. So their messages are not
+// judged, but the figures that count their traffic for a fixed time.
 
 #include <map>
 #include <optional>

@@ -86,6 +86,7 @@ const std::vector<MessageField>& message_fields() {
       {"delayed", Course::rising, true, count<&Messages::delayed>},
       {"rejected", Course::rising, false, count<&Messages::rejected>},
       {"foreign", Course::rising, false, count<&Messages::foreign>},
+      {"bytes", Course::rising, false, count<&Messages::bytes>},
       {"per_version", Course::free, true, per_version},
       {"redundancy", Course::free, true, redundancy},
   };

@@ -1,0 +1,19 @@
+#pragma once
+
+// The tests behind change.hpp: they hold the figures of two sides against each other.
+
+#include <utility>
+#include <vector>
+
+#include "results/verdict/change.hpp"
+
+namespace hearsay::verdict {
+
+inline constexpr double kLatencyThatMatters = 1.1;
+inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
+
+/// Returns each comparison. See `changes` for `error`.
+std::vector<Change> compare_figures(const Figures& before, const Figures& now, double error,
+                                    bool judges_traffic, bool of_servers);
+
+}  // namespace hearsay::verdict
