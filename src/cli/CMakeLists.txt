@@ -17,7 +17,7 @@ foreach(path IN LISTS descriptions)
   string(APPEND cases "  if (name == \"${name}\") return R\"TOML(${text})TOML\";\n")
 endforeach()
 set(shipped ${CMAKE_CURRENT_BINARY_DIR}/generated/shipped.cpp)
-file(CONFIGURE OUTPUT ${shipped} @ONLY CONTENT [[#include "cli/try/described.hpp"
+file(CONFIGURE OUTPUT ${shipped} @ONLY CONTENT [[#include "cli/input/known_servers.hpp"
 
 std::string_view hearsay::cli::shipped_file(std::string_view name) {
 @cases@  return {};

@@ -244,8 +244,8 @@ Scenario read(const std::filesystem::path& path, const Known& known, const std::
 }
 
 std::string text_in_force(const std::filesystem::path& path, const Known& known,
-                          const std::vector<std::string>& settings) {
-  Table tree = load(path, known).tree;
+                          const std::vector<std::string>& settings, const std::optional<std::string>& text) {
+  Table tree = text ? parse_toml(*text, path.string()) : load(path, known).tree;
   std::vector<Problem> problems;
   apply(settings, tree, known, problems);
   if (!problems.empty()) throw InputError(std::move(problems));

@@ -55,9 +55,11 @@ Scenario read(const std::filesystem::path& path, const Known& known,
 std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Known& known);
 
 /// Returns the file, all that it extends, and `settings` as one TOML text. `read_text` reads the same
-/// scenario from this text, except for places. The text has the scenario's name.
+/// scenario from this text, except for places. The text has the scenario's name. `text`, if any, takes the
+/// place of the file.
 std::string text_in_force(const std::filesystem::path& path, const Known& known,
-                          const std::vector<std::string>& settings);
+                          const std::vector<std::string>& settings,
+                          const std::optional<std::string>& text = {});
 
 /// Like `read`, but from a text in memory, which errors call `file`. `extends` is an error.
 Scenario read_text(std::string_view text, const std::string& file, const Known& known,

@@ -76,7 +76,8 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
   std::map<std::string, std::string> files;
   for (Scenario& scenario : load(paths, overrides)) {
     const bool simulated = runner::world_named(scenario.world).deterministic;
-    questions::Keys keys = scenario::keys_of(scenario.file, overrides.settings());
+    questions::Keys keys = scenario.files.empty() ? scenario::keys_of(*scenario.written)
+                                                  : scenario::keys_of(scenario.file, overrides.settings());
     for (const auto& [key, usual] : scenario::keys_of(*scenario.written))  // "KILL" is "kill"
       if (keys.contains(key)) keys[key] = usual;
     if (overrides.loss) keys[kLossKey] = *overrides.loss;
@@ -282,7 +283,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   auto options = std::make_shared<CheckOptions>();
   options->program = program;
   CLI::App& command = *app.add_subcommand("check", "Check whether scenarios got worse");
-  command.add_option("scenarios", options->paths, "Scenario files, or folders of them")
+  command.add_option("scenarios", options->paths, "Scenario files, folders of them, or known servers")
       ->type_name("FILE|DIR")
       ->required();
   command

@@ -167,7 +167,7 @@ void add_compare(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<CompareOptions>();
   CLI::App& command =
       *app.add_subcommand("compare", "Run scenarios with different settings, and compare the results");
-  command.add_option("scenarios", options->paths, "Scenario files, or folders of them")
+  command.add_option("scenarios", options->paths, "Scenario files, folders of them, or known servers")
       ->type_name("FILE|DIR")
       ->required();
   options->add_measuring_to(command, "row");

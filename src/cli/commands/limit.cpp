@@ -115,7 +115,9 @@ void add_limit(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<LimitOptions>();
   CLI::App& command =
       *app.add_subcommand("limit", "Find the value of a key where a condition begins to fail");
-  command.add_option("scenario", options->path, "A scenario file")->type_name("FILE")->required();
+  command.add_option("scenario", options->path, "A scenario file, or a known server")
+      ->type_name("FILE")
+      ->required();
   command
       .add_option("--vary", options->vary,
                   "The key to change, with a range, gossip.fanout=1..10, a range and a step, 0..70%:5%, or a "

@@ -89,7 +89,7 @@ int run(const RunOptions& options) {
 void add_run(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<RunOptions>();
   CLI::App& command = *app.add_subcommand("run", "Run scenarios, and tell whether they pass");
-  command.add_option("scenarios", options->paths, "Scenario files, or folders of them")
+  command.add_option("scenarios", options->paths, "Scenario files, folders of them, or known servers")
       ->type_name("FILE|DIR")
       ->required();
   options->overrides.add_to(command);

@@ -19,6 +19,7 @@
 #include "base/errors.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/load.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
@@ -48,6 +49,10 @@ struct SweepOptions : GridMeasuring {
   RowOptions rows;
   ShardOptions shards;
 };
+
+std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
+  return scenario::text_in_force(path, runner::known(), overrides.settings(), text_behind(path));
+}
 
 /// The command that continues this sweep, from any folder.
 std::string command_of(const SweepOptions& options) {
@@ -96,15 +101,13 @@ bool marks_presets(const SweepOptions& options, const std::vector<Variant>& rows
 
 store::Plan plan_of(const SweepOptions& options, const std::string& program,
                     const std::vector<Variant>& rows) {
-  store::Plan plan{
-      .program = program,
-      .command = command_of(options),
-      .file = options.path,
-      .scenario = std::string(marks_presets(options, rows) ? kMarkOfPresets : "") +
-                  checksum_of_programs(rows) +
-                  scenario::text_in_force(options.path, runner::known(), options.overrides.settings()),
-      .repeat = options.repeat.value_or(1),
-      .rows = {}};
+  store::Plan plan{.program = program,
+                   .command = command_of(options),
+                   .file = options.path,
+                   .scenario = std::string(marks_presets(options, rows) ? kMarkOfPresets : "") +
+                               checksum_of_programs(rows) + text_of_sweep(options.path, options.overrides),
+                   .repeat = options.repeat.value_or(1),
+                   .rows = {}};
   std::set<Settings> seen;
   for (const Variant& row : rows) {
     plan.rows.push_back(row.settings);
@@ -251,8 +254,8 @@ bool continues_in_own_world(const SweepOptions& options) {
   Overrides own = options.overrides;
   own.world.reset();
   try {
-    const std::string text = scenario::text_in_force(options.path, runner::known(), own.settings());
-    return text != scenario::text_in_force(options.path, runner::known(), options.overrides.settings()) &&
+    const std::string text = text_of_sweep(options.path, own);
+    return text != text_of_sweep(options.path, options.overrides) &&
            text == store::Store(options.store).plan().scenario;
   } catch (const InputError&) {
     return false;  // the sweep reports it
@@ -303,7 +306,9 @@ void add_sweep(CLI::App& app, int& exit_code, const std::string& program) {
   auto options = std::make_shared<SweepOptions>();
   CLI::App& command =
       *app.add_subcommand("sweep", "Measure many settings; after an interruption, continue where it stopped");
-  command.add_option("scenario", options->path, "A scenario file")->type_name("FILE")->required();
+  command.add_option("scenario", options->path, "A scenario file, or a known server")
+      ->type_name("FILE")
+      ->required();
   command
       .add_option("--store", options->store,
                   "The SQLite file for the results. If it exists, the sweep only measures the missing rows. "

@@ -38,12 +38,14 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"shrink my.toml > small.toml", "The smallest run that fails?"},
     {"compare my.toml --loss 0..70%:10%", "What does more loss do?"},
     {"compare my.toml --vary gossip.fanout=2,3", "Which fanout is better?"},
+    {"compare serf --loss 0,20%,40% --repeat 20", "And to a known server?"},
     {"compare old.toml new.toml --gate", "Is the new one worse?"},
     {"limit my.toml", "How much loss is too much?"},
     {"limit my.toml --vary gossip.fanout=1..9", "Which fanout is enough?"},
     {"sweep my.toml --loss 0..70%:1%", "What is the whole curve?"},
     {"report my.db --html curve.html", "What did the sweep measure?"},
     {"merge my.*-of-4.db --store my.db", "And all of its shards?"},
+    {"merge try.json --nights nights.json", "Is this failure new?"},
     {"test -w broadcast --bin ./my-node", "What would Maelstrom say?"},
     {"up", "What does gossip look like?"},
     {"up my.toml --control 127.0.0.1:9000", "And mine, on port 9000?"},
@@ -54,12 +56,8 @@ constexpr std::array kExamples = std::to_array<Example>({
 
 constexpr std::string_view kProgram =
     "The program is a file that describes your server, as `hearsay init --node` writes it. Or it is a known "
-    "server: serf, consul, nomad, redis-server, valkey-server, redis-sentinel, nats-server or "
-    "prometheus-alertmanager. Or it "
-    "speaks Maelstrom's "
-    "protocol, which "
-    "is "
-    "JSON lines on standard input and output.";
+    "server: serf, consul, nomad, redis, valkey, sentinel, nats or alertmanager. Or it speaks Maelstrom's "
+    "protocol, which is JSON lines on standard input and output.";
 
 std::string_view name_of(const Example& example) {
   return example.command.substr(0, example.command.find(' '));

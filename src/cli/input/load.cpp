@@ -3,15 +3,18 @@
 
 #include <fmt/format.h>
 
+#include <unistd.h>
 #include <algorithm>
 #include <filesystem>
 #include <utility>
 
 #include "base/unicode.hpp"
+#include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/environment.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "programs/host/guard.hpp"
+#include "scenario/load.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -47,14 +50,23 @@ void collect(std::vector<Problem>& problems, Work work) {
 
 }  // namespace
 
+/// A file with the name of a known server wins, unless it is that program.
+std::optional<std::string> text_behind(const std::string& name) {
+  if (std::optional<std::string> of_search = read_scenario_in_search(name)) return of_search;
+  std::error_code error;
+  const bool is_program =
+      fs::is_regular_file(name, error) && access(name.c_str(), X_OK) == 0 && !scenario::is_scenario(name);
+  return fs::exists(name, error) && !is_program ? std::nullopt : known_description(shell_command(name));
+}
+
 std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
                                      const std::vector<std::string>& settings) {
   std::vector<Problem> problems;
   std::vector<scenario::Scenario> scenarios;
   const auto load_one = [&](const fs::path& file) {
-    const std::optional<std::string> of_search = read_scenario_in_search(file);
-    scenarios.push_back(of_search ? runner::load_text(*of_search, file, settings)
-                                  : scenario::read(file, runner::known(), settings));
+    const std::optional<std::string> text = text_behind(file);
+    scenarios.push_back(text ? runner::load_text(*text, file, settings)
+                             : scenario::read(file, runner::known(), settings));
     runner::validate(scenarios.back());
     tell_of_other_environment(file);
     for (std::string* command : scenario::commands_in(scenarios.back()))

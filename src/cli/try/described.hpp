@@ -5,19 +5,19 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "programs/servers/first_look.hpp"
 #include "search/try/subject.hpp"
 
 namespace hearsay::cli {
 
-/// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
-std::string_view shipped_file(std::string_view name);
-
 /// The subject that a command for the shell stands for, if its program is a scenario file or a known server.
 /// Its further words go to the end of the described command. A command with {port} and {peer} is a plain HTTP
-/// node. Throws InputError for a bad file, and CannotRun if a known server is not installed.
-std::optional<questions::Subject> described_subject(const std::string& command);
+/// node. A program that is really called "redis" is no known server. Throws InputError for a bad file, and
+/// CannotRun if a known server is not installed.
+std::optional<questions::Subject> described_subject(const std::string& command,
+                                                    const std::vector<std::string>& settings);
 
 /// Whether a command begins with a program that exists, or with the name of a scenario file.
 bool names_a_program(const std::string& command);

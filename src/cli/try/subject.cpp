@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <utility>
 
@@ -10,12 +11,14 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/try/described.hpp"
 #include "programs/host/guard.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "programs/workload/kinds.hpp"
 #include "runner/interrupt.hpp"
+#include "runner/load.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
 #include "search/try/profile.hpp"
@@ -39,11 +42,16 @@ std::vector<CLI::Option*> SubjectOptions::add_to(CLI::App& command) {
           command
               .add_option("--from", from,
                           "The old release of the program: test clusters of both, and rolling upgrades")
-              ->type_name("OLD")};
+              ->type_name("OLD"),
+          add_repeatable(command, "--set", set,
+                         "Change a key of the description, such as nodes.values.timeout=500")
+              ->type_name("KEY=VALUE")};
 }
 
 std::string SubjectOptions::options() const {
-  return (workload.empty() ? "" : " --workload " + workload) +
+  std::string settings;
+  for (const std::string& setting : set) settings += " --set " + shell_word(setting);
+  return settings + (workload.empty() ? "" : " --workload " + workload) +
          (nodes ? fmt::format(" --nodes {}", *nodes) : "") +
          (from.empty() ? "" : " --from " + shell_word(from));
 }
@@ -123,6 +131,17 @@ std::string old_command(const questions::Subject& old, const questions::Subject&
   return scenario::filled_command(old.command, {own});
 }
 
+/// Throws unless the key of a setting belongs to a description. All other keys would have no effect.
+void check_setting(const std::string& setting) {
+  constexpr std::array kOfDescription = {"nodes",         "search",         "known",       "expect",
+                                         "cluster.nodes", "cluster.groups", "publish.keys"};
+  if (std::ranges::none_of(kOfDescription,
+                           [&](const char* key) { return trimmed(setting).starts_with(key); }))
+    throw InputError(fmt::format(
+        "--set {}: try chooses the faults, the writes and the times itself. It takes only keys of {}",
+        shortened(setting), listed({kOfDescription.begin(), kOfDescription.end()}, "and")));
+}
+
 /// The old release has the description of the new one. Only its command differs. Returns false if
 /// interrupted.
 bool add_old_release(questions::Subject& subject, bool is_described, const SubjectOptions& options) {
@@ -131,7 +150,7 @@ bool add_old_release(questions::Subject& subject, bool is_described, const Subje
   if (subject.has_one_process())
     throw InputError("--from cannot be combined with one_process: all nodes share one command");
   const std::string command = checked_command(options.from);
-  const std::optional<questions::Subject> old = described_subject(command);
+  const std::optional<questions::Subject> old = described_subject(command, options.set);
   if (old && &old->profile() != &subject.profile())
     throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
   if (old) {
@@ -153,10 +172,16 @@ bool add_old_release(questions::Subject& subject, bool is_described, const Subje
 std::optional<Probed> probe_subject(const std::string& command, const SubjectOptions& options) {
   host::be_guarded();
   runner::catch_interrupts();
-  const std::optional<questions::Subject> described = described_subject(command);
+  for (const std::string& setting : options.set) check_setting(setting);
+  const std::optional<questions::Subject> described = described_subject(command, options.set);
   std::optional<Probed> probed = described ? Probed{*described, {}} : probe_unknown(command, options);
   if (!probed) return {};
   questions::Subject& subject = probed->subject;
+  if (!described && !options.set.empty())
+    subject = questions::subject_of(runner::load_text(
+        fmt::format("[nodes]\ncommand = {}\nworkload = {}\n", scenario::toml_string(command),
+                    scenario::toml_string(subject.workload)),
+        command, options.set));
   if (subject.server() && !options.workload.empty())
     throw InputError("--workload is for programs that speak Maelstrom's protocol, not for a server");
   if (subject.has_one_process() && options.crash)

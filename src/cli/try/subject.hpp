@@ -20,8 +20,9 @@ struct SubjectOptions {
   std::optional<NodeId> nodes;
   bool crash = false;
   std::string from;  ///< the old release, as the user named it
+  std::vector<std::string> set;
 
-  /// Adds --workload, --nodes and --from, and returns them.
+  /// Adds --workload, --nodes, --from and --set, and returns them.
   std::vector<CLI::Option*> add_to(CLI::App& command);
 
   /// These as text: " --workload g-set --nodes 3".

@@ -1,0 +1,29 @@
+#pragma once
+
+// The servers whose descriptions come with Hearsay.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hearsay::cli {
+
+/// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
+std::string_view shipped_file(std::string_view name);
+
+/// The names of their programs.
+std::vector<std::string_view> known_servers();
+
+/// Whether a word is what people call a known server, such as "redis", and not the name of its program.
+bool is_common_name(std::string_view word);
+
+/// The description of the known server that a command for the shell names, as TOML. It has the command's path
+/// of the program, and its further words. Nothing if the command names none. Throws CannotRun if the server
+/// is not installed.
+std::optional<std::string> known_description(const std::string& command);
+
+/// The description of a plain HTTP node with this command.
+std::string plain_description(const std::string& command);
+
+}  // namespace hearsay::cli
