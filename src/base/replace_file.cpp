@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <sys/file.h>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -119,5 +120,15 @@ std::string replace_file(const std::string& path, std::string_view text) {
 }
 
 std::string why_not_replaceable(const std::string& path) { return Replacement(path).error(); }
+
+FolderLock::FolderLock(const std::string& path) {
+  const fs::path folder = fs::path(path).parent_path();
+  descriptor_ = open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  while (descriptor_ >= 0 && flock(descriptor_, LOCK_EX) != 0 && errno == EINTR) continue;
+}
+
+FolderLock::~FolderLock() {
+  if (descriptor_ >= 0) close(descriptor_);
+}
 
 }  // namespace hearsay

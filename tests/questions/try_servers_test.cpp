@@ -195,7 +195,7 @@ TEST_F(TryServers, ARowThatSpendsItsBudgetIsNoPassAndGapsAreNamed) {
   EXPECT_THAT(gaps,
               ::testing::AllOf(Contains("a partition of 20 minutes: more --runs"),
                                Contains(HasSubstr("\"remove\"")), Not(Contains(HasSubstr("\"members\"")))));
-  EXPECT_THAT(coverage.faults, Contains("partition"));
+  EXPECT_GT(trial.reached.tested.faults.at("partition"), 0U);
   EXPECT_THAT(coverage.checks, Contains("who is believed alive"));
 }
 

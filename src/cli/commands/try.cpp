@@ -30,8 +30,13 @@ namespace hearsay::cli {
 namespace {
 
 /// `part` is null unless this is a shard.
-int try_here(const questions::TryPlan& plan, const TryOptions& options, report::Tried earlier,
-             ShardPart* part) {
+int try_here(const questions::TryPlan& plan, const TryOptions& options, const report::Search& search,
+             report::Tried earlier, ShardPart* part) {
+  earlier.command = "try";
+  earlier.program = search.program;
+  earlier.seed = search.seed;
+  earlier.options = search.options;
+  earlier.build = search.maker;
   runner::LocalRunner local(options.jobs);
   TryPrinter printer(options, plan.subject, std::move(earlier), part);
   questions::Trial trial = questions::try_program(local, plan, printer);
@@ -64,10 +69,7 @@ int try_shard(questions::TryPlan plan, const TryOptions& options, const report::
   }
   plan.rounds_before = part.earlier().rounds;
   if (plan.time) plan.time = std::max<Duration>(0, *plan.time - part.earlier().spent);
-  earlier.command = "try";
-  earlier.program = search.program;
-  earlier.seed = search.seed;
-  return try_here(plan, options, std::move(earlier), &part);
+  return try_here(plan, options, search, std::move(earlier), &part);
 }
 
 int try_on_slurm(const TryOptions& options, report::Search search) {
@@ -99,12 +101,12 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const questions::Subject& subject = probed->subject;
   tell_heading(command, *probed, options);
   const questions::TryPlan plan = {subject, options.seed, options.time, options.runs, options.keeps_going};
-  if (!shards.shard && !shards.on_slurm)
-    return try_here(plan, options, {"try", command, options.seed}, nullptr);
   report::Search search = {command, options_of(options), options.seed,
                            maker_of(hearsay, {command, subject.command, subject.from}, "",
                                     subject.file.written ? scenario::to_toml(*subject.file.written) : ""),
                            shards.shard ? shards.shard->count : shards.tasks.value_or(kUsualTasksOfSearch)};
+  if (!shards.shard && !shards.on_slurm) return try_here(plan, options, search, {}, nullptr);
+
   if (!options.store.empty()) open_search(search, options.store);
   return shards.shard ? try_shard(plan, options, search) : try_on_slurm(options, std::move(search));
 }
@@ -131,7 +133,7 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
                    "Search on after a failure, and keep a folder for each signature");
   options->subject.add_to(command);
   add_jobs(command, options->jobs);
-  options->outputs.add_to(command);
+  options->outputs.add_to(command, true);
   options->shards.add_to(
       command, std::to_string(kUsualTasksOfSearch) + "; each searches as long as --for or --runs says");
   command

@@ -23,6 +23,7 @@
 #include "questions/bug_report.hpp"
 #include "results/measure/journal.hpp"
 #include "results/report/journal.hpp"
+#include "results/report/nights.hpp"
 #include "results/verdict/failure.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
@@ -80,12 +81,6 @@ std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value()};
 }
 
-std::string in_format_of_trial(const report::Tried& tried, std::size_t format) {
-  return format == 0   ? report::to_json(tried)
-         : format == 1 ? report::junit_xml({report::test_suite(tried)})
-                       : report::to_markdown(tried);
-}
-
 void mind_interruption(report::Tried& tried) {
   using End = report::Tried::Row::End;
   if (!runner::interrupted()) return;
@@ -127,10 +122,28 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
                      folder, measure::Journal::kMostBytes >> 20));
 }
 
-void TrialOutputs::add_to(CLI::App& command) {
+std::string page_of_search(const report::Tried& tried, const std::string& path) {
+  report::Nights one;
+  one.add(tried, 0);
+  report::PageLinks links = {path};
+  for (const report::Tried::Failure& failure : tried.failures)
+    if (!failure.repeat.empty()) links.commands[failure.signature] = failure.repeat;
+  return report::to_html(one, links);
+}
+
+std::string TrialOutputs::in_format(const report::Tried& tried, std::size_t format) const {
+  return format == 0   ? report::to_json(tried)
+         : format == 1 ? report::junit_xml({report::test_suite(tried)})
+         : format == 2 ? report::to_markdown(tried)
+                       : page_of_search(tried, outputs_.file_of(format));
+}
+
+void TrialOutputs::add_to(CLI::App& command, bool has_page) {
   outputs_.add_to(command, "json", "the rows, the verdict and the failure as JSON");
   outputs_.add_to(command, "junit", "JUnit XML, with one case for each row");
   outputs_.add_to(command, "markdown", "the rows and the story, for the summary of a CI job");
+  if (has_page)
+    outputs_.add_to(command, "html", "a page with the signatures, how they came, and what was tested");
   add_keep(
       command, folder_,
       "Where a failure leaves its scenario, logs, messages and page, in place of the last one; default: " +
@@ -176,14 +189,13 @@ void TrialOutputs::keep_run_of(report::Tried::Failure& failure, Recorded recorde
 
 void TrialOutputs::save(report::Tried tried) const {
   mind_interruption(tried);
-  outputs_.write([&](std::size_t format) {
-    return outputs_.is_regular(format) ? in_format_of_trial(tried, format) : "";
-  });
+  outputs_.write(
+      [&](std::size_t format) { return outputs_.is_regular(format) ? in_format(tried, format) : ""; });
 }
 
 int TrialOutputs::conclude(report::Tried tried) const {
   mind_interruption(tried);
-  const int written = outputs_.write([&](std::size_t format) { return in_format_of_trial(tried, format); });
+  const int written = outputs_.write([&](std::size_t format) { return in_format(tried, format); });
   outputs_.say(annotations_of({report::test_suite(tried)}));
   if (runner::interrupted()) return kInterrupted;
   return worse(tried.verdict == verdict::Verdict::pass   ? kPass

@@ -25,10 +25,14 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
               const Recorded& recorded, const std::string& signature = "");
 
+/// The page of one search, for the file `path`.
+std::string page_of_search(const report::Tried& tried, const std::string& path);
+
 /// What `try` and `test` write besides their text.
 class TrialOutputs {
  public:
-  void add_to(CLI::App& command);
+  /// Only a search `has_page`.
+  void add_to(CLI::App& command, bool has_page = false);
 
   /// Call this before anything starts. Throws InputError.
   void check(const std::vector<std::string>& inputs = {}) const { outputs_.check(inputs); }
@@ -53,6 +57,8 @@ class TrialOutputs {
   void save(report::Tried tried) const;
 
  private:
+  std::string in_format(const report::Tried& tried, std::size_t format) const;
+
   Outputs outputs_;
   std::string folder_ = "hearsay-failure";
 };

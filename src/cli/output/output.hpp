@@ -38,6 +38,8 @@ class Outputs {
   /// Whether a format was asked for. `format` is its index, in the order of `add_to`.
   bool wants(std::size_t format) const { return !files_[format].empty(); }
 
+  const std::string& file_of(std::size_t format) const { return files_[format]; }
+
   /// Whether it goes to a regular file, which can be written again.
   bool is_regular(std::size_t format) const;
 

@@ -43,6 +43,7 @@ std::string_view precious(const std::string& path) {
   const std::uintmax_t size = std::filesystem::file_size(path, error);  // an error unless it is regular
   if (error || size == 0) return "";
   if (is_of_a_store(path)) return "a store";
+  if (bytes_at(path, 0).find(R"("schema": "hearsay/nights/)") != std::string::npos) return kFileOfNights;
   if (names_schema_of_baseline(bytes_at(path, 0) + bytes_at(path, size - std::min(size, kLookedAt))))
     return "a baseline";
   return lower_case(path).ends_with(".toml") || scenario::is_scenario(path) ? "a scenario" : "";

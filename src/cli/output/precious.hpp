@@ -7,8 +7,10 @@
 
 namespace hearsay::cli {
 
-/// What the file is, by its name or its content: "a scenario", "a baseline" or "a store". Empty if it is
-/// anything else, is empty, or does not exist.
+inline constexpr std::string_view kFileOfNights = "a file of nights";
+
+/// What the file is, by its name or its content: "a scenario", "a baseline", "a store" or "a file of nights".
+/// Empty if it is anything else, is empty, or does not exist.
 std::string_view precious(const std::string& path);
 
 }  // namespace hearsay::cli

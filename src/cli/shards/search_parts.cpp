@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <sstream>
 #include <system_error>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "cli/output/kept_run.hpp"
+#include "cli/output/precious.hpp"
 #include "cli/print.hpp"
 #include "results/report/table.hpp"
 #include "runner/slurm.hpp"
@@ -50,6 +52,32 @@ bool holds_nothing(const std::string& path) {
   return !std::filesystem::exists(path, error) || std::filesystem::file_size(path, error) == 0;
 }
 
+/// Throws InputError unless the file may be JSON. `what` it should be.
+std::string text_of_json(const std::string& path, std::string_view what) {
+  constexpr std::uintmax_t kMostMebibytes = 256;
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
+  if (!looks_like_search(path)) throw InputError(fmt::format("{}: is not {}", path, what));
+  if (size > kMostMebibytes << 20)
+    throw InputError(fmt::format("{}: {} has at most {} MiB", path, what, kMostMebibytes));
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  return text.str();
+}
+
+/// The scenarios in the file of a search, or in a file of nights, by their signatures.
+std::map<std::string, std::string> scenarios_of(const std::string& path) {
+  std::map<std::string, std::string> all;
+  if (precious(path) == kFileOfNights)
+    for (const auto& [signature, about] : read_nights(path).signatures) all[signature] = about.scenario;
+  else
+    for (const report::Tried::Failure& failure : read_search(path).merged().failures)
+      all[failure.signature] = failure.scenario;
+  std::erase_if(all, [](const auto& each) { return each.second.empty(); });
+  return all;
+}
+
 }  // namespace
 
 bool looks_like_search(const std::string& path) {
@@ -58,16 +86,25 @@ bool looks_like_search(const std::string& path) {
 }
 
 report::Search read_search(const std::string& path) {
-  constexpr std::uintmax_t kMostMebibytes = 256;
-  std::error_code error;
-  const std::uintmax_t size = std::filesystem::file_size(path, error);
-  if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
-  if (!looks_like_search(path)) throw InputError(path + ": is not a part of a search");
-  if (size > kMostMebibytes << 20)
-    throw InputError(fmt::format("{}: a part of a search has at most {} MiB", path, kMostMebibytes));
-  std::ostringstream text;
-  text << std::ifstream(path).rdbuf();
-  return report::parse_search(text.str(), path);
+  return report::parse_search(text_of_json(path, "a part of a search"), path);
+}
+
+report::Nights read_nights(const std::string& path) {
+  return report::parse_nights(text_of_json(path, "a file of nights"), path);
+}
+
+report::Nights add_nights(const std::string& path, const std::vector<DatedSearch>& searches) {
+  const FolderLock lock(path);
+  report::Nights nights = holds_nothing(path) ? report::Nights() : read_nights(path);
+  for (const auto& [tried, date] : searches)
+    if (const std::size_t number = nights.add(tried, date); number < nights.all.size())
+      tell(fmt::format("{} has this search already, as night {}\n", path, number));
+    else if (number > 1 && nights.all[number - 2].program != tried.program)
+      tell(fmt::format("the night before tested another command: {}\n",
+                       shortened(nights.all[number - 2].program)));
+  if (const std::string why = replace_file(path, report::to_json(nights)); !why.empty())
+    throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
+  return nights;
 }
 
 bool take_parts(report::Search& search, const std::string& path) {
@@ -120,10 +157,9 @@ std::optional<std::string> read_scenario_in_search(const std::string& name) {
   const std::string path = name.substr(0, name.rfind('#'));
   if (path == name || !looks_like_search(path)) return {};
   std::string names;
-  const report::Tried merged = read_search(path).merged();
-  for (const report::Tried::Failure& failure : merged.failures) {
-    if (scenario_in(path, failure.signature) == name) return failure.scenario;
-    names += fmt::format("\n  {}  {}", scenario_in(path, failure.signature), failure.signature);
+  for (const auto& [signature, scenario] : scenarios_of(path)) {
+    if (scenario_in(path, signature) == name) return scenario;
+    names += fmt::format("\n  {}  {}", scenario_in(path, signature), signature);
   }
   throw InputError(fmt::format("{}: this search has no such failure; it has{}", name,
                                names.empty() ? " none" : ":" + names));

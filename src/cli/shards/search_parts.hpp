@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cli/shards/shards.hpp"
+#include "results/report/nights.hpp"
 #include "results/report/search.hpp"
 #include "runner/progress.hpp"
 
@@ -21,6 +22,16 @@ bool looks_like_search(const std::string& path);
 
 /// Throws InputError unless the file holds a search.
 report::Search read_search(const std::string& path);
+report::Nights read_nights(const std::string& path);
+
+struct DatedSearch {
+  report::Tried tried;
+  std::int64_t date;  ///< in seconds since 1970
+};
+
+/// Adds searches to the file of nights, which need not exist, and returns all that it then has. If this
+/// throws, the file has not changed.
+report::Nights add_nights(const std::string& path, const std::vector<DatedSearch>& searches);
 
 /// Adds the parts of a file to `search`, and returns whether any were new. Throws InputError if the file
 /// holds something else.

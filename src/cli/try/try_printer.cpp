@@ -236,11 +236,16 @@ const report::Tried& TryPrinter::update(const questions::Trial& trial) {
     if (tried_.failure_with(failure.signature) == nullptr) tried_.failures.push_back(report_of(failure));
     now.failures.push_back({.signature = failure.signature, .count = failure.count});
   }
+  now.tested = trial.reached.tested;
+  now.first_runs = trial.first_runs;
   sum.add(now);
   for (report::Tried::Failure& failure : tried_.failures)
     failure.count = sum.failure_with(failure.signature)->count;
   tried_.runs = sum.runs;
   tried_.warnings = sum.warnings;
+  tried_.tested = sum.tested;
+  tried_.first_runs = sum.first_runs;
+  tried_.spent = stopwatch_.passed();
   tried_.coverage = sum.coverage;
   if (tried_.coverage) tried_.coverage->undecided = trial.untested;
   tried_.unfinished = runner::interrupted() ? "the search was interrupted" : "";

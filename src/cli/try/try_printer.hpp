@@ -48,6 +48,7 @@ class TryPrinter final : public questions::TryListener {
   report::Tried earlier_;
   report::Tried tried_;
   ShardPart* part_;
+  runner::Stopwatch stopwatch_;
   Heartbeat heartbeat_;
   Recorded played_;
 };

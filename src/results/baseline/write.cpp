@@ -1,6 +1,4 @@
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -53,24 +51,6 @@ Json object(const Block& block) {
   for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row);
   return all;
 }
-
-/// Locks a folder while a file in it is updated. The lock ends with the process.
-class FolderLock {
- public:
-  explicit FolderLock(const std::string& path) {
-    const fs::path folder = fs::path(path).parent_path();
-    descriptor_ = open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    while (descriptor_ >= 0 && flock(descriptor_, LOCK_EX) != 0 && errno == EINTR) continue;
-  }
-  ~FolderLock() {
-    if (descriptor_ >= 0) close(descriptor_);
-  }
-  FolderLock(const FolderLock&) = delete;
-  FolderLock& operator=(const FolderLock&) = delete;
-
- private:
-  int descriptor_;
-};
 
 }  // namespace
 

@@ -15,8 +15,6 @@ namespace {
 
 using SearchRow = Tried::Row;
 
-constexpr std::string_view kRowOfSearch = "search";
-
 }  // namespace
 
 bool Search::has_finished(std::uint32_t shard) const {
@@ -72,6 +70,14 @@ Tried Search::merged() const {
       seen.emplace(row.name + row.signature, row.end);
       if (row.name != kRowOfSearch || row.end == SearchRow::End::warning) all.rows.push_back(row);
     }
+  }
+  all.options = options;
+  all.build = maker;
+  for (const auto& [shard, part] : parts) {  // shards run side by side
+    all.spent = std::max(all.spent, part.spent);
+    for (const auto& [signature, run] : part.tried.first_runs)
+      all.first_runs[signature] =
+          std::min(all.first_runs[signature], run * all.runs / std::max<std::uint64_t>(part.tried.runs, 1));
   }
   const std::vector<std::uint32_t> lacking = missing();
   if (survived > 0)

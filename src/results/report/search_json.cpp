@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <exception>
 #include <string>
 #include <string_view>
 
 #include "base/errors.hpp"
 #include "base/shard.hpp"
+#include "results/report/read_json.hpp"
 #include "results/report/result_object.hpp"
 #include "results/report/search.hpp"
 
@@ -44,12 +44,13 @@ Tried::Failure failure_in(const SearchJson& json) {
   json.at("log").get_to(failure.log);
   json.at("repeat").get_to(failure.repeat);
   failure.folder = text_or_empty(json, "folder");
+  failure.scenario = text_or_empty(json, "scenario");
   return failure;
 }
 
 Tried::Coverage coverage_in(const SearchJson& json) {
   Tried::Coverage coverage;
-  json.at("faults").get_to(coverage.faults);
+
   json.at("checks").get_to(coverage.checks);
   json.at("undecided").get_to(coverage.undecided);
   for (const SearchJson& gap : json.at("not_tested"))
@@ -72,6 +73,11 @@ Tried tried_in(const SearchJson& json) {
                           row.at("name").get<std::string>(), row.at("text").get<std::string>(),
                           text_or_empty(row, "signature")});
   if (!json.value("coverage", SearchJson()).is_null()) tried.coverage = coverage_in(json.at("coverage"));
+  if (json.contains("tested")) {
+    tried.tested = {json.at("tested").at("faults"), json.at("tested").at("actions"),
+                    json.at("tested").at("checks")};
+    json.at("first_runs").get_to(tried.first_runs);
+  }
   if (json.contains("failures")) {
     for (const SearchJson& failure : json.at("failures")) tried.failures.push_back(failure_in(failure));
     json.at("warnings").get_to(tried.warnings);
@@ -88,8 +94,20 @@ Tried tried_in(const SearchJson& json) {
   return tried;
 }
 
+/// What `try --json` writes is a search of one shard.
+Search whole_search_in(const SearchJson& json) {
+  const Tried tried = tried_in(json);
+  return {tried.program,
+          text_or_empty(json, "options"),
+          tried.seed,
+          text_or_empty(json, "build"),
+          1,
+          {{1, {.is_finished = true, .tried = tried}}}};
+}
+
 Search search_in(const SearchJson& json) {
   const auto schema = json.at("schema").get<std::string>();
+  if (schema == "hearsay/try/1") return whole_search_in(json);
   if (std::ranges::count(kSchemasOfSearch, schema) == 0)
     throw InputError(fmt::format("its schema is not {}", kSchemasOfSearch.back()));
   const auto shard_of = [&](const SearchJson& number) {
@@ -148,21 +166,7 @@ std::string to_json(const Search& search) {
 }
 
 Search parse_search(const std::string& json, const std::string& file) {
-  const auto refusal = [&](const std::exception& error) {
-    return InputError(fmt::format("{}: is not a part of a search, or is damaged: {}", file, error.what()));
-  };
-  const auto is_shallow = [](int depth, SearchJson::parse_event_t, SearchJson&) {
-    constexpr int kMostDepth = 16;
-    if (depth > kMostDepth) throw InputError("it is nested too deeply");
-    return true;
-  };
-  try {
-    return search_in(SearchJson::parse(json, is_shallow));
-  } catch (const SearchJson::exception& error) {
-    throw refusal(error);
-  } catch (const InputError& error) {
-    throw refusal(error);
-  }
+  return read_json(json, file + ": is not a part of a search", search_in);
 }
 
 }  // namespace hearsay::report

@@ -38,19 +38,35 @@ nlohmann::ordered_json text_or_null(const std::string& text) {
   return text.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(text);
 }
 
-nlohmann::ordered_json coverage_object(const Tried::Coverage& coverage) {
+nlohmann::ordered_json trend_object(const Tried::Trend& trend) {
+  return {
+      {"signature", trend.signature}, {"status", trend.word()},           {"count", trend.count},
+      {"nights", trend.nights},       {"first_night", trend.first_night}, {"last_night", trend.last_night},
+      {"runs", trend.runs},           {"runs_since", trend.runs_since},   {"text", trend.text}};
+}
+
+std::vector<std::string> faults_that_hit(const Tried& tried) {
+  std::vector<std::string> kinds;
+  kinds.reserve(tried.tested.faults.size());
+  for (const auto& [kind, runs] : tried.tested.faults) kinds.push_back(kind);
+  return kinds;
+}
+
+nlohmann::ordered_json coverage_object(const Tried& tried) {
+  const Tried::Coverage& coverage = tried.coverage.value();
   nlohmann::ordered_json gaps = nlohmann::ordered_json::array();
   for (const Tried::Coverage::Gap& gap : coverage.gaps)
     gaps.push_back({{"what", gap.what}, {"needs", gap.needs}});
-  return {{"faults", coverage.faults},
+  return {{"faults", faults_that_hit(tried)},
           {"checks", coverage.checks},
           {"not_tested", gaps},
           {"undecided", coverage.undecided}};
 }
 
-std::string text_of_coverage(const Tried::Coverage& coverage, std::size_t width) {
+std::string text_of_coverage(const Tried& tried, std::size_t width) {
+  const Tried::Coverage& coverage = tried.coverage.value();
   const std::string faults =
-      coverage.faults.empty() ? "none hit" : fmt::format("{}", fmt::join(coverage.faults, ", "));
+      tried.tested.faults.empty() ? "none hit" : fmt::format("{}", fmt::join(faults_that_hit(tried), ", "));
   std::string text =
       wrapped(fmt::format("Faults: {}. Checks: {}.", faults, fmt::join(coverage.checks, "; ")), 0, width) +
       '\n';
@@ -110,7 +126,8 @@ nlohmann::ordered_json failure_object(const Tried::Failure& failure) {
           {"row", failure.row},
           {"text", failure.text},
           {"count", failure.count},
-          {"known", text_or_null(failure.why_known)}};
+          {"known", text_or_null(failure.why_known)},
+          {"scenario", failure.scenario}};
 }
 
 }  // namespace
@@ -125,7 +142,18 @@ Tried::Failure* Tried::failure_with(std::string_view signature) {
   return found == failures.end() ? nullptr : &*found;
 }
 
+std::string_view Tried::Trend::word() const {
+  return is == Is::fresh ? "new" : is == Is::seen_again ? "seen again" : "not seen";
+}
+
+void Tried::Tested::add(const Tested& other) {
+  for (const auto counts : {&Tested::faults, &Tested::actions, &Tested::checks})
+    for (const auto& [name, count] : other.*counts) (this->*counts)[name] += count;
+}
+
 void Tried::add(const Tried& other) {
+  for (const auto& [signature, run] : other.first_runs) first_runs.try_emplace(signature, runs + run);
+  tested.add(other.tested);
   runs += other.runs;
   for (const Failure& failure : other.failures)
     if (Failure* const same = failure_with(failure.signature))
@@ -135,7 +163,7 @@ void Tried::add(const Tried& other) {
   for (const auto& [signature, count] : other.warnings) warnings[signature] += count;
   if (!coverage) coverage = other.coverage;
   if (!coverage || !other.coverage) return;
-  coverage->faults.insert(other.coverage->faults.begin(), other.coverage->faults.end());
+
   for (const std::string& check : other.coverage->checks)
     if (std::ranges::count(coverage->checks, check) == 0) coverage->checks.push_back(check);
   intersect(coverage->gaps, other.coverage->gaps);
@@ -143,7 +171,7 @@ void Tried::add(const Tried& other) {
 }
 
 std::string summary_of(const Tried& tried, std::size_t width) {
-  std::string text = tried.coverage ? '\n' + text_of_coverage(*tried.coverage, width) : "";
+  std::string text = tried.coverage ? '\n' + text_of_coverage(tried, width) : "";
   if (!tried.failures.empty() || !tried.warnings.empty()) text += '\n' + table_of_signatures(tried);
   return text + '\n' + wrapped(sentence_of_verdict(tried), 0, width) + '\n';
 }
@@ -157,6 +185,8 @@ std::string to_json(const Tried& tried) {
                     {"signature", text_or_null(row.signature)}});
   nlohmann::ordered_json failures = nlohmann::ordered_json::array();
   for (const Tried::Failure& each : tried.failures) failures.push_back(failure_object(each));
+  nlohmann::ordered_json trends = nlohmann::ordered_json::array();
+  for (const Tried::Trend& each : tried.trends) trends.push_back(trend_object(each));
   const Tried::Failure* const first = tried.first_new();
   return json_text(
       {{"schema", "hearsay/try/1"},
@@ -170,7 +200,15 @@ std::string to_json(const Tried& tried) {
        {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
        {"failures", failures},
        {"warnings", tried.warnings},
-       {"coverage", tried.coverage ? coverage_object(*tried.coverage) : nlohmann::ordered_json()}});
+       {"coverage", tried.coverage ? coverage_object(tried) : nlohmann::ordered_json()},
+       {"tested",
+        {{"faults", tried.tested.faults},
+         {"actions", tried.tested.actions},
+         {"checks", tried.tested.checks}}},
+       {"first_runs", tried.first_runs},
+       {"options", tried.options},
+       {"build", tried.build},
+       {"nights", trends}});
 }
 
 std::string to_markdown(const Tried& tried) {
@@ -180,6 +218,11 @@ std::string to_markdown(const Tried& tried) {
           markdown_rule({Align::left, Align::left, Align::left});
   for (const Tried::Row& row : tried.rows)
     text += markdown_line({printable(row.name), word_of(row.end), printable(row.text)});
+  if (!tried.trends.empty())
+    text += '\n' + markdown_line({"signature", "in all nights", ""}) +
+            markdown_rule({Align::left, Align::left, Align::left});
+  for (const Tried::Trend& trend : tried.trends)
+    text += markdown_line({printable(trend.signature), std::string(trend.word()), trend.text});
   for (const Tried::Failure& failure : tried.failures)
     if (failure.is_new()) text += markdown_block(about_failure(failure));
   return text;

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +14,9 @@
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::report {
+
+/// The name of the rows that tell of drawn runs.
+inline constexpr std::string_view kRowOfSearch = "search";
 
 struct Tried {
   struct Row {
@@ -37,7 +39,7 @@ struct Tried {
     std::vector<std::string> log = {};  ///< of a node that crashed
     std::string folder = {};            ///< empty: it was not written
     std::string repeat = {};            ///< a command
-    std::string scenario = {};          ///< as TOML. Only the part of a shard keeps it
+    std::string scenario = {};          ///< as TOML
 
     bool is_new() const { return why_known.empty(); }
   };
@@ -60,13 +62,45 @@ struct Tried {
       std::string needs;
       bool operator==(const Gap&) const = default;
     };
-    std::set<std::string> faults = {};  ///< the kinds that hit
     std::vector<std::string> checks = {};
     std::vector<Gap> gaps = {};
     std::vector<std::string> undecided = {};  ///< the rows that have no verdict
   };
   std::optional<Coverage> coverage = {};
   std::string unfinished = {};  ///< what has not come to its end, such as "part 2 of 4"; empty: all has
+
+  /// In how many runs each kind of fault hit, each action was asked for, and each check was judged.
+  struct Tested {
+    using Counts = std::map<std::string, std::uint64_t>;
+    Counts faults = {};
+    Counts actions = {};
+    Counts checks = {};
+
+    void add(const Tested& other);
+    bool operator==(const Tested&) const = default;
+  } tested = {};
+  std::map<std::string, std::uint64_t> first_runs = {};  ///< after how many runs each signature had come
+  std::string options = {};                              ///< of `try`, as text
+  std::string build = {};                                ///< the Hearsay and the user's program, in one line
+  Duration spent = 0;  ///< of the wall clock; 0: that is not known. JSON leaves it out
+
+  /// What a file of nights says of a signature.
+  struct Trend {
+    enum class Is { fresh, seen_again, not_seen } is = Is::fresh;
+    std::string signature = {};
+    std::uint64_t count = 0;        ///< of the runs that showed it
+    std::uint64_t nights = 0;       ///< in which it came
+    std::uint64_t first_night = 0;  ///< from 1
+    std::uint64_t last_night = 0;
+    std::uint64_t first_run = 0;  ///< among the runs of all nights
+    std::uint64_t runs = 0;       ///< of the nights from the first to the last one
+    std::uint64_t runs_since = 0;
+    std::string text = {};  ///< all that, as a sentence
+
+    /// "new", "seen again" or "not seen".
+    std::string_view word() const;
+  };
+  std::vector<Trend> trends = {};  ///< only if the search was added to such a file
 
   /// Adds the runs, failures and warnings of another search of the same program. A failure that both have
   /// keeps its details. A gap stays only if both have it.

@@ -216,8 +216,6 @@ std::size_t count_changes(const Figures& before) {
   return count;
 }
 
-namespace {
-
 std::vector<Change> compare_figures(const Figures& before, const Figures& now, double error,
                                     bool judges_traffic, bool of_servers) {
   Comparing comparing(before, now, error);
@@ -247,7 +245,5 @@ std::vector<Change> compare_figures(const Figures& before, const Figures& now, d
   if (!before.sent.empty()) comparing.messages(judges_traffic && !of_servers);
   return std::move(comparing).all();
 }
-
-}  // namespace
 
 }  // namespace hearsay::verdict

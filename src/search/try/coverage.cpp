@@ -36,7 +36,7 @@ void add_unused(const Trial& trial, const Subject& subject, std::vector<Gap>& ga
   const bool draws_actions = std::ranges::count(subject.file.search.without, "action") == 0;
   for (const scenario::Server* server : scenario::servers_in(subject.file.programs)) {
     for (const auto& [name, action] : server->actions)
-      if (!reached.actions.contains(name) && draws_actions && name != scenario::kRemove)
+      if (!reached.tested.actions.contains(name) && draws_actions && name != scenario::kRemove)
         add("the action " + quote(name),
             action.role.empty() || reached.roles.contains(action.role)
                 ? kMoreRuns
@@ -50,7 +50,7 @@ void add_unused(const Trial& trial, const Subject& subject, std::vector<Gap>& ga
       if (blank.choice_of(knob) == nullptr && !reached.choices.contains(text_of(knob, choice)))
         add(text_of(knob, choice), kMoreRuns);
   for (const std::string& kind : trial.drawn_kinds)
-    if (!reached.faults.contains(kind)) add("the fault " + quote(kind), kMoreRuns);
+    if (!reached.tested.faults.contains(kind)) add("the fault " + quote(kind), kMoreRuns);
 }
 
 std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
@@ -101,11 +101,12 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
 }  // namespace
 
 void Reached::add(const Row& row, const TestResult& result) {
+  report::Tried::Tested of_run;
   for (std::size_t i = 0; i < result.outcome.faults.size(); ++i) {
     const scenario::Fault& step = result.scenario.faults.at(i);
     if (result.outcome.faults[i].hit == 0 || step.effect == scenario::Effect::settles) continue;
-    faults.insert(step.kind);
-    if (step.effect == scenario::Effect::asks) actions.insert(scenario::action_of(step));
+    of_run.faults[step.kind] = 1;
+    if (step.effect == scenario::Effect::asks) of_run.actions[scenario::action_of(step)] = 1;
     roles.merge(scenario::roles_in(step));
   }
   for (const search::Knob& knob : row.test.knobs()) {
@@ -116,16 +117,19 @@ void Reached::add(const Row& row, const TestResult& result) {
     if (kind.subject.empty() || !checks::applies(kind, result.scenario)) continue;
     const checks::Figure& figure = *std::ranges::find_if(kind.figures, &checks::Figure::counts_findings);
     const auto why = result.found().unjudged.find(figure.name);
-    if (result.found().tally_of(figure.name))
+    if (result.found().tally_of(figure.name)) {
       checks[&kind].clear();
-    else if (why != result.found().unjudged.end() && !figure.is_optional)
+      of_run.checks[std::string(kind.subject)] = 1;
+    } else if (why != result.found().unjudged.end() && !figure.is_optional) {
       checks.try_emplace(&kind, why->second);
+    }
   }
+  tested.add(of_run);
 }
 
 /// The gravest checks come first.
 report::Tried::Coverage coverage_of(const Trial& trial, const Subject& subject) {
-  report::Tried::Coverage coverage = {trial.reached.faults, {}, gaps_of(trial, subject), trial.untested};
+  report::Tried::Coverage coverage = {{}, gaps_of(trial, subject), trial.untested};
   std::multimap<int, std::string, std::greater<>> judged;
   for (const auto& [kind, why_not] : trial.reached.checks) {
     const checks::Figure& figure = *std::ranges::find_if(kind->figures, &checks::Figure::counts_findings);

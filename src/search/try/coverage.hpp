@@ -17,8 +17,7 @@ struct Trial;
 
 /// What has really happened in the runs that were judged.
 struct Reached {
-  std::set<std::string> faults = {};   ///< the kinds that hit
-  std::set<std::string> actions = {};  ///< that a node was asked for
+  report::Tried::Tested tested = {};
   std::set<std::string> roles = {};    ///< by which a step found its node
   std::set<std::string> choices = {};  ///< of knobs: "timeout = 500"
 
@@ -28,7 +27,7 @@ struct Reached {
   void add(const Row& row, const TestResult& result);
 };
 
-/// The faults and the checks of a trial, and what the description, the options or the time did not let it
+/// The checks of a trial, and what the description, the options or the time did not let it
 /// test.
 report::Tried::Coverage coverage_of(const Trial& trial, const Subject& subject);
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "results/measure/outcome.hpp"
+#include "results/report/tried.hpp"
 #include "results/verdict/failure.hpp"
 #include "search/test_case.hpp"
 #include "search/try/subject.hpp"
@@ -21,7 +22,7 @@ inline constexpr DurationModel kSlowLinks = {.low = 100 * kMillisecond, .high = 
 inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
 inline constexpr std::string_view kHalfAttached =
     "half attached";  ///< a fixed row in which no node need be missed
-inline constexpr std::string_view kSearch = "search";
+inline constexpr std::string_view kSearch = report::kRowOfSearch;
 
 struct Row {
   std::string name;

@@ -161,11 +161,10 @@ std::optional<TestResult> Search::confirmed(const Row& row, TestResult result) {
 /// A run that shows only known failures has passed.
 void Search::note(const Row& row, const Waited& waited) {
   const TestResult& result = waited.result;
+  ++tester_.trial.runs;
   if (tester_.note_bugs(row, waited)) {
-    ++tester_.trial.runs;
     tester_.trial.reached.add(row, result);
   } else if (!result.fails() && result.is_judged()) {
-    ++tester_.trial.runs;
     ++tester_.trial.survived;
     tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
     if (waited.overtime && (!slowest_ || waited.overtime->quiet > slowest_->quiet))
@@ -173,8 +172,9 @@ void Search::note(const Row& row, const Waited& waited) {
     reach_.add(row, result);
     tester_.note_pass(row, result);
     tester_.warn(row, result);
-  } else if (result.fails() || !row.may_not_apply || result.lacks_verdict()) {
-    reach_.add_unjudged();
+  } else {
+    --tester_.trial.runs;  // only those with a verdict count
+    if (result.fails() || !row.may_not_apply || result.lacks_verdict()) reach_.add_unjudged();
   }
 }
 

@@ -60,7 +60,8 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
 }
 
 void Tester::tell(TryLine::Kind kind, std::string_view name, const std::string& text,
-                  const std::string& signature) const {
+                  const std::string& signature) {
+  if (!signature.empty()) trial.first_runs.try_emplace(signature, trial.runs);
   if (!runner.interrupted()) listener.found({kind, std::string(name), text, signature});
 }
 
@@ -80,7 +81,7 @@ void Tester::warn(const Row& row, const TestResult& result) {
     count(checks::signature_of(warning), warning.text);
 }
 
-void Tester::tell_what_never_came() const {
+void Tester::tell_what_never_came() {
   for (const auto& [signature, why] : subject.file.search.known)
     if (std::ranges::count(trial.failures, signature, &Counterexample::entry) == 0 &&
         !trial.warnings.contains(signature))

@@ -58,7 +58,7 @@ struct Tester {
   std::uint64_t budget_by_time(const Row& row) const;
 
   void tell(TryLine::Kind kind, std::string_view name, const std::string& text,
-            const std::string& signature = "") const;
+            const std::string& signature = "");
 
   /// Counts the warnings of a run, and tells each signature once.
   void warn(const Row& row, const TestResult& result);
@@ -84,7 +84,7 @@ struct Tester {
   void examine_new_failures(std::uint64_t work = std::numeric_limits<std::uint64_t>::max());
 
   /// Names the assertions that should hold some time and never did, and the known failures that never came.
-  void tell_what_never_came() const;
+  void tell_what_never_came();
 
   Counterexample counterexample_of(const verdict::Failure& bug, const Row& row, const Waited& waited) const;
 };

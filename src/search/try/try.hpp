@@ -106,8 +106,9 @@ struct Trial {
   std::set<std::string> drawn_kinds = {};  ///< of fault, that the search may draw
   std::set<Build> builds = {};             ///< of the programs
 
-  std::vector<Counterexample> failures = {};           ///< in the order in which they came
-  std::map<std::string, std::uint64_t> warnings = {};  ///< how many runs showed each, by signature
+  std::vector<Counterexample> failures = {};             ///< in the order in which they came
+  std::map<std::string, std::uint64_t> warnings = {};    ///< how many runs showed each, by signature
+  std::map<std::string, std::uint64_t> first_runs = {};  ///< after how many runs each signature had come
 
   /// Without a new failure: a run in which a program that does not promise delivery lost versions.
   std::optional<Counterexample> loss = {};
