@@ -82,6 +82,12 @@ TEST(Detectors, NameARaceByBothStacksInEitherOrder) {
   EXPECT_THAT(signatures_in(race_of_go(kRead, kWrite)), ElementsAre(name));
 }
 
+TEST(Detectors, NameARaceAlikeIfAnotherThreadHasBegunItsLine) {
+  std::string report = race_of_go(kWrite, kRead);
+  report.insert(report.find('\n', report.find("DATA RACE")) + 1, "  Encrypted: false");
+  EXPECT_EQ(signatures_in(report), signatures_in(race_of_go(kWrite, kRead)));
+}
+
 TEST(Detectors, TakeNoOtherStackForOneThatIsLost) {
   EXPECT_THAT(signatures_in(race_of_go(kWrite, "  [failed to restore the stack]\n")),
               ElementsAre("data-race: table.(*Table).Put"));

@@ -53,7 +53,7 @@ std::optional<Frame> frame_in(std::string_view line) {
 /// next line. If the program has no frame of its own, the first frame with a name counts.
 Place place_in(ReportLines lines) {
   static const Pattern source_of_go(R"(([^\s/]+:\d+)(?: \+0x\w+)?$)");
-  static const Pattern frame_of_go(R"(^  (\S+)\(\)$)");
+  static const Pattern frame_of_go(R"(  (\S+)\(\)$)");
   Place first;
   bool has_begun = false;
   for (auto line = lines.begin(); line != lines.end() && !(has_begun && trimmed(*line).empty()); ++line) {
@@ -78,8 +78,9 @@ Place place_in(ReportLines lines) {
   return first;
 }
 
+/// Another thread may have written the beginning of a line, so no pattern needs that.
 std::vector<Place> places_of_race(ReportLines lines) {
-  static const Pattern access(R"((?i)^\s*(?:previous )?(?:atomic )?(?:read|write) (?:at|of size) )");
+  static const Pattern access(R"((?i)(?:read|write)(?: of size \d+)? at 0x[[:xdigit:]]+ by )");
   std::vector<Place> places;
   for (std::size_t i = 0; i < lines.size(); ++i)
     if (access.is_in(lines[i])) places.push_back(place_in(lines.subspan(i)));

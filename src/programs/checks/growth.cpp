@@ -138,10 +138,12 @@ class Growth final : public Check {
     for (const Resource& resource : kResources) add_first_to_grow(resource);
   }
 
-  /// Writes make packets grow, too.
+  /// Writes make packets grow, too. A detector keeps the memory that its program has freed.
   void add_first_to_grow(const Resource& resource) {
     const history::History& history = context_.history;
     if (resource.figure == kBloat && history.holdings().versions() > 0) return;
+    if (resource.amount == &measure::Usage::memory && context_.found.builds.contains(Build::with_detector))
+      return;
     for (NodeId node = 0; node < history.nodes(); ++node)
       if (const std::optional<Marks> marks = marks_of(usage_[node], resource);
           history.outages().absence(node, fault_->window.at) == nullptr && marks &&
