@@ -36,16 +36,14 @@ export async function startCluster(test, command = QUIET) {
   return { address, read, port };
 }
 
-/** Runs a scenario of this folder once, and writes its page. @param {string} name @param {string} page */
-export function record(name, page) {
-  const cwd = new URL('../..', import.meta.url);
-  const { status, stderr } = spawnSync(
-    PROGRAM,
-    ['run', `tests/page/${name}.toml`, '--repeat', '1', '--html', page],
-    { cwd },
-  );
-  assert.ok(status === 0 || status === 1, `${name} ended with ${status}: ${stderr}`);
+/** Runs the program in the root of the project, to a verdict. @param {string[]} words */
+export function hearsay(words) {
+  const { status, stderr } = spawnSync(PROGRAM, words, { cwd: new URL('../..', import.meta.url) });
+  assert.ok(status === 0 || status === 1, `${words.join(' ')} ended with ${status}: ${stderr}`);
 }
+
+/** Runs a scenario of this folder once, and writes its page. @param {string} name @param {string} page */
+export const record = (name, page) => hearsay(['run', `tests/page/${name}.toml`, '--repeat', '1', '--html', page]);
 
 /**
  * Waits for something.

@@ -142,6 +142,17 @@ void check_setting(const std::string& setting) {
         shortened(setting), listed({kOfDescription.begin(), kOfDescription.end()}, "and")));
 }
 
+/// Describes a Maelstrom program that has no file.
+questions::Subject with_settings(const questions::Subject& probed, const std::vector<std::string>& settings) {
+  const std::string text =
+      fmt::format("cluster.nodes = {}\nnodes.command = {}\nnodes.workload = {}\n", questions::kUsualNodes,
+                  scenario::toml_string(probed.command), scenario::toml_string(probed.workload));
+  questions::Subject subject = questions::subject_of(runner::load_text(text, probed.command, settings));
+  if (std::ranges::none_of(settings, [](const std::string& each) { return each.starts_with("cluster."); }))
+    subject.nodes.reset();
+  return subject;
+}
+
 /// The old release has the description of the new one. Only its command differs. Returns false if
 /// interrupted.
 bool add_old_release(questions::Subject& subject, bool is_described, const SubjectOptions& options) {
@@ -177,11 +188,7 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
   std::optional<Probed> probed = described ? Probed{*described, {}} : probe_unknown(command, options);
   if (!probed) return {};
   questions::Subject& subject = probed->subject;
-  if (!described && !options.set.empty())
-    subject = questions::subject_of(runner::load_text(
-        fmt::format("[nodes]\ncommand = {}\nworkload = {}\n", scenario::toml_string(command),
-                    scenario::toml_string(subject.workload)),
-        command, options.set));
+  if (!described && !options.set.empty()) subject = with_settings(subject, options.set);
   if (subject.server() && !options.workload.empty())
     throw InputError("--workload is for programs that speak Maelstrom's protocol, not for a server");
   if (subject.has_one_process() && options.crash)

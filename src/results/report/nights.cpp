@@ -62,12 +62,11 @@ std::string text_of_trend(const Tried::Trend& trend, const Nights& nights) {
     return fmt::format("it came {}, in {} of the {} nights since night {}", rate, trend.nights,
                        trend.last_night - trend.first_night + 1, trend.first_night);
   const std::string& row = nights.signatures.at(trend.signature).row;
-  return fmt::format("{} made since night {}. Until then it came {}, {}",
-                     trend.runs_since == 1 ? "1 run was" : fmt::format("{} runs were", trend.runs_since),
-                     trend.last_night, rate,
-                     nights.passed_rows.contains(row)
-                         ? fmt::format("in the row \"{}\", which passes now", printable(row))
-                         : why_not_seen(trend));
+  return fmt::format(
+      "{} made since night {}. Until then it came {}, {}{}",
+      trend.runs_since == 1 ? "1 run was" : fmt::format("{} runs were", trend.runs_since), trend.last_night,
+      rate, why_not_seen(trend),
+      nights.passed_rows.contains(row) ? fmt::format(". Its row \"{}\" passes now", printable(row)) : "");
 }
 
 }  // namespace

@@ -195,8 +195,8 @@ bool tell_worse_row(const Comparison& comparison, const std::string& key, Slide&
   if (worse == nullptr) return false;
   std::vector<std::string> losses;
   for (const verdict::Change& each : losses_of(*worse))
-    losses.push_back(fmt::format("{} {}, not {}", name(each), shown_value(each, each.now),
-                                 shown_value(each, each.before)));
+    losses.push_back(fmt::format("{} from {} to {}", name(each), shown_value(each, each.before),
+                                 shown_value(each, each.now)));
   const std::string value = value_in(comparison, *worse, key);
   slide.headline =
       fmt::format("Worse {}: {}", key.empty() ? "in " + value : "at " + named(key, value), losses.front());
