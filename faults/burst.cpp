@@ -181,6 +181,7 @@ Kind burst() {
       .drawings = drawings_of_burst(),
       .target = Target::losses,
       .instruction = "Drop bursts of messages",
+      .narration = "the network drops bursts of messages",
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Burst>(context);
       },

@@ -35,6 +35,7 @@ Kind corrupt() {
                         .place = Drawing::Place::last_round}},
           .target = Target::datagrams,
           .instruction = "Damage {probability} of the messages",
+          .narration = "the network damages {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Corrupt>(context);
           },

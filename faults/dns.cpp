@@ -108,6 +108,7 @@ Kind dns() {
       .outlasts = [](const scenario::Fault& rule, NodeId) { return name_fault_of(rule).delay; },
       .why_not_elsewhere = "other nodes look up no names",
       .instruction = "Disturb the lookups of DNS on {from}",
+      .narration = "the lookups of DNS on {from} are disturbed",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Dns>(context);

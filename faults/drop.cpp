@@ -100,6 +100,7 @@ Kind drop() {
           .drawings = drawings_of_drop(),
           .target = Target::losses,
           .instruction = "Drop {probability} of the messages",
+          .narration = "the network drops {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Drop>(context);
           },

@@ -45,6 +45,7 @@ Kind duplicate() {
           .drawings = drawings_of_duplicate(),
           .target = Target::datagrams,
           .instruction = "Copy {probability} of the messages",
+          .narration = "the network copies {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Duplicate>(context);
           },

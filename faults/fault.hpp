@@ -164,6 +164,9 @@ struct Kind {
   /// What a rule does, as an instruction for a report. {name} stands for a parameter. Empty: the summary
   /// does.
   std::string_view instruction = {};
+  /// The same as a sentence of a story; {is} stands for "is" or "are". Empty: the story tells what becomes of
+  /// the nodes.
+  std::string_view narration = {};
   std::unique_ptr<MessageFault> (*on_messages)(const Context& context);
   std::unique_ptr<NodeFault> (*on_nodes)(const Context& context);
 };

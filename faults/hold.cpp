@@ -79,6 +79,7 @@ Kind hold() {
       .delay_keys = {"for", "until"},
       .why_not_elsewhere = "for a model, use \"delay\" or \"reorder\"",
       .instruction = "Hold back the messages",
+      .narration = "the network holds back the messages",
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Hold>(context);
       },

@@ -207,6 +207,7 @@ Kind partition() {
       .drawings = drawings_of_partition(),
       .milder = {{"how", "silent"}},
       .instruction = "Cut the network between {between}",
+      .narration = "the network is cut between {between}",
       .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
         return std::make_unique<Partition>(context);
       },

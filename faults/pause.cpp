@@ -36,6 +36,7 @@ Kind pause() {
                     .effect = Effect::pauses},
           .drawings = drawings_of_pause(),
           .instruction = "Freeze {nodes}",
+          .narration = "{nodes} {is} frozen",
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Pause>(context);

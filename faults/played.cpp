@@ -25,10 +25,13 @@ class Wording {
         kind_(kind_of(rule)),
         context_(context_of(rule, scenario.seed, scenario.cluster.nodes)) {}
 
-  std::string text() {
-    std::string text(kind_.instruction.empty()
-                         ? fmt::format("Apply {}, which {}", rule_.kind, kind_.known.declaration.summary)
-                         : kind_.instruction);
+  /// `text` has {name} in the place of a parameter.
+  std::string in(std::string text) {
+    if (const std::size_t at = text.find("{is}"); at != std::string::npos)
+      text.replace(at, 4,
+                   Selection(rule_.get<scenario::Selector>("nodes"), context_, "nodes").nodes(0).size() == 1
+                       ? "is"
+                       : "are");
     for (const Parameter& parameter : kind_.known.declaration.parameters)
       if (const std::size_t at = text.find(fmt::format("{{{}}}", parameter.name)); at != std::string::npos)
         text.replace(at, parameter.name.size() + 2, take(parameter.name));
@@ -37,7 +40,8 @@ class Wording {
         text += fmt::format(fmt::runtime(form), take(key));
     if (says("direction", "one-way")) text += ", only in this direction";
     if (is_lasting(rule_) && rule_.window.length != kNever)
-      text += ", for " + format_duration(rule_.window.length);
+      text +=
+          (text.find(',') == std::string::npos ? " for " : ", for ") + format_duration(rule_.window.length);
     if (rule_.window.every != 0) text += ", every " + format_duration(rule_.window.every);
     text += restart();
     scenario::Table rest = rule_.written;
@@ -46,7 +50,7 @@ class Wording {
     others.reserve(rest.members.size());
     for (const scenario::Member& each : rest.members)
       others.emplace_back(trimmed(scenario::toml_lines({{each}})));
-    return text + (others.empty() ? "." : fmt::format(" ({}).", fmt::join(others, ", ")));
+    return text + (others.empty() ? "" : fmt::format(" ({})", fmt::join(others, ", ")));
   }
 
  private:
@@ -128,13 +132,26 @@ scenario::Fault rule_of(const measure::Journal::Step& step, const scenario::Scen
   return rule;
 }
 
+std::string narration_of(const scenario::Fault& rule, const scenario::Scenario& scenario) {
+  const Kind& kind = kind_of(rule);
+  if (kind.instruction.empty()) return fmt::format("a fault {}", kind.known.declaration.summary);
+  return kind.narration.empty() || rule.effect == scenario::Effect::steps
+             ? ""
+             : Wording(rule, scenario).in(std::string(kind.narration));
+}
+
 std::vector<Instruction> instructions_for(const measure::Journal& journal, const scenario::Scenario& scenario,
                                           Tick end) {
   std::vector<Instruction> all;
   for (const measure::Journal::Step& step : journal.steps) {
     if (step.at > end) continue;
     const scenario::Fault rule = rule_of(step, scenario);
-    std::string text = Wording(rule, scenario).text();
+    const Kind& kind = kind_of(rule);
+    std::string text = Wording(rule, scenario)
+                           .in(kind.instruction.empty() ? fmt::format("Apply {}, which {}", rule.kind,
+                                                                      kind.known.declaration.summary)
+                                                        : std::string(kind.instruction)) +
+                       '.';
     if (const std::optional<scenario::When>& when = scenario.faults.at(step.fault - 1U).when)
       text += fmt::format(" This begins {} after a line of a log that fits {}.", format_duration(when->after),
                           quote(when->log));

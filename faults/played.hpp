@@ -13,6 +13,9 @@ namespace hearsay::faults {
 /// The rule of a step, with its time in the run, and with nodes in the place of roles.
 scenario::Fault rule_of(const measure::Journal::Step& step, const scenario::Scenario& scenario);
 
+/// What happens when a rule opens: "node 0 is frozen for 4s". Empty if the events of its nodes tell that.
+std::string narration_of(const scenario::Fault& rule, const scenario::Scenario& scenario);
+
 struct Instruction {
   Tick at;
   std::string name;  ///< of the fault

@@ -151,6 +151,7 @@ Kind reorder() {
           .delay_keys = {"delay"},
           .target = Target::datagrams,
           .instruction = "Reorder {probability} of the messages",
+          .narration = "the network reorders {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             if (context.rule.has("behind")) return std::make_unique<ReorderBehind>(context);
             return std::make_unique<ReorderByTime>(context);

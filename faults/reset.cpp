@@ -38,6 +38,7 @@ Kind reset() {
           .drawings = drawings_of_reset(),
           .target = Target::connections,
           .instruction = "Reset the connection at {probability} of the messages",
+          .narration = "the network resets the connection at {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Reset>(context);
           },

@@ -51,6 +51,7 @@ Kind settle() {
           .misfits = misfits_of_settle,
           .why_not_elsewhere = "for a model, use \"after_heal\" in [[expect]]",
           .instruction = "End all faults, and wait until the cluster has settled",
+          .narration = "all faults end, and the cluster gets time to settle",
           .on_messages = nullptr,
           .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
             return std::make_unique<Settle>(context);

@@ -83,6 +83,7 @@ Kind skew() {
            .momentary_effect = Effect::steps},
       .drawings = drawings_of_skew(),
       .instruction = "Make the clock of {nodes} wrong",
+      .narration = "the clock of {nodes} is wrong",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         if (context.rule.has("step")) return std::make_unique<Step>(context);

@@ -55,6 +55,7 @@ Kind slow() {
                   return fmt::format("{}\ndelay = \"{}ms\"", stage.one(), draw.one_of("delay", {5, 20, 100}));
                 }}},
       .instruction = "Slow down {nodes}",
+      .narration = "{nodes} {is} slow",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Slow>(context);

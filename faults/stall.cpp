@@ -51,6 +51,7 @@ Kind stall() {
           {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .least_nodes = 1}},
       .why_not_elsewhere = "Hearsay sees all system calls only of servers",
       .instruction = "Delay single threads of {nodes} at their system calls, by up to {delay}",
+      .narration = "single threads of {nodes} are up to {delay} late",
       .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         return std::make_unique<Stalling>(context);

@@ -150,6 +150,7 @@ Kind throttle() {
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},
           .instruction = "Limit the rate of the messages",
+          .narration = "the network limits the rate of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             return std::make_unique<Throttle>(context);
           },

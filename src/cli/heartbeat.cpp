@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <future>
@@ -32,8 +33,25 @@ Heartbeat::~Heartbeat() {
 void Heartbeat::set(const std::string& line) {
   const std::lock_guard lock(mutex_);
   line_ = line;
-  since_line_ = {};
-  progress_line().progress(line);
+  progress_line().progress(line_with_bar());
+}
+
+void Heartbeat::advance(double share) {
+  constexpr double kLeastToTell = 0.03;
+  const std::lock_guard lock(mutex_);
+  share_ = std::clamp(share, share_, 1.0);
+  if (share_ >= kLeastToTell)
+    expected_ = static_cast<Duration>(static_cast<double>(since_start_.passed()) / share_);
+}
+
+/// "[#####---------------]  25%  about 30 s left  trying loss"
+std::string Heartbeat::line_with_bar() const {
+  constexpr int kWidth = 20;
+  if (line_.empty()) return "";
+  const auto full = static_cast<std::size_t>(share_ * kWidth);
+  const double left = static_cast<double>(expected_ - since_start_.passed()) / kSecond;
+  return fmt::format("  [{:-<{}}] {:3.0f}%  {}{}", std::string(full, '#'), kWidth, std::floor(100 * share_),
+                     left > 0 ? fmt::format("about {} left  ", runner::in_words(left)) : "", line_);
 }
 
 void Heartbeat::between(const std::function<void()>& print) {
@@ -51,10 +69,9 @@ void Heartbeat::beat() {
   std::unique_lock lock(mutex_);
   while (!ends_.wait_for(lock, std::chrono::seconds(1), [this] { return is_over_; })) {
     if (line_.empty()) continue;
-    if (since_line_.passed() >= 2 * kSecond)
-      progress_line().progress(fmt::format("{}, for {} now", line_, in_words(since_line_)));
+    progress_line().progress(line_with_bar());
     if (isatty(STDERR_FILENO) == 1 || since_output_.passed() < kInLog) continue;
-    tell(fmt::format("after {}: {}\n", in_words(since_start_), line_));
+    tell(fmt::format("after {}, at {:.0f}%: {}\n", in_words(since_start_), std::floor(100 * share_), line_));
     since_output_ = {};
   }
 }

@@ -1,7 +1,7 @@
 #pragma once
 
-// Shows that long work goes on. A terminal gets the time of the present step, and a pipe or a log a line now
-// and then.
+// Shows that long work goes on. A terminal gets a bar and the time that is left, and a pipe or a log a line
+// now and then.
 
 #include <condition_variable>
 #include <functional>
@@ -23,17 +23,22 @@ class Heartbeat {
   /// What goes on now; empty: nothing does.
   void set(const std::string& line);
 
+  /// This share of all work is done.
+  void advance(double share);
+
   /// Lets `print` write, while no line of progress is in its way.
   void between(const std::function<void()>& print);
 
  private:
   void beat();
+  std::string line_with_bar() const;
 
   std::mutex mutex_;  // of all that follows
   std::condition_variable ends_;
   bool is_over_ = false;
   std::string line_;
-  runner::Stopwatch since_line_;
+  double share_ = 0;
+  Duration expected_ = 0;  // for all work, when that share was done
   runner::Stopwatch since_output_;
   runner::Stopwatch since_start_;
   std::thread thread_;

@@ -40,15 +40,16 @@ class EventLog {
       faults.for_each_window_change(at, [&](const measure::Event& event) { add(event); });
   }
 
-  /// The same for one fault that has just got its window.
-  void add_windows(const scenario::Window& window, Fate fault, Tick end) {
+  /// The same for one fault that has just got its window, and its nodes. `words` tell what it does.
+  void add_windows(const scenario::Window& window, Fate fault, Tick end, const std::string& words) {
     constexpr int kMost = 1'000;
     Tick at = window.at;
     for (int changes = 0; sink_ != nullptr && at <= end && changes < kMost; ++changes) {
       if (window.open(at) != window.open(at - 1))
         add({.at = at,
              .kind = window.open(at) ? measure::Event::Kind::open : measure::Event::Kind::close,
-             .fate = fault});
+             .fate = fault,
+             .type = words});
       at = faults::Window(window).change_after(at);
     }
   }

@@ -36,6 +36,7 @@ void Inspector::begin(Tick now) {
     if (message.ended != kNever) message.ended -= now;
   }
   for (measure::Journal::Line& line : journal_->lines) line.at -= now;
+  for (measure::Journal::Request& request : journal_->requests) request.at -= now;
 }
 
 bool Inspector::has_room(std::size_t& used, std::size_t more) {
@@ -63,6 +64,11 @@ void Inspector::ended(std::uint64_t number, Tick now, Message::End end, Fate fau
 
 void Inspector::add(measure::Journal::Line line) {
   if (has_room(bytes_of_lines_, sizeof line + line.text.size())) journal_->lines.push_back(std::move(line));
+}
+
+void Inspector::add(measure::Journal::Request request) {
+  if (has_room(bytes_of_requests_, sizeof request + request.operation.size() + request.answer.size()))
+    journal_->requests.push_back(std::move(request));
 }
 
 void Inspector::add(measure::Journal::Change change) {

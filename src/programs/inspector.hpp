@@ -38,6 +38,7 @@ class Inspector {
   void ended(std::uint64_t number, Tick now, Message::End end, Fate fault = kGoesOn);
 
   void add(measure::Journal::Line line);
+  void add(measure::Journal::Request request);
   void add(measure::Journal::Change change);
   void add(measure::Journal::Step step);
   void add(measure::Journal::Start start);
@@ -66,6 +67,7 @@ class Inspector {
   std::shared_ptr<measure::Journal> journal_;
   std::size_t bytes_of_messages_ = 0;
   std::size_t bytes_of_lines_ = 0;
+  std::size_t bytes_of_requests_ = 0;
 };
 
 }  // namespace hearsay::programs

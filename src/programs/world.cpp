@@ -133,7 +133,8 @@ void World::open_cued() {
     cuts_.add(rule, scenario_);
     if (scenario::has_members(scenario_)) next_cuts_ = now();
     history_.add(history::Cue{now(), step.fault});
-    events_.add_windows(rule.window, step.fault, std::max(deadline_, cued_until()));
+    events_.add_windows(rule.window, step.fault, std::max(deadline_, cued_until()),
+                        faults::narration_of(rule, scenario_));
     inspector_.add(step);
   }
 }

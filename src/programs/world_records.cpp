@@ -84,6 +84,8 @@ void World::note(const NodeChange& change) {
                  .kind = change.was_up ? Kind::down : Kind::up,
                  .to = change.node,
                  .type = is_first ? "is up" : ""});
+  if (change.what == NodeChange::What::starts && change.words.empty() && scenario_.programs.server)
+    events_.add({.at = change.at, .kind = Kind::change, .to = change.node, .type = "starts again"});
   if (change.words.empty()) return;
   events_.add({.at = change.at, .kind = Kind::change, .to = change.node, .type = change.words});
   inspector_.add(measure::Journal::Change{change.at, change.node, change.words, change.by,

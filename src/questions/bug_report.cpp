@@ -9,7 +9,8 @@
 #include "base/shown.hpp"
 #include "faults/played.hpp"
 #include "programs/checks/flaws.hpp"
-#include "programs/checks/signature.hpp"
+#include "programs/checks/kinds.hpp"
+#include "questions/evidence.hpp"
 #include "results/report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
@@ -19,32 +20,42 @@ namespace hearsay::questions {
 namespace {
 
 using measure::Journal;
-using report::markdown_block;
+
 using report::markdown_text;
 
-std::string as_block(const std::string& text) {
-  return markdown_block(printable(text, "\t\n") + (text.ends_with('\n') ? "" : "\n"));
+/// The first clause of what a failure says.
+std::string title_of(const std::string& text) {
+  return capitalized(text.substr(0, std::min({text.find(": "), text.find("; "), text.find(". ")})));
 }
 
 class BugReport {
  public:
-  BugReport(const report::Result& result, const verdict::Failure& failure)
+  BugReport(const report::Result& result, const verdict::Failure& failure, const Examined& examined)
       : result_(result),
+        examined_(examined),
         scenario_(result.scenario),
         failure_(failure),
         finding_(failure.finding),
         journal_(*result.outcome.programs.value().journal),
         end_(finding_.ending ? finding_.at : result.outcome.duration),
-        steps_(faults::instructions_for(journal_, scenario_, end_)) {}
+        steps_(faults::instructions_for(journal_, scenario_, end_)),
+        evidence_{scenario_,
+                  journal_,
+                  finding_,
+                  examined.passing,
+                  steps_.empty() ? kNever : steps_.front().at,
+                  checks::shows_at(finding_, end_)} {}
 
   std::string text(const std::string& hearsay) const {
-    std::string text = fmt::format("# {}\n\n- Program: {}\n- Found by: {}, with seed {}\n",
-                                   markdown_text(failure_.signature()), markdown_text(result_.program),
-                                   markdown_text(hearsay), scenario_.seed);
+    std::string text =
+        fmt::format("# {}\n\n- Program: {}\n- Signature: {}\n- Found by: {}, with seed {}\n",
+                    markdown_text(title_of(failure_.text())), markdown_text(result_.program),
+                    markdown_text(failure_.signature()), markdown_text(hearsay), scenario_.seed);
     text += fmt::format(
         "\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
-        markdown_text(capitalized(finding_.flaw.should.empty() ? "that " + failure_.expectation.that
-                                                               : finding_.flaw.should)),
+        markdown_text(capitalized(!finding_.flaw.should.empty()       ? finding_.flaw.should
+                                  : failure_.expectation.that.empty() ? "no warning"
+                                                                      : "that " + failure_.expectation.that)),
         markdown_text(capitalized(failure_.text())));
     if (const std::vector<Frame> stack = finding_.ending ? finding_.ending->stack : std::vector<Frame>();
         !stack.empty()) {
@@ -54,7 +65,8 @@ class BugReport {
     }
     if (finding_.figure == checks::kReports)
       text += "\nThe report of the detector:\n" + as_block(fmt::format("{}", fmt::join(finding_.log, "\n")));
-    return text + stacks() + cluster() + steps() + logs() + repeat();
+    return text + stacks() + steps() + evidence_.operations() + thresholds() + evidence_.answers() +
+           evidence_.lines() + cluster() + repeat();
   }
 
  private:
@@ -99,35 +111,16 @@ class BugReport {
             shown.emplace(&scenario::server_of(scenario_.programs, start.node), name).second)
           text += fmt::format("\nThe file {} of node {}:\n{}", markdown_text(name), start.node,
                               as_block(content));
-    return text + requests(*scenario_.programs.server);
+    return text;
   }
 
-  /// Those that set the cluster up, that a step makes, or that show the failure.
-  std::string requests(const scenario::Server& server) const {
-    std::string lines;
-    const auto add = [&](const std::string& name, const scenario::Ask& ask) {
-      lines += fmt::format("# {}\n{}\n", name,
-                           trimmed(scenario::filled(ask.text + ' ' + ask.body, {scenario_.programs.values})));
-    };
-    if (server.setup)
-      add(server.setup->on_first ? "setup, on the first node" : "setup, on each node", *server.setup);
-    for (const auto& [name, action] : server.actions)
-      if (std::ranges::any_of(scenario_.faults, [&, &own = name](const scenario::Fault& each) {
-            return each.effect == scenario::Effect::asks && scenario::action_of(each) == own;
-          })) {
-        add("the action " + quote(name), action);
-        if (action.effect) add("its effect", *action.effect);
-      }
-    if (!finding_.request.empty())
-      add("the invariant " + quote(finding_.request),
-          scenario::server_of(scenario_.programs, finding_.node).invariants.at(finding_.request));
-    if (server.agree && finding_.figure == checks::kDisagreements)
-      add("what all nodes must answer alike", *server.agree);
-    std::erase(lines, '\r');
-    return lines.empty() ? ""
-                         : "\nHearsay makes these requests. `{address}` is the address of a node, and "
-                           "`{dir}` its folder. `scenario.toml` has all files in that folder.\n" +
-                               as_block(lines);
+  std::string thresholds() const {
+    std::string text = examined_.thresholds.empty() ? "" : "\n## How much it takes\n\n";
+    for (const std::string& line : examined_.thresholds)
+      text += fmt::format("- {}.\n", markdown_text(capitalized(line)));
+    return examined_.story.empty()
+               ? text
+               : text + "\n## What happens\n" + as_block(fmt::format("{}", fmt::join(examined_.story, "\n")));
   }
 
   std::string steps() const {
@@ -142,57 +135,10 @@ class BugReport {
                    {fmt::format("Write {}, one every {}.", shown_count(publish.versions, "version"),
                                 format_duration(publish.interval)),
                     ""}});
-    // What time may mend shows only in the end. Its moment is that of its cause.
-    const bool shows_late =
-        finding_.at == kNever || (failure_.figure != nullptr && failure_.figure->may_mend);
-    rows.insert(
-        {shows_late ? std::min(end_, finding_.scope.until) : finding_.at, {"The failure shows.", ""}});
+    rows.insert({evidence_.shows, {"The failure shows.", ""}});
+
     for (const auto& [at, row] : rows) text += report::markdown_line({shown_time(at), row.first, row.second});
     return text;
-  }
-
-  /// The node of the finding comes first. Of the others, those that steps act on matter most.
-  std::string logs() const {
-    constexpr std::size_t kMostNodes = 3;
-    std::vector<NodeId> nodes;
-    const auto add = [&](NodeId node) {
-      if (node != kInitiator && nodes.size() < kMostNodes && std::ranges::count(nodes, node) == 0)
-        nodes.push_back(node);
-    };
-    add(finding_.node);
-    for (const Journal::Change& change : journal_.changes) add(change.node);
-    for (const std::vector<NodeId>& side : finding_.scope.sides)
-      add(side.empty() ? kInitiator : side.front());
-    std::string text;
-    for (const NodeId node : nodes)
-      if (const std::string lines = log_of(node); !lines.empty())
-        text += fmt::format("\nNode {}:\n{}", node, as_block(lines));
-    return text.empty() ? ""
-                        : "\n## Logs\n\nThese are the lines from the first step on. A kind of line stands at "
-                          "most twice. `n0.log` and so on have all.\n" +
-                              text;
-  }
-
-  /// What a node wrote as it ended is kept whole, up to a limit.
-  std::string log_of(NodeId node) const {
-    constexpr std::size_t kMostLines = 30;
-    constexpr std::size_t kMostLast = 60;
-    constexpr std::size_t kMostBytes = 300;
-    std::map<std::string, int> times;
-    std::vector<std::string> earlier;
-    std::vector<std::string> last;
-    for (const Journal::Line& line : journal_.lines) {
-      const bool is_last = finding_.ending && node == finding_.node && line.at == end_;
-      if (line.node != node || line.at > end_ || trimmed(line.text).empty() ||
-          (!is_last && !steps_.empty() && line.at < steps_.front().at))
-        continue;
-      if (is_last ? last.size() < kMostLast : ++times[checks::masked(line.text)] <= 2)
-        (is_last ? last : earlier)
-            .push_back(fmt::format("{:9.3f}  {}\n", static_cast<double>(line.at) / kSecond,
-                                   line.text.substr(0, kMostBytes)));
-    }
-    if (earlier.size() > kMostLines) earlier.erase(earlier.begin(), earlier.end() - kMostLines);
-    return fmt::format("{}{}", fmt::join(earlier, ""), fmt::join(last, ""));
   }
 
   std::string repeat() const {
@@ -204,19 +150,21 @@ class BugReport {
   }
 
   const report::Result& result_;
+  const Examined& examined_;
   const scenario::Scenario& scenario_;
   const verdict::Failure& failure_;
   const measure::Finding& finding_;
   const Journal& journal_;
   Tick end_;
   std::vector<faults::Instruction> steps_;
+  Evidence evidence_;
 };
 
 }  // namespace
 
-std::string report_on(const report::Result& result, const verdict::Failure& failure,
+std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
                       const std::string& hearsay) {
-  return BugReport(result, failure).text(hearsay);
+  return BugReport(result, failure, examined).text(hearsay);
 }
 
 }  // namespace hearsay::questions

@@ -2,15 +2,25 @@
 
 // report.md: a failure as a maintainer of the program wants to read it.
 
+#include <optional>
 #include <string>
+#include <vector>
 
+#include "questions/contrast.hpp"
 #include "results/report/report.hpp"
 #include "results/verdict/failure.hpp"
 
 namespace hearsay::questions {
 
+/// What is known of a failure besides its run.
+struct Examined {
+  std::vector<std::string> thresholds = {};  ///< in words
+  std::vector<std::string> story = {};
+  std::optional<PassingRun> passing = {};
+};
+
 /// The outcome must have a journal. `hearsay` names this release.
-std::string report_on(const report::Result& result, const verdict::Failure& failure,
+std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
                       const std::string& hearsay);
 
 }  // namespace hearsay::questions

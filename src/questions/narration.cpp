@@ -17,6 +17,7 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "faults/played.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/workload/kinds.hpp"
 #include "programs/workload/map.hpp"
@@ -33,8 +34,11 @@ bool is_send(const Event& event) { return event.kind == Event::Kind::send; }
 bool is_belief(const Event& event) {
   return event.kind == Event::Kind::believes_alive || event.kind == Event::Kind::believes_dead;
 }
-bool is_window(const Event& event) {
-  return event.kind == Event::Kind::open || event.kind == Event::Kind::close;
+bool is_window(const Event& event) { return event.kind == Event::Kind::open; }
+
+/// Whether a fault did something to a message.
+bool is_hit_by_fault(const Event& sent) {
+  return sent.fate != kGoesOn || (sent.marks & (kCut | kGarbled | kHeldBack)) != 0;
 }
 
 /// How much an event matters to the story.
@@ -45,7 +49,7 @@ struct Likeness {
   Event::Kind kind;
   Weight weight;
   std::string fate = {};  // of messages; empty: they arrive
-  Fate fault = kGoesOn;   // whose window opens or closes
+  Fate fault = kGoesOn;   // whose window opens
   bool tells = false;     // the version of the story
   NodeId from = 0;
   NodeId to = 0;
@@ -132,10 +136,14 @@ class Narration {
 
   /// What became of a message that did not simply arrive. Empty if it did.
   std::string mishap_of(const Event& sent) const {
-    if (sent.fate != kGoesOn) return quote(scenario_.faults.at(sent.fate - 1U).name) + " drops it";
+    if (sent.fate != kGoesOn)
+      return scenario_.faults.at(sent.fate - 1U).effect == scenario::Effect::separates
+                 ? "the partition drops it"
+                 : "the network drops it";
     if ((sent.marks & kCut) != 0) return "its connection breaks";
     if ((sent.marks & kGarbled) != 0) return "it is garbled";
-    if ((sent.marks & kHeldBack) != 0) return "a fault holds it back";
+    if ((sent.marks & kHeldBack) != 0) return "the network holds it back";
+    if (sent.is_packet) return "";  // a server takes packets before it is ready
     bool is_down = false;
     // A node that goes down at the instant of arrival may have crashed on this message.
     for (const Event* change : changes_of(sent.to))
@@ -155,7 +163,9 @@ class Narration {
   /// may have had the version.
   Weight weight_of(const Event& event, bool is_hit) const {
     if (is_write(event)) return tells(event) ? Weight::essential : Weight::cause;
-    if (is_window(event)) return Weight::cause;
+    if (is_window(event)) return Weight::essential;
+    if (event.connection.is_event())
+      return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
     if (is_belief(event)) return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
     if (!is_send(event)) return event.to == node_ || event.to == writer_ ? Weight::essential : Weight::cause;
     if (event.to == node_ && tells(event)) return Weight::essential;
@@ -175,6 +185,7 @@ class Narration {
     const std::string fate = is_send(event) ? mishap_of(event) : "";
     Likeness like = {event.kind, weight_of(event, !fate.empty()), fate};
     if (is_window(event)) like.fault = event.fate;
+    if (is_window(event)) like.type = event.type;
     if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMostWrites)) return like;
     if (is_belief(event)) {
       like.from = event.from;
@@ -185,7 +196,7 @@ class Narration {
     like.to = event.to;
     if (is_coarse && like.weight == Weight::essential) return like;
     like.from = event.from;
-    like.type = event.type;
+    like.type = event.connection.is_event() ? event.connection.words("") : event.is_packet ? "" : event.type;
     like.period = period;
     return like;
   }
@@ -215,15 +226,17 @@ class Narration {
   }
 
   /// The events that a story may tell. A write causes what is sent in its instant. If a node acts and goes
-  /// down in one instant, it acted first. That a new node knows nobody yet is no news.
+  /// down in one instant, it acted first. That a new node knows nobody yet is no news, and neither is the
+  /// ordinary traffic of servers.
   std::vector<const Event*> in_order() const {
     std::vector<const Event*> order;
-    std::set<Fate> closes;
     std::set<std::pair<NodeId, Tick>> downs;
+    std::set<Tick> exchanges;  // when they began
     for (const Event& event : events_) {
-      if (event.kind == Event::Kind::close) closes.insert(event.fate);
       if (event.kind == Event::Kind::down) downs.emplace(event.to, event.at);
+      if (event.connection.ends_exchange()) exchanges.insert(event.at - event.connection.age);
     }
+    std::map<NodeId, Tick> changed;          // when each node was last started, or changed otherwise
     std::map<NodeId, std::set<NodeId>> met;  // by each node since it came up
     for (const Event& event : events_) {
       if (event.kind == Event::Kind::up) met[event.to].clear();
@@ -231,8 +244,18 @@ class Narration {
         if (event.kind == Event::Kind::believes_alive) known->second.insert(event.to);
         if (!known->second.contains(event.to)) continue;
       }
-      const bool is_always = event.kind == Event::Kind::open && event.at <= 0 && !closes.contains(event.fate);
-      if (event.at <= end_ && !is_always && (event.kind != Event::Kind::learn || is_write(event)))
+      if (event.kind == Event::Kind::change) changed[event.to] = event.at;
+      const bool is_ready_at_once = event.kind == Event::Kind::up && scenario_.programs.server &&
+                                    changed.contains(event.to) && event.at < changed[event.to] + kSecond;
+      const bool is_exchange =
+          event.connection.is_event() && exchanges.contains(event.at - event.connection.age);
+      const bool may_have_version =
+          version_ != 0 && event.to == node_ && event.at >= written_ && is_hit_by_fault(event);
+      const bool is_ordinary =
+          event.is_packet && !may_have_version && (!event.connection.is_event() || is_exchange);
+      if (event.at <= end_ && !is_ready_at_once && !is_ordinary &&
+          !(is_window(event) && words_of_window(event).empty()) &&
+          (event.kind != Event::Kind::learn || is_write(event)))
         order.push_back(&event);
     }
     std::ranges::stable_sort(order, {}, [&](const Event* event) {
@@ -281,17 +304,26 @@ class Narration {
     return lines;
   }
 
+  /// A fault that waits for a cue gets its nodes only in the run, so its event has the words.
+  std::string words_of_window(const Event& event) const {
+    const scenario::Fault& rule = scenario_.faults.at(event.fate - 1U);
+    return scenario::is_cued(rule) ? event.type : faults::narration_of(rule, scenario_);
+  }
+
   std::string sentence(const Passage& passage) const {
     const Event& event = *passage.first;
+    if (is_window(event)) return words_of_window(event);
+    if (event.connection.is_event())
+      return fmt::format("node {} {}{}{}", event.from,
+                         event.connection.words(fmt::format("node {}", event.to)),
+                         passage.fate.empty() ? "" : ": ", passage.fate);
     if (!is_send(event) && !event.type.empty()) return fmt::format("node {} {}", event.to, event.type);
     if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
-    if (event.kind == Event::Kind::up) return fmt::format("node {} is up again", event.to);
+    if (event.kind == Event::Kind::up)
+      return fmt::format("node {} is {}", event.to, scenario_.programs.server ? "ready" : "up again");
     if (is_belief(event))
       return fmt::format("node {} believes {} {}", event.from, named(passage.receivers),
                          event.kind == Event::Kind::believes_alive ? "alive" : "dead");
-    if (is_window(event))
-      return fmt::format("{} {}", quote(scenario_.faults.at(event.fate - 1U).name),
-                         event.kind == Event::Kind::open ? "begins" : "ends");
     if (is_send(event))
       return fmt::format("{} {} to node {}: {}", who_sends(passage.senders), what_is_sent(passage), event.to,
                          passage.fate.empty() ? "it arrives" : passage.fate);
@@ -326,6 +358,7 @@ class Narration {
   std::string what_is_sent(const Passage& passage) const {
     constexpr std::size_t kMostNamed = 4;
     const Event& event = *passage.first;
+    if (event.is_packet) return "a packet";
     std::string versions;
     if (passage.has_same_versions && event.version != 0 && event.more.size() < kMostNamed)
       versions = event.more.empty()
@@ -354,7 +387,9 @@ class Narration {
 }  // namespace
 
 bool is_for_stories(const Event& event) {
-  if (is_send(event)) return event.from != kInitiator && !event.is_of_machine;
+  if (is_send(event))
+    return event.from != kInitiator && !event.is_of_machine &&
+           (!event.is_packet || event.connection.is_event() || is_hit_by_fault(event));
   return is_window(event) || is_belief(event) || event.kind == Event::Kind::learn ||
          event.kind == Event::Kind::down || event.kind == Event::Kind::up ||
          event.kind == Event::Kind::change;

@@ -29,7 +29,8 @@ std::vector<std::string> Story::paragraph(std::string_view text) {
   std::vector<std::string> lines;
   for (std::string line; std::getline(wrapped, line);) {
     while (report::width(line) > kWidth) {
-      std::size_t end = kWidth;
+      std::size_t end = line.find_last_of(",:;/", kWidth - 1) + 1;
+      if (end == 0) end = kWidth;
       while (end > 1 && !starts_character(line[end])) --end;
       lines.push_back(line.substr(0, end));
       line.erase(0, end);

@@ -29,7 +29,8 @@ class Story final : public measure::EventSink {
   /// These lines, and then the failure, with what a correct program does.
   std::vector<std::string> of(const scenario::Scenario& scenario, const verdict::Failure& failure) const;
 
-  /// `text` in lines of at most kWidth columns. Splits a word that is longer, such as JSON from a log.
+  /// `text` in lines of at most kWidth columns. Splits a word that is longer, such as JSON from a log, after
+  /// a sign.
   static std::vector<std::string> paragraph(std::string_view text);
 
  private:

@@ -43,7 +43,8 @@ export function hearsay(words) {
 }
 
 /** Runs a scenario of this folder once, and writes its page. @param {string} name @param {string} page */
-export const record = (name, page) => hearsay(['run', `tests/page/${name}.toml`, '--repeat', '1', '--html', page]);
+export const record = (name, page) =>
+  hearsay(['run', `tests/page/${name}.toml`, '--repeat', '1', '--html', page]);
 
 /**
  * Waits for something.

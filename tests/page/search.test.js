@@ -13,7 +13,17 @@ after(() => rmSync(folder, { recursive: true }));
 
 test('the page of a search links to the folder of a failure, whatever its name', async () => {
   const kept = join(folder, 'javascript:a <b>#?');
-  hearsay(['try', '--runs', '0', '--keep', kept, '--html', join(folder, 'try.html'), 'examples/flawed.py', 'selfish']);
+  hearsay([
+    'try',
+    '--runs',
+    '0',
+    '--keep',
+    kept,
+    '--html',
+    join(folder, 'try.html'),
+    'examples/flawed.py',
+    'selfish',
+  ]);
   const page = await open(`file://${folder}/try.html`);
   await says(page, 'h1', 'examples/flawed.py selfish: 1 failure in 1 run');
   await says(page, '#outlook', /stopped at its first failure/);
@@ -22,7 +32,13 @@ test('the page of a search links to the folder of a failure, whatever its name',
 });
 
 test('the page of nights keeps the text of users as text, and has no barriers', async () => {
-  hearsay(['merge', '--nights', 'tests/support/released/nights-1.json', '--html', join(folder, 'nights.html')]);
+  hearsay([
+    'merge',
+    '--nights',
+    'tests/support/released/nights-1.json',
+    '--html',
+    join(folder, 'nights.html'),
+  ]);
   for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
     const page = await open(`file://${folder}/nights.html`, { colorScheme, bypassCSP: true });
     await says(page, '#signatures tr:nth-child(2)', /not seen.*<script>alert\(#\)<\/script>/);

@@ -171,13 +171,9 @@ interface Frame {
   y: (place: number) => number;
 }
 /** Where times stand in the columns, and how high a column of this age is. */
-interface Scale {
-  from: number;
-  to: number;
+interface Scale extends TimeAxis {
   base: number;
-  width: number;
   column: number; // the width of one
-  x: (time: number) => number;
   y: (age: number) => number;
 }
 
@@ -193,6 +189,7 @@ interface Traffic {
   usage: number[][]; // time, node, packets, the largest one, sockets, files, threads, memory
   late: number[]; // the nodes that are no part of the cluster at first
   findings: Finding[];
+  connections?: [message: number, verb: string, words: string][]; // without those of short exchanges
   holds: [from: number, to: number, node: number, fault: number][]; // a node was paused, slow or skewed
   beliefs: [at: number, node: number, about: number, alive: number][] | null; // null: no members
 }
@@ -219,6 +216,7 @@ interface Finding {
   version: number; // 0: none
   node: number; // -1: none
   at_us: number | null;
+  shows_us?: number; // later than at_us, if time might have mended it
   quoted?: [from: number, arrived: number] | null; // the message that the text quotes
 }
 type ViewName = 'messages' | 'members' | 'versions' | 'usage';
@@ -294,3 +292,13 @@ interface Sheet extends Paper {
 type Wording = [text: string, colour: string, weight: number][];
 /** A belief from a time on; null: its node is down. */
 interface Spell { from: number; state: 'alive' | 'dead' | 'buried' | 'missed' | null }
+/** Times are ms. */
+interface TimeAxis {
+  from: number;
+  to: number;
+  width: number;
+  folds: number[][];
+  shown: number; // the time outside of the folds
+  x: (time: number) => number;
+  time: (x: number) => number;
+}

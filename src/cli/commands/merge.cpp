@@ -101,7 +101,8 @@ int merge_search(const MergeOptions& options) {
     const report::Tried& tried =
         merged.emplace_back(DatedSearch{merged_in(search, options.store), date}).tried;
     outputs.say(fmt::format("{}: a search in {}\n\n{}{}", search.program, shown_count(search.shards, "shard"),
-                            text_of_search(search, tried), report::summary_of(tried, columns_of(1))));
+                            text_of_search(search, tried, outputs.style()),
+                            report::summary_of(tried, outputs.style())));
     exit_code = worse(exit_code, tried.verdict == verdict::Verdict::pass   ? kPass
                                  : tried.verdict == verdict::Verdict::fail ? kFailed
                                                                            : kInconclusive);

@@ -40,6 +40,7 @@ int try_here(const questions::TryPlan& plan, const TryOptions& options, const re
   runner::LocalRunner local(options.jobs);
   TryPrinter printer(options, plan.subject, std::move(earlier), part);
   questions::Trial trial = questions::try_program(local, plan, printer);
+  if (!options.warning.empty()) return printer.keep_warning();
   questions::Counterexample* const failure = trial.first_new();
   if (local.interrupted() && failure != nullptr && !failure->is_examined) {
     options.outputs.save(printer.update(trial));
@@ -56,15 +57,15 @@ int try_here(const questions::TryPlan& plan, const TryOptions& options, const re
 }
 
 int try_shard(questions::TryPlan plan, const TryOptions& options, const report::Search& search) {
-  plan.shard = options.shards.shard;
   ShardPart part(search, plan.shard.value(), options.store);
   report::Tried earlier = part.earlier().tried;
   if (part.earlier().is_finished) {
     options.outputs.say(fmt::format("{} has this part already:\n", options.store));
-    for (const report::Tried::Row& row : earlier.rows) options.outputs.say(text_of_row(row));
+    for (const report::Tried::Row& row : earlier.rows)
+      options.outputs.say(report::text_of_row(row, options.outputs.style()));
     if (const auto* failure = earlier.first_new())
       options.outputs.say("\nto repeat: " + failure->repeat + "\n");
-    options.outputs.say(report::summary_of(earlier, columns_of(1)));
+    options.outputs.say(report::summary_of(earlier, options.outputs.style()));
     return options.outputs.conclude(earlier);
   }
   plan.rounds_before = part.earlier().rounds;
@@ -85,10 +86,10 @@ int try_on_slurm(const TryOptions& options, report::Search search) {
   report::Tried tried = merged_in(search, options.store);
   for (report::Tried::Failure& failure : tried.failures)
     if (failure.is_new()) options.outputs.keep_scenario(failure, tried);
-  options.outputs.say(text_of_search(search, tried));
+  options.outputs.say(text_of_search(search, tried, options.outputs.style()));
   for (report::Tried::Failure& failure : tried.failures)
     if (failure.is_new() && !runner::interrupted()) options.outputs.keep_run_of(failure);
-  options.outputs.say(report::summary_of(tried, columns_of(1)));
+  options.outputs.say(report::summary_of(tried, options.outputs.style()));
 
   return worse(exit_code, options.outputs.conclude(tried));
 }
@@ -100,12 +101,15 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   if (!probed) return kInterrupted;
   const questions::Subject& subject = probed->subject;
   tell_heading(command, *probed, options);
-  const questions::TryPlan plan = {subject, options.seed, options.time, options.runs, options.keeps_going};
+  const questions::TryPlan plan = {
+      subject, options.seed,   options.time, options.runs, options.keeps_going, shards.shard,
+      0,       options.warning};
   report::Search search = {command, options_of(options), options.seed,
                            maker_of(hearsay, {command, subject.command, subject.from}, "",
                                     subject.file.written ? scenario::to_toml(*subject.file.written) : ""),
                            shards.shard ? shards.shard->count : shards.tasks.value_or(kUsualTasksOfSearch)};
-  if (!shards.shard && !shards.on_slurm) return try_here(plan, options, search, {}, nullptr);
+  if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
+    return try_here(plan, options, search, {}, nullptr);
 
   if (!options.store.empty()) open_search(search, options.store);
   return shards.shard ? try_shard(plan, options, search) : try_on_slurm(options, std::move(search));
@@ -131,6 +135,11 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
       ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{999'999}).description(""));
   command.add_flag("--keep-going", options->keeps_going,
                    "Search on after a failure, and keep a folder for each signature");
+  command
+      .add_option(
+          "--warning", options->warning,
+          "Search until this warning comes, and keep its run in a folder; default of --keep: hearsay-warning")
+      ->type_name("SIGNATURE");
   options->subject.add_to(command);
   add_jobs(command, options->jobs);
   options->outputs.add_to(command, true);

@@ -49,38 +49,50 @@ class Printer final : public engine::Observer, private measure::EventSink {
   /// `fault` returns the name of a fault, given its number in an event.
   void tell_faults(std::function<std::string(Fate)> fault) { fault_ = std::move(fault); }
 
+  /// On a terminal, this line stays below all others.
+  void keep_in_view(std::string line) {
+    last_line_ = std::move(line);
+    progress_line().progress(last_line_);
+  }
+
   measure::EventSink* events() override { return this; }
 
   void ready(const std::vector<std::uint16_t>& ports) override {
     for (NodeId node = 0; node < ports.size(); ++node) all_.insert(node);
     for (std::size_t node = 0; node < ports.size(); ++node)
-      print(fmt::format("Starting server {} on port {}\n", node, ports[node]));
+      say(fmt::format("Starting server {} on port {}\n", node, ports[node]));
   }
-  void published(Version version) override { print(fmt::format("Sending version {}\n", version)); }
+  void published(Version version) override { say(fmt::format("Sending version {}\n", version)); }
   void learned(Version version, Tick, NodeId holders, bool commits) override {
-    print(commits ? fmt::format("Committed version {} → count = {}\n", version, holders)
-                  : fmt::format("Received for {} → count = {}\n", version, holders));
+    say(commits ? fmt::format("Committed version {} → count = {}\n", version, holders)
+                : fmt::format("Received for {} → count = {}\n", version, holders));
   }
   void progress(const engine::Progress& progress) override {
     warn_of_lag(progress.lag);
     if (progress.published < kMaxVersions || full_) return;
     full_ = true;
-    print(fmt::format("No more versions: a run can have at most {}\n", kMaxVersions));
+    say(fmt::format("No more versions: a run can have at most {}\n", kMaxVersions));
   }
   bool interrupted() override { return runner::interrupted() || lost_output(); }
 
  private:
+  void say(const std::string& line) const {
+    progress_line().progress("");
+    print(line);
+    progress_line().progress(last_line_);
+  }
+
   void happened(const measure::Event& event) override {
     using Kind = measure::Event::Kind;
     switch (event.kind) {
       case Kind::open:
       case Kind::close:
         if (fault_)
-          print(fmt::format("Fault {} {}\n", quote(fault_(event.fate)),
-                            event.kind == Kind::open ? "opens" : "closes"));
+          say(fmt::format("Fault {} {}\n", quote(fault_(event.fate)),
+                          event.kind == Kind::open ? "opens" : "closes"));
         return;
       case Kind::down:
-        print(fmt::format("Node {} goes down\n", event.to));
+        say(fmt::format("Node {} goes down\n", event.to));
         down_.insert(event.to);
         for (auto& [version, lacking] : lacking_) {
           if (event.life != lives_[event.to]) lacking.insert(event.to);  // the node forgot all versions
@@ -89,7 +101,7 @@ class Printer final : public engine::Observer, private measure::EventSink {
         lives_[event.to] = event.life;
         return;
       case Kind::up:
-        if (down_.erase(event.to) > 0) print(fmt::format("Node {} comes up\n", event.to));
+        if (down_.erase(event.to) > 0) say(fmt::format("Node {} comes up\n", event.to));
         return;
       case Kind::publish:
         lacking_[event.version] = all_;
@@ -114,6 +126,7 @@ class Printer final : public engine::Observer, private measure::EventSink {
   void warn_of_lag(Duration lag) {
     if (lag < next_warning_) return;
     next_warning_ = 2 * lag;
+    progress_line().progress("");
     complain(
         fmt::format("This machine fell {}s behind, so versions may be late or lost. If that goes on, use "
                     "fewer nodes or a longer --interval.\n",
@@ -125,13 +138,14 @@ class Printer final : public engine::Observer, private measure::EventSink {
     const auto is_down = [this](NodeId node) { return down_.contains(node); };
     if (!every_node_ || lacking.empty() || lacking.size() > down_.size()) return;
     if (!std::ranges::all_of(lacking, is_down)) return;
-    print(lacking.size() == 1
-              ? fmt::format("Version {} waits for node {}, which is down\n", version, *lacking.begin())
-              : fmt::format("Version {} waits for {} nodes, which are down\n", version, lacking.size()));
+    say(lacking.size() == 1
+            ? fmt::format("Version {} waits for node {}, which is down\n", version, *lacking.begin())
+            : fmt::format("Version {} waits for {} nodes, which are down\n", version, lacking.size()));
   }
 
   static constexpr std::size_t kMostWatched = 1'000;  // versions; the oldest ones are forgotten
 
+  std::string last_line_;
   bool full_ = false;
   Duration next_warning_ = 2 * kSecond;
   std::function<std::string(Fate)> fault_;
@@ -276,17 +290,19 @@ std::string token_of(const UpOptions& options) {
 /// Prints the address of the page to stderr, since stdout has the lines of the original program. Does not
 /// show a token that the user chose.
 void open_to_control(live::Cluster& cluster, const UpOptions& options, const std::string& token,
-                     page::Recorder& recorder) {
+                     page::Recorder& recorder, Printer& printer) {
   const bool own_token = !token.empty();
   const live::ControlOptions control = {.port = control_port(options.control),
                                         .token = own_token ? token : control::make_token(),
                                         .known = endless(),
                                         .recorder = &recorder};
   const std::uint16_t port = cluster.open_to_control(control);
-  tell(fmt::format("Watch it on http://127.0.0.1:{}/#token={}\n", port, own_token ? "TOKEN" : control.token));
-  if (options.control.empty()) return;
-  print(fmt::format("Control on http://127.0.0.1:{}\n", port));
-  if (!own_token) print(fmt::format("Control token {}\n", control.token));
+  const std::string address =
+      fmt::format("Watch it on http://127.0.0.1:{}/#token={}", port, own_token ? "TOKEN" : control.token);
+  tell(address + '\n');
+  if (!options.control.empty()) print(fmt::format("Control on http://127.0.0.1:{}\n", port));
+  if (!options.control.empty() && !own_token) print(fmt::format("Control token {}\n", control.token));
+  printer.keep_in_view(address);
 }
 
 void up(const UpOptions& options) {
@@ -305,8 +321,9 @@ void up(const UpOptions& options) {
   page::Recorder recorder(printer, scenario.cluster.nodes);
   live::Cluster cluster(scenario, recorder);
   printer.tell_faults([&cluster](Fate fate) { return cluster.fault(fate); });
-  open_to_control(cluster, options, token, recorder);
+  open_to_control(cluster, options, token, recorder, printer);
   const measure::Outcome outcome = cluster.run();
+  printer.keep_in_view("");
   const measure::Summary summary = measure::summarize(outcome);
   tell(fmt::format("{} versions published, {} committed, {} messages sent\n", summary.published,
                    summary.committed, outcome.messages.sent));

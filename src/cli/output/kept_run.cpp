@@ -20,6 +20,7 @@
 #include "cli/output/environment.hpp"
 #include "cli/output/own_folder.hpp"
 #include "cli/output/program_version.hpp"
+#include "programs/checks/signature.hpp"
 #include "questions/bug_report.hpp"
 #include "results/measure/journal.hpp"
 #include "results/report/journal.hpp"
@@ -46,26 +47,44 @@ struct KeptRun {
   bool has_real_time;
 };
 
-/// Empty if the run shows no bug.
-std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
-                          const std::string& signature) {
-  const scenario::Scenario& scenario = judged.scenario;
+/// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
+std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scenario,
+                                                  const measure::Outcome& run, const std::string& signature) {
   const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, run);
-  if (bugs.empty()) return "";
-  const auto same = std::ranges::find(bugs, signature, &verdict::Failure::signature);
-  const verdict::Failure& bug = same == bugs.end() ? bugs.front() : *same;
+  for (const std::vector<verdict::Failure>& all : {bugs, verdict::failures_of(scenario, run)})
+    if (const auto same = std::ranges::find(all, signature, &verdict::Failure::signature); same != all.end())
+      return *same;
+  for (const measure::Finding& finding : run.programs.value().findings)
+    if (checks::signature_of(finding) == signature)
+      return verdict::Failure{.expectation = {}, .finding = finding};
+  return bugs.empty() ? std::nullopt : std::optional(bugs.front());
+}
+
+/// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
+std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
+                          const report::Tried::Failure& told,
+                          const std::vector<search::Threshold>& thresholds) {
+  const scenario::Scenario& scenario = judged.scenario;
+  const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, told.signature);
+  if (!bug) return "";
+  runner::LocalRunner local;
+  const questions::Examined examined = {
+      told.thresholds, told.story,
+      run.lag ? std::nullopt : questions::nearest_passing(local, scenario, bug->signature(), thresholds)};
   const report::Result result = {
       .scenario = scenario,
       .outcome = run,
       .judgement = {},
       .command = judged.command,
       .program = program_with_version(scenario.programs.command, scenario.programs.folder)};
-  return questions::report_on(result, bug, own_release());
+  return questions::report_on(result, *bug, examined, own_release());
 }
 
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
-std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string& toml,
-                                    const std::string& signature, Recorded recorded) {
+std::optional<KeptRun> run_and_keep(const report::Tried::Failure& told, Recorded recorded,
+                                    const std::vector<search::Threshold>& thresholds) {
+  const std::string& folder = told.folder;
+  const std::string toml = scenario_with_story(told);
   const std::string file = folder + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
   runner::Watch watch;
@@ -77,7 +96,7 @@ std::optional<KeptRun> run_and_keep(const std::string& folder, const std::string
   if (!recorded.outcome || recorded.outcome->interrupted) return {};
   const measure::Outcome& outcome = *recorded.outcome;
   keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
-           recorded, signature);
+           recorded, told, thresholds);
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value()};
 }
 
@@ -102,7 +121,8 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 }
 
 void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-              const Recorded& recorded, const std::string& signature) {
+              const Recorded& recorded, const report::Tried::Failure& told,
+              const std::vector<search::Threshold>& thresholds) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
   std::map<std::string, std::string> files;
   files[kScenarioFile] = toml;
@@ -114,7 +134,7 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
   files[kEnvironmentFile] = digest_of_environment();
   files["result.json"] = report::to_json({result});
   files["page.html"] = page_of(result, recorded);
-  if (std::string report = report_of_run(result, *recorded.outcome, signature); !report.empty())
+  if (std::string report = report_of_run(result, *recorded.outcome, told, thresholds); !report.empty())
     files["report.md"] = std::move(report);
   fill_own_folder(folder, std::move(files));
   if (!journal.is_whole)
@@ -128,6 +148,8 @@ std::string page_of_search(const report::Tried& tried, const std::string& path) 
   report::PageLinks links = {path};
   for (const report::Tried::Failure& failure : tried.failures)
     if (!failure.repeat.empty()) links.commands[failure.signature] = failure.repeat;
+  for (const report::Tried::Row& row : tried.rows)
+    if (!row.repeat.empty()) links.commands.emplace(row.signature, row.repeat);
   return report::to_html(one, links);
 }
 
@@ -164,13 +186,14 @@ void TrialOutputs::keep_scenario(report::Tried::Failure& failure, const report::
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
-void TrialOutputs::keep_run_of(report::Tried::Failure& failure, Recorded recorded) const {
+void TrialOutputs::keep_run_of(report::Tried::Failure& failure, Recorded recorded,
+                               const std::vector<search::Threshold>& thresholds) const {
   const std::string& path = failure.folder;
   if (path.empty()) return;
   std::optional<KeptRun> kept;
   try {
     const runner::Undisturbed undisturbed;
-    kept = run_and_keep(path, scenario_with_story(failure), failure.signature, std::move(recorded));
+    kept = run_and_keep(failure, std::move(recorded), thresholds);
   } catch (const CannotRun& error) {
     complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
   }
@@ -182,8 +205,9 @@ void TrialOutputs::keep_run_of(report::Tried::Failure& failure, Recorded recorde
     failure.log = finding.log;
     say(report::end_of_log(finding));
   }
-  say(fmt::format("\nits logs, messages and scenario are in {0}; open {0}/page.html\n", path));
-  if (!kept->failures.empty()) say(fmt::format("a report for its maintainers is in {}/report.md\n", path));
+  say("\n");
+  say_line(fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", path));
+  if (!kept->failures.empty()) say_line(fmt::format("a report for its maintainers is in {}/report.md", path));
   if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");
 }
 

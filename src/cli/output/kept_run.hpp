@@ -11,6 +11,7 @@
 #include "cli/output/recorded.hpp"
 #include "results/report/report.hpp"
 #include "results/report/tried.hpp"
+#include "search/minimize.hpp"
 
 namespace hearsay::cli {
 
@@ -20,10 +21,11 @@ std::string command_to_run(const std::string& file);
 /// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
 
-/// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure with
-/// this signature, or else about the gravest. Throws CannotRun.
+/// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure or
+/// the warning that is `told`, or else about the gravest failure. Throws CannotRun.
 void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-              const Recorded& recorded, const std::string& signature = "");
+              const Recorded& recorded, const report::Tried::Failure& told = {},
+              const std::vector<search::Threshold>& thresholds = {});
 
 /// The page of one search, for the file `path`.
 std::string page_of_search(const report::Tried& tried, const std::string& path);
@@ -38,6 +40,9 @@ class TrialOutputs {
   void check(const std::vector<std::string>& inputs = {}) const { outputs_.check(inputs); }
 
   void say(const std::string& text) const { outputs_.say(text); }
+  void say_line(const std::string& sentence) const { outputs_.say_line(sentence); }
+  report::TextStyle style() const { return outputs_.style(); }
+  void keep_in(std::string folder) { folder_ = std::move(folder); }
 
   /// Gives a failure its folder, and writes its scenario there. That takes no run. The first failure of
   /// `tried` gets the folder of --keep, in place of all that an earlier search left. Each further one gets a
@@ -47,7 +52,8 @@ class TrialOutputs {
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
   /// unless `recorded` has it. Says where, and shows the log of a crash. Does nothing if the failure has no
   /// folder.
-  void keep_run_of(report::Tried::Failure& failure, Recorded recorded = {}) const;
+  void keep_run_of(report::Tried::Failure& failure, Recorded recorded = {},
+                   const std::vector<search::Threshold>& thresholds = {}) const;
 
   /// Writes the formats that were asked for, and returns the exit code. After an interruption, nothing
   /// passes.

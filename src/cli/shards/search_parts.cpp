@@ -69,11 +69,13 @@ std::string text_of_json(const std::string& path, std::string_view what) {
 /// The scenarios in the file of a search, or in a file of nights, by their signatures.
 std::map<std::string, std::string> scenarios_of(const std::string& path) {
   std::map<std::string, std::string> all;
-  if (precious(path) == kFileOfNights)
+  if (precious(path) == kFileOfNights) {
     for (const auto& [signature, about] : read_nights(path).signatures) all[signature] = about.scenario;
-  else
-    for (const report::Tried::Failure& failure : read_search(path).merged().failures)
-      all[failure.signature] = failure.scenario;
+  } else {
+    const report::Tried merged = read_search(path).merged();
+    for (const report::Tried::Row& row : merged.rows) all.emplace(row.signature, row.scenario);
+    for (const report::Tried::Failure& failure : merged.failures) all[failure.signature] = failure.scenario;
+  }
   std::erase_if(all, [](const auto& each) { return each.second.empty(); });
   return all;
 }
@@ -170,18 +172,15 @@ report::Tried merged_in(const report::Search& search, const std::string& path) {
   for (report::Tried::Failure& failure : merged.failures)
     if (!path.empty() && !failure.scenario.empty())
       failure.repeat = command_to_run(scenario_in(path, failure.signature));
+  for (report::Tried::Row& row : merged.rows)
+    if (!path.empty() && !row.scenario.empty()) row.repeat = command_to_run(scenario_in(path, row.signature));
   return merged;
 }
 
-std::string text_of_row(const report::Tried::Row& row) {
-  constexpr std::array kSigns = {"✓", "✗", "–", "!"};
-  return fmt::format("  {}  {:<17}{}\n", kSigns.at(static_cast<std::size_t>(row.end)), row.name,
-                     report::wrapped(row.text, 22, columns_of(1)));
-}
-
-std::string text_of_search(const report::Search& search, const report::Tried& merged) {
+std::string text_of_search(const report::Search& search, const report::Tried& merged,
+                           const report::TextStyle& style) {
   std::string text;
-  for (const report::Tried::Row& row : merged.rows) text += text_of_row(row);
+  for (const report::Tried::Row& row : merged.rows) text += report::text_of_row(row, style);
 
   for (const report::Tried::Failure& failure : merged.failures) {
     if (!failure.is_new()) continue;

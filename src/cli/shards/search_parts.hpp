@@ -79,14 +79,12 @@ std::string scenario_in(const std::string& path, std::string_view signature);
 /// search has no such failure.
 std::optional<std::string> read_scenario_in_search(const std::string& name);
 
-/// A row of `try`, as text with its end of line.
-std::string text_of_row(const report::Tried::Row& row);
-
 /// All parts as one result. The commands that repeat failures name the file at `path`, unless that is empty.
 report::Tried merged_in(const report::Search& search, const std::string& path);
 
 /// The rows of `merged`, and each new failure with its story and the command that repeats it.
-std::string text_of_search(const report::Search& search, const report::Tried& merged);
+std::string text_of_search(const report::Search& search, const report::Tried& merged,
+                           const report::TextStyle& style);
 
 /// Lets Slurm do the shards that `search` lacks. `words` are the program and its arguments. Throws as
 /// runner::run_on_slurm does.

@@ -74,7 +74,8 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   if (!options.store.empty() && !shards.shard && !shards.on_slurm)
     throw InputError("--store needs --shard or --on; for the result of one machine, use --json");
   if (options.store.empty() && shards.shard) options.store = shards.part_file("try", ".json");
-  options.keeps_failure = !shards.shard || command.count("--keep") > 0;
+  options.keeps_failure = options.warning.empty() && (!shards.shard || command.count("--keep") > 0);
+  if (!options.warning.empty() && command.count("--keep") == 0) options.outputs.keep_in("hearsay-warning");
   options.outputs.check(options.store.empty() ? std::vector<std::string>() : std::vector{options.store});
   warn_of_late_options(options, command);
 }

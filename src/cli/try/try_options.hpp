@@ -22,6 +22,7 @@ struct TryOptions {
   std::optional<Duration> time;       // to look for failures
   std::optional<std::uint64_t> runs;  // of the search
   bool keeps_going = false;
+  std::string warning;  // to look into
   std::vector<std::string> command;
   TrialOutputs outputs;
   std::uint32_t jobs = runner::processors();

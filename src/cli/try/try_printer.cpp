@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_version.hpp"
@@ -96,15 +98,16 @@ void TryPrinter::searched(const questions::Trial& trial) {
 void TryPrinter::progress(const std::string& line) { heartbeat_.set(line); }
 
 void TryPrinter::takes_long(const std::string& sentence) {
-  heartbeat_.between([&] { tell(sentence + '\n'); });
+  heartbeat_.between([&] { complain(sentence + '\n'); });
 }
 
 void TryPrinter::found(const questions::TryLine& line) {
   using End = report::Tried::Row::End;
   constexpr std::array kEnds = {End::passed, End::failed, End::untested, End::warning};
-  tried_.rows.push_back(
-      {kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text, line.signature});
-  heartbeat_.between([this] { outputs_.say(text_of_row(tried_.rows.back())); });
+  tried_.rows.push_back({kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text, line.signature,
+                         line.brief, line.scenario,
+                         line.scenario.empty() ? "" : command_of_search(options_.runs, line.signature)});
+  heartbeat_.between([this] { outputs_.say(report::text_of_row(tried_.rows.back(), outputs_.style())); });
 }
 
 void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options) {
@@ -160,17 +163,20 @@ std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
                      shell_word(command), with, settings, file);
 }
 
-/// The command that makes the same runs on any machine.
-std::string TryPrinter::command_of_search(std::uint64_t rounds) const {
+/// The command that makes the same runs on any machine. For a warning, it makes them until that comes.
+std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
+                                          const std::string& warning) const {
+  constexpr std::uint64_t kMostRuns = 999'999;
   TryOptions options = options_;
+  options.runs = !rounds && options.time ? kMostRuns : rounds;
   options.time.reset();
-  options.runs = rounds;
-  std::string text = fmt::format("{} try{}", program_name(), options_of(options));
-  if (const std::optional<Shard>& shard =
-          options.shards.shard)  // the usual file has the part of other options
-    text += fmt::format(
-        " --shard {}/{} --store {}", shard->number, shard->count,
-        options.shards.part_file(fmt::format("hearsay-repeat.{}.{}", options.seed, rounds), ".json"));
+  std::string text = fmt::format("{} try{}{}", program_name(), options_of(options),
+                                 warning.empty() ? "" : " --warning " + shell_word(warning));
+  if (const std::optional<Shard>& shard = options.shards.shard)
+    text += fmt::format(" --shard {}/{}", shard->number, shard->count);
+  if (options.shards.shard && warning.empty())  // the usual file has the part of other options
+    text += " --store " + options.shards.part_file(
+                              fmt::format("hearsay-repeat.{}.{}", options.seed, rounds.value()), ".json");
   for (const std::string& word : options.command) text += ' ' + shell_word(word);
   return text;
 }
@@ -216,15 +222,16 @@ void TryPrinter::examined(const questions::Counterexample& failure) {
   save_part();
   outputs_.say(text_of_failure(told));
   Recorded played = std::exchange(played_, {});
-  if (failure.has_run) outputs_.keep_run_of(told, failure.smallest ? std::move(played) : Recorded());
+  if (failure.has_run)
+    outputs_.keep_run_of(told, failure.smallest ? std::move(played) : Recorded(),
+                         failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>());
 
   outputs_.say(fmt::format(
       "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
       "\"…\"\n{}\nto repeat: {}\n{}",
       scenario::toml_string(told.signature),
-      failure.names_a_symptom
-          ? "  # This signature names only a symptom, so the entry accepts other bugs that show it, too.\n"
-          : "",
+      failure.names_a_symptom ? "  # This signature names only a symptom, so it accepts other bugs, too.\n"
+                              : "",
       told.repeat, options_.keeps_going ? "\n" : ""));
 }
 
@@ -259,9 +266,25 @@ const report::Tried& TryPrinter::update(const questions::Trial& trial) {
 void TryPrinter::conclude(const questions::Trial& trial) const {
   if (trial.loss && !runner::interrupted())
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
-  outputs_.say(report::summary_of(tried_, columns_of(1)));
   if (options_.time && trial.has_virtual_time && !trial.has_stopped)
-    outputs_.say("to repeat this search: " + command_of_search(trial.rounds) + '\n');
+    outputs_.say("\nto repeat this search: " + command_of_search(trial.rounds) + '\n');
+  outputs_.say(report::summary_of(tried_, outputs_.style()));
+}
+
+int TryPrinter::keep_warning() {
+  progress("");
+  const auto row = std::ranges::find(tried_.rows, options_.warning, &report::Tried::Row::signature);
+  if (runner::interrupted()) return kInterrupted;
+  if (row == tried_.rows.end() || row->scenario.empty()) {
+    complain(fmt::format("no run showed the warning {}\n", hearsay::shown(options_.warning)));
+    return kInconclusive;
+  }
+  report::Tried::Failure warning = {.signature = row->signature, .scenario = row->scenario};
+  outputs_.keep_scenario(warning, {});
+  outputs_.keep_run_of(warning);
+  if (warning.folder.empty()) return kCannotRun;
+  outputs_.say("to repeat: " + warning.repeat + '\n');
+  return kPass;
 }
 
 }  // namespace hearsay::cli

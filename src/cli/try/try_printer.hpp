@@ -28,7 +28,11 @@ class TryPrinter final : public questions::TryListener {
   /// Prints the summary of the last update.
   void conclude(const questions::Trial& trial) const;
 
+  /// After a trial with --warning: keeps the run of that warning in a folder. Returns the exit code.
+  int keep_warning();
+
  private:
+  void advanced(double share) override { heartbeat_.advance(share); }
   void failed(const questions::Trial& trial) override;
   void searched(const questions::Trial& trial) override;
   void progress(const std::string& line) override;
@@ -40,7 +44,7 @@ class TryPrinter final : public questions::TryListener {
   void save_part() const;
   report::Tried::Failure report_of(const questions::Counterexample& failure) const;
   std::string command_to_repeat(const questions::Row& row) const;
-  std::string command_of_search(std::uint64_t rounds) const;
+  std::string command_of_search(std::optional<std::uint64_t> rounds, const std::string& warning = "") const;
 
   const TryOptions& options_;
   const TrialOutputs& outputs_;

@@ -51,6 +51,12 @@ const Figure* figure_named(std::string_view name) {
   return found == figures().end() ? nullptr : *found;
 }
 
+Tick shows_at(const measure::Finding& finding, Tick end) {
+  const Figure* const figure = figure_named(finding.figure);
+  return finding.at == kNever || (figure != nullptr && figure->may_mend) ? std::min(end, finding.scope.until)
+                                                                         : finding.at;
+}
+
 std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario) {
   for (const Kind& kind : kinds())
     if (std::ranges::count(kind.figures, figure.name, &Figure::name) > 0 && !applies(kind, scenario))

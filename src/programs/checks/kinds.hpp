@@ -31,6 +31,10 @@ inline double share_of(const measure::Tally& tally) {
   return tally.count == 0 ? 0 : static_cast<double>(tally.sum) / static_cast<double>(tally.count);
 }
 
+/// When a finding shows, in a run that ended at `end`. What time may mend shows only when the wait is over;
+/// its own moment is that of its cause.
+Tick shows_at(const measure::Finding& finding, Tick end);
+
 /// Why the scenario cannot have an expectation on this figure. Empty: it can.
 std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario);
 

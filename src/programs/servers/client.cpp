@@ -16,12 +16,12 @@
 namespace hearsay::programs {
 
 ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-                           const faults::Layer& faults, std::function<bool()> is_right)
+                           Inspector& inspector, const faults::Layer& faults, std::function<bool()> is_right)
     : programs_(scenario.programs),
       server_(programs_.server.value()),
       cluster_(cluster),
       history_(history),
-      requests_(cluster),
+      requests_(cluster, inspector),
       bounds_(cluster, requests_, history, faults, std::move(is_right)),
       operator_(scenario, cluster, requests_, history, bounds_),
       roles_(server_, cluster, requests_, history),

@@ -18,7 +18,7 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
 
 void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
                     const Cluster::Details& details, Duration timeout, Requests::Done done) {
-  requests_.tell(
+  requests_.operate(
       key, ask, node, details, timeout,
       [this, key, node, done = std::move(done)](const std::string& failure) {
         if (failure.empty()) {

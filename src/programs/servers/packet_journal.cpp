@@ -21,7 +21,12 @@ std::string label_of(const host::net::Packet& packet) {
   if (line.starts_with("HTTP/1.") && line.size() >= 12) return fmt::format("HTTP {}", line.substr(9, 3));
   if (line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0"))
     return std::string(line.substr(0, std::min({line.size() - 9, line.find('?'), kMost})));
-  return fmt::format("{} {}", packet.syn ? "SYN" : packet.rst ? "RST" : "TCP", port);
+  return fmt::format("{} {}",
+                     packet.syn                           ? "SYN"
+                     : packet.rst                         ? "RST"
+                     : packet.fin && packet.bytes.empty() ? "FIN"
+                                                          : "TCP",
+                     port);
 }
 
 }  // namespace
@@ -35,9 +40,11 @@ void PacketJournal::capture(const Packet& packet, Tick date) {
   if (!packet.is_refusal) inspector_->add_to_pcap(pcap_record(packet, date));
 }
 
-std::uint64_t PacketJournal::add(const Packet& packet, const Sending& sending, bool is_copy, Fate fault) {
+std::uint64_t PacketJournal::add(const Packet& packet, const Sending& sending, bool is_copy, Fate fault,
+                                 const measure::Connection& connection) {
   const bool is_datagram = packet.protocol == host::net::Protocol::udp && !packet.is_refusal;
-  if (!is_datagram && packet.bytes.empty() && !packet.rst && !(packet.syn && packet.acknowledged == 0))
+  if (!is_datagram && packet.bytes.empty() && !packet.rst && !connection.is_event() &&
+      !(packet.syn && packet.acknowledged == 0))
     return 0;
   std::string from = sending.from == kInitiator ? "program" : scenario::name_of_node(sending.from);
   std::string to = scenario::name_of_node(sending.to);
@@ -48,7 +55,8 @@ std::uint64_t PacketJournal::add(const Packet& packet, const Sending& sending, b
                                                 .sent = sending.at,
                                                 .is_copy = is_copy,
                                                 .type = label_of(packet),
-                                                .body = packet.bytes});
+                                                .body = packet.bytes,
+                                                .connection = connection});
   if (fault != kGoesOn) inspector_->ended(number, sending.at, Inspector::Message::End::dropped, fault);
   return number;
 }

@@ -33,8 +33,9 @@ class PacketJournal {
     Tick at;
   };
 
-  /// Returns the number of its message; 0: it only acknowledges or closes, and gets none. `fault` dropped it.
-  std::uint64_t add(const Packet& packet, const Sending& sending, bool is_copy, Fate fault);
+  /// Returns the number of its message; 0: it only acknowledges, and gets none. `fault` dropped it.
+  std::uint64_t add(const Packet& packet, const Sending& sending, bool is_copy, Fate fault,
+                    const measure::Connection& connection = {});
 
   /// A fault takes the HTTP request that begins in this packet, or its response.
   void takes(const Packet& packet, Fate fault);

@@ -24,6 +24,12 @@ void Requests::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
     requests_.back().must_fit = &patterns_.try_emplace(ask.match, ask.match).first->second;
 }
 
+void Requests::operate(std::string_view key, const scenario::Ask& ask, NodeId node,
+                       const Cluster::Details& details, Duration timeout, Done done) {
+  tell(key, ask, node, details, timeout, std::move(done));
+  requests_.back().is_operation = true;
+}
+
 void Requests::listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
                       Line line, Done done) {
   requests_.push_back({key, &ask, node, {}, timeout, std::move(done), std::move(line)});
@@ -37,6 +43,11 @@ void Requests::inquire(std::string_view key, const scenario::Ask& ask, NodeId no
 
 void Requests::cancel(NodeId node) {
   timed_out_.erase(node);
+  for (Request& request : requests_)
+    if (request.node == node && request.is_operation && request.is_journaled) {
+      request.failure = "the node went down before its answer ended";
+      add_to_journal(request);
+    }
   requests_.remove_if([node](const Request& request) { return request.node == node; });
 }
 
@@ -74,6 +85,7 @@ std::uint64_t Requests::work() {
       if (!request->failure.empty() && !request->says_no) timed_out_.insert(request->node);
     }
     if (request->is_over) {
+      if (request->is_journaled) add_to_journal(*request);
       request->command.reset();
       request->socket.reset();
       using Is = Answer::Is;
@@ -95,6 +107,8 @@ std::uint64_t Requests::work() {
 void Requests::begin(Request& request) {
   constexpr std::uint64_t kStepsOfCommand = 100;  // it costs as much as so many wakings of a server
   request.began = cluster_.now();
+  request.is_journaled = inspector_.is_on() &&
+                         (request.is_operation || request.inquirer || (request.line && !request.follows()));
   if (const std::string& until = request.ask->until; !until.empty())
     request.last_line = &patterns_.try_emplace(until, until).first->second;
   ++steps_;
@@ -106,6 +120,20 @@ void Requests::begin(Request& request) {
   steps_ += kStepsOfCommand;
   request.command = cluster_.command(request.node, request.ask->text, request.details);
   work_on_command(request, true);
+}
+
+/// The folder of each node is named as the node.
+void Requests::add_to_journal(const Request& request) {
+  scenario::Filling with = cluster_.filling(request.node, request.details);
+  with.dir = scenario::name_of_node;
+  const scenario::Ask& ask = *request.ask;
+  const std::string operation = !request.is_operation ? ""
+                                : ask.form == scenario::Ask::Form::run
+                                    ? scenario::filled_command(ask.text, with)
+                                    : scenario::filled(ask.text + ' ' + ask.body, with);
+  inspector_.add(measure::Journal::Request{
+      request.began - cluster_.began(), request.node, std::string(request.key), operation,
+      request.text.substr(0, measure::Journal::kMostAnswer), request.failure});
 }
 
 // ---- Commands.
@@ -247,7 +275,8 @@ void Requests::hear_json(Request& request, std::string_view text) {
 void Requests::hear_text(Request& request, std::string_view line) {
   request.fits = request.fits || (request.must_fit != nullptr &&
                                   request.must_fit->is_in(request.window.add(*request.must_fit, line)));
-  if (request.inquirer && request.text.size() + line.size() < kMostAnswer) request.text.append(line) += '\n';
+  if ((request.inquirer || request.is_journaled) && request.text.size() + line.size() < kMostAnswer)
+    request.text.append(line) += '\n';
   if (request.line) request.line(line);
 }
 

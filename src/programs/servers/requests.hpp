@@ -15,6 +15,7 @@
 #include <string_view>
 
 #include "programs/cluster.hpp"
+#include "programs/inspector.hpp"
 #include "programs/servers/http_client.hpp"
 #include "scenario/pattern.hpp"
 
@@ -28,8 +29,8 @@ class Requests {
       100 * kMillisecond;  ///< how long one lasts after the server has read its input
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;  ///< a longer line fails the request
 
-  /// The cluster must outlive this object.
-  explicit Requests(Cluster& cluster) : cluster_(cluster) {}
+  /// Both must outlive this object.
+  Requests(Cluster& cluster, Inspector& inspector) : cluster_(cluster), inspector_(inspector) {}
 
   /// `failure` is empty if the request succeeded. Else it says why not, for the words "… failed: ". `Done` is
   /// called once, in `work`, unless the request is cancelled. It may make new requests.
@@ -42,6 +43,10 @@ class Requests {
   /// outlive the request. `key` names it in errors.
   void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
             Duration timeout, Done done);
+
+  /// The same for what Hearsay does as an operator. The journal gets the request itself.
+  void operate(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
+               Duration timeout, Done done);
 
   /// A request whose answer is wanted, line by line. `timeout` may be kNever.
   void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout, Line line,
@@ -103,7 +108,9 @@ class Requests {
     std::string document = {};  // the lines so far, if the answer is JSON
     scenario::LineWindow window = {};
     Tick answered = kNever;  // by the log
-    std::string text = {};   // of the answer, for the inquirer
+    std::string text = {};   // of the answer, for the inquirer and the journal
+    bool is_journaled = false;
+    bool is_operation = false;
     bool says_no = false;
     bool fits = false;
     bool has_last_line = false;
@@ -127,8 +134,10 @@ class Requests {
   static void hear_text(Request& request, std::string_view line);
   static void end(Request& request, const std::string& failure);
   void give_up(Request& request);
+  void add_to_journal(const Request& request);
 
   Cluster& cluster_;
+  Inspector& inspector_;
   std::list<Request> requests_;
   std::map<std::string, scenario::Pattern> patterns_;
   std::set<NodeId> timed_out_;

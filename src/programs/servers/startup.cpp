@@ -93,16 +93,16 @@ void Startup::ask(const scenario::Ask& ready, NodeId node) {
 
 void Startup::set_up(NodeId node, bool must_succeed) {
   if (must_succeed) owing_.insert(node);
-  requests_.tell("setup", cluster_.server(node).setup.value(), node, {},
-                 must_succeed ? kNever : Requests::kTimeout,
-                 [this, node, must_succeed](const std::string& failure) {
-                   owing_.erase(node);
-                   if (failure.empty()) return;
-                   if (must_succeed)
-                     throw CannotRun(fmt::format("\"setup\" in [nodes] failed on node {}: {}{}", node,
-                                                 failure, cluster_.log(node).tail()));
-                   cluster_.log(node).remark(cluster_.now(), fmt::format("(the setup failed: {})", failure));
-                 });
+  requests_.operate(
+      "setup", cluster_.server(node).setup.value(), node, {}, must_succeed ? kNever : Requests::kTimeout,
+      [this, node, must_succeed](const std::string& failure) {
+        owing_.erase(node);
+        if (failure.empty()) return;
+        if (must_succeed)
+          throw CannotRun(fmt::format("\"setup\" in [nodes] failed on node {}: {}{}", node, failure,
+                                      cluster_.log(node).tail()));
+        cluster_.log(node).remark(cluster_.now(), fmt::format("(the setup failed: {})", failure));
+      });
 }
 
 std::string Startup::why_not_ready(NodeId node) const {

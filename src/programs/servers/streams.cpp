@@ -86,6 +86,7 @@ struct Streams::Connection {
   std::uint64_t first;  // the sequence number of its SYN
   std::uint16_t port;
   RequestParser request;
+  Tick opened;
   Speaks speaks = Speaks::unknown;
   Stream up = {};  // from the client
   Stream down = {};
@@ -102,14 +103,14 @@ std::uint16_t Streams::folded(std::uint16_t port) const {
   return port >= options_.port && port - options_.port < options_.ports ? options_.port : port;
 }
 
-Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Verdict()>& judge) {
+Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Verdict()>& judge, Tick now) {
   bool opens = false;
   if (packet.syn && packet.acknowledged == 0) {
     std::unique_ptr<Connection>& known = connections_[{packet.from, packet.to}];
     opens = known == nullptr || known->first != packet.sequence;
     if (opens)
       known = std::make_unique<Connection>(
-          Connection{packet.sequence, packet.to.port, RequestParser(options_.keeps_bodies)});
+          Connection{packet.sequence, packet.to.port, RequestParser(options_.keeps_bodies), now});
   }
   auto found = connections_.find({packet.from, packet.to});
   const bool is_up = found != connections_.end();
@@ -120,7 +121,16 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
   Connection& connection = *found->second;
   Stream& own = is_up ? connection.up : connection.down;
   Stream& other = is_up ? connection.down : connection.up;
-  Reading reading = {.is_of_opener = is_up, .opens = opens};
+  using What = measure::Connection::What;
+  const bool is_open = own.end == kNoSequence && other.end == kNoSequence;
+  const What what = opens                   ? What::opens
+                    : !is_open              ? What::nothing
+                    : packet.fin            ? What::closes
+                    : !packet.rst           ? What::nothing
+                    : is_up || own.next > 0 ? What::resets
+                                            : What::refuses;
+  Reading reading = {.is_of_opener = is_up,
+                     .connection = {what, is_up, connection.port, now - connection.opened}};
   if (!packet.is_resent && !packet.bytes.empty()) {
     if (is_up)
       reading.is_cut = !read_requests(connection, packet, judge);

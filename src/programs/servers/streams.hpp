@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "programs/host/net/packet.hpp"
+#include "results/measure/connection.hpp"
 
 namespace hearsay::programs {
 
@@ -37,9 +38,9 @@ class Streams {
   struct Reading {
     bool is_http = false;
     std::optional<bool> is_of_opener =
-        {};               ///< whether its sender opened the connection; nothing: that is not known
-    bool opens = false;   ///< it is the first SYN of its connection
-    bool is_cut = false;  ///< the packet must not go on
+        {};  ///< whether its sender opened the connection; nothing: that is not known
+    measure::Connection connection = {};
+    bool is_cut = false;                   ///< the packet must not go on
     std::vector<std::string> bodies = {};  ///< of the requests whose last byte this packet acknowledges
   };
 
@@ -50,7 +51,7 @@ class Streams {
 
   /// Call this for each packet of TCP, in order. Calls `judge` for each request whose head ends in the
   /// packet. Lets bytes of the packet vanish, also when it is sent again.
-  Reading read(host::net::Packet& packet, const std::function<Verdict()>& judge);
+  Reading read(host::net::Packet& packet, const std::function<Verdict()>& judge, Tick now = 0);
 
   /// How many connections it knows. It forgets those that have ended.
   std::size_t size() const { return connections_.size(); }

@@ -31,7 +31,8 @@ class Packets final : public Transport {
         holdings_(parts.history.holdings()),
         has_no_faults_(parts.scenario.faults.empty()),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
-        client_(parts.scenario, parts.cluster, parts.history, parts.network.faults(), parts.is_right),
+        client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
+                parts.is_right),
         wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {
     for (host::net::Stack* stack : cluster_.stacks())
       stack->has_route = [this, &faults = parts.network.faults(), &history = parts.history,

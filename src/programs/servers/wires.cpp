@@ -110,12 +110,13 @@ void Wires::send(Packet packet, Tick now) {
   is_addressed_[link.to] = true;
   const bool is_judged = between && now >= began_;
   Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
-  bool opens = false;
+  measure::Connection connection;
   if (journal_.is_on()) journal_.capture(packet, hooks_.date + now);
   if (packet.protocol == host::net::Protocol::tcp) {
     const std::string whole = journal_.is_on() ? packet.bytes : "";
     const Streams::Reading reading = streams_.read(
-        packet, [&] { return is_judged ? judge_request(packet, link, now) : Streams::Verdict::goes_on; });
+        packet, [&] { return is_judged ? judge_request(packet, link, now) : Streams::Verdict::goes_on; },
+        now);
     const NodeId server = link.back().to;
     for (const std::string& body : reading.bodies)
       if (is_judged && is_up(server)) hooks_.payload(server, body);
@@ -123,21 +124,21 @@ void Wires::send(Packet packet, Tick now) {
       journal_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
                          {link.from, link.to, run_time(now)});
     if (reading.is_cut) return cut(packet, link, now);
-    opens = reading.opens;
+    connection = reading.connection;
     if (reading.is_of_opener) traffic.opener = *reading.is_of_opener ? link.from : link.to;
     traffic.unit = reading.is_http ? Traffic::Unit::http_packet : Traffic::Unit::packet;
   }
-  if (!is_judged) return send_unjudged(std::move(packet), link, now);
+  if (!is_judged) return send_unjudged(std::move(packet), link, now, connection);
 
   const Content what = carried_.keep({std::move(packet), link});
   address(what, link, traffic.unit == Traffic::Unit::datagram ? Series::datagrams : Series::packets, now);
   batch_.carry(traffic);
   batch_.weigh(carried_[what].packet.bytes.size());
   const auto sent = [&](const Batch& batch) {
-    note_sent(batch, opens && batch.copy() == 0);
+    note_sent(batch, connection);
     if (journal_.is_on()) {
       const std::uint64_t number = journal_.add(carried_[what].packet, {link.from, link.to, run_time(now)},
-                                                batch.copy() != 0, batch.fate()[0]);
+                                                batch.copy() != 0, batch.fate()[0], connection);
       if (batch.fate()[0] == kGoesOn) numbers_.emplace(std::pair(what, batch.copy()), number);
     }
     leave(batch, now);
@@ -177,14 +178,14 @@ Streams::Verdict Wires::judge_request(const Packet& packet, const Link& link, Ti
   return Streams::Verdict::is_unanswered;
 }
 
-void Wires::send_unjudged(Packet packet, const Link& link, Tick now) {
+void Wires::send_unjudged(Packet packet, const Link& link, Tick now, const measure::Connection& connection) {
   const Content what = carried_.keep({std::move(packet), link});
   address(what, link, Series::unjudged, now);
   network_.add_latency(batch_);
-  const std::uint64_t number =
-      journal_.is_on()
-          ? journal_.add(carried_[what].packet, {link.from, link.to, run_time(now)}, false, kGoesOn)
-          : 0;
+  const std::uint64_t number = journal_.is_on()
+                                   ? journal_.add(carried_[what].packet, {link.from, link.to, run_time(now)},
+                                                  false, kGoesOn, connection)
+                                   : 0;
   enqueue({.what = what, .is_counted = false, .garbled_by = kGoesOn, .number = number},
           now + batch_.delay()[0]);
 }
@@ -192,15 +193,18 @@ void Wires::send_unjudged(Packet packet, const Link& link, Tick now) {
 /// In place of the packet, both ends get RST.
 void Wires::cut(const Packet& packet, const Link& link, Tick now) {
   Packet onward = host::net::reset_in_place_of(packet);
-  streams_.read(onward, {});
-  send_unjudged(std::move(onward), link, now);
+  measure::Connection connection = streams_.read(onward, {}, now).connection;
+  if (connection.is_event()) connection.what = measure::Connection::What::loses;
+  send_unjudged(std::move(onward), link, now, connection);
   send_unjudged(host::net::reset_in_answer_to(packet), link.back(), now);
 }
 
-void Wires::note_sent(const Batch& batch, bool opens) {
+void Wires::note_sent(const Batch& batch, const measure::Connection& connection) {
   ledger_.sent(batch, {});
   const Fate fate = batch.fate()[0];
-  if (hooks_.sent) hooks_.sent(batch.from()[0], batch.to()[0], batch.bytes(), opens);
+  if (hooks_.sent)
+    hooks_.sent(batch.from()[0], batch.to()[0], batch.bytes(),
+                connection.what == measure::Connection::What::opens);
   if (fate != kGoesOn && hooks_.lost) hooks_.lost(batch.from()[0], batch.to()[0], fate - std::size_t{1});
   const Traffic::Unit unit = batch.traffic().unit;
   events_.add({.at = batch.at()[0],
@@ -215,7 +219,9 @@ void Wires::note_sent(const Batch& batch, bool opens) {
                .type = unit == Traffic::Unit::datagram  ? "udp"
                        : unit == Traffic::Unit::request ? "http"
                                                         : "tcp",
-               .is_of_machine = batch.from()[0] != kInitiator && !is_up(batch.from()[0])});
+               .is_of_machine = batch.from()[0] != kInitiator && !is_up(batch.from()[0]),
+               .is_packet = true,
+               .connection = connection});
 }
 
 void Wires::leave(const Batch& batch, Tick now) {

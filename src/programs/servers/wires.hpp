@@ -119,9 +119,9 @@ class Wires {
   void send(Packet packet, Tick now);
   Streams::Verdict judge_request(const Packet& packet, const Link& link, Tick now);
   void address(Content what, const Link& link, Series series, Tick now);
-  void send_unjudged(Packet packet, const Link& link, Tick now);
+  void send_unjudged(Packet packet, const Link& link, Tick now, const measure::Connection& connection = {});
   void cut(const Packet& packet, const Link& link, Tick now);
-  void note_sent(const Batch& batch, bool opens = false);
+  void note_sent(const Batch& batch, const measure::Connection& connection = {});
   void leave(const Batch& batch, Tick now);
   void leave_late(const Batch& held, Tick now);
   void enqueue(const Arrival& arrival, Tick at);

@@ -9,6 +9,7 @@
 #include "base/batch.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "results/measure/connection.hpp"
 
 namespace hearsay::measure {
 
@@ -50,6 +51,8 @@ struct Event {
   Tick left = 0;               ///< learn: when the message that told the version left
   std::string type = {};  ///< send: the "type" that a user's program gave the message. Else words for people
   bool is_of_machine = false;  ///< send: the program was down, and its machine refused or closed a connection
+  bool is_packet = false;      ///< send: between servers
+  Connection connection = {};  ///< of such a packet
 
   friend auto operator<=>(const Event&, const Event&) = default;
 };

@@ -11,6 +11,7 @@
 #include "base/batch.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "results/measure/connection.hpp"
 
 namespace hearsay::measure {
 
@@ -28,7 +29,7 @@ struct Usage {
 
 struct Journal {
   /// A message of Maelstrom's protocol, a datagram, an HTTP request or response, or another packet of TCP
-  /// that has bytes, opens a connection or resets it.
+  /// that has bytes, or that opens, closes or resets a connection.
   struct Message {
     std::string from;  ///< "n0", the client "c5", or a service such as "lin-kv"
     std::string to;
@@ -40,6 +41,7 @@ struct Journal {
     std::string type = {};               ///< "gossip", "UDP 7946", "PUT /gossip"
     std::string body = {};               ///< JSON, or for servers any bytes
     std::vector<Version> versions = {};  ///< that it seems to tell; only a hint
+    Connection connection = {};
 
     friend bool operator==(const Message&, const Message&) = default;
   };
@@ -49,6 +51,18 @@ struct Journal {
     NodeId node;
     std::string text;
   };
+
+  /// A request of Hearsay to a server that has ended. Writes are left out.
+  struct Request {
+    Tick at;
+    NodeId node;
+    std::string key;  ///< "members", "join", or the name of an action
+    std::string
+        operation;        ///< the request itself, if Hearsay made it as an operator; empty: it is a question
+    std::string answer;   ///< its first kMostAnswer bytes
+    std::string failure;  ///< empty: it succeeded
+  };
+  static constexpr std::size_t kMostAnswer = 4'096;
 
   /// What a fault or an operator did to a node.
   struct Change {
@@ -76,11 +90,12 @@ struct Journal {
     friend bool operator==(const Start&, const Start&) = default;
   };
 
-  /// Messages, lines and packets each stop when they need more memory than this.
+  /// Messages, lines, requests and packets each stop when they need more memory than this.
   static constexpr std::size_t kMostBytes = std::size_t{128} << 20;
 
   std::vector<Message> messages = {};  ///< in the order in which they left; their numbers count from 1
   std::vector<Line> lines = {};        ///< in order of time
+  std::vector<Request> requests = {};  ///< in the order in which they ended
   std::vector<Change> changes = {};
   std::vector<Step> steps = {};
   std::vector<Start> starts = {};  ///< each different one once
@@ -90,8 +105,11 @@ struct Journal {
   std::string history = {};  ///< as lines of JSON
   std::string pcap = {};     ///< of servers: all packets between machines, as a file
   bool is_whole = true;
-  bool has_packets =
-      false;  ///< the bodies of messages are any bytes, not JSON, and those of clients are left out
+  /// The bodies of messages are any bytes, not JSON, and those of clients are left out.
+  bool has_packets = false;
+
+  /// The messages that open, close or reset a connection, except those of short exchanges.
+  std::vector<const Message*> connection_events() const;
 };
 
 }  // namespace hearsay::measure

@@ -2,11 +2,11 @@
 // what each other node believes. Only wrong beliefs have a strong colour.
 
 import { colours, paperOf, strokeLine, write } from './canvas.js';
-import { stepOf } from './climb.js';
+import { drawShowing, drawTimeAxis, foldedAxis, momentsOf, quietIn } from './axis.js';
 import { byId, canvasById, make, refill } from './dom.js';
 import { drawLane, LANE, lanesOf } from './lanes.js';
 import { BELIEFS, wrongAt } from './spells.js';
-import { axisTime, counted, instant } from './text.js';
+import { counted, instant } from './text.js';
 
 const NAMES = 74; // the room at the left
 const TRUTH = 12;
@@ -21,26 +21,35 @@ function sizesOf(nodes) {
   return { stripe, block: TRUTH + 2 + stripe * (nodes - 1) + BETWEEN };
 }
 
-/** The time at this place of the canvas. @param {Run} run @param {number} x */
-export const timeOfBeliefs = (run, x) =>
-  ((x - NAMES) / (byId('beliefs').clientWidth - NAMES)) * run.duration_us;
+/** @param {Run} run */
+function axisOfBeliefs(run) {
+  const to = Math.max(1, run.duration_us / 1000);
+  return foldedAxis(quietIn(momentsOf(run), 0, to), {
+    from: 0,
+    to,
+    left: NAMES,
+    width: byId('beliefs').clientWidth,
+  });
+}
 
-/** @param {Run} run @param {Spell[][][]} spells @param {number} time */
-export function showBeliefs(run, spells, time) {
+/** The time at this place of the canvas. @param {Run} run @param {number} x */
+export const timeOfBeliefs = (run, x) => axisOfBeliefs(run).time(x) * 1000;
+
+/** @param {Run} run @param {Spell[][][]} spells @param {number} time @param {Finding} [finding] */
+export function showBeliefs(run, spells, time, finding) {
   const lanes = lanesOf(run);
   const top = ABOVE + lanes.length * LANE + 6;
   const canvas = canvasById('beliefs');
   canvas.style.height = `${Math.ceil(top + run.nodes * sizesOf(run.nodes).block)}px`;
-  const { pen, width, height } = paperOf(canvas);
-  const to = Math.max(1, run.duration_us / 1000);
-  const scale = { from: 0, to, width, x: (/** @type {number} */ ms) => NAMES + (ms / to) * (width - NAMES) };
-  const step = stepOf(to, Math.max(1, Math.min(10, (width - NAMES) / 70)));
-  for (let ms = 0; scale.x(ms) < width - 20; ms += step)
-    write(pen, axisTime(ms, step), scale.x(ms), 10, { align: 'center' });
+  const { pen, height } = paperOf(canvas);
+  const scale = axisOfBeliefs(run);
+
   lanes.forEach((lane, row) => drawLane(pen, scale, lane, ABOVE + 8 + row * LANE));
   spells.forEach((row, about) =>
     drawBlock({ pen, run, scale }, row, about, top + about * sizesOf(run.nodes).block),
   );
+  drawTimeAxis(pen, scale, 10, [ABOVE - 6, height]);
+  drawShowing(pen, scale, finding, [ABOVE - 6, height]);
   pen.strokeStyle = colours.fg;
   pen.lineWidth = 1.5;
   strokeLine(pen, [scale.x(time / 1000), ABOVE - 6], [scale.x(time / 1000), height]);

@@ -1,6 +1,7 @@
 // A column for each version, on the time axis of the faults. Its height is the time to commit. Its filled
 // part is the share of nodes that know the version. Lost versions are grey, framed, numbered and of full height.
 
+import { drawTimeAxis, foldedAxis, momentsOf, quietIn } from './axis.js';
 import { colourOf, colours, greys, paperOf, Picture, SHADES, shades, strokeLine, write } from './canvas.js';
 import { stepOf } from './climb.js';
 import { drawLane, lanesOf, LANE, stretchOf } from './lanes.js';
@@ -49,15 +50,20 @@ function publishingOf({ lives, interval_us }) {
 function scaleOf(run, { width, height }, now) {
   const [from, stretch] = run.live ? [now - stretchOf(run), stretchOf(run)] : publishingOf(run);
   const base = height - AXIS + 6 - lanesOf(run).length * LANE;
-  const interval = ((run.interval_us / 1000) * (width - START)) / stretch;
+  const to = from + stretch;
+  const axis = foldedAxis(run.live ? [] : quietIn(momentsOf(run), from, to), {
+    from,
+    to,
+    left: START,
+    width,
+  });
+  const interval = ((run.interval_us / 1000) * (width - START)) / axis.shown;
   const column = Math.min(WIDEST, Math.max(THINNEST - 1, interval - (width > 700 ? 3 : 1)));
   return {
-    from,
-    to: from + stretch,
+    ...axis,
     base,
-    width,
     column,
-    x: (time) => START + ((time - from) / stretch) * (width - START),
+
     y: (age) => base - (age / (run.longest * 1.04)) * (base - TOP_ROOM),
   };
 }
@@ -172,7 +178,8 @@ function drawBands(pen, { from, to, base, x, width }, { windows, look }, row) {
 }
 
 /** @param {CanvasRenderingContext2D} pen @param {Scale} scale @param {Run} run */
-function drawAxes(pen, { from, to, base, x, y, width }, run) {
+function drawAxes(pen, scale, run) {
+  const { from, to, base, x, y, width } = scale;
   const up = stepOf(run.longest, 5);
   pen.strokeStyle = colours.line;
   pen.lineWidth = 1;
@@ -180,12 +187,10 @@ function drawAxes(pen, { from, to, base, x, y, width }, run) {
     strokeLine(pen, [START, Math.round(y(age)) + 0.5], [width, Math.round(y(age)) + 0.5]);
     if (age) write(pen, axisTime(age, up), START - 8, y(age), { align: 'right' });
   }
+  if (!run.live) return drawTimeAxis(pen, scale, base + 17, [TOP_ROOM, base]);
   const step = stepOf(to - from, Math.min(9, width / 90));
-  const [first, last] = run.live ? [step, to - from] : [(Math.floor(from / step) + 1) * step, to];
-  for (let time = first; time < last - step / 3; time += step) {
-    const [at, text] = run.live ? [to - time, `${axisTime(time, step)} ago`] : [time, axisTime(time, step)];
-    write(pen, text, x(at), base + 17, { align: 'center' });
-  }
+  for (let time = step; time < to - from - step / 3; time += step)
+    write(pen, `${axisTime(time, step)} ago`, x(to - time), base + 17, { align: 'center' });
 }
 
 /** @param {CanvasRenderingContext2D} pen @param {number} x @param {number} base */

@@ -5,6 +5,7 @@ import { entryOf, isClient, isLost } from './traffic.js';
 import { counted, instant } from './text.js';
 
 const MOST_EDGES = 4; // of faults, in a story
+const MOST_CONNECTIONS = 8; // their events
 
 /** The finding that the page opens at. @param {Journal} journal */
 export function gravest({ findings, run }) {
@@ -22,6 +23,8 @@ export function plotOf(journal, finding) {
   const life = journal.run.lives.find(({ id }) => id === finding.version);
   if (life && finding.node >= 0 && !(finding.is_mistake && ['moment', 'usage'].includes(finding.story)))
     plotLack(journal, plot, finding, life);
+  else if ((finding.shows_us ?? 0) > (finding.at_us ?? 0) && journal.edges.length)
+    plotLasting(journal, plot, finding);
   else plotMoment(journal, plot, finding);
   const time = plot.suspect?.at ?? finding.at_us ?? 0;
   const near = journal.edges.toSorted((a, b) => Math.abs(a.at - time) - Math.abs(b.at - time));
@@ -154,6 +157,37 @@ function plotUnreadable(plot, since, write, node) {
   tell(plot, next, `n${node} hears from n${last.from} again.`);
 }
 
+/**
+ * Something stayed wrong until the wait was over. Its cause lies among the faults, long before it shows.
+ * @param {Journal} journal @param {Plot} plot @param {Finding} finding
+ */
+function plotLasting(journal, plot, { node, shows_us = 0 }) {
+  const first = journal.edges.reduce((one, other) => (other.at < one.at ? other : one));
+  /** @param {Entry} message */
+  const isNear = ({ at, from, to }) =>
+    at >= first.at && at <= shows_us && (node < 0 || from === node || to === node);
+  const events = (journal.connections ?? [])
+    .filter(([number]) => isNear(journal.sent[number - 1]))
+    .slice(0, MOST_CONNECTIONS);
+  /** @param {[number, string, string]} event @returns {[Entry, string]} */
+  const said = ([number, , words]) => [
+    journal.sent[number - 1],
+    `${journal.names[journal.sent[number - 1].from]} ${words}.`,
+  ];
+  for (const event of events) tell(plot, ...said(event));
+  const end = events.find(
+    ([number, verb]) =>
+      verb !== 'opens' && !journal.edges.some(({ at }) => at === journal.sent[number - 1].at),
+  );
+  const lost = journal.sent.filter((message) => isNear(message) && isLost(message));
+  if (lost.length) tell(plot, lost[0], 'The first lost message.');
+  if (end) suspect(plot, ...said(end));
+  else if (lost.length)
+    suspect(plot, lost[lost.length - 1], 'The last lost message. Nothing mends the cluster after it.');
+  else suspect(plot, first, 'The first step.');
+  tellMoment(journal, plot, { at: shows_us, node, isOwnFault: false });
+}
+
 /** What a node got, lost and logged before a moment. @param {Journal} journal @param {Plot} plot @param {Finding} finding */
 function plotMoment(journal, plot, { node, at_us, story, is_mistake, quoted }) {
   const isOwnFault = is_mistake && story === 'moment';
@@ -182,7 +216,7 @@ function plotMoment(journal, plot, { node, at_us, story, is_mistake, quoted }) {
 /** A node that crashes has a note already. @param {Journal} journal @param {Plot} plot @param {{ at: number, node: number, isOwnFault: boolean }} moment */
 function tellMoment({ edges }, plot, { at, node, isOwnFault }) {
   const down = isOwnFault ? edges.find((edge) => edge.at === at && edge.from === node) : undefined;
-  const note = down ?? entryOf({ at, from: node, to: node, body: 'the moment of the finding' });
+  const note = down ?? entryOf({ at, from: node, to: node, body: 'the finding shows' });
   note.is_effect = true;
   tell(plot, note, '');
 }

@@ -69,7 +69,11 @@ std::string as_characters(std::string_view bytes) {
   return text;
 }
 
-void add_messages(Json& traffic, const std::vector<Journal::Message>& messages, NodeId nodes) {
+void add_messages(Json& traffic, const Journal& journal, NodeId nodes) {
+  const std::vector<Journal::Message>& messages = journal.messages;
+  for (const Journal::Message* event : journal.connection_events())
+    traffic["connections"].push_back(
+        {event - messages.data() + 1, event->connection.verb(), event->connection.words(event->to)});
   Numbering names;
   Numbering types;
   for (NodeId node = 0; node < nodes; ++node) names("n" + std::to_string(node));
@@ -109,7 +113,7 @@ std::string title_of(const measure::Finding& finding, const checks::Figure* figu
 }
 
 /// The gravest come first, and at most twenty of each figure.
-Json finding_objects(const measure::Programs& found) {
+Json finding_objects(const measure::Programs& found, Tick end) {
   constexpr std::size_t kMost = 20;
   constexpr std::array kStories = {"version", "moment", "members", "usage"};
   std::vector<const checks::Figure*> figures = checks::figures();
@@ -130,6 +134,7 @@ Json finding_objects(const measure::Programs& found) {
            {"version", finding.version},
            {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
            {"at_us", finding.at == kNever ? Json() : Json(finding.at)},
+           {"shows_us", checks::shows_at(finding, end)},
            {"quoted",
             finding.quoted ? Json::array({finding.quoted->from, finding.quoted->arrived}) : Json()}});
   }
@@ -170,10 +175,11 @@ Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run,
   const bool has_members = scenario::has_members(scenario);
   Json traffic = {{"servers", journal.has_packets},
                   {"whole", journal.is_whole},
-                  {"findings", finding_objects(*run.programs)},
+                  {"findings", finding_objects(*run.programs, run.duration)},
                   {"holds", hold_rows(scenario, run)},
                   {"lines", line_rows(journal.lines)},
                   {"changes", Json::array()},
+                  {"connections", Json::array()},
                   {"late", Json::array()},
                   {"usage", Json::array()},
                   {"beliefs", has_members ? Json::array() : Json()}};
@@ -186,7 +192,7 @@ Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run,
   if (has_members)
     for (const auto& [at, node, about, is_alive] : recorder.beliefs())
       traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});
-  add_messages(traffic, journal.messages, run.nodes);
+  add_messages(traffic, journal, run.nodes);
   return traffic;
 }
 

@@ -1,10 +1,9 @@
 // What servers send and use over time, below the faults. Each chart has a line for each node.
 
 import { colours, paperOf, strokeLine, write } from './canvas.js';
-import { stepOf } from './climb.js';
+import { drawShowing, drawTimeAxis, foldedAxis, momentsOf, quietIn } from './axis.js';
 import { byId, canvasById, make, refill } from './dom.js';
 import { drawLane, LANE, lanesOf } from './lanes.js';
-import { axisTime } from './text.js';
 
 const AMOUNTS = 74; // the room at the left
 const CHART = 88;
@@ -40,23 +39,27 @@ function seriesOf({ nodes, traffic, outages }) {
   return series;
 }
 
-/** @param {Run} run @param {number} chosen the node whose lines are strong @param {(node: number) => void} choose */
-export function showUsage(run, chosen, choose) {
+/**
+ * @param {Run} run @param {number} chosen the node whose lines are strong @param {(node: number) => void} choose
+ * @param {Finding} [finding]
+ */
+export function showUsage(run, chosen, choose, finding) {
   const series = seriesOf(run);
   const lanes = lanesOf(run).slice(0, MOST_LANES);
   const top = 32 + lanes.length * LANE;
   const canvas = canvasById('charts');
   canvas.style.height = `${top + RESOURCES.length * CHART}px`;
-  const { pen, width } = paperOf(canvas);
+  const { pen, width, height } = paperOf(canvas);
   const to = Math.max(1, run.duration_us / 1000);
-  const x = (/** @type {number} */ ms) => AMOUNTS + (ms / to) * (width - AMOUNTS);
-  const step = stepOf(to, Math.max(1, Math.min(10, (width - AMOUNTS) / 70)));
-  for (let ms = 0; x(ms) < width - 20; ms += step)
-    write(pen, axisTime(ms, step), x(ms), 10, { align: 'center' });
-  lanes.forEach((lane, row) => drawLane(pen, { from: 0, to, width, x }, lane, 34 + row * LANE));
+  const grows = run.traffic?.findings.some(({ story }) => story === 'usage'); // in the quiet time, too
+  const axis = foldedAxis(grows ? [] : quietIn(momentsOf(run), 0, to), { from: 0, to, left: AMOUNTS, width });
+  lanes.forEach((lane, row) => drawLane(pen, axis, lane, 34 + row * LANE));
+
   series.forEach((lines, i) =>
-    drawChart({ pen, x, width, top: top + i * CHART }, RESOURCES[i].name, lines, chosen),
+    drawChart({ pen, x: axis.x, width, top: top + i * CHART }, RESOURCES[i].name, lines, chosen),
   );
+  drawTimeAxis(pen, axis, 10, [20, height]);
+  drawShowing(pen, axis, finding, [20, height]);
   tellUsage(series, chosen, choose);
 }
 

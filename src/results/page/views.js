@@ -61,7 +61,7 @@ function openView() {
 /** @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @param {Finding} [finding] */
 function startMembers(run, beliefs, finding) {
   members.spells = spellsOf(run, beliefs);
-  members.time = finding?.at_us ?? run.duration_us;
+  members.time = finding?.shows_us ?? finding?.at_us ?? run.duration_us;
   /** @param {number} time */
   const moveTo = (time) => {
     members.time = Math.round(Math.max(0, Math.min(run.duration_us, time)));
@@ -114,7 +114,7 @@ export function showView() {
   const all = { members: 'Who believes whom alive', usage: 'What nodes send and use', messages: whole }[view];
   byId('headline').textContent = finding ? finding.title : all;
   byId('summary').textContent = finding ? `${capital(finding.text)}.` : verdictSentence(run);
-  if (view === 'members') showBeliefs(run, members.spells, members.time);
-  else if (view === 'usage') showUsage(run, usage.node, chooseUsageOf);
+  if (view === 'members') showBeliefs(run, members.spells, members.time, finding);
+  else if (view === 'usage') showUsage(run, usage.node, chooseUsageOf, finding);
   else redraw();
 }

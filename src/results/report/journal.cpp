@@ -21,6 +21,7 @@ std::string message_lines(const measure::Journal& journal, const scenario::Scena
     if (message.ended != kNever) line["end_us"] = message.ended;
     if (message.fault != kGoesOn) line["fault"] = scenario.faults.at(message.fault - 1U).name;
     if (message.is_copy) line["copy"] = true;
+    if (message.connection.is_event()) line["connection"] = message.connection.verb();
     if (!journal.has_packets) {
       line["body"] = nlohmann::ordered_json::parse(message.body, nullptr, false);
     } else if (printable(message.body, "\r\n\t") == message.body) {

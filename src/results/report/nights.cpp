@@ -91,7 +91,8 @@ std::size_t Nights::add(const Tried& tried, std::int64_t date) {
   for (const auto& [signature, count] : tried.warnings) signatures[signature] = {"warns"};
   for (const Tried::Row& row : tried.rows) {
     if (row.end == Tried::Row::End::passed && row.name != kRowOfSearch) passed_rows.insert(row.name);
-    if (tried.warnings.contains(row.signature)) signatures[row.signature] = {"warns", row.name, row.text};
+    if (tried.warnings.contains(row.signature))
+      signatures[row.signature] = {"warns", row.name, row.text, row.scenario};
   }
   for (const Tried::Failure& each : tried.failures)
     signatures[each.signature] = {each.is_new() ? "fails" : "known", each.row, each.text, each.scenario,

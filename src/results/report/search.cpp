@@ -80,9 +80,10 @@ Tried Search::merged() const {
           std::min(all.first_runs[signature], run * all.runs / std::max<std::uint64_t>(part.tried.runs, 1));
   }
   const std::vector<std::uint32_t> lacking = missing();
-  if (survived > 0)
-    all.rows.push_back({SearchRow::End::passed, std::string(kRowOfSearch),
-                        fmt::format("{} runs passed in {} of {} shards", survived, parts.size(), shards)});
+  if (survived > 0) {
+    const std::string text = fmt::format("{} runs passed in {} of {} shards", survived, parts.size(), shards);
+    all.rows.push_back({SearchRow::End::passed, std::string(kRowOfSearch), text, "", text});
+  }
   if (!lacking.empty()) {
     const std::string which =
         fmt::format("part{} {} of {}", lacking.size() > 1 ? "s" : "", as_ranges(lacking), shards);

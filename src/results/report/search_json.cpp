@@ -71,7 +71,9 @@ Tried tried_in(const SearchJson& json) {
   for (const SearchJson& row : json.at("rows"))
     tried.rows.push_back({static_cast<Tried::Row::End>(place_in(kEnds, row.at("result"))),
                           row.at("name").get<std::string>(), row.at("text").get<std::string>(),
-                          text_or_empty(row, "signature")});
+                          text_or_empty(row, "signature"),
+                          row.contains("brief") ? text_or_empty(row, "brief") : text_or_empty(row, "text"),
+                          text_or_empty(row, "scenario"), text_or_empty(row, "repeat")});
   if (!json.value("coverage", SearchJson()).is_null()) tried.coverage = coverage_in(json.at("coverage"));
   if (json.contains("tested")) {
     tried.tested = {json.at("tested").at("faults"), json.at("tested").at("actions"),

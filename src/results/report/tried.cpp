@@ -45,68 +45,15 @@ nlohmann::ordered_json trend_object(const Tried::Trend& trend) {
       {"runs", trend.runs},           {"runs_since", trend.runs_since},   {"text", trend.text}};
 }
 
-std::vector<std::string> faults_that_hit(const Tried& tried) {
-  std::vector<std::string> kinds;
-  kinds.reserve(tried.tested.faults.size());
-  for (const auto& [kind, runs] : tried.tested.faults) kinds.push_back(kind);
-  return kinds;
-}
-
 nlohmann::ordered_json coverage_object(const Tried& tried) {
   const Tried::Coverage& coverage = tried.coverage.value();
   nlohmann::ordered_json gaps = nlohmann::ordered_json::array();
   for (const Tried::Coverage::Gap& gap : coverage.gaps)
     gaps.push_back({{"what", gap.what}, {"needs", gap.needs}});
-  return {{"faults", faults_that_hit(tried)},
+  return {{"faults", tried.tested.kinds_of_fault()},
           {"checks", coverage.checks},
           {"not_tested", gaps},
           {"undecided", coverage.undecided}};
-}
-
-std::string text_of_coverage(const Tried& tried, std::size_t width) {
-  const Tried::Coverage& coverage = tried.coverage.value();
-  const std::string faults =
-      tried.tested.faults.empty() ? "none hit" : fmt::format("{}", fmt::join(faults_that_hit(tried), ", "));
-  std::string text =
-      wrapped(fmt::format("Faults: {}. Checks: {}.", faults, fmt::join(coverage.checks, "; ")), 0, width) +
-      '\n';
-  if (!coverage.gaps.empty()) text += "Not tested:\n";
-  std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
-  for (const Tried::Coverage::Gap& gap : coverage.gaps) {
-    const auto same = std::ranges::find(by_need, gap.needs, &decltype(by_need)::value_type::first);
-    (same == by_need.end() ? by_need.emplace_back(gap.needs, std::vector<std::string>()) : *same)
-        .second.push_back(gap.what);
-  }
-  for (const auto& [needs, all] : by_need)
-    text +=
-        "  " + wrapped(printable(fmt::format("{}: needs {}", fmt::join(all, "; "), needs)), 4, width) + '\n';
-
-  return text;
-}
-
-/// A signature is never cut or wrapped, since users copy it.
-std::string table_of_signatures(const Tried& tried) {
-  const auto line = [](std::string_view what, const auto& runs, const std::string& signature) {
-    return fmt::format("  {:<5}  {:>4}  {}\n", what, runs, printable(signature));
-  };
-  std::string text = line("", "runs", "signature");
-  for (const Tried::Failure& each : tried.failures)
-    text += line(each.is_new() ? "fails" : "known", each.count,
-                 each.signature + (each.folder.empty() ? "" : fmt::format("  ({})", each.folder)));
-  for (const auto& [signature, count] : tried.warnings) text += line("warns", count, signature);
-  return text;
-}
-
-std::string sentence_of_verdict(const Tried& tried) {
-  const auto count =
-      static_cast<std::uint64_t>(std::ranges::count_if(tried.failures, &Tried::Failure::is_new));
-  const std::string_view noun = count == tried.failures.size() ? "failure" : "new failure";
-  const std::string found = count == 0 ? fmt::format("No {} was", noun)
-                                       : shown_count(count, noun) + (count == 1 ? " was" : " were");
-  std::vector<std::string> open = tried.coverage ? tried.coverage->undecided : std::vector<std::string>();
-  if (!tried.unfinished.empty()) open.push_back(tried.unfinished);
-  return fmt::format("{} found in {}{}{}.", found, shown_count(tried.runs, "run"),
-                     open.empty() ? "" : ", but not all was tested: ", fmt::join(open, ", "));
 }
 
 /// Leaves in `own` only what `other` has, too.
@@ -146,6 +93,13 @@ std::string_view Tried::Trend::word() const {
   return is == Is::fresh ? "new" : is == Is::seen_again ? "seen again" : "not seen";
 }
 
+std::vector<std::string> Tried::Tested::kinds_of_fault() const {
+  std::vector<std::string> kinds;
+  kinds.reserve(faults.size());
+  for (const auto& [kind, runs] : faults) kinds.push_back(kind);
+  return kinds;
+}
+
 void Tried::Tested::add(const Tested& other) {
   for (const auto counts : {&Tested::faults, &Tested::actions, &Tested::checks})
     for (const auto& [name, count] : other.*counts) (this->*counts)[name] += count;
@@ -170,19 +124,16 @@ void Tried::add(const Tried& other) {
   intersect(coverage->undecided, other.coverage->undecided);
 }
 
-std::string summary_of(const Tried& tried, std::size_t width) {
-  std::string text = tried.coverage ? '\n' + text_of_coverage(tried, width) : "";
-  if (!tried.failures.empty() || !tried.warnings.empty()) text += '\n' + table_of_signatures(tried);
-  return text + '\n' + wrapped(sentence_of_verdict(tried), 0, width) + '\n';
-}
-
 std::string to_json(const Tried& tried) {
   nlohmann::ordered_json rows = nlohmann::ordered_json::array();
   for (const Tried::Row& row : tried.rows)
     rows.push_back({{"name", row.name},
                     {"result", word_of(row.end)},
                     {"text", row.text},
-                    {"signature", text_or_null(row.signature)}});
+                    {"signature", text_or_null(row.signature)},
+                    {"brief", row.brief},
+                    {"scenario", text_or_null(row.scenario)},
+                    {"repeat", text_or_null(row.repeat)}});
   nlohmann::ordered_json failures = nlohmann::ordered_json::array();
   for (const Tried::Failure& each : tried.failures) failures.push_back(failure_object(each));
   nlohmann::ordered_json trends = nlohmann::ordered_json::array();

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "results/measure/outcome.hpp"
+#include "results/report/report.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -24,6 +25,9 @@ struct Tried {
     std::string name;
     std::string text;
     std::string signature = {};  ///< of a failure or a warning
+    std::string brief = {};      ///< of a pass: one short line for the terminal
+    std::string scenario = {};   ///< of the first warning with its signature, as TOML
+    std::string repeat = {};     ///< a command that shows that warning again
   };
 
   /// The first run with a signature.
@@ -76,6 +80,7 @@ struct Tried {
     Counts actions = {};
     Counts checks = {};
 
+    std::vector<std::string> kinds_of_fault() const;
     void add(const Tested& other);
     bool operator==(const Tested&) const = default;
   } tested = {};
@@ -113,9 +118,12 @@ struct Tried {
   const Failure* first_new() const;
 };
 
-/// The last lines of a search: what it tested, each signature with its folder, and the verdict with the
-/// number of runs.
-std::string summary_of(const Tried& tried, std::size_t width);
+/// A row for the terminal. A pass has one line.
+std::string text_of_row(const Tried::Row& row, const TextStyle& style);
+
+/// The last lines of a search: what it tested, each signature with where to look, the counts, and the
+/// verdict.
+std::string summary_of(const Tried& tried, const TextStyle& style);
 
 std::string to_json(const Tried& tried);
 std::string to_markdown(const Tried& tried);

@@ -56,7 +56,8 @@ bool Failure::is_mistake() const {
 }
 
 std::string Failure::signature() const {
-  return figure != nullptr && is_mistake() ? checks::signature_of(finding) : expectation.that;
+  return (figure != nullptr || expectation.that.empty()) && is_mistake() ? checks::signature_of(finding)
+                                                                         : expectation.that;
 }
 
 std::string Failure::text() const {

@@ -16,6 +16,7 @@
 #include "base/units.hpp"
 #include "programs/checks/beliefs.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/signature.hpp"
 #include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
 #include "search/try/row_text.hpp"
@@ -45,6 +46,15 @@ bool misses(const Row& row, const TestResult& result) {
 bool is_too_short(const Row& row, const TestResult& result) {
   return !row.is_extra && row.test.steps.size() == 1 && row.test.steps[0].length() && result.is_judged() &&
          result.outcome.versions.empty() && goes_unnoticed(row, result);
+}
+
+/// That of the first version that a run has lost, though that is no failure.
+std::string signature_of_loss(const TestResult& result) {
+  return checks::signature_of(
+      *std::ranges::find_if(result.found().findings, [](const measure::Finding& each) {
+        const checks::Figure* const figure = checks::figure_named(each.figure);
+        return figure != nullptr && figure->is_loss;
+      }));
 }
 
 bool needs_aim(const Row& row, const TestResult& result) {
@@ -118,7 +128,7 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
   judge(row, calm);
   if (tester_.must_stop()) return {};
   if (const std::string waste = waste_in(row, outcome); !waste.empty() && !subject_.server())
-    tester_.tell(Kind::warning, "", waste);
+    tester_.warn("many-messages", "", waste, &row);
   return outcome;
 }
 
@@ -232,16 +242,14 @@ void FixedRows::judge(Row row, const TestResult& result) {
                              format_duration(waited.overtime->quiet)));
     if (!row.only_warns) tester_.undecided.push_back(row);
   } else if (row.only_warns && !last.is_grave()) {
-    tester_.tell(
-        Kind::warning, row.name,
-        fmt::format("with {} nodes in all, {}", row.test.nodes, what_failed(last.bugs.front(), last)),
-        last.bugs.front().signature());
-    ++trial_.warnings[last.bugs.front().signature()];
+    tester_.warn(
+        last.bugs.front().signature(), row.name,
+        fmt::format("with {} nodes in all, {}", row.test.nodes, what_failed(last.bugs.front(), last)), &row,
+        true);
   } else if (!last.is_grave() && passes_if_listed(row)) {
-    tester_.tell(Kind::warning, row.name,
+    tester_.warn(last.bugs.front().signature(), row.name,
                  "the nodes take in only peers that they were started with: " + last.bugs.front().text(),
-                 last.bugs.front().signature());
-    ++trial_.warnings[last.bugs.front().signature()];
+                 &row, true);
     return;
   } else {
     if (has_only_state) waited.end = Waited::End::fails;  // a wait that was too dear has shown no progress
@@ -274,11 +282,12 @@ void FixedRows::judge_held(Row row, const Waited& waited) {
                                                    : "no node noticed the fault: it hit no message");
   } else {
     const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(row, result);
-    tester_.tell(result.loses_versions() ? Kind::warning
-                 : is_idle               ? Kind::untested
-                                         : Kind::passed,
-                 row.name, (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark);
-
+    const std::string text = (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark;
+    if (result.loses_versions())
+      tester_.warn(signature_of_loss(result), row.name, text, &row, true);
+    else
+      tester_.tell({is_idle ? Kind::untested : Kind::passed, row.name, text, "",
+                    in_brief(row, result, waited.overtime)});
     if (is_late || result.loses_versions()) tester_.note_pass(row, result);
   }
 }

@@ -52,14 +52,18 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
 }
 
 /// "all see the kill after 6s", or "2 false deaths". Empty if the run does not show the figure.
-std::string of_figure(const checks::Figure& figure, const measure::Programs& found) {
+std::string of_figure(const checks::Figure& figure, const Row& row, const measure::Programs& found) {
   const std::optional<measure::Tally> tally = found.tally_of(figure.name);
   if (figure.in_row.empty() || !tally || tally->count == 0) return "";
   const std::int64_t value = checks::value_of(figure, *tally);
   if (figure.unit == checks::Figure::Unit::count)
     return value == 0 ? fmt::format("no {}", figure.in_row)
                       : report::plural(static_cast<std::uint64_t>(value), figure.in_row);
-  return value == 0 || value == kNever ? "" : fmt::format("{} after {}", figure.in_row, rounded_up(value));
+  const bool lacks_kill = figure.name == checks::kDetection &&
+                          std::ranges::count(row.test.steps, "kill", &search::Step::kind) == 0;
+  return value == 0 || value == kNever
+             ? ""
+             : fmt::format("{} after {}", lacks_kill ? "all see it gone" : figure.in_row, rounded_up(value));
 }
 
 }  // namespace
@@ -83,7 +87,8 @@ std::string what_held(const Row& row, const TestResult& result) {
   std::vector<std::string> parts;
   if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
-  for (const checks::Figure* figure : checks::figures()) parts.push_back(of_figure(*figure, result.found()));
+  for (const checks::Figure* figure : checks::figures())
+    parts.push_back(of_figure(*figure, row, result.found()));
   if (const auto differences = result.found().tally_of(checks::kDisagreements);
       differences && differences->sum == 0 &&
       result.found().count_of(checks::kBehind) + result.found().count_of(checks::kOutsiders) +
@@ -101,11 +106,29 @@ std::string what_held(const Row& row, const TestResult& result) {
     parts.emplace_back(row.test.versions == 0 ? "no node noticed the fault"
                                               : "no node noticed that another one was away");
   std::erase(parts, "");
-  if (std::ranges::count(row.test.steps, "kill", &search::Step::kind) == 0)
-    for (std::string& part : parts)
-      if (constexpr std::string_view kKill = "all see the kill"; part.starts_with(kKill))
-        part.replace(0, kKill.size(), "all see it gone");
   return fmt::format("{}{}", fmt::join(parts, "; "), refusals_in(result));
+}
+
+std::string in_brief(const Row& row, const TestResult& result,
+                     const std::optional<measure::Overtime>& overtime) {
+  constexpr std::size_t kMostColumns = 58;
+  const measure::Programs& found = result.found();
+  std::vector<std::string> parts;
+  if (overtime) parts.push_back("all was well only within " + format_duration(overtime->quiet));
+  if (found.count_of(checks::kRefused) > 0)
+    parts.push_back(fmt::format("nodes acknowledged {} of {} writes", row.test.versions - found.unanswered,
+                                row.test.versions));
+  for (const checks::Figure* figure : checks::figures())
+    if (const std::optional<measure::Tally> tally = found.tally_of(figure->name); tally && tally->sum > 0)
+      parts.push_back(of_figure(*figure, row, found));
+  if (goes_unnoticed(row, result)) parts.emplace_back("no node missed another");
+  if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
+    parts.push_back(of_versions(row, result.outcome));
+  std::string text;
+  for (const std::string& part : parts)
+    if (!part.empty() && text.size() + part.size() + (text.empty() ? 0 : 2) <= kMostColumns)
+      text += (text.empty() ? "" : "; ") + part;
+  return text;
 }
 
 std::string how_late(const measure::Overtime& overtime) {
@@ -182,6 +205,11 @@ void Reach::add(const Row& row, const TestResult& result) {
     if (outcome.faults[i].hit == 0) ++idle_steps_;
     if (outcome.faults[i].hit > 0) fault_ = std::max(fault_, step.length().value_or(0));
   }
+}
+
+std::string Reach::brief() const {
+  return fmt::format("{} with up to {}{}", report::plural(runs_, "run"), report::plural(most_nodes_, "node"),
+                     unjudged_ == 0 ? "" : fmt::format("; {} more had no verdict", unjudged_));
 }
 
 std::string Reach::text() const {

@@ -21,6 +21,10 @@ std::string refusals_in(const TestResult& result);
 /// Of a run that passed.
 std::string what_held(const Row& row, const TestResult& result);
 
+/// The same in one short line. It leaves out what every pass says.
+std::string in_brief(const Row& row, const TestResult& result,
+                     const std::optional<measure::Overtime>& overtime);
+
 /// "after more than 20s and at most 40s without faults"
 std::string how_late(const measure::Overtime& overtime);
 
@@ -45,8 +49,8 @@ class Reach {
 
   std::uint64_t runs() const { return runs_; }
   std::uint64_t unjudged() const { return unjudged_; }
-  std::uint64_t lossy() const { return lossy_; }
   std::string text() const;
+  std::string brief() const;
 
  private:
   std::uint64_t runs_ = 0;

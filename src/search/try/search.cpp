@@ -47,6 +47,21 @@ bool Search::goes_on() {
          !tester_.runner.interrupted();
 }
 
+double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) const {
+  const Profile& profile = tester_.subject.profile();
+  if (plan_.time)
+    return static_cast<double>(tester_.stopwatch.passed()) /
+           static_cast<double>(std::max<Duration>(*plan_.time, 1));
+  const double rows = static_cast<double>(work_of_rows) / share_of_rows;
+  const auto rounds = static_cast<double>(rounds_done_ - plan_.rounds_before);
+  const double own = plan_.rounds ? static_cast<double>(most_rounds_ - plan_.rounds_before) *
+                                        std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
+                                                 static_cast<double>(profile.work_of_run))
+                                  : std::max(static_cast<double>(usual_work()),
+                                             static_cast<double>(profile.work_with_rows) - rows);
+  return static_cast<double>(work_of_rows + work_) / std::max(rows + own, 1.0);
+}
+
 bool Search::skips() { return is_held_ || has_done_enough() || is_out_of_time(); }
 
 // ---- It draws runs.
@@ -129,9 +144,8 @@ std::optional<TestResult> Search::result_of(const Row& row, runner::Runs run) {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
     if (row.has_late_nodes()) return {};
-    if (!std::exchange(has_left_out_, true))
-      tester_.tell(TryLine::Kind::warning, kSearch,
-                   fmt::format("a run with {} is left out: {}", in_short(row), error.what()));
+    tester_.warn("cannot-run", kSearch,
+                 fmt::format("a run with {} is left out: {}", in_short(row), error.what()), nullptr);
     reach_.add_unjudged();
   }
   if (!run.outcome) return {};
@@ -180,9 +194,9 @@ void Search::note(const Row& row, const Waited& waited) {
 
 void Search::tell_result() const {
   if (reach_.runs() + reach_.unjudged() == 0) return;
-  const TryLine::Kind held = reach_.lossy() > 0 ? TryLine::Kind::warning : TryLine::Kind::passed;
-  tester_.tell(reach_.runs() > 0 ? held : TryLine::Kind::untested, kSearch,
-               reach_.text() + (slowest_ ? "; in the slowest, nodes agreed " + how_late(*slowest_) : ""));
+  tester_.tell({reach_.runs() > 0 ? TryLine::Kind::passed : TryLine::Kind::untested, std::string(kSearch),
+                reach_.text() + (slowest_ ? "; in the slowest, nodes agreed " + how_late(*slowest_) : ""), "",
+                reach_.brief()});
 }
 
 }  // namespace hearsay::questions

@@ -37,6 +37,9 @@ class Search {
   bool goes_on();
   std::uint64_t work() const { return work_; }
 
+  /// About how much of the whole trial is done, if this share of the fixed rows is.
+  double share_done(std::uint64_t work_of_rows, double share_of_rows) const;
+
   /// Draws at most so many of the next runs. Give their results to `take`, in their order, before you call
   /// this again.
   std::vector<Turn> draw(std::size_t most);
@@ -74,7 +77,7 @@ class Search {
   std::uint64_t enough_work_ = usual_work();
   Reach reach_;
   std::optional<measure::Overtime> slowest_;
-  bool has_left_out_ = false;
+
   bool computes_long_ = false;  // a node has outlasted the short bound of a hang, but not the full one
 };
 

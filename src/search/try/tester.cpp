@@ -61,22 +61,32 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
 
 void Tester::tell(TryLine::Kind kind, std::string_view name, const std::string& text,
                   const std::string& signature) {
-  if (!signature.empty()) trial.first_runs.try_emplace(signature, trial.runs);
-  if (!runner.interrupted()) listener.found({kind, std::string(name), text, signature});
+  tell({kind, std::string(name), text, signature});
 }
 
-/// The row itself tells of lost versions.
+void Tester::tell(const TryLine& line) {
+  if (!line.signature.empty()) trial.first_runs.try_emplace(line.signature, trial.runs);
+  if (!runner.interrupted()) listener.found(line);
+}
+
+void Tester::warn(const std::string& signature, std::string_view name, const std::string& text,
+                  const Row* row, bool always) {
+  if (++trial.warnings[signature] == 1 || always)
+    tell({TryLine::Kind::warning, std::string(name), text, signature, "",
+          row == nullptr ? "" : toml_of(*row, subject)});
+}
+
+/// A fixed row itself tells of lost versions.
 void Tester::warn(const Row& row, const TestResult& result) {
   for (const auto& [message, has_held] : result.found().sometimes) sometimes[message] |= has_held;
   trial.reached.add(row, result);
-
   std::set<std::string> counted;
   const auto count = [&](const std::string& signature, const std::string& text) {
-    if (counted.insert(signature).second && ++trial.warnings[signature] == 1)
-      tell(TryLine::Kind::warning, row.name, lead_of(row) + text, signature);
+    if (counted.insert(signature).second) warn(signature, row.name, lead_of(row) + text, &row);
   };
   for (const verdict::Failure& failure : result.failures)
-    if (failure.warns() && !failure.is_loss) count(failure.signature(), failure.text());
+    if (failure.warns() && (!failure.is_loss || row.name == kSearch))
+      count(failure.signature(), failure.text());
   for (const measure::Finding& warning : result.found().findings_of(checks::kWarning))
     count(checks::signature_of(warning), warning.text);
 }
@@ -85,22 +95,25 @@ void Tester::tell_what_never_came() {
   for (const auto& [signature, why] : subject.file.search.known)
     if (std::ranges::count(trial.failures, signature, &Counterexample::entry) == 0 &&
         !trial.warnings.contains(signature))
-      tell(TryLine::Kind::warning, "known",
+      warn("unused-entry", "known",
            fmt::format("no run showed {}, so this entry of [[known]] may be out of date",
-                       hearsay::shown(signature)));
+                       hearsay::shown(signature)),
+           nullptr, true);
   constexpr std::size_t kMostNamed = 50;
   std::vector<std::string> unmet;
   for (const auto& [message, has_held] : sometimes)
     if (!has_held) unmet.push_back(hearsay::shown(message));
   const std::size_t count = unmet.size();
+  const std::string all_held =
+      fmt::format("each of {} held in some run", shown_count(sometimes.size(), "assertion"));
   if (count > kMostNamed) unmet.resize(kMostNamed), unmet.emplace_back("and more");
   if (count > 0)
-    tell(TryLine::Kind::warning, "sometimes",
+    warn("never-held", "sometimes",
          fmt::format("{} of {} never held, so no run tested that: {}", count,
-                     shown_count(sometimes.size(), "assertion"), fmt::join(unmet, ", ")));
+                     shown_count(sometimes.size(), "assertion"), fmt::join(unmet, ", ")),
+         nullptr);
   else if (!sometimes.empty())
-    tell(TryLine::Kind::passed, "sometimes",
-         fmt::format("each of {} held in some run", shown_count(sometimes.size(), "assertion")));
+    tell({TryLine::Kind::passed, "sometimes", all_held, "", all_held});
 }
 
 Waited Tester::wait_for(const Row& row, const TestResult& failed) {
@@ -207,6 +220,7 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
 }
 
 void Tester::examine_new_failures(std::uint64_t work) {
+  if (!plan.warning.empty()) return;
   const std::uint64_t of_each = plan.keeps_going ? kToExamine / 4 : kToExamine;
   for (Counterexample& failure : trial.failures) {
     if (!failure.is_new() || (!plan.keeps_going && &failure != trial.first_new())) continue;

@@ -25,6 +25,7 @@ struct Tester {
   const TryPlan& plan;
   TryListener& listener;
   runner::TimeLimit limit{plan.time};
+  runner::Stopwatch stopwatch = {};
   const Subject& subject = plan.subject;
 
   Trial trial = {};
@@ -40,7 +41,10 @@ struct Tester {
   std::set<std::string> survived = {};         ///< the kinds of faults that hit in a run that passed
   std::map<std::string, bool> sometimes = {};  ///< assertions: whether they held in some run
 
-  bool must_stop() { return !plan.keeps_going && trial.first_new() != nullptr; }
+  bool has_its_warning() const { return trial.warnings.contains(plan.warning); }
+  bool must_stop() {
+    return plan.warning.empty() ? !plan.keeps_going && trial.first_new() != nullptr : has_its_warning();
+  }
 
   /// That of each row. It has no lessons yet.
   scenario::Haste haste() const;
@@ -59,6 +63,12 @@ struct Tester {
 
   void tell(TryLine::Kind kind, std::string_view name, const std::string& text,
             const std::string& signature = "");
+
+  void tell(const TryLine& line);
+
+  /// Counts a warning, and tells it the first time, or `always`. `row` is null if no single run shows it.
+  void warn(const std::string& signature, std::string_view name, const std::string& text, const Row* row,
+            bool always = false);
 
   /// Counts the warnings of a run, and tells each signature once.
   void warn(const Row& row, const TestResult& result);

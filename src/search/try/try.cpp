@@ -33,9 +33,10 @@ Trial try_program(runner::Runner& runner, const TryPlan& plan, TryListener& list
   Trial& trial = tester.trial;
   trial.rounds = plan.rounds_before;
   take_turns(tester);
+  listener.advanced(1);
   trial.has_stopped = tester.must_stop();
   if (!trial.has_stopped) tester.tell_what_never_came();
-  if (trial.first_new() != nullptr) trial.loss.reset();
+  if (trial.first_new() != nullptr || !plan.warning.empty()) trial.loss.reset();
   tester.examine_new_failures();
   if (trial.loss && trial.has_virtual_time && !runner.interrupted()) examine_loss(tester, *trial.loss);
   const auto is_tested = [&](const search::Step& step) { return was_survived(step, tester.survived); };

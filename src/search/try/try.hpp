@@ -31,6 +31,8 @@ struct TryPlan {
   /// The search makes only the runs of this shard. Without virtual time, it then throws CannotRun.
   std::optional<Shard> shard = {};
   std::uint64_t rounds_before = 0;  ///< so many runs of the search were made earlier
+  /// The signature of a warning. The trial then passes over failures, and ends as soon as that has come.
+  std::string warning = {};
 };
 
 /// One result.
@@ -41,6 +43,8 @@ struct TryLine {
   std::string name;  ///< of the scenario
   std::string text;
   std::string signature = {};  ///< of a failure or a warning
+  std::string brief = {};      ///< of a pass: what fits into one short line
+  std::string scenario = {};   ///< of a warning, as TOML; empty: no single run shows it
 };
 
 /// The first run with a signature, and how much it takes.
@@ -88,6 +92,9 @@ class TryListener : public runner::Listener {
 
   /// The last failure of the trial has a signature that no earlier one has. `found` tells of it next.
   virtual void failed(const Trial& /*trial*/) {}
+
+  /// This share of the planned work is done.
+  virtual void advanced(double /*share*/) {}
 
   /// The search has judged one more run.
   virtual void searched(const Trial& /*trial*/) {}

@@ -25,6 +25,7 @@ class Turns final : private runner::Watch {
   void run() {
     const std::optional<std::vector<Row>> rows = rows_.begin();
     if (!rows) return;
+    for (const Row& row : *rows) size_of_rows_ += row.size();
     const auto early = rows->begin() + (tester_.subject.from.empty() ? 0 : kRowsOfReleases);
     const auto dear = std::ranges::find(*rows, true, &Row::is_extra);
     const auto later = std::find_if_not(early, dear, std::mem_fn(&Row::is_early));
@@ -67,6 +68,7 @@ class Turns final : private runner::Watch {
 
   /// A turn is judged and told as soon as it and those before it have ended. Meanwhile the next ones run.
   void run_all(std::vector<Turn> turns) {
+    if (tester_.has_its_warning()) return;
     turns_ = std::move(turns);
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
@@ -84,9 +86,10 @@ class Turns final : private runner::Watch {
         rows_.take(turns_[i].row, std::move(run));
       else if (!has_failed_)
         search_.value().take(turns_[i], std::move(run));
+      if (!turns_[i].round) size_done_ += turns_[i].row.size();
       has_failed_ = tester_.must_stop();
       announce(i + 1, line);
-      return true;
+      return !tester_.has_its_warning();
     };
     announce(0, line);
     tester_.runner.run_each(scenarios, take, *this);
@@ -100,6 +103,10 @@ class Turns final : private runner::Watch {
 
   void announce(std::size_t index, runner::ProgressLine& line) {
     if (index >= turns_.size() || skips(index)) return;
+    const double of_rows = static_cast<double>(size_done_ + 1) / static_cast<double>(size_of_rows_ + 1);
+    tester_.listener.advanced(search_                          ? search_->share_done(rows_.work(), of_rows)
+                              : tester_.trial.has_virtual_time ? of_rows / 2
+                                                               : of_rows);
     if (const Turn& turn = turns_[index]; turn.round)
       line.say(fmt::format("searching: {} runs done", *turn.round));
     else
@@ -115,6 +122,8 @@ class Turns final : private runner::Watch {
   Tester& tester_;
   FixedRows rows_;
   std::optional<Search> search_;
+  std::uint64_t size_of_rows_ = 0;
+  std::uint64_t size_done_ = 0;
   std::vector<Turn> turns_;               // that run now
   std::atomic<bool> has_failed_ = false;  // so that the search ends. Runs read it from their threads
 };
