@@ -67,35 +67,40 @@ function(optimise target level)
 endfunction()
 
 # All presets but `debug` compile the rooms as a few files, since most of the time goes into the headers of
-# libraries. `core`, `worlds` and `calls` handle every message. `front` reads the input and writes the results.
-# `asking` and `commands` change most often, and only call the others.
+# libraries. The groups are about equally large, so that several processors can share them. Those that handle every
+# message are optimised most. `asking` and `commands` change most often, and only call the others.
 if(CMAKE_UNITY_BUILD)
-  foreach(group core calls worlds front asking commands)
+  set(ring core calls checking worlds reading judging writing)
+  foreach(group ${ring} asking commands)
     add_library(hearsay_${group} STATIC)
     # Fuzzers need to know which branches were taken. Tracing comparisons as well would slow down all tests.
     if(HEARSAY_FUZZ)
       target_compile_options(hearsay_${group} PRIVATE -fsanitize-coverage=inline-8bit-counters,pc-table)
     endif()
   endforeach()
-  target_link_libraries(hearsay_core PUBLIC hearsay_worlds)
-  target_link_libraries(hearsay_calls PUBLIC hearsay_core)
-  target_link_libraries(hearsay_worlds PUBLIC hearsay_front hearsay_calls)
-  target_link_libraries(hearsay_asking PUBLIC hearsay_front)
-  target_link_libraries(hearsay_commands PUBLIC hearsay_asking)
+  set(before writing)
+  foreach(group ${ring})
+    target_link_libraries(hearsay_${group} PUBLIC hearsay_${before})
+    set(before ${group})
+  endforeach()
   set_property(TARGET hearsay_core PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
-  target_link_libraries(hearsay_front PUBLIC hearsay_core)
+  target_link_libraries(hearsay_asking PUBLIC hearsay_writing)
+  target_link_libraries(hearsay_commands PUBLIC hearsay_asking)
   optimise(hearsay_calls -O2)
+  optimise(hearsay_checking -O2)
   optimise(hearsay_worlds -O2)
-  optimise(hearsay_front -O1)
+  optimise(hearsay_reading -O1)
+  optimise(hearsay_judging -O1)
+  optimise(hearsay_writing -Og)
   optimise(hearsay_asking -Og)
   optimise(hearsay_commands -Og)
   # Without this, tests under the address sanitizer take twice as long.
   if(HEARSAY_SANITIZE MATCHES address)
-    set_property(TARGET hearsay_core hearsay_calls hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)
+    set_property(TARGET hearsay_core hearsay_calls hearsay_checking hearsay_worlds APPEND PROPERTY COMPILE_OPTIONS -O2)
   endif()
   # The linker keeps the first copy of each inline function. So programs list these objects first.
   set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_core> $<TARGET_OBJECTS:hearsay_calls>
-                          $<TARGET_OBJECTS:hearsay_worlds>)
+                          $<TARGET_OBJECTS:hearsay_checking> $<TARGET_OBJECTS:hearsay_worlds>)
 endif()
 
 # room(NAME IN group FOLDER dirs... WITHOUT subfolders... USES rooms... OWNS libraries...): the static library

@@ -15,6 +15,7 @@ namespace hearsay::report {
 namespace {
 
 using verdict::Verdict;
+using RowEnd = Tried::Row::End;
 
 std::string text_of_coverage(const Tried& tried, std::size_t width) {
   const Tried::Coverage& coverage = tried.coverage.value();
@@ -58,10 +59,9 @@ std::string table_of_signatures(const Tried& tried, const TextStyle& style) {
 
 /// "Rows: 19 passed, 3 warned, 1 failed, 2 not tested."
 std::string counts_of_rows(const Tried& tried) {
-  using End = Tried::Row::End;
-  const auto count = [&](End end) { return std::ranges::count(tried.rows, end, &Tried::Row::end); };
-  return fmt::format("Rows: {} passed, {} warned, {} failed, {} not tested.\n", count(End::passed),
-                     count(End::warning), count(End::failed), count(End::untested));
+  const auto count = [&](RowEnd end) { return std::ranges::count(tried.rows, end, &Tried::Row::end); };
+  return fmt::format("Rows: {} passed, {} warned, {} failed, {} not tested.\n", count(RowEnd::passed),
+                     count(RowEnd::warning), count(RowEnd::failed), count(RowEnd::untested));
 }
 
 std::string sentence_of_verdict(const Tried& tried) {
@@ -79,15 +79,14 @@ std::string sentence_of_verdict(const Tried& tried) {
 }  // namespace
 
 std::string text_of_row(const Tried::Row& row, const TextStyle& style) {
-  using End = Tried::Row::End;
   constexpr std::size_t kIndent = 22;
   const std::string name = fmt::format("{:<17}", row.name);
-  if (row.end == End::passed)
+  if (row.end == RowEnd::passed)
     return fmt::format("  {}  {}\n", coloured(Verdict::pass, "✓", style),
                        trimmed(name + wrapped(row.brief, kIndent, style.width)));
-  const std::string head = row.end == End::untested ? "–  " + name
-                           : row.end == End::failed ? coloured(Verdict::fail, "✗  " + name, style)
-                                                    : coloured(Verdict::inconclusive, "!  " + name, style);
+  const std::string head = row.end == RowEnd::untested ? "–  " + name
+                           : row.end == RowEnd::failed ? coloured(Verdict::fail, "✗  " + name, style)
+                                                       : coloured(Verdict::inconclusive, "!  " + name, style);
   return fmt::format("  {}{}\n", head, wrapped(row.text, kIndent, style.width));
 }
 
