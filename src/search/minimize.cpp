@@ -89,9 +89,13 @@ class Minimizer {
     keep_last_rounds();
     remove_rounds();
     limits_.is_expensive ? make_cheaper() : make_simpler();
-    Minimal found = {{}, thresholds_.found(), test_.steps};
+    Minimal found = {test_, thresholds_.found(), test_.steps};
     for (std::string before; !limits_.only_thresholds && std::exchange(before, test_.toml()) != test_.toml();)
       polish();
+    if (limits_.is_expensive && found.test != test_ && !oracle_.is_spent()) {
+      thresholds_.find_again();  // a report shows them beside the smallest run
+      return {test_, thresholds_.found(), test_.steps};
+    }
     found.test = test_;
     return found;
   }

@@ -119,4 +119,13 @@ void Thresholds::make_deltas_distinct() {
     found_.push_back({.of = Of::deltas, .passes = 0, .passing = distinct});
 }
 
+void Thresholds::find_again() {
+  std::erase_if(found_, [&](const Threshold& each) {
+    if (each.of == Of::nodes) return each.fails != test_.nodes;
+    return each.of != Of::writes || std::cmp_not_equal(each.fails, test_.versions);
+  });
+  try_defaults();
+  shorten_steps();
+}
+
 }  // namespace hearsay::search

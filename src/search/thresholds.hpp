@@ -24,6 +24,9 @@ class Thresholds {
   void try_defaults();
   void make_deltas_distinct();
 
+  /// Finds the thresholds anew for a test case that has changed since. Those that it contradicts go.
+  void find_again();
+
   const std::vector<Threshold>& found() const { return found_; }
 
  private:
