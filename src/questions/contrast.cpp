@@ -128,22 +128,27 @@ std::vector<Happened> happenings_of(const measure::Journal& journal, NodeId node
       all.push_back({line.at, line.text});
   for (const measure::Journal::Message* message : journal.connection_events())
     if (message->sent >= since && message->from == scenario::name_of_node(node))
-      all.push_back(
-          {message->sent, fmt::format("({} {}, port {})", message->from,
-                                      message->connection.words(message->to), message->connection.port)});
+      all.push_back({message->sent,
+                     fmt::format("({} {}, port {})", message->from, message->connection.words(message->to),
+                                 message->connection.port),
+                     true});
   std::ranges::stable_sort(all, {}, &Happened::at);
   return all;
 }
 
 std::vector<Happened> differences_of(const measure::Journal& failing, const PassingRun& passing, NodeId node,
                                      Tick since) {
+  constexpr std::size_t kMostEvents = 12;
   auto failed = by_kind(happenings_of(failing, node, since));
   auto passed = by_kind(happenings_of(*passing.journal, node, since));
   std::vector<Happened> found;
   for (const auto& [kind, own] : failed) add_surplus(own, passed[kind], passing.end, '+', found);
   for (const auto& [kind, own] : passed) add_surplus(own, failed[kind], passing.end, '-', found);
   std::ranges::stable_sort(found, {}, &Happened::at);
-  return found;
+  std::vector<Happened> kept;
+  for (std::size_t events = 0; const Happened& each : found)
+    if (!each.is_of_connection || ++events <= kMostEvents) kept.push_back(each);
+  return kept;
 }
 
 }  // namespace hearsay::questions

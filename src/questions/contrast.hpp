@@ -29,13 +29,15 @@ std::optional<PassingRun> nearest_passing(runner::Runner& runner, const scenario
 struct Happened {
   Tick at;
   std::string text;
+  bool is_of_connection = false;
   char sign = ' ';  ///< '+': only the run that fails has it. '-': only the one that passes
 };
 
 /// What a node did from `since` on, in order. It leaves out what every start prints.
 std::vector<Happened> happenings_of(const measure::Journal& journal, NodeId node, Tick since);
 
-/// Those that only one of the two runs has, in order. A kind of line comes at most three times.
+/// Those that only one of the two runs has, in order. A kind of line comes at most three times. Of the
+/// events of connections, only the first twelve come: a restart makes so many that they would bury the log.
 std::vector<Happened> differences_of(const measure::Journal& failing, const PassingRun& passing, NodeId node,
                                      Tick since);
 

@@ -168,13 +168,16 @@ TEST_F(BeliefsOfThree, APartitionExcusesOnlyTheNodesThatItSeparates) {
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
 }
 
-TEST_F(BeliefsOfThree, APausedNodeIsNeitherReachableNorAwaited) {
+TEST_F(BeliefsOfThree, APausedNodeIsNotReachableAndItsWaitBeginsWhenItResumes) {
   beliefs_.set_paused(1, true, 5 * kSecond);
   believes(0, 1, false, 8);
   beliefs_.went_down(2, 10 * kSecond);
   believes(0, 2, false, 12);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
-  EXPECT_EQ(figure(kDetection).greatest, 2 * kSecond);
+  beliefs_.set_paused(1, false, 20 * kSecond);
+  beliefs_.look(20 * kSecond);
+  believes(1, 2, false, 23);
+  EXPECT_EQ(figure(kDetection).greatest, 3 * kSecond);
 }
 
 TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {

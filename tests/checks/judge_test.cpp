@@ -154,6 +154,19 @@ TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {
   EXPECT_THAT(standings(scenario, found), ElementsAre(Standing::allowed, Standing::allowed));
 }
 
+TEST(Judge, AKnownFindingHidesNoOther) {
+  scenario::Scenario scenario = five_servers();
+  const measure::Programs found = Troubles{.loggers = {1}}.run(scenario, {2});
+  const Rulings before = judge(scenario, found.findings);
+  ASSERT_EQ(before.failures().size(), 2U);
+  scenario.search.known.push_back({signature_of(before.failures()[0]), "reported"});
+  const Rulings after = judge(scenario, found.findings);
+  EXPECT_EQ(std::ranges::count(after.all, Standing::known, &Ruling::standing), 1);
+  EXPECT_TRUE(after.has_new_failure());
+  scenario.search.known.push_back({signature_of(before.failures()[1]), "reported"});
+  EXPECT_EQ(judge(scenario, found.findings).gravest(), Standing::known);
+}
+
 TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {
   for (const NodeId crasher : {0U, 3U}) {
     const scenario::Scenario scenario = five_servers();

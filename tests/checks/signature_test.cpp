@@ -124,6 +124,14 @@ TEST(Signatures, LackNumbersIdsFoldersAndTimeStamps) {
   EXPECT_NE(masked("leader n1"), masked("follower n1"));
 }
 
+TEST(Signatures, OfLongLinesAreShortAndStillDiffer) {
+  std::string start;
+  for (char letter = 'a'; letter <= 'z'; ++letter) start += std::string("the word") + letter + ' ';
+  EXPECT_LT(masked(start + "is lost").size(), 140U);
+  EXPECT_NE(masked(start + "is lost"), masked(start + "is late"));
+  EXPECT_EQ(masked(start + "is 3s late"), masked(start + "is 47s late"));
+}
+
 TEST(Signatures, OfAMistakenMemberSayHowItWent) {
   for (const auto way : {history::NodeChange::Way::kill, history::NodeChange::Way::power_off}) {
     Written run(written_server(

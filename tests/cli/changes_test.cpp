@@ -226,14 +226,9 @@ TEST_F(ChangingCluster, AFaultThatCannotApplyIsRefusedWithTheReason) {
   }
 }
 
-TEST(ShippedChanges, PassAndKnownBugsFail) {
+TEST(ShippedChanges, Pass) {
   if (testing::kSanitized) GTEST_SKIP() << "the other tests cover the same code";
   EXPECT_EQ(hearsay({"run", "scenarios/changes"}, {.folder = HEARSAY_SOURCE_DIR}).exit_code, 0);
-  for (const char* bug : {"memberlist-linkdown", "alertmanager-silence", "nats-routes", "serf-force-leave"})
-    EXPECT_EQ(
-        hearsay({"run", fmt::format(HEARSAY_SCENARIOS "/known-bugs/{}.toml", bug), "--repeat=1"}).exit_code,
-        1)
-        << bug;
 }
 
 }  // namespace

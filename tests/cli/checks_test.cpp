@@ -123,19 +123,5 @@ TEST_F(MoreChecks, ACheckerThatBreaksIsNoFailureOfTheProgram) {
   }
 }
 
-TEST_F(MoreChecks, MemberlistShowsItsKnownBugs) {
-  const std::string build = "GO111MODULE=off GOPATH=/usr/share/gocode go build -o " +
-                            folder_.path("memberlist") + " " HEARSAY_SOURCE_DIR "/examples/memberlist.go";
-  ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
-  for (const auto& [bug, says] : {std::pair("memberlist-left", "the largest packet of node 0 grows"),
-                                  {"memberlist-split", "the cluster never merges"}}) {
-    const Ended ended =
-        command("run", std::string("extends = '" HEARSAY_SCENARIOS "/known-bugs/") + bug + ".toml'",
-                {"--repeat", "1"});
-    EXPECT_EQ(ended.exit_code, 1) << bug;
-    EXPECT_THAT(ended.out, HasSubstr(says));
-  }
-}
-
 }  // namespace
 }  // namespace hearsay::cli

@@ -105,6 +105,38 @@ TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
                                                   ::testing::HasSubstr("quiet = \"5m\"")));
 }
 
+/// Two nodes fail sooner than three. The minimizer tries two only at its end.
+TEST(Minimize, GivesTheThresholdsOfTheSmallestRun) {
+  TestCase test;
+  test.nodes = 3;
+  test.steps = {step_of("nap", "pause", "nodes = 1", kSecond, 40 * kSecond)};
+  FailsIf oracle([](const TestCase& each) {
+    return !each.steps.empty() && each.nodes >= 2 &&
+           each.steps[0].length() >= (each.nodes == 2 ? 4 * kSecond : 20 * kSecond);
+  });
+  const Minimal found = minimize(test, oracle, {.is_expensive = true});
+  ASSERT_EQ(found.test.nodes, 2U);
+  const auto length = std::ranges::find(found.thresholds, Threshold::Of::length, &Threshold::of);
+  ASSERT_NE(length, found.thresholds.end());
+  EXPECT_EQ(length->passes, 3 * kSecond);
+  EXPECT_EQ(length->fails, 4 * kSecond);
+  EXPECT_EQ(found.test.steps.at(0).length(), 4 * kSecond);
+}
+
+TEST(Minimize, TakesOutAllStepsOfABugThatNeedsNone) {
+  FailsIf oracle([](const TestCase&) { return true; });
+  EXPECT_THAT(minimize(with_pauses(12), oracle, {.is_expensive = true}).test.steps, ::testing::IsEmpty());
+}
+
+TEST(Minimize, KeepsTheNodesThatTheUserHasAskedFor) {
+  TestCase test = with_pauses(3);
+  test.nodes = 6;
+  FailsIf oracle([](const TestCase& each) { return step_named(each, "1") != nullptr; });
+  const Minimal found = minimize(test, oracle, {.keeps_nodes = true, .is_expensive = true});
+  EXPECT_EQ(found.test.nodes, 6U);
+  EXPECT_EQ(found.test.steps.size(), 1U);
+}
+
 /// The bug needs the step and three nodes, whichever nodes the step names.
 RC_GTEST_PROP(Minimize, RenumberingTheNodesLeavesTheSizeOfTheSmallestRun, ()) {
   const auto [kind, keys] = *rc::gen::elementOf(std::vector<std::pair<std::string, std::string>>{

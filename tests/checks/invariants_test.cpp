@@ -1,0 +1,67 @@
+// Invariants in the end, and at any time.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "programs/checks/signature.hpp"
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using ::testing::HasSubstr;
+
+scenario::Scenario with_invariant(bool is_always) {
+  return written_server("versions", [&](scenario::Server& server) {
+    scenario::Ask& ask = server.invariants["slots"];
+    ask.form = scenario::Ask::Form::run;
+    ask.is_always = is_always;
+  });
+}
+
+void answer_invariant(Written& run, Tick at, NodeId node, std::optional<bool> holds,
+                      std::string_view answer = "") {
+  run.add(history::Inquiry{at, node, "slots", holds, answer, holds ? "" : "no answer in 5s"});
+}
+
+TEST(Invariants, OnlyTheLastAnswerCountsInTheEnd) {
+  Written run(with_invariant(false));
+  for (NodeId node = 0; node < 3; ++node) answer_invariant(run, kSecond, node, false, "slot 7 is open");
+  for (NodeId node = 0; node < 3; ++node)
+    answer_invariant(run, 9 * kSecond, node, node != 1, "slot 12 is open");
+  const std::vector<measure::Finding> broken = run.end().findings_of(kBroken);
+  ASSERT_EQ(broken.size(), 1U);
+  EXPECT_EQ(broken[0].node, 1U);
+  EXPECT_THAT(broken[0].text, HasSubstr("slot 12 is open"));
+  EXPECT_THAT(signature_of(broken[0]), HasSubstr("slots: slot # is open"));
+}
+
+TEST(Invariants, ANodeWithoutAnAnswerNeitherBreaksNorPassesOne) {
+  Written run(with_invariant(false));
+  answer_invariant(run, kSecond, 0, true);
+  answer_invariant(run, kSecond, 1, true);
+  answer_invariant(run, kSecond, 2, std::nullopt);
+  const measure::Programs found = run.end();
+  EXPECT_TRUE(found.findings_of(kBroken).empty());
+  EXPECT_FALSE(found.tally_of(kBroken));
+}
+
+TEST(Invariants, TheAnswerOfADeadNodeDoesNotCount) {
+  Written run(with_invariant(false));
+  for (NodeId node = 0; node < 3; ++node) answer_invariant(run, kSecond, node, node != 2);
+  run.add(history::NodeChange{2 * kSecond, 2, history::NodeChange::What::killed, kGoesOn, true});
+  EXPECT_EQ(run.end().tally_of(kBroken).value().sum, 0);
+}
+
+TEST(Invariants, OneWithAlwaysStaysBrokenAndCountsEachNodeOnce) {
+  Written run(with_invariant(true));
+  answer_invariant(run, kSecond, 0, false, "epoch 3 goes back");
+  answer_invariant(run, 2 * kSecond, 0, false, "epoch 4 goes back");
+  for (NodeId node = 0; node < 3; ++node) answer_invariant(run, 9 * kSecond, node, true);
+  const std::vector<measure::Finding> breaches = run.end().findings_of(kBreaches);
+  ASSERT_EQ(breaches.size(), 1U);
+  EXPECT_EQ(breaches[0].at, kSecond);
+}
+
+}  // namespace
+}  // namespace hearsay::checks

@@ -1,0 +1,80 @@
+// What the folder of a failure or a warning says of its cause.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <set>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class EvidenceOfAFailure : public WithServers {
+ protected:
+  static constexpr const char* kAsksMembers =
+      "members = { send = 'MEMBERS', match = '(\\S+):8000 alive', every = '1s' }\n";
+
+  std::string kept(const std::string& name) const { return text_of(folder_.path("kept/" + name)); }
+};
+
+TEST_F(EvidenceOfAFailure, HasTheRequestTheAnswersAndTheLinesThatDiffer) {
+  const Ended ended =
+      command("run",
+              "publish.versions = 0\n" +
+                  server("resents", kAsksMembers + std::string("actions.greet = { send = 'SAY hello' }\n")) +
+                  fault("old news", "partition", "between = [0, '*']\nat = '2s'\nfor = '6s'") +
+                  fault("greeting", "action", "do = 'greet'\nnodes = 1\nat = '3s'"),
+              {"--repeat=1", "--keep=kept"});
+  ASSERT_EQ(ended.exit_code, 1) << ended.out << ended.err;
+  const std::string report = kept("report.md");
+  EXPECT_THAT(report, AllOf(HasSubstr("For `members`, Hearsay makes this request:\n\n```\nMEMBERS\n"),
+                            HasSubstr("before the first step"), HasSubstr("127.0.1.2:8000 alive"),
+                            HasSubstr(", in the end, at "), HasSubstr("node 1, greet\nSAY hello")));
+  const std::string lines = report.substr(report.find("## The lines that matter"));
+  EXPECT_THAT(lines, AllOf(HasSubstr("The same run without any fault passes"),
+                           ::testing::ContainsRegex("\\+ +[0-9.]+  127.0.1.[123] is dead"),
+                           Not(HasSubstr("listening"))));
+}
+
+TEST_F(EvidenceOfAFailure, HasTheEventsOfConnections) {
+  folder_.write("calls.py", R"(
+import socket, sys, time
+listener = socket.create_server((sys.argv[1], 8000))
+time.sleep(3)
+call = socket.create_connection((sys.argv[2], 8000))
+time.sleep(1 if sys.argv[1].endswith(".1") else 60)
+call.close()
+time.sleep(999)
+)");
+  command("run",
+          "cluster.nodes = 2\npublish.versions = 0\nrun.length = '8s'\nclients.quiet = '2s'\n[nodes]\nport = "
+          "8000\n"
+          "command = 'python3 -S calls.py {address} {peer}'\ninvariants.up = { run = 'true' }\n",
+          {"--repeat=1", "--keep=kept"});
+  std::set<std::string> events;
+  for (const std::string& line : lines_of(kept("messages.jsonl")))
+    if (const nlohmann::json message = nlohmann::json::parse(line); message.contains("connection"))
+      events.insert(message["from"].get<std::string>() + ' ' + message["connection"].get<std::string>());
+  EXPECT_THAT(events, ::testing::ElementsAre("n0 closes", "n0 opens", "n1 opens"));
+}
+
+TEST_F(EvidenceOfAFailure, OfAWarningIsKeptWhenTheUserAsks) {
+  const std::string scenario =
+      server("picky", kFromLog + std::string("write = { http = 'PUT /gossip', body = '{version}' }\n"));
+  folder_.write("it.toml", scenario);
+  const Ended ended =
+      hearsay({"try", "--warning", "writes-refused", "it.toml"}, {.folder = folder_.path("")});
+  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+  EXPECT_THAT(text_of(folder_.path("hearsay-warning/report.md")),
+              AllOf(HasSubstr("Signature: writes-refused"), HasSubstr("too busy")));
+  EXPECT_FALSE(std::filesystem::exists(folder_.path("hearsay-failure")));
+}
+
+}  // namespace
+}  // namespace hearsay::cli

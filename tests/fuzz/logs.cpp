@@ -1,0 +1,47 @@
+// Whatever nodes log, Hearsay finds the reports of detectors, names each line, and looks for members. It
+// never crashes, and the patterns that it proposes are valid.
+
+#include <cstdlib>
+#include <span>
+
+#include "programs/checks/detector_report.hpp"
+#include "programs/checks/signature.hpp"
+#include "programs/servers/member_lines.hpp"
+#include "scenario/pattern.hpp"
+#include "tests/fuzz/lines.hpp"
+
+namespace {
+
+using namespace hearsay;
+using programs::LineAroundKill;
+
+std::optional<NodeId> node_named(std::string_view word) {
+  if (word.size() != 2 || word[0] != 'n' || word[1] < '0' || word[1] > '2') return {};
+  return static_cast<NodeId>(word[1] - '0');
+}
+
+}  // namespace
+
+/// The nodes take turns with the lines. An empty line begins the next phase of the kill.
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::vector<std::string> lines = lines_of_input(data, size);
+  std::vector<LineAroundKill> around;
+  int phase = 0;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    checks::masked(lines[i]);
+    if (lines[i].find(checks::phrase_of(lines[i])) == std::string::npos) std::abort();
+    if (checks::begins_report(lines[i])) {
+      const auto rest = std::span(lines).subspan(i);
+      checks::is_whole_report(rest);
+      if (const auto report = checks::read_report(rest); report && report->lines > rest.size()) std::abort();
+    }
+    if (lines[i].empty() && phase < 2) ++phase;
+    if (!lines[i].empty())
+      around.push_back(
+          {static_cast<NodeId>(around.size() % 3), static_cast<LineAroundKill::When>(phase), lines[i]});
+  }
+  if (const auto patterns = programs::member_patterns_in(around, node_named))
+    for (const std::string& each : {patterns->alive, patterns->gone})
+      if (!scenario::Pattern(each).mistake().empty()) std::abort();
+  return 0;
+}

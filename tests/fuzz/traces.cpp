@@ -1,0 +1,20 @@
+// Whatever a program prints as it crashes, the reader of traces stays within those lines.
+
+#include <csignal>
+#include <cstdlib>
+#include <string_view>
+
+#include "programs/checks/crash_report.hpp"
+#include "tests/fuzz/lines.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using hearsay::Ending;
+  const std::vector<std::string> lines = lines_of_input(data, size);
+  const std::vector<std::string_view> views(lines.begin(), lines.end());
+  for (const Ending& ending : {Ending{Ending::By::status, "", 1}, Ending{Ending::By::status, "", 2},
+                               Ending{Ending::By::status, "", 101}, Ending{Ending::By::signal, "", SIGABRT}})
+    if (const auto report = hearsay::checks::crash_report_in(views, ending);
+        report && report->first_line >= lines.size())
+      std::abort();
+  return 0;
+}

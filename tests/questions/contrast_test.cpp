@@ -1,0 +1,72 @@
+// The lines in which a run that fails differs from one that passes.
+
+#include "questions/contrast.hpp"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace hearsay::questions {
+namespace {
+
+using measure::Journal;
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+/// Two nodes print a banner as they start.
+Journal with_lines(const std::vector<Journal::Line>& lines) {
+  Journal journal = {
+      .lines = {{-kSecond, 0, "Ring starts with pid 7"}, {-kSecond, 1, "Ring starts with pid 8"}}};
+  journal.lines.insert(journal.lines.end(), lines.begin(), lines.end());
+  return journal;
+}
+
+std::vector<std::string> differing(const Journal& failing, const Journal& passing) {
+  std::vector<std::string> all;
+  for (const Happened& each :
+       differences_of(failing, {"", std::make_shared<Journal>(passing), kMinute}, 0, 0))
+    all.push_back(each.sign + each.text);
+  return all;
+}
+
+TEST(Contrast, ShowsWhatOnlyOneRunHasInOrder) {
+  EXPECT_THAT(differing(with_lines({{kSecond, 0, "pings peer"}, {3 * kSecond, 0, "gives the handshake up"}}),
+                        with_lines({{kSecond, 0, "pings peer"}, {2 * kSecond, 0, "ends the handshake"}})),
+              ElementsAre("-ends the handshake", "+gives the handshake up"));
+}
+
+TEST(Contrast, LeavesOutNumbersOtherNodesAndWhatEveryStartPrints) {
+  EXPECT_THAT(differing(with_lines({{kSecond, 0, "sync took 12ms"},
+                                    {kSecond, 1, "something else"},
+                                    {2 * kSecond, 0, "Ring starts with pid 9"}}),
+                        with_lines({{kSecond, 0, "sync took 80ms"}})),
+              IsEmpty());
+}
+
+TEST(Contrast, TellsLinesApartByTheNodesThatTheyName) {
+  EXPECT_THAT(differing(with_lines({{kSecond, 0, "suspects n1"}}), with_lines({{kSecond, 0, "suspects n2"}})),
+              ElementsAre("+suspects n1", "-suspects n2"));
+}
+
+TEST(Contrast, FoldsALineThatRepeats) {
+  std::vector<Journal::Line> lines;
+  for (int second = 1; second <= 50; ++second) lines.push_back({second * kSecond, 0, "tries again"});
+  EXPECT_THAT(differing(with_lines(lines), with_lines({})),
+              ElementsAre("+tries again", "+tries again", "+tries again  (and 47 more like this)"));
+}
+
+TEST(Contrast, ConnectionsDoNotBuryTheLog) {
+  Journal failing = with_lines({{50 * kSecond, 0, "forgets its peer"}});
+  for (int peer = 1; peer <= 40; ++peer)
+    failing.messages.push_back({.from = "n0",
+                                .to = fmt::format("n{}", peer),
+                                .sent = peer * kSecond,
+                                .connection = {measure::Connection::What::resets, true, 80, kMinute}});
+  const std::vector<std::string> lines = differing(failing, with_lines({}));
+  ASSERT_EQ(lines.size(), 13U);
+  EXPECT_EQ(lines.front(), "+(n0 resets its connection to n1, port 80)");
+  EXPECT_EQ(lines.back(), "+forgets its peer");
+}
+
+}  // namespace
+}  // namespace hearsay::questions
