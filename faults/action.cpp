@@ -148,10 +148,7 @@ Kind action() {
           .misfits = misfits_of_action,
           .why_not_elsewhere = "other nodes take no commands of an operator",
           .instruction = "Run the action {do} on {nodes}",
-          .on_messages = nullptr,
-          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Action>(context);
-          }};
+          .on_nodes = new_fault<Action>};
 }
 
 }  // namespace hearsay::faults

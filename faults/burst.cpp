@@ -182,10 +182,7 @@ Kind burst() {
       .target = Target::losses,
       .instruction = "Drop bursts of messages",
       .narration = "the network drops bursts of messages",
-      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Burst>(context);
-      },
-      .on_nodes = nullptr};
+      .on_messages = new_fault<Burst>};
 }
 
 }  // namespace hearsay::faults

@@ -157,10 +157,7 @@ Kind churn() {
                 .effect = Effect::stops},
       .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
       .instruction = "Kill and restart {nodes} at random times",
-      .on_messages = nullptr,
-      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-        return std::make_unique<Churn>(context);
-      }};
+      .on_nodes = new_fault<Churn>};
 }
 
 }  // namespace hearsay::faults

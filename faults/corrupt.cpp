@@ -36,10 +36,7 @@ Kind corrupt() {
           .target = Target::datagrams,
           .instruction = "Damage {probability} of the messages",
           .narration = "the network damages {probability} of the messages",
-          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Corrupt>(context);
-          },
-          .on_nodes = nullptr};
+          .on_messages = new_fault<Corrupt>};
 }
 
 }  // namespace hearsay::faults

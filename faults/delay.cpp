@@ -140,8 +140,7 @@ Kind delay() {
           .delay_keys = {"delay", "ramp"},
           .instruction = "Add a delay of {delay} to the messages",
           .narration = "the network adds a delay of {delay} to the messages",
-          .on_messages = make,
-          .on_nodes = nullptr};
+          .on_messages = make};
 }
 
 }  // namespace hearsay::faults

@@ -109,10 +109,7 @@ Kind dns() {
       .why_not_elsewhere = "other nodes look up no names",
       .instruction = "Disturb the lookups of DNS on {from}",
       .narration = "the lookups of DNS on {from} are disturbed",
-      .on_messages = nullptr,
-      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-        return std::make_unique<Dns>(context);
-      }};
+      .on_nodes = new_fault<Dns>};
 }
 
 }  // namespace hearsay::faults

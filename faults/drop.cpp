@@ -101,10 +101,7 @@ Kind drop() {
           .target = Target::losses,
           .instruction = "Drop {probability} of the messages",
           .narration = "the network drops {probability} of the messages",
-          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Drop>(context);
-          },
-          .on_nodes = nullptr};
+          .on_messages = new_fault<Drop>};
 }
 
 }  // namespace hearsay::faults

@@ -46,10 +46,7 @@ Kind duplicate() {
           .target = Target::datagrams,
           .instruction = "Copy {probability} of the messages",
           .narration = "the network copies {probability} of the messages",
-          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Duplicate>(context);
-          },
-          .on_nodes = nullptr};
+          .on_messages = new_fault<Duplicate>};
 }
 
 }  // namespace hearsay::faults

@@ -46,7 +46,7 @@ class MessageFault {
   virtual std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) = 0;
 
   /// Whether the fault is configured to do nothing.
-  virtual bool off() const = 0;
+  virtual bool off() const { return false; }
 
   /// Whether the fault delays messages.
   virtual bool delays() const { return false; }
@@ -93,7 +93,7 @@ class NodeFault {
 
   /// Undoes the effects that end at `now` or before; at kNever, all effects. In each instant, this comes
   /// before `act`.
-  virtual void heal(Tick now, NodeControl& control) = 0;
+  virtual void heal(Tick /*now*/, NodeControl& /*control*/) {}
 
   /// Starts the effects that are due at `now` or before. Returns the number of nodes that the fault acted on.
   virtual std::uint64_t act(Tick now, NodeControl& control) = 0;
@@ -167,8 +167,14 @@ struct Kind {
   /// The same as a sentence of a story; {is} stands for "is" or "are". Empty: the story tells what becomes of
   /// the nodes.
   std::string_view narration = {};
-  std::unique_ptr<MessageFault> (*on_messages)(const Context& context);
-  std::unique_ptr<NodeFault> (*on_nodes)(const Context& context);
+  std::unique_ptr<MessageFault> (*on_messages)(const Context& context) = nullptr;
+  std::unique_ptr<NodeFault> (*on_nodes)(const Context& context) = nullptr;
 };
+
+/// The usual value of `on_messages` or `on_nodes`: `new_fault<Drop>`.
+template <typename Made, typename Interface>
+std::unique_ptr<Interface> new_fault(const Context& context) {
+  return std::make_unique<Made>(context);
+}
 
 }  // namespace hearsay::faults

@@ -23,7 +23,6 @@ class Hold final : public MessageFault {
     return sum_of_bytes(eligible);
   }
 
-  bool off() const override { return false; }
   bool delays() const override { return true; }
 
  private:
@@ -80,10 +79,7 @@ Kind hold() {
       .why_not_elsewhere = "for a model, use \"delay\" or \"reorder\"",
       .instruction = "Hold back the messages",
       .narration = "the network holds back the messages",
-      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Hold>(context);
-      },
-      .on_nodes = nullptr};
+      .on_messages = new_fault<Hold>};
 }
 
 }  // namespace hearsay::faults

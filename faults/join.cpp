@@ -30,7 +30,6 @@ class Join final : public NodeFault {
     if (done_ == nodes_.size() || up_) return kNever;
     return std::max(window_.at + window_.every * static_cast<Duration>(done_), waited_until_);
   }
-  void heal(Tick, NodeControl&) override {}
 
   std::uint64_t act(Tick now, NodeControl& control) override {
     const std::size_t before = done_;
@@ -114,10 +113,7 @@ Kind join() {
       .misfits = misfits_of_join,
       .why_not_elsewhere = "other nodes are told of all their peers at the start",
       .instruction = "Start {nodes} for the first time",
-      .on_messages = nullptr,
-      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-        return std::make_unique<Join>(context);
-      }};
+      .on_nodes = new_fault<Join>};
 }
 
 }  // namespace hearsay::faults

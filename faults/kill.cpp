@@ -56,7 +56,6 @@ Kind kill() {
           .without_excuse = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
           .instruction = "Kill {nodes} with SIGKILL",
-          .on_messages = nullptr,
           .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::kill); }};
 }
 

@@ -19,7 +19,6 @@ class Momentary : public NodeFault {
         opening_(window_.first_from(context.since)) {}
 
   Tick next() const override { return next_opening(); }
-  void heal(Tick, NodeControl&) override {}
 
   std::uint64_t act(Tick now, NodeControl& control) final {
     std::uint64_t hits = 0;

@@ -65,7 +65,6 @@ class Partition final : public MessageFault {
     return sum_of_bytes(eligible);
   }
 
-  bool off() const override { return false; }
   bool cuts_links() const override { return true; }
   bool fails_sends() const override { return fails_sends_; }
 
@@ -208,10 +207,7 @@ Kind partition() {
       .milder = {{"how", "silent"}},
       .instruction = "Cut the network between {between}",
       .narration = "the network is cut between {between}",
-      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Partition>(context);
-      },
-      .on_nodes = nullptr};
+      .on_messages = new_fault<Partition>};
 }
 
 }  // namespace hearsay::faults

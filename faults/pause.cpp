@@ -37,10 +37,7 @@ Kind pause() {
           .drawings = drawings_of_pause(),
           .instruction = "Freeze {nodes}",
           .narration = "{nodes} {is} frozen",
-          .on_messages = nullptr,
-          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Pause>(context);
-          }};
+          .on_nodes = new_fault<Pause>};
 }
 
 }  // namespace hearsay::faults

@@ -52,7 +52,6 @@ Kind power_off() {
           .takes_down = [](const scenario::Fault&) { return Takedown::How::power_off; },
           .why_not_elsewhere = "the nodes of a model have no machine; use kind = \"kill\"",
           .instruction = "Cut the power of {nodes}",
-          .on_messages = nullptr,
           .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::power_off); }};
 }
 

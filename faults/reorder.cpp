@@ -155,8 +155,7 @@ Kind reorder() {
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
             if (context.rule.has("behind")) return std::make_unique<ReorderBehind>(context);
             return std::make_unique<ReorderByTime>(context);
-          },
-          .on_nodes = nullptr};
+          }};
 }
 
 }  // namespace hearsay::faults

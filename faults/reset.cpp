@@ -39,10 +39,7 @@ Kind reset() {
           .target = Target::connections,
           .instruction = "Reset the connection at {probability} of the messages",
           .narration = "the network resets the connection at {probability} of the messages",
-          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Reset>(context);
-          },
-          .on_nodes = nullptr};
+          .on_messages = new_fault<Reset>};
 }
 
 }  // namespace hearsay::faults

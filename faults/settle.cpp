@@ -12,7 +12,6 @@ class Settle final : public NodeFault {
   explicit Settle(const Context& context) : at_(context.rule.window.at) {}
 
   Tick next() const override { return at_; }
-  void heal(Tick, NodeControl&) override {}
 
   std::uint64_t act(Tick now, NodeControl& control) override {
     if (now < at_) return 0;
@@ -52,10 +51,7 @@ Kind settle() {
           .why_not_elsewhere = "for a model, use \"after_heal\" in [[expect]]",
           .instruction = "End all faults, and wait until the cluster has settled",
           .narration = "all faults end, and the cluster gets time to settle",
-          .on_messages = nullptr,
-          .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-            return std::make_unique<Settle>(context);
-          }};
+          .on_nodes = new_fault<Settle>};
 }
 
 }  // namespace hearsay::faults

@@ -84,7 +84,6 @@ Kind skew() {
       .drawings = drawings_of_skew(),
       .instruction = "Make the clock of {nodes} wrong",
       .narration = "the clock of {nodes} is wrong",
-      .on_messages = nullptr,
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
         if (context.rule.has("step")) return std::make_unique<Step>(context);
         return std::make_unique<Skew>(context);

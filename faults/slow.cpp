@@ -56,10 +56,7 @@ Kind slow() {
                 }}},
       .instruction = "Slow down {nodes}",
       .narration = "{nodes} {is} slow",
-      .on_messages = nullptr,
-      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-        return std::make_unique<Slow>(context);
-      }};
+      .on_nodes = new_fault<Slow>};
 }
 
 }  // namespace hearsay::faults

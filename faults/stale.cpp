@@ -57,10 +57,7 @@ Kind stale() {
                 .lasting = true,
                 .ramps = {"probability"},
                 .effect = Effect::copies},
-      .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-        return std::make_unique<Stale>(context);
-      },
-      .on_nodes = nullptr};
+      .on_messages = new_fault<Stale>};
 }
 
 }  // namespace hearsay::faults

@@ -52,10 +52,7 @@ Kind stall() {
       .why_not_elsewhere = "Hearsay sees all system calls only of servers",
       .instruction = "Delay single threads of {nodes} at their system calls, by up to {delay}",
       .narration = "single threads of {nodes} are up to {delay} late",
-      .on_messages = nullptr,
-      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-        return std::make_unique<Stalling>(context);
-      }};
+      .on_nodes = new_fault<Stalling>};
 }
 
 }  // namespace hearsay::faults

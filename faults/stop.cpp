@@ -44,7 +44,6 @@ Kind stop() {
       .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
       .why_not_elsewhere = "the nodes of a model say no goodbye; use kind = \"kill\"",
       .instruction = "Shut down {nodes} gracefully",
-      .on_messages = nullptr,
       .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::stop); }};
 }
 

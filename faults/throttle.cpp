@@ -78,7 +78,6 @@ class Throttle final : public MessageFault {
     return hits;
   }
 
-  bool off() const override { return false; }
   bool delays() const override { return true; }
   bool remembers() const override { return true; }
 
@@ -151,10 +150,7 @@ Kind throttle() {
           .delay_keys = {"queue", "rate", "bytes"},
           .instruction = "Limit the rate of the messages",
           .narration = "the network limits the rate of the messages",
-          .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {
-            return std::make_unique<Throttle>(context);
-          },
-          .on_nodes = nullptr};
+          .on_messages = new_fault<Throttle>};
 }
 
 }  // namespace hearsay::faults

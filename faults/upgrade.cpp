@@ -131,10 +131,7 @@ Kind upgrade() {
       .takes_down = how_of_upgrade,
       .why_not_elsewhere = "to restart the nodes of a model, use kind = \"kill\"",
       .instruction = "Restart {nodes}, one after the other",
-      .on_messages = nullptr,
-      .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {
-        return std::make_unique<Upgrade>(context);
-      }};
+      .on_nodes = new_fault<Upgrade>};
 }
 
 }  // namespace hearsay::faults
