@@ -11,10 +11,9 @@ namespace {
 
 /// Drops messages, their responses, or both. If only the response is dropped, the message is delivered, but
 /// its sender never hears of that.
-class Drop final : public MessageFault {
+class Drop final : public RandomFault {
  public:
-  explicit Drop(const Context& context)
-      : request_key_(context.key), response_key_(context.key.with("response")), probability_(context) {
+  explicit Drop(const Context& context) : RandomFault(context), response_key_(context.key.with("response")) {
     const auto& what = context.rule.get<std::string>("what");
     requests_ = what != "response";
     responses_ = what != "request";
@@ -23,38 +22,32 @@ class Drop final : public MessageFault {
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
     std::uint64_t hits = 0;
     if (requests_) {
-      hits += probability_.draw(batch, request_key_, eligible, hits_);
+      hits += draw(batch, key(), eligible);
       if (hits != 0) take(batch, hits_, mine);
     }
     return responses_ ? hits + drop_responses(batch, eligible) : hits;
   }
 
-  bool off() const override { return probability_.never(); }
-
   std::optional<double> chance() const override {
-    const std::optional<double> one = probability_.chance();
+    const std::optional<double> one = RandomFault::chance();
     if (!one || !requests_ || !responses_) return one;
     return 1 - (1 - *one) * (1 - *one);
   }
-  bool independent() const override { return probability_.constant(); }
 
  private:
   std::uint64_t drop_responses(Batch& batch, Picked eligible) {
     answered_.assign(eligible.begin(), eligible.end());
     for (std::size_t i = 0; i < batch.size(); ++i)
       if (batch.fate()[i] != kGoesOn) answered_[i] = 0;
-    const std::uint64_t hits = probability_.draw(batch, response_key_, answered_, hits_);
+    const std::uint64_t hits = draw(batch, response_key_, answered_);
     if (hits != 0) mark(batch, hits_, kUnanswered);
     return hits;
   }
 
-  Key request_key_;
   Key response_key_;
-  Probability probability_;
   bool requests_;
   bool responses_;
   std::vector<std::uint8_t> answered_;
-  std::vector<std::uint8_t> hits_;
 };
 
 std::vector<Drawing> drawings_of_drop() {

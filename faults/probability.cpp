@@ -21,26 +21,25 @@ HEARSAY_WIDE void give(std::size_t count, const std::uint8_t* hits, Fate mine, F
 
 }  // namespace
 
-Probability::Probability(const Context& context)
-    : share_(context.rule, "probability"), chance_(share_.most()) {}
+RandomFault::RandomFault(const Context& context)
+    : key_(context.key), share_(context.rule, "probability"), chance_(share_.most()) {}
 
-std::uint64_t Probability::draw(Batch& batch, const Key& key, Picked eligible,
-                                std::vector<std::uint8_t>& hits) const {
+std::uint64_t RandomFault::draw(Batch& batch, const Key& key, Picked eligible) {
   if (chance_.never()) return 0;
   batch.draw(key);
-  hits.resize(batch.size());
-  if (constant())
-    return faults::hit(batch.size(), eligible.data(), batch.drawn().data(), chance_.last(), hits.data());
+  hits_.resize(batch.size());
+  if (share_.constant())
+    return faults::hit(batch.size(), eligible.data(), batch.drawn().data(), chance_.last(), hits_.data());
   std::uint64_t sum = 0;
   for (std::size_t i = 0; i < batch.size(); ++i) {
-    hits[i] = eligible[i] != 0 && Chance(share_.at(batch.at()[i])).hits(batch.drawn()[i]) ? 1 : 0;
-    sum += hits[i];
+    hits_[i] = eligible[i] != 0 && Chance(share_.at(batch.at()[i])).hits(batch.drawn()[i]) ? 1 : 0;
+    sum += hits_[i];
   }
   return sum;
 }
 
 std::uint64_t ChanceFault::judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) {
-  const std::uint64_t count = probability_.draw(batch, key_, eligible, hits_);
+  const std::uint64_t count = draw(batch, key(), eligible);
   if (count != 0) hit(batch, hits_, mine, effects);
   return count;
 }

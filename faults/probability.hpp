@@ -11,46 +11,43 @@
 
 namespace hearsay::faults {
 
-/// The chance with which a fault hits a message, independently of all others.
-class Probability {
+/// A fault that hits each message with its "probability", independently of all others.
+class RandomFault : public MessageFault {
  public:
-  /// Reads the rule's parameter "probability".
-  explicit Probability(const Context& context);
+  explicit RandomFault(const Context& context);
 
-  /// Draws under `key` which eligible messages are hit, and marks them in `hits`. Returns their number.
-  std::uint64_t draw(Batch& batch, const Key& key, Picked eligible, std::vector<std::uint8_t>& hits) const;
-
-  bool never() const { return share_.most() == 0; }
-  bool constant() const { return share_.constant(); }
+  bool off() const override { return share_.most() == 0; }
+  bool independent() const override { return share_.constant(); }
 
   /// The probability; nothing if it is ramped.
-  std::optional<double> chance() const { return constant() ? std::optional(share_.most()) : std::nullopt; }
-
- private:
-  Strength share_;
-  Chance chance_;
-};
-
-/// A fault that hits each eligible message with its `probability`. Its subclasses say what a hit does.
-class ChanceFault : public MessageFault {
- public:
-  explicit ChanceFault(const Context& context) : key_(context.key), probability_(context) {}
-
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) final;
-  bool off() const override { return probability_.never(); }
-  std::optional<double> chance() const override { return probability_.chance(); }
-  bool independent() const override { return probability_.constant(); }
+  std::optional<double> chance() const override {
+    return share_.constant() ? std::optional(share_.most()) : std::nullopt;
+  }
 
  protected:
   const Key& key() const { return key_; }
 
-  /// Applies the fault to the messages that are picked in `hits`. At least one is picked.
-  virtual void hit(Batch& batch, Picked hits, Fate mine, Effects& effects) = 0;
+  /// Draws under `key` which eligible messages are hit, and marks them in `hits_`. Returns their number.
+  std::uint64_t draw(Batch& batch, const Key& key, Picked eligible);
+
+  std::vector<std::uint8_t> hits_;
 
  private:
   Key key_;
-  Probability probability_;
-  std::vector<std::uint8_t> hits_;
+  Strength share_;
+  Chance chance_;
+};
+
+/// Such a fault with one draw for each eligible message. Its subclasses say what a hit does.
+class ChanceFault : public RandomFault {
+ public:
+  using RandomFault::RandomFault;
+
+  std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) final;
+
+ protected:
+  /// Applies the fault to the messages that are picked in `hits`. At least one is picked.
+  virtual void hit(Batch& batch, Picked hits, Fate mine, Effects& effects) = 0;
 };
 
 /// Drops the messages that are picked in `hits`: sets their fate to `mine`.

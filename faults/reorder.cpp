@@ -1,5 +1,4 @@
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -37,29 +36,25 @@ class ReorderByTime final : public ChanceFault {
 };
 
 /// Holds a message until `behind` later messages of its scope have come, but no longer than `at_most`.
-class ReorderBehind final : public MessageFault {
+class ReorderBehind final : public RandomFault {
  public:
   explicit ReorderBehind(const Context& context)
-      : key_(context.key),
-        probability_(context),
+      : RandomFault(context),
         scope_(context.rule.get<std::string>("scope")),
         behind_(context.rule.get<std::uint64_t>("behind")),
         at_most_(context.rule.get<Duration>("at_most")) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects& effects) override {
-    const std::uint64_t count = probability_.draw(batch, key_, eligible, hits_);
-    pass(batch, eligible, hits_, effects);
+    const std::uint64_t count = draw(batch, key(), eligible);
+    pass(batch, eligible, effects);
     return count;
   }
 
   void let_pass(Batch& batch, Picked eligible, Effects& effects) override {
     hits_.assign(batch.size(), 0);
-    pass(batch, eligible, hits_, effects);
+    pass(batch, eligible, effects);
   }
 
-  bool off() const override { return probability_.never(); }
-  std::optional<double> chance() const override { return probability_.chance(); }
-  bool independent() const override { return probability_.constant(); }
   bool remembers() const override { return true; }
   bool delays() const override { return true; }
 
@@ -81,27 +76,24 @@ class ReorderBehind final : public MessageFault {
     Fifo<Place> places;
   };
 
-  void pass(Batch& batch, Picked eligible, Picked hits, Effects& effects) {
+  void pass(Batch& batch, Picked eligible, Effects& effects) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (eligible[i] == 0) continue;
       const Tick at = batch.at()[i];
       const std::uint64_t scope = scope_.of(batch.from()[i], batch.to()[i]);
-      if (hits[i] == 0 && !lines_.contains(scope)) continue;
+      if (hits_[i] == 0 && !lines_.contains(scope)) continue;
       Line& line = lines_[scope];
       ++line.came;
       for (; !line.places.empty() && line.places.front().goes_at <= line.came; line.places.pop())
         effects.holds().let_go(line.places.front().number, at);
-      if (hits[i] != 0)
+      if (hits_[i] != 0)
         line.places.push({line.came + behind_, effects.holds().hold(batch, i, at + at_most_)});
     }
   }
 
-  Key key_;
-  Probability probability_;
   Scope scope_;
   std::uint64_t behind_;
   Duration at_most_;
-  std::vector<std::uint8_t> hits_;
   Memory<Line> lines_;
 };
 
