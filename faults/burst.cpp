@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "faults/kinds.hpp"
+#include "faults/ramping.hpp"
 #include "faults/scope.hpp"
-#include "faults/strength.hpp"
 
 namespace hearsay::faults {
 namespace {

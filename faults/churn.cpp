@@ -5,9 +5,9 @@
 #include "base/random.hpp"
 #include "faults/kinds.hpp"
 #include "faults/limit.hpp"
+#include "faults/ramping.hpp"
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"
-#include "faults/span.hpp"
 #include "faults/window.hpp"
 
 namespace hearsay::faults {

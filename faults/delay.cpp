@@ -8,7 +8,6 @@
 #include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
-#include "faults/strength.hpp"
 
 namespace hearsay::faults {
 namespace {

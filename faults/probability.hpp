@@ -7,7 +7,7 @@
 #include "base/batch.hpp"
 #include "base/random.hpp"
 #include "faults/fault.hpp"
-#include "faults/strength.hpp"
+#include "faults/ramping.hpp"
 
 namespace hearsay::faults {
 

@@ -12,6 +12,9 @@ std::int64_t portion(std::int64_t steps, Duration part, Duration whole) {
   return static_cast<std::int64_t>((2 * static_cast<Wide>(steps) * static_cast<Wide>(part) + of) / (2 * of));
 }
 
+/// Returns `words` / 2^32.
+double share_of(std::int64_t words) { return std::ldexp(static_cast<double>(words), -32); }
+
 }  // namespace
 
 Ramping Ramping::of_share(const scenario::Fault& rule) {
@@ -32,6 +35,22 @@ std::int64_t Ramping::at(Tick now) const {
   if (since >= over_) return to_;
   return from_ < to_ ? from_ + portion(to_ - from_, since, over_)
                      : from_ - portion(from_ - to_, since, over_);
+}
+
+Strength::Strength(const scenario::Fault& rule, std::string_view parameter, double fallback) {
+  if (rule.ramps(parameter))
+    ramp_ = Ramping::of_share(rule);
+  else
+    share_ = rule.has(parameter) ? rule.get<double>(parameter) : fallback;
+}
+
+double Strength::at(Tick at) const { return ramp_ ? share_of(ramp_->at(at)) : share_; }
+
+double Strength::most() const { return ramp_ ? share_of(ramp_->most()) : share_; }
+
+Span::Span(const scenario::Fault& rule, std::string_view parameter)
+    : drawn_(rule.ramps(parameter) ? DurationModel{} : rule.get<DurationModel>(parameter)) {
+  if (rule.ramps(parameter)) ramping_ = Ramping::of_duration(rule);
 }
 
 }  // namespace hearsay::faults

@@ -1,7 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string_view>
 
+#include "base/random_duration.hpp"
 #include "base/time.hpp"
 #include "faults/window.hpp"
 #include "scenario/scenario.hpp"
@@ -34,6 +37,42 @@ class Ramping {
   std::int64_t from_;
   std::int64_t to_;
   Duration over_;
+};
+
+/// A share in a rule: constant, or given by a ramp.
+class Strength {
+ public:
+  /// Reads `parameter` of `rule`. If the rule does not have it, the share is `fallback`.
+  Strength(const scenario::Fault& rule, std::string_view parameter, double fallback = 0);
+
+  bool constant() const { return !ramp_; }
+
+  /// The share at an instant in the window of the rule.
+  double at(Tick at) const;
+
+  /// The greatest share that it reaches.
+  double most() const;
+
+ private:
+  double share_ = 0;
+  std::optional<Ramping> ramp_;
+};
+
+/// A duration of a fault: random, or given by a ramp.
+class Span {
+ public:
+  /// Reads the duration `parameter` of `rule`. The rule must have a value or a ramp for it.
+  Span(const scenario::Fault& rule, std::string_view parameter);
+
+  /// Whether it is always 0.
+  bool zero() const { return ramping_ ? ramping_->most() == 0 : drawn_.most() == 0; }
+
+  /// The duration for a drawn word, at an instant within an opening.
+  Duration of(std::uint32_t drawn, Tick now) const { return ramping_ ? ramping_->at(now) : drawn_.of(drawn); }
+
+ private:
+  std::optional<Ramping> ramping_;
+  RandomDuration drawn_;
 };
 
 }  // namespace hearsay::faults

@@ -1,8 +1,8 @@
 #include "base/random.hpp"
 #include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
+#include "faults/ramping.hpp"
 #include "faults/scope.hpp"
-#include "faults/span.hpp"
 
 namespace hearsay::faults {
 namespace {
