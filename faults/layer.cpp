@@ -1,28 +1,66 @@
 #include "faults/layer.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "faults/kinds.hpp"
-#include "faults/sharing.hpp"
 
 namespace hearsay::faults {
 namespace {
 
+using scenario::Selector;
+
 constexpr std::size_t kMostFates = 254;
 
-double expected_hits(const MessageRule& rule) {
-  const double hits = static_cast<double>(rule.eligible()) * rule.fault().chance().value_or(1);
-  return std::min(hits, static_cast<double>(rule.limit()));
+/// All selectors of a rule that are about nodes.
+std::vector<const Selector*> selectors(const scenario::Fault& rule) {
+  std::vector<const Selector*> all = scenario::selectors_in(rule);
+  std::erase_if(all, [](const Selector* selector) {
+    return selector->kind == Selector::Kind::all || selector->kind == Selector::Kind::initiator;
+  });
+  return all;
+}
+
+/// Whether the rule picks any node at random.
+bool picks_nodes(const scenario::Fault& rule) {
+  return std::ranges::any_of(selectors(rule), [](const Selector* selector) { return selector->random(); });
+}
+
+/// Whether the random choice of nodes affects the result. If so, the versions of a run are not independent,
+/// because they share that choice.
+///
+/// A single choice among equal nodes does not matter: each version has the same chance, whichever nodes are
+/// picked. The choice matters if another selector also picks or names nodes, if `nodes_differ`, or if nodes
+/// are picked anew in each opening of a window.
+bool picks_matter(const std::vector<const scenario::Fault*>& faults, bool nodes_differ) {
+  std::set<std::string> picks;  // a group counts once, however often it is named
+  std::size_t number = 0;
+  for (const scenario::Fault* rule : faults)
+    for (const Selector* selector : selectors(*rule)) {
+      nodes_differ = nodes_differ || !selector->ranges.empty();
+      for (const scenario::RandomGroup& group : selector->groups) picks.insert("group " + group.name);
+      if (!selector->drawn_anew()) continue;
+      picks.insert(std::to_string(++number));
+      if (rule->window.every != 0) return true;
+    }
+  return picks.size() + (nodes_differ ? 1 : 0) > 1;
+}
+
+void add_counts(const MessageRule& rule, measure::Evidence& evidence) {
+  const double expected = static_cast<double>(rule.eligible()) * rule.fault().chance().value_or(1);
+  evidence.eligible += rule.eligible();
+  evidence.hit += rule.hit();
+  evidence.units += rule.units();
+  evidence.expected_hits += std::min(expected, static_cast<double>(rule.limit()));
 }
 
 /// Moves the rule with this index, if there is one, from `from` to the end of `to`.
 template <typename Rule>
 void move_rule(std::size_t index, std::vector<Rule>& from, std::vector<Rule>& to) {
-  const auto found =
-      std::find_if(from.begin(), from.end(), [&](const Rule& rule) { return rule.index() == index; });
+  const auto found = std::ranges::find(from, index, &Rule::index);
   if (found == from.end()) return;
   to.push_back(std::move(*found));
   from.erase(found);
@@ -86,8 +124,7 @@ std::size_t Layer::find_evidence(const std::string& name) const {
 }
 
 bool Layer::is_in_force(const scenario::Fault& rule) const {
-  return std::any_of(in_force_.begin(), in_force_.end(),
-                     [&](const scenario::Fault& other) { return same_rule(rule, other); });
+  return std::ranges::any_of(in_force_, [&](const scenario::Fault& other) { return same_rule(rule, other); });
 }
 
 /// Even removed faults keep their fates, so that evidence and trace can tell faults apart.
@@ -136,7 +173,7 @@ std::vector<std::size_t> Layer::replace(const std::vector<scenario::Fault>& faul
     move_rule(index, gone_messages, message_rules_);
     move_rule(index, gone_nodes, node_rules_);
   }
-  for (const MessageRule& rule : gone_messages) retire(rule);
+  for (const MessageRule& rule : gone_messages) add_counts(rule, evidence_[rule.index()]);
   for (const NodeRule& rule : gone_nodes) rule.fault->heal(kNever, control);
   in_force_ = faults;
   std::erase_if(in_force_, scenario::is_cued);
@@ -144,14 +181,6 @@ std::vector<std::size_t> Layer::replace(const std::vector<scenario::Fault>& faul
   const std::vector<std::size_t> open = open_at(since);
   std::erase_if(closed, [&open](std::size_t fault) { return std::ranges::find(open, fault) != open.end(); });
   return closed;
-}
-
-void Layer::retire(const MessageRule& rule) {
-  measure::Evidence& evidence = evidence_[rule.index()];
-  evidence.eligible += rule.eligible();
-  evidence.hit += rule.hit();
-  evidence.units += rule.units();
-  evidence.expected_hits += expected_hits(rule);
 }
 
 /// Updates what depends on the rules and their order.
@@ -259,11 +288,11 @@ void Layer::act(Tick now, NodeControl& control, bool unsettled) {
   while (next_action() <= now) {
     for (const NodeRule& rule : node_rules_) rule.fault->heal(now, control);
     for (NodeRule& rule : node_rules_) {
-      acting_ = static_cast<Fate>(rule.at + 1);
+      acting_ = static_cast<Fate>(rule.index + 1);
       const std::uint64_t acted = rule.fault->act(now, control);
       acting_ = kGoesOn;
       if (acted == 0) continue;
-      measure::Evidence& evidence = evidence_[rule.at];
+      measure::Evidence& evidence = evidence_[rule.index];
       evidence.eligible += acted;
       (unsettled ? evidence.hit : rule.uncounted) += acted;
       evidence.add_time(now);
@@ -278,7 +307,7 @@ void Layer::look(Tick now, const NodeControl& control) {
 
 void Layer::unsettled() {
   for (NodeRule& rule : node_rules_)
-    evidence_[rule.at].hit += std::min(std::exchange(rule.uncounted, 0), rule.fault->holding());
+    evidence_[rule.index].hit += std::min(std::exchange(rule.uncounted, 0), rule.fault->holding());
 }
 
 Tick Layer::next_window(Tick at) const {
@@ -303,8 +332,7 @@ Tick Layer::last_change(Tick at, bool open) const {
 }
 
 bool Layer::may_kill() const {
-  return std::any_of(node_rules_.begin(), node_rules_.end(),
-                     [](const NodeRule& rule) { return rule.fault->kills(); });
+  return std::ranges::any_of(node_rules_, [](const NodeRule& rule) { return rule.fault->kills(); });
 }
 
 std::vector<measure::Evidence> Layer::evidence(Tick end) const {
@@ -316,10 +344,7 @@ std::vector<measure::Evidence> Layer::evidence(Tick end) const {
   }
   for (const MessageRule& rule : message_rules_) {
     measure::Evidence& evidence = all[rule.index()];
-    evidence.eligible += rule.eligible();
-    evidence.hit += rule.hit();
-    evidence.units += rule.units();
-    evidence.expected_hits += expected_hits(rule);
+    add_counts(rule, evidence);
     if (rule.limited()) continue;  // with a limit, the hits do not depend on chance alone
     evidence.chance = rule.fault().chance();
     evidence.independent = rule.fault().independent();

@@ -140,8 +140,7 @@ class Layer {
   Tick last_change(Tick at, bool open) const;
   struct NodeRule {
     std::unique_ptr<NodeFault> fault;
-    std::size_t at;  // its place in the evidence
-    std::size_t index() const { return at; }
+    std::size_t index;            // its place in the evidence
     std::uint64_t uncounted = 0;  // how many nodes it acted on while all versions were settled
   };
 
@@ -154,7 +153,6 @@ class Layer {
   std::size_t find_evidence(const std::string& name) const;
   void refuse_more_than_fates(const std::vector<scenario::Fault>& faults) const;
   bool is_in_force(const scenario::Fault& rule) const;
-  void retire(const MessageRule& rule);
   std::vector<std::size_t> open_at(Tick at) const;
   void put_in_order();
   bool judge(Batch& batch, std::size_t first_place);

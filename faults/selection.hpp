@@ -22,10 +22,8 @@ class Selection {
   /// A selector of the fault of `context`; `field` is the name of the parameter.
   Selection(const scenario::Selector& selector, const Context& context, std::string_view field);
 
-  /// `everyone`: whether all nodes and the initiator are always selected. `random`: whether the selection is
-  /// random.
+  /// Whether all nodes and the initiator are always selected.
   bool everyone() const { return selector_.kind == scenario::Selector::Kind::all; }
-  bool random() const { return selector_.random(); }
 
   /// Whether `node` is selected in this opening. `node` may be kInitiator.
   bool matches(NodeId node, std::uint64_t opening);

@@ -48,7 +48,6 @@ TEST(Selection, RangesEndsIncludedWithoutTheInitiator) {
   EXPECT_THAT(some.nodes(0), ElementsAre(1, 4, 5, 6));
   EXPECT_THAT(some.nodes(5), ElementsAre(1, 4, 5, 6));
   EXPECT_FALSE(some.matches(kInitiator, 0));
-  EXPECT_FALSE(some.random());
 }
 
 TEST(Selection, RandomOnesAreAsManyAsAskedWithoutTheInitiator) {
