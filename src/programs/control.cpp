@@ -9,10 +9,24 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "faults/kinds.hpp"
+#include "faults/selection.hpp"
 #include "programs/checks/flaws.hpp"
-#include "programs/commands.hpp"
 
 namespace hearsay::programs {
+namespace {
+
+/// The command with which a node begins the run: that of its first [[nodes.group]], or else that of [nodes].
+std::string first_command(const scenario::Scenario& scenario, NodeId node) {
+  const scenario::Fault nothing = {};
+  faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
+  for (const scenario::Group& group : scenario.programs.groups) {
+    context.key = context.key.with("group");  // each draws its own nodes
+    if (faults::Selection(group.nodes, context, "nodes").matches(node, 0)) return group.command;
+  }
+  return scenario.programs.command;
+}
+
+}  // namespace
 
 using history::NodeChange;
 using How = faults::Takedown::How;
@@ -109,7 +123,7 @@ void Control::end() {
 }
 
 void Control::set_command(NodeId node, const std::string& command) {
-  cluster_.set_command(node, next_command(scenario_, node, command));
+  cluster_.set_command(node, command.empty() ? first_command(scenario_, node) : command);
 }
 
 // ---- Nodes go down.

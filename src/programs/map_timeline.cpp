@@ -1,4 +1,6 @@
-#include "programs/map_timeline.hpp"
+// Turns the reads of a map into learnings, so that the ledger measures commits and staleness as it does for
+// models. Nobody sees the stamps of a program. So they follow the times of the writes, unless reads show that
+// an earlier one has won. No check rests on them.
 
 #include <fmt/format.h>
 
@@ -7,6 +9,8 @@
 #include <optional>
 #include <utility>
 #include <vector>
+
+#include "programs/timeline.hpp"
 
 namespace hearsay::programs {
 namespace {

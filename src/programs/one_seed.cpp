@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
@@ -27,6 +28,20 @@ namespace hearsay::programs {
 namespace {
 
 constexpr NodeId kMostSideBySide = 50;  // each node needs some open files
+
+std::string told(const Transcript& run, Transcript::const_iterator written) {
+  if (written == run.end()) return "nothing";
+  return fmt::format("node {} wrote {} at {}", written->node, shown(written->line),
+                     format_duration(written->at));
+}
+
+/// Says whether a second run of the same seed was the same. The text is a part of a sentence.
+std::string how_it_repeats(const Transcript& first, const Transcript& second) {
+  const auto [one, other] = std::ranges::mismatch(first, second);
+  if (one == first.end() && other == second.end()) return "repeats exactly under this seed";
+  return fmt::format("does not repeat exactly: first {}, then, in a second run, {}", told(first, one),
+                     told(second, other));
+}
 
 /// One run that may or may not be reported. It keeps what the observer would get, except for progress.
 class BufferedRun final : private engine::Observer, private measure::EventSink {

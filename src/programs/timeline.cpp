@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "programs/checks/excusing.hpp"
-#include "programs/map_timeline.hpp"
 #include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {

@@ -36,6 +36,9 @@ struct Spread {
   bool share_fate = false;  ///< versions travel together, so they are not independent
 };
 
+/// Adds what each version writes, and when nodes learned and forgot it. See map_timeline.cpp.
+void add_map(const history::History& history, Spread& spread);
+
 /// A read shows some changes only later: whether a node kept a version through a restart, for example. So the
 /// ledger hears of them after the run.
 class Timeline final : public history::Observer {

@@ -3,7 +3,6 @@
 // What nodes wrote in a run, and when. It serves to compare two runs.
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/ids.hpp"
@@ -20,9 +19,5 @@ struct Written {
 };
 
 using Transcript = std::vector<Written>;
-
-/// Says whether a second run of the same seed was the same. The text is a part of a sentence.
-std::string how_it_repeats(const Transcript& first, const Transcript& second);
-inline constexpr std::string_view kRepeats = "repeats exactly under this seed";
 
 }  // namespace hearsay::programs

@@ -98,12 +98,10 @@ void World::observe(const history::Record& record) {
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && inspector_.is_on())
     inspector_.add(measure::Journal::Line{line->at, line->node, std::string(line->text)});
   if (const auto* usage = std::get_if<measure::Usage>(&record)) inspector_.add(*usage);
-  if (const auto* change = std::get_if<NodeChange>(&record);
-      change != nullptr && change->what == NodeChange::What::starts && inspector_.is_on())
+  const auto* change = std::get_if<NodeChange>(&record);
+  if (change != nullptr && change->what == NodeChange::What::starts && inspector_.is_on())
     inspector_.add(cluster_.start_of(change->node));
-  if (const auto* change = std::get_if<NodeChange>(&record);
-      change != nullptr && change->what == NodeChange::What::ready)
-    note_build(change->node);
+  if (change != nullptr && change->what == NodeChange::What::ready) note_build(change->node);
   if (!history_.has_begun()) return;
   if (const auto* line = std::get_if<history::LogLine>(&record)) cues_.hear(*line);
   if (const auto* belief = std::get_if<history::Belief>(&record))
@@ -111,7 +109,7 @@ void World::observe(const history::Record& record) {
                  .kind = belief->is_alive ? Kind::believes_alive : Kind::believes_dead,
                  .from = belief->node,
                  .to = belief->about});
-  if (const auto* change = std::get_if<NodeChange>(&record)) note(*change);
+  if (change != nullptr) note(*change);
   const auto* write = std::get_if<history::Operation>(&record);
   if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open ||
       write->purpose != history::Purpose::load)
