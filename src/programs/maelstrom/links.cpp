@@ -56,22 +56,20 @@ void Links::address(Content place, Tick now) {
 void Links::note_sent(const Batch& batch, Tick now) {
   const Message& message = messages_[batch.what()];
   ledger_.sent(batch, message.told);
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    const Fate fate = batch.fate()[i];
-    if (fate != kGoesOn) tell(message, history::Message::What::dropped, fate, now);
-    if (inspector_.is_on()) add_to_journal(batch, fate, now);
-    events_.add_message({.at = now,
-                         .kind = measure::Event::Kind::send,
-                         .from = message.from,
-                         .round = batch.round(),
-                         .to = message.to,
-                         .fate = fate,
-                         .duration = fate == kGoesOn ? batch.delay()[i] : 0,
-                         .copy = batch.copy(),
-                         .marks = batch.marks(i),
-                         .type = message.type},
-                        message.told);
-  }
+  const Fate fate = batch.fate()[0];
+  if (fate != kGoesOn) tell(message, history::Message::What::dropped, fate, now);
+  if (inspector_.is_on()) add_to_journal(batch, fate, now);
+  events_.add_message({.at = now,
+                       .kind = measure::Event::Kind::send,
+                       .from = message.from,
+                       .round = batch.round(),
+                       .to = message.to,
+                       .fate = fate,
+                       .duration = fate == kGoesOn ? batch.delay()[0] : 0,
+                       .copy = batch.copy(),
+                       .marks = batch.marks(0),
+                       .type = message.type},
+                      message.told);
 }
 
 void Links::add_to_journal(const Batch& batch, Fate fate, Tick now) {
@@ -91,23 +89,20 @@ void Links::add_to_journal(const Batch& batch, Fate fate, Tick now) {
     inspector_.ended(number, now, Inspector::Message::End::dropped, fate);
 }
 
-/// Queues each message that is neither dropped nor held.
+/// Queues the one message of a batch, unless it is dropped or held.
 void Links::leave(const Batch& batch, Tick now) {
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    if (batch.fate()[i] != kGoesOn) continue;
-    messages_.use(batch.what());
-    const Marks marks = batch.marks(i);
-    if ((marks & kHeldBack) != 0) continue;
-    last_arrival_ = std::max<Tick>(last_arrival_, now + batch.delay()[i]);
-    queue_.push({.at = now + batch.delay()[i],
-                 .node = batch.to()[i],
-                 .what = batch.what(),
-                 .number = ++departures_,
-                 .kind = engine::Event::Kind::message});
-    if (batch.garbled_by(i) != kGoesOn) garbled_by_[departures_] = batch.garbled_by(i);
-    if (const auto held = numbers_of_held_.extract({batch.what(), batch.copy()}))
-      numbers_[departures_] = held.mapped();
-  }
+  if (batch.fate()[0] != kGoesOn) return;
+  messages_.use(batch.what());
+  if ((batch.marks(0) & kHeldBack) != 0) return;
+  last_arrival_ = std::max<Tick>(last_arrival_, now + batch.delay()[0]);
+  queue_.push({.at = now + batch.delay()[0],
+               .node = batch.to()[0],
+               .what = batch.what(),
+               .number = ++departures_,
+               .kind = engine::Event::Kind::message});
+  if (batch.garbled_by(0) != kGoesOn) garbled_by_[departures_] = batch.garbled_by(0);
+  if (const auto held = numbers_of_held_.extract({batch.what(), batch.copy()}))
+    numbers_[departures_] = held.mapped();
 }
 
 void Links::leave_late(const Batch& held, Tick now) {

@@ -4,13 +4,15 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdint>
+#include <tuple>
 #include <utility>
 
 #include "programs/host/errors.hpp"
 #include "programs/host/guard.hpp"
-#include "programs/maelstrom/guess.hpp"
 #include "programs/maelstrom/probed_cluster.hpp"
 #include "programs/time_modes.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -19,6 +21,61 @@ namespace {
 /// seems to solve nothing gets as much time as Maelstrom's clients give it.
 constexpr Duration kShortPatience = kSecond;
 constexpr Duration kLongPatience = 5 * kSecond;
+
+/// How far a program came with the requests of one workload.
+enum class Fit : std::uint8_t {
+  none,
+  prepared,    ///< it took the topology
+  written,     ///< it acknowledged a write
+  read_null,   ///< a read then had the key of the result, but no result
+  read_right,  ///< a read then had a result of the right type: the program solves the workload
+};
+
+struct Guess {
+  const workload::Kind* kind;
+  Fit fit = Fit::none;
+};
+
+/// The workloads that answers can tell apart. Of those with the same requests, only the first is here.
+std::vector<Guess> all_guesses() {
+  std::vector<Guess> all;
+  for (const workload::Kind& kind : workload::kinds()) {
+    const auto asks_the_same = [&kind](const Guess& guess) {
+      return guess.kind->words.write == kind.words.write && guess.kind->words.value == kind.words.value;
+    };
+    if (!kind.words.write.empty() && std::ranges::none_of(all, asks_the_same)) all.push_back({&kind});
+  }
+  return all;
+}
+
+/// Sends only requests of this workload. Some programs answer every request with "ok". So only a read proves
+/// what a program is.
+Fit fit_of(const workload::Kind& kind, ProbedCluster& cluster) {
+  const workload::Words& words = kind.words;
+  const NodeId nodes = cluster.nodes();
+  const bool is_prepared = words.topology && !cluster.ask(topology("grid", nodes), nodes).is_null();
+  if (cluster.ask({{"type", words.write}, {words.value, 1}}, 1).is_null())
+    return is_prepared ? Fit::prepared : Fit::none;
+  const Json read = cluster.ask({{"type", "read"}}, 1);
+  const auto result = read.find(words.result);
+  if (result == read.end()) return Fit::written;
+  if (result->is_null()) return Fit::read_null;
+  return (kind.is_sum() ? result->is_number() : result->is_array()) ? Fit::read_right : Fit::written;
+}
+
+/// The names of all workloads that the program solves. If there is none, the one with which it came furthest:
+/// a run then shows its bug. Empty if none fits at all.
+std::vector<std::string> best_of(const std::vector<Guess>& guesses) {
+  std::vector<std::string> names;
+  for (const Guess& guess : guesses)
+    if (guess.fit == Fit::read_right) names.emplace_back(guess.kind->name);
+  // "add" without a read fits sets and counters alike. Gossip Glomers has only the counter.
+  const Guess& furthest = *std::ranges::max_element(guesses, {}, [](const Guess& guess) {
+    return std::tuple(guess.fit, guess.kind->words.topology, guess.kind->is_sum());
+  });
+  if (names.empty() && furthest.fit != Fit::none) names.emplace_back(furthest.kind->name);
+  return names;
+}
 
 /// A node did not answer "init".
 struct NoStart {
@@ -36,7 +93,7 @@ class Probe {
       start(cluster);
       return {.workloads = {program_.workload}};
     }
-    std::vector<Guess> guesses = programs::guesses();
+    std::vector<Guess> guesses = all_guesses();
     for (Guess& guess : guesses) attempt(guess, kShortPatience);
     if (std::ranges::count(guesses, Fit::read_right, &Guess::fit) == 0)
       for (Guess& guess : guesses) attempt(guess, kLongPatience);

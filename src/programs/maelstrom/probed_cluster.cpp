@@ -15,7 +15,6 @@ namespace hearsay::programs {
 
 ProbedCluster::ProbedCluster(const Unknown& program, bool is_virtual, Duration patience)
     : is_interrupted_(program.is_interrupted),
-      is_virtual_(is_virtual),
       patience_(patience),
       cluster_({.command = program.command}, program.nodes,
                {.randomness = is_virtual ? std::optional(Key(1, "probe")) : std::nullopt,
@@ -67,7 +66,7 @@ bool ProbedCluster::await(const std::string& type, Duration most) {
     return is_asked(node) && (has_ended(node) || !node.symptoms.refusal.empty() || node.symptoms.port != 0);
   };
   Timeout patience(most, cluster_.now());
-  const auto work = [this] { return is_virtual_ ? 0 : cluster_.work(); };
+  const auto work = [this] { return cluster_.is_virtual() ? 0 : cluster_.work(); };
   Tick looks = type == "init" ? cluster_.now() + kToListen : kNever;
   while (first_that(is_asked) && !first_that(never_answers) && !patience.is_over(cluster_.now(), work)) {
     flow(std::min(patience.next(), looks) - cluster_.now());

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "programs/cluster.hpp"
-#include "programs/maelstrom/guess.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "programs/maelstrom/protocol.hpp"
 #include "programs/maelstrom/services.hpp"
@@ -21,7 +20,7 @@ namespace hearsay::programs {
 /// The nodes of an unknown program, on a network without faults. It lets pass every mistake that still leaves
 /// an answer: a run blames those. Its functions throw host::Abandoned when the user interrupts, and in
 /// virtual time host::NotVirtual.
-class ProbedCluster final : public Candidate, private Cluster::Listener {
+class ProbedCluster final : private Cluster::Listener {
  public:
   /// A node has the time `patience` for each request but "init".
   ProbedCluster(const Unknown& program, bool is_virtual, Duration patience);
@@ -29,8 +28,11 @@ class ProbedCluster final : public Candidate, private Cluster::Listener {
   /// Returns whether all nodes answered "init".
   bool start();
 
-  NodeId nodes() const override { return cluster_.nodes(); }
-  Json ask(Json body, NodeId count) override;
+  NodeId nodes() const { return cluster_.nodes(); }
+
+  /// Sends a request to the first `count` nodes. Returns the body of the answer of node 0, or null unless all
+  /// of them answered in time, and without an error.
+  Json ask(Json body, NodeId count);
 
   /// Why the first request failed that did. `program` is the subject of the sentence. Ask nothing afterwards.
   Silence why_silent(std::string_view program);
@@ -64,7 +66,6 @@ class ProbedCluster final : public Candidate, private Cluster::Listener {
   std::optional<NodeId> first_that(const std::function<bool(const Node&)>& is) const;
 
   std::function<bool()> is_interrupted_;
-  bool is_virtual_;
   Duration patience_;
   Cluster cluster_;
   Services services_ = {1, cluster_.nodes()};

@@ -16,9 +16,6 @@ namespace hearsay::programs {
 
 using Json = nlohmann::json;
 
-/// The name of the client that sends requests to nodes.
-inline constexpr const char* kClient = "c1";
-
 std::string name_of(NodeId node);
 
 /// The line of a message.

@@ -34,8 +34,6 @@ class Services {
   /// Returns the body of the answer. `service` must be one; `body` may be any JSON.
   nlohmann::json answer(std::string_view service, NodeId node, const nlohmann::json& body);
 
-  bool was_used() const { return requests_ > 0; }
-
   /// What the services saw that may explain why `node` lacks something. Its text is a clause.
   std::optional<measure::Finding> suspicion(NodeId node) const;
 
