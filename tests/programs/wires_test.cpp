@@ -296,9 +296,9 @@ TEST(Wires, ASlowMachineTakesOnePacketAtATime) {
     Duration takes(NodeId, Tick) override { return kSecond; }
   } slowness;
   TwoMachines two;
-  two.wires.slow(1, slowness, 0);
+  two.wires.set_slow(1, slowness, true, 0);
   EXPECT_THAT(two.datagrams(5), ElementsAre("0", "1"));
-  two.wires.unslow(1, slowness, two.now);
+  two.wires.set_slow(1, slowness, false, two.now);
   two.is_up = false;
   two.pass(1);
   EXPECT_EQ(two.messages().failed, 3);

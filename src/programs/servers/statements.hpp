@@ -17,7 +17,6 @@ class Statements {
   Statements(const Cluster& cluster, Requests& requests, history::History& history);
 
   Watcher& watcher() { return watcher_; }
-  const Watcher& watcher() const { return watcher_; }
 
   void went_down(NodeId node);
 

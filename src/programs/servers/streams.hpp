@@ -53,9 +53,6 @@ class Streams {
   /// packet. Lets bytes of the packet vanish, also when it is sent again.
   Reading read(host::net::Packet& packet, const std::function<Verdict()>& judge, Tick now = 0);
 
-  /// How many connections it knows. It forgets those that have ended.
-  std::size_t size() const { return connections_.size(); }
-
  private:
   struct Connection;
   using Ends = std::pair<host::net::Address, host::net::Address>;  // client, server

@@ -72,7 +72,7 @@ class Packets final : public Transport {
   }
 
   void set_slow(NodeId node, faults::Slowness& by, bool is_slow) override {
-    is_slow ? wires_.slow(node, by, cluster_.now()) : wires_.unslow(node, by, cluster_.now());
+    wires_.set_slow(node, by, is_slow, cluster_.now());
   }
 
   std::optional<measure::Finding> flood() const override {

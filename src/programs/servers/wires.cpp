@@ -68,13 +68,8 @@ void Wires::advance(Tick now) {
   for (host::net::Stack* machine : machines_) machine->run(now);
 }
 
-void Wires::slow(NodeId node, faults::Slowness& by, Tick now) {
-  slow_.slow(node, by);
-  inbox_.attention_changed(node, now - began_);
-}
-
-void Wires::unslow(NodeId node, faults::Slowness& by, Tick now) {
-  slow_.unslow(node, by);
+void Wires::set_slow(NodeId node, faults::Slowness& by, bool is_slow, Tick now) {
+  is_slow ? slow_.slow(node, by) : slow_.unslow(node, by);
   inbox_.attention_changed(node, now - began_);
 }
 
@@ -102,7 +97,6 @@ std::optional<Wires::Link> Wires::link_of(const Packet& packet) const {
 }
 
 void Wires::send(Packet packet, Tick now) {
-  ++packets_;
   digest_.add(hash_of_packet(packet), static_cast<std::uint64_t>(now));
   const std::optional<Link> between = link_of(packet);
   const Link link = between.value_or(Link{kInitiator, 0});

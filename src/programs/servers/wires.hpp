@@ -75,12 +75,10 @@ class Wires {
   void collect(Tick now);
 
   /// The machine of a slow node takes one packet at a time.
-  void slow(NodeId node, faults::Slowness& by, Tick now);
-  void unslow(NodeId node, faults::Slowness& by, Tick now);
+  void set_slow(NodeId node, faults::Slowness& by, bool is_slow, Tick now);
 
-  /// Of all packets so far, also those before time 0: their addresses, bytes and times, and their number.
+  /// Of all packets so far, also those before time 0: their addresses, bytes and times.
   const Digest& digest() const { return digest_; }
-  std::uint64_t packets() const { return packets_; }
 
   /// How many packets each node has sent, and whether any was ever sent to a node.
   const std::vector<std::uint64_t>& sent_by() const { return sent_by_; }
@@ -152,7 +150,6 @@ class Wires {
   std::uint64_t bytes_under_way_ = 0;
   Batch batch_;
   Digest digest_;
-  std::uint64_t packets_ = 0;
 };
 
 }  // namespace hearsay::programs
