@@ -17,8 +17,6 @@
 namespace hearsay::host {
 namespace {
 
-std::string path_of_file(pid_t process, int number) { return fmt::format("/proc/{}/fd/{}", process, number); }
-
 /// A file that the process opened by its path, or got from another process.
 std::shared_ptr<File> look_up_file(pid_t process, int number) {
   const std::string path = path_of_file(process, number);
@@ -85,6 +83,8 @@ std::uint64_t Files::signals() const {
   for (const auto& [number, file] : files_) all |= file->signals;
   return all;
 }
+
+std::string path_of_file(pid_t process, int number) { return fmt::format("/proc/{}/fd/{}", process, number); }
 
 bool is_open(pid_t process, int number) {
   struct stat link = {};

@@ -92,6 +92,9 @@ class Files {
   std::map<int, std::shared_ptr<File>> files_;
 };
 
+/// The path by which we reach a descriptor of a process.
+std::string path_of_file(pid_t process, int number);
+
 /// Whether the process has a descriptor with this number.
 bool is_open(pid_t process, int number);
 

@@ -28,18 +28,14 @@
 namespace hearsay::host {
 namespace {
 
-std::string path_of_descriptor(pid_t process, int number) {
-  return fmt::format("/proc/{}/fd/{}", process, number);
-}
-
 Answer on_fsync(Call& call) {
   if (!is_open(call.process.id(), call.integer(0))) return Answer::give(-EBADF);
-  if (Disk* disk = call.machine.disk) disk->sync(path_of_descriptor(call.process.id(), call.integer(0)));
+  if (Disk* disk = call.machine.disk) disk->sync(path_of_file(call.process.id(), call.integer(0)));
   return Answer::give(0);
 }
 
 Answer on_sync(Call& call) {
-  const std::string file = path_of_descriptor(call.process.id(), call.integer(0));
+  const std::string file = path_of_file(call.process.id(), call.integer(0));
   if (Disk* disk = call.machine.disk; disk != nullptr && (call.number() == SYS_sync || disk->is_with(file)))
     disk->sync_all();
   return Answer::give(0);
@@ -68,7 +64,7 @@ Answer on_resize(Call& call) {
   Disk* const disk = call.machine.disk;
   if (disk == nullptr) return Answer::go_on();
   const std::string file =
-      call.number() == SYS_truncate ? call.path(0) : path_of_descriptor(call.process.id(), call.integer(0));
+      call.number() == SYS_truncate ? call.path(0) : path_of_file(call.process.id(), call.integer(0));
   if (call.number() != SYS_fallocate)
     disk->resize(file, static_cast<off_t>(call.argument(1)));
   else if ((call.integer(1) & FALLOC_FL_KEEP_SIZE) == 0)
@@ -127,7 +123,7 @@ TrappedCall about_files(
 void note_synced_write(Machine& machine) {
   const std::optional<SyncedWrite> write = std::exchange(machine.synced_write, {});
   if (!write) return;
-  machine.disk->sync(path_of_descriptor(write->process, write->descriptor),
+  machine.disk->sync(path_of_file(write->process, write->descriptor),
                      write->end ? *write->end : file_info(write->process, write->descriptor, "pos:", 10));
 }
 

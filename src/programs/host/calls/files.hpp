@@ -17,9 +17,12 @@ struct Buffer {
   std::uint64_t size;
 };
 
-/// The buffers of a call of read, write, readv or writev, and those in an array of iovec.
+/// The buffers of a call that reads, writes, sends or receives one message, and those in an array of iovec.
 std::vector<Buffer> buffers_of(const Call& call);
 std::vector<Buffer> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count);
+
+/// The flags of a call that sends or receives; 0 if it reads or writes.
+int flags_of_transfer(const Call& call);
 
 /// Ends a call that returns a new descriptor: `ours`, or the error in errno if that is not open.
 Answer give_file(Call& call, File::Kind kind, Descriptor ours, int flags);

@@ -18,17 +18,6 @@
 namespace hearsay::host {
 namespace {
 
-int flags_of_sending(const Call& call) {
-  return call.number() == SYS_sendmsg ? call.integer(2) : call.number() == SYS_sendto ? call.integer(3) : 0;
-}
-
-std::vector<Buffer> buffers_to_send(const Call& call) {
-  if (call.number() == SYS_sendto) return {{call.argument(1), call.argument(2)}};
-  if (call.number() != SYS_sendmsg) return buffers_of(call);
-  const auto header = call.get<msghdr>(1);
-  return buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen);
-}
-
 /// The bytes that the call has not yet written, or the first of them. Empty if they cannot be read.
 std::string next_piece(const Call& call, const std::vector<Buffer>& buffers) {
   constexpr std::uint64_t kMost = 1 << 18;  // more than a datagram can have by default
@@ -65,7 +54,7 @@ std::optional<Answer> give_written(Call& call) {
 std::optional<Answer> write_what_fits(Call& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (!file) return give_written(call);
-  const std::vector<Buffer> buffers = buffers_to_send(call);
+  const std::vector<Buffer> buffers = buffers_of(call);
   std::uint64_t size = 0;
   for (const Buffer& buffer : buffers) size += std::min<std::uint64_t>(buffer.size, INT_MAX);
   const bool has_control = call.number() == SYS_sendmsg && call.get<msghdr>(1).msg_controllen > 0;
@@ -96,7 +85,7 @@ Answer wait_to_write(Call& asked) {
   const std::shared_ptr<File> file =
       sends ? asked.process.files.known(asked.integer(0)) : asked.file(asked.integer(0));
   if (!file || (file->kind != File::Kind::pollable && file->kind != File::Kind::socket) ||
-      (flags_of_sending(asked) & MSG_DONTWAIT) != 0 || is_non_blocking(asked, *file))
+      (flags_of_transfer(asked) & MSG_DONTWAIT) != 0 || is_non_blocking(asked, *file))
     return Answer::go_on();
   asked.thread.moved = 0;
   return asked.wait_for(

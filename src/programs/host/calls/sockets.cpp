@@ -199,8 +199,7 @@ Answer on_receive(Call& call) {
   if (!file || file->kind != File::Kind::socket) return Answer::go_on();
   if (call.number() == SYS_accept || call.number() == SYS_accept4)
     return wait_to_read(call, *file, accept_connection);
-  const int flags = call.integer(call.number() == SYS_recvmsg ? 2 : 3);
-  return wait_to_read(call, *file, receive_from_abstract_name, (flags & MSG_DONTWAIT) == 0);
+  return wait_to_read(call, *file, receive_from_abstract_name, (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
 }
 
 }  // namespace

@@ -115,8 +115,13 @@ std::vector<Buffer> buffers_at(const Call& call, std::uint64_t address, std::uin
 }
 
 std::vector<Buffer> buffers_of(const Call& call) {
-  if (call.number() == SYS_read || call.number() == SYS_write) return {{call.argument(1), call.argument(2)}};
-  return buffers_at(call, call.argument(1), call.argument(2));
+  const int number = call.number();
+  if (number == SYS_read || number == SYS_write || number == SYS_sendto || number == SYS_recvfrom)
+    return {{call.argument(1), call.argument(2)}};
+  if (number != SYS_sendmsg && number != SYS_recvmsg)
+    return buffers_at(call, call.argument(1), call.argument(2));
+  const auto header = call.get<msghdr>(1);
+  return buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen);
 }
 
 std::optional<Answer> go_on_if_readable(Call& call) {

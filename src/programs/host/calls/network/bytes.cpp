@@ -2,7 +2,6 @@
 // memory.
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -41,10 +40,6 @@ struct Transfer {
 bool is_of_many(const Call& call) { return call.number() == SYS_sendmmsg || call.number() == SYS_recvmmsg; }
 bool has_header(const Call& call) { return call.number() == SYS_sendmsg || call.number() == SYS_recvmsg; }
 bool has_name(const Call& call) { return call.number() == SYS_sendto || call.number() == SYS_recvfrom; }
-
-int flags_of_transfer(const Call& call) {
-  return has_header(call) ? call.integer(2) : has_name(call) || is_of_many(call) ? call.integer(3) : 0;
-}
 
 Transfer transfer_of(const Call& call, std::uint64_t index, bool sends) {
   if (has_name(call)) return {{{call.argument(1), call.argument(2)}}, call.argument(4), call.argument(5)};
@@ -181,7 +176,7 @@ std::optional<Answer> receive_bytes(Call& call, File& file) {
   if (is_stream && transfer.size() == 0) return Answer::give(0);
   const bool peeks_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK | MSG_DONTWAIT)) ==
                                           (MSG_WAITALL | MSG_PEEK);
-  if (peeks_all && is_blocking(file) && file.socket->unread() < transfer.size() &&
+  if (peeks_all && !is_non_blocking(call, file) && file.socket->unread() < transfer.size() &&
       (file.socket->events() & (POLLRDHUP | POLLHUP | POLLERR)) == 0)
     return {};
   for (;;) {
@@ -211,7 +206,7 @@ void move_position(Call& call, const std::string& path, off_t position) {
 }
 
 std::optional<Answer> send_file(Call& call, File& file) {
-  const std::string path = fmt::format("/proc/{}/fd/{}", call.process.id(), call.integer(1));
+  const std::string path = path_of_file(call.process.id(), call.integer(1));
   const Descriptor source(open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   const bool has_offset = call.argument(2) != 0;
   return send_all(call, call.argument(3), [&](std::uint64_t from) -> std::int64_t {
@@ -241,6 +236,10 @@ Answer on_splice(Call& call) {
 }
 
 }  // namespace
+
+int flags_of_transfer(const Call& call) {
+  return has_header(call) ? call.integer(2) : has_name(call) || is_of_many(call) ? call.integer(3) : 0;
+}
 
 Family network_byte_calls() {
   return {{HEARSAY_CALL(read), for_socket<on_receive_bytes>},

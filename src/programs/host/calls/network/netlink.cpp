@@ -113,18 +113,10 @@ std::string answer_netlink(net::Stack& stack, const nlmsghdr& request, const std
   return reply.end(EPERM);
 }
 
-std::vector<Buffer> netlink_buffers(const Call& call) {
-  if (call.number() == SYS_sendto || call.number() == SYS_recvfrom)
-    return {{call.argument(1), call.argument(2)}};
-  if (call.number() != SYS_sendmsg && call.number() != SYS_recvmsg) return buffers_of(call);
-  const auto header = call.get<msghdr>(1);
-  return buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen);
-}
-
 Answer send_netlink(Call& call, const File& file) {
   constexpr std::uint64_t kMost = 1 << 16;
   std::string bytes;
-  for (const Buffer& buffer : netlink_buffers(call)) {
+  for (const Buffer& buffer : buffers_of(call)) {
     if (buffer.size > kMost - bytes.size()) return Answer::give(-EMSGSIZE);
     bytes.resize(bytes.size() + buffer.size);
     if (!call.process.read(buffer.address, bytes.data() + bytes.size() - buffer.size, buffer.size))
@@ -149,17 +141,15 @@ void put_netlink_name(const Call& call, std::uint32_t port, std::uint64_t at, st
   call.process.put(size_at, socklen_t{sizeof name});
 }
 
-int netlink_flags(const Call& call) { return call.integer(call.number() == SYS_recvmsg ? 2 : 3); }
-
 std::optional<Answer> receive_netlink(Call& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file) return Answer::give(-EBADF);
   std::array<char, 4'096> bytes = {};
-  const ssize_t size =
-      recv(file->ours.number(), bytes.data(), bytes.size(), MSG_DONTWAIT | (netlink_flags(call) & MSG_PEEK));
+  const ssize_t size = recv(file->ours.number(), bytes.data(), bytes.size(),
+                            MSG_DONTWAIT | (flags_of_transfer(call) & MSG_PEEK));
   if (size < 0) return {};
   std::string_view left(bytes.data(), static_cast<std::size_t>(size));
-  for (const Buffer& buffer : netlink_buffers(call)) {
+  for (const Buffer& buffer : buffers_of(call)) {
     const std::string_view part = left.substr(0, buffer.size);
     call.process.write(buffer.address, part.data(), part.size());
     left.remove_prefix(part.size());
@@ -172,7 +162,7 @@ std::optional<Answer> receive_netlink(Call& call) {
     call.process.put(call.argument(1) + offsetof(msghdr, msg_controllen), std::size_t{0});
     call.process.put(call.argument(1) + offsetof(msghdr, msg_flags), left.empty() ? 0 : int{MSG_TRUNC});
   }
-  return Answer::give((netlink_flags(call) & MSG_TRUNC) != 0 ? size : size - std::ssize(left));
+  return Answer::give((flags_of_transfer(call) & MSG_TRUNC) != 0 ? size : size - std::ssize(left));
 }
 
 }  // namespace
@@ -202,7 +192,7 @@ Answer handle_netlink(Call& call, File& file) {
       return send_netlink(call, file);
     case SYS_recvfrom:
     case SYS_recvmsg:
-      return wait_to_read(call, file, receive_netlink, (netlink_flags(call) & MSG_DONTWAIT) == 0);
+      return wait_to_read(call, file, receive_netlink, (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
     case SYS_getsockname:
       put_netlink_name(call, kNetlinkPort, call.argument(1), call.argument(2));
       return Answer::give(0);

@@ -51,7 +51,6 @@ std::optional<Answer> attempt_on_socket(Call& call) {
 /// SO_SNDTIMEO. A call that has `moved` something returns that when it has to end.
 Answer wait_on_socket(Call& call, const File& file, int timeout, std::optional<Answer> (*attempt)(Call&),
                       bool may_wait = true);
-bool is_blocking(const File& file);
 
 /// The errno of a call that waits on a socket when a signal comes.
 int error_at_signal(const Call& call);

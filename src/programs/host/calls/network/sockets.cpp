@@ -1,6 +1,5 @@
 // Calls that make virtual sockets, and connect them.
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -75,7 +74,8 @@ Answer connect_socket(Call& call, File& file) {
   net::Address address;
   int result = read_address(call, *file.socket, call.argument(1), call.argument(2), address);
   if (result == 0) result = file.socket->connect(address);
-  if ((result != -EINPROGRESS && result != -EALREADY) || !is_blocking(file)) return Answer::give(result);
+  if ((result != -EINPROGRESS && result != -EALREADY) || is_non_blocking(call, file))
+    return Answer::give(result);
   Answer answer = wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<end_connect>);
   answer.waits.on_timeout = [](Call&) { return Answer::give(-EINPROGRESS); };
   return answer;
@@ -123,8 +123,6 @@ std::shared_ptr<File> virtual_socket(const Call& call, int descriptor) {
   return file && file->socket ? file : nullptr;
 }
 
-bool is_blocking(const File& file) { return (fcntl(file.ours.number(), F_GETFL) & O_NONBLOCK) == 0; }
-
 /// The kernel turns ERESTARTSYS into EINTR, or makes the call again, as the handler of the signal wants it.
 int error_at_signal(const Call& call) {
   constexpr int kRestart = 512;
@@ -134,7 +132,7 @@ int error_at_signal(const Call& call) {
 Answer wait_on_socket(Call& call, const File& file, int timeout, std::optional<Answer> (*attempt)(Call&),
                       bool may_wait) {
   if (const std::optional<Answer> answer = attempt(call)) return *answer;
-  may_wait = may_wait && is_blocking(file);
+  may_wait = may_wait && !is_non_blocking(call, file);
   if (!may_wait && call.thread.moved > 0) return end_early(call, EAGAIN);
   return call.wait_for({.attempt = attempt,
                         .on_timeout = [](Call& late) { return end_early(late, EAGAIN); },

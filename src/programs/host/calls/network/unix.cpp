@@ -54,13 +54,10 @@ std::optional<std::string> abstract_name(const Call& call, std::uint64_t at, std
 
 long send_in_place(const Call& call, const File& file, sockaddr_un& address, socklen_t size) {
   constexpr std::uint64_t kMost = 1 << 20;
-  const bool has_header = call.number() == SYS_sendmsg;
-  const auto header = has_header ? call.get<msghdr>(1) : msghdr{};
+  const auto header = call.number() == SYS_sendmsg ? call.get<msghdr>(1) : msghdr{};
   if (header.msg_controllen > 0) call.machine.network->lacks("control messages to an abstract name");
   std::string bytes;
-  for (const Buffer& buffer :
-       has_header ? buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen)
-                  : std::vector<Buffer>{{call.argument(1), call.argument(2)}}) {
+  for (const Buffer& buffer : buffers_of(call)) {
     const std::size_t before = bytes.size();
     bytes.resize(before + std::min(buffer.size, kMost - before));
     call.process.read(buffer.address, bytes.data() + before, bytes.size() - before);
@@ -166,9 +163,7 @@ std::optional<Answer> receive_from_abstract_name(Call& call) {
     call.machine.network->lacks("control messages from an abstract name");
     return go_on_if_readable(call);
   }
-  const std::vector<Buffer> buffers =
-      has_header ? buffers_at(call, reinterpret_cast<std::uint64_t>(theirs.msg_iov), theirs.msg_iovlen)
-                 : std::vector<Buffer>{{call.argument(1), call.argument(2)}};
+  const std::vector<Buffer> buffers = buffers_of(call);
   std::uint64_t room = 0;
   for (const Buffer& buffer : buffers) room += std::min(buffer.size, kMost - room);
   std::string bytes(room, '\0');
@@ -176,7 +171,7 @@ std::optional<Answer> receive_from_abstract_name(Call& call) {
   const socklen_t size = ours.msg_namelen;
   ours = {nullptr, 0, &part, 1, nullptr, 0, 0};
   const Answer answer =
-      answer_of(recvmsg(file->ours.number(), &ours, call.integer(has_header ? 2 : 3) | MSG_DONTWAIT));
+      answer_of(recvmsg(file->ours.number(), &ours, flags_of_transfer(call) | MSG_DONTWAIT));
   std::string_view rest =
       std::string_view(bytes).substr(0, static_cast<std::size_t>(std::max<std::int64_t>(answer.result, 0)));
   for (const Buffer& buffer : buffers) {
