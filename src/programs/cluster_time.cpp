@@ -20,7 +20,6 @@
 #include "programs/cluster.hpp"
 #include "programs/host/disk.hpp"
 #include "programs/host/errors.hpp"
-#include "programs/host/limits.hpp"
 
 namespace hearsay::programs {
 

@@ -3,12 +3,15 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <xxhash.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "programs/host/own_files.hpp"
@@ -57,6 +60,20 @@ Folder::~Folder() {
   remove_tree(path_);
   if (!trust_.empty()) unlink(trust_.c_str());
   if (lock_) flock(lock_.number(), LOCK_UN);
+}
+
+/// A quota shows only when a write fails.
+std::string why_no_room(const std::string& folder) {
+  constexpr std::size_t kSmall = 65'536;
+  std::string path = folder + "/.room-XXXXXX";
+  const Descriptor file(mkostemp(path.data(), O_CLOEXEC));
+  if (!file) return std::generic_category().message(errno);
+  unlink(path.c_str());
+  rlimit limit = {};
+  getrlimit(RLIMIT_FSIZE, &limit);
+  if (limit.rlim_cur < kSmall) return std::generic_category().message(EFBIG);
+  const int error = posix_fallocate(file.number(), 0, kSmall);
+  return error == 0 ? "" : std::generic_category().message(error);
 }
 
 }  // namespace hearsay::host

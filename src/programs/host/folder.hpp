@@ -32,4 +32,7 @@ class Folder {
   Descriptor lock_;
 };
 
+/// Why a folder has no room for another small file; empty: it has.
+std::string why_no_room(const std::string& folder);
+
 }  // namespace hearsay::host

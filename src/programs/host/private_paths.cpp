@@ -13,8 +13,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <set>
 #include <tuple>
@@ -25,7 +27,6 @@
 #include "base/unicode.hpp"
 #include "programs/host/folder.hpp"
 #include "programs/host/own_files.hpp"
-#include "programs/host/user_namespace.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -146,6 +147,17 @@ bool build_root(Builder& builder) {
   return builder.mounts >= 0;
 }
 
+/// Starts a process that shares our memory and our files. `stack` must outlive it.
+pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags) {
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  const pid_t process = clone(work, stack.data() + stack.size(), flags | CLONE_VM | CLONE_FILES, argument);
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return process;
+}
+
 /// Hearsay has threads, so only a new process can enter a user namespace.
 void run_builder(Builder& builder) {
   constexpr std::size_t kStack = 256 << 10;
@@ -155,14 +167,54 @@ void run_builder(Builder& builder) {
     it.error = build_root(it) ? 0 : errno;
     return static_cast<int>(syscall(SYS_exit, 0));
   };
-  sigset_t all;
-  sigset_t before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
-  const pid_t process = clone(work, stack.data() + kStack, CLONE_VM | CLONE_VFORK | CLONE_FILES, &builder);
+  const pid_t process = start_beside(work, &builder, stack, CLONE_VFORK);
   if (process < 0) builder.error = errno;
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (process > 0) waitpid(process, nullptr, __WALL);
+}
+
+bool write_at_once(const std::string& path, const std::string& text) {
+  const Descriptor file(open(path.c_str(), O_WRONLY | O_CLOEXEC));
+  return file && write(file.number(), text.data(), text.size()) > 0;
+}
+
+/// Maps each id that exists here to itself. That needs CAP_SETUID or CAP_SETGID.
+bool map_all(const std::string& process, const std::string& map) {
+  std::ifstream ours("/proc/self/" + map);
+  std::string text;
+  for (std::uint64_t first = 0, outer = 0, count = 0; ours >> first >> outer >> count;)
+    text += fmt::format("{0} {0} {1}\n", first, count);
+  return write_at_once(process + map, text);
+}
+
+bool map_ids(const std::string& process) {
+  const auto map_one = [&](const char* map, unsigned id) {
+    return write_at_once(process + map, fmt::format("{0} {0} 1", id));
+  };
+  return (map_all(process, "uid_map") || map_one("uid_map", geteuid())) &&
+         (map_all(process, "gid_map") ||
+          (write_at_once(process + "setgroups", "deny") && map_one("gid_map", getegid())));
+}
+
+/// Makes a user namespace, in which a process may mount. It has all users and groups that this process could
+/// become, with the same numbers. If that fails, errno says why.
+///
+/// Only a new process can get one, and only a process outside can map other users. So the new process sleeps
+/// while we do that.
+Descriptor make_user_namespace() {
+  constexpr std::size_t kStack = 64 << 10;
+  std::vector<char> stack(kStack);
+  const auto sleep = [](void*) {
+    return static_cast<int>(syscall(SYS_ppoll, nullptr, 0, nullptr, nullptr, 0));
+  };
+  const pid_t sleeper = start_beside(sleep, nullptr, stack, CLONE_NEWUSER);
+  if (sleeper < 0) return {};
+  const std::string process = fmt::format("/proc/{}/", sleeper);
+  Descriptor users(map_ids(process) ? open((process + "ns/user").c_str(), O_RDONLY | O_CLOEXEC) : -1);
+  const int error = errno;
+  kill(sleeper, SIGKILL);
+  while (waitpid(sleeper, nullptr, __WALL) < 0 && errno == EINTR) continue;
+  errno = error;
+  return users;
 }
 
 }  // namespace

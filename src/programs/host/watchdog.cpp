@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <sys/ioctl.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -15,7 +16,6 @@
 #include "programs/host/arch/system_calls.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/host/go_runtime.hpp"
-#include "programs/host/limits.hpp"
 #include "programs/host/net/stack.hpp"
 #include "programs/host/supervisor.hpp"
 
@@ -41,6 +41,12 @@ constexpr Nanos kUsualHang = 20 * kNanosInSecond;
 constexpr std::uint64_t kManyCalls = 10'000;
 
 constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
+
+/// The bytes of memory that one node may use: half of what this machine, its container or `ulimit -m` gives.
+double most_memory_of_node() {
+  const auto machine = static_cast<double>(sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE));
+  return std::min({machine, memory_of_container(), memory_by_ulimit().value_or(machine)}) / 2;
+}
 
 std::string where_asleep(const Thread& thread) {
   constexpr std::pair<int, std::string_view> kNames[] = {
