@@ -41,6 +41,10 @@ TEST(ListedKeys, EachHasAMeaningADefaultAndValues) {
     EXPECT_THAT(printed, HasSubstr(part));
 }
 
+TEST(ListedKeys, OneThatSeveralKindsShareTakesTheWordsOfAll) {
+  EXPECT_THAT(hearsay({"list", "schema"}).out, HasSubstr(R"("stale", "slow", "silent", "unreachable"])"));
+}
+
 bool takes_fault(std::string_view kind, const std::string& nodes) {
   std::string text = fmt::format("cluster.nodes = 5\n{}\n[[fault]]\nname = 'it'\nkind = '{}'\n", nodes, kind);
   for (const auto& [key, value] : testing::needed_lines().at(kind))

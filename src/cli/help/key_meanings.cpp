@@ -182,7 +182,7 @@ std::vector<Explained> explained_keys() {
       {"clients", "reads", "how often the clients of a Maelstrom program read among the writes",
        "once for each version, at most 1000"},
       {"clients", "quiet", "the time without faults and clients before the last read",
-       "10s, and twice the deadline if that is not enough; up to 3m for servers"},
+       "10s, and twice the deadline if that is not enough; up to 3m for servers, and 90s in try"},
       {"clients", "timed",
        "measure latency with more reads: of a server with \"every\" in \"read\", soon after it has worked; "
        "of a Maelstrom program, in a second run of each seed",

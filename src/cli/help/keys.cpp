@@ -59,14 +59,28 @@ std::vector<std::string> words_in(std::string_view text) {
   return words;
 }
 
+/// Whether the key takes one of several words: `"all" or "alive"`.
+bool is_choice(const std::string& takes) {
+  const std::size_t last = takes.rfind('"');
+  return takes.starts_with('"') && last + 1 == takes.size() && takes.find(" such ") == std::string::npos;
+}
+
 /// Learns the keys from the reader's errors. An unknown key makes the reader list all keys of the table. Then
-/// each key gets a date, which no key takes, and the error says what the key takes.
+/// each key gets a date, which no key takes, and the error says what the key takes. Several kinds of fault may
+/// give one key different words.
 void add_keys(const Place& place, std::vector<Key>& keys) {
   for (const std::string& name : words_in(allowed_for(place, "no-such-key = 0"))) {
-    if (std::ranges::find(keys, name, &Key::name) != keys.end()) continue;
     std::string takes(values_of_key(place.table, name));
     if (takes.empty()) takes = allowed_for(place, name + " = 1979-05-27");
-    keys.push_back({name, std::move(takes), meanings_of(place.table, name)});
+    const auto same = std::ranges::find(keys, name, &Key::name);
+    if (same == keys.end()) {
+      keys.push_back({name, std::move(takes), meanings_of(place.table, name)});
+    } else if (is_choice(same->takes) && is_choice(takes)) {
+      std::vector<std::string> words = words_in(same->takes);
+      for (const std::string& word : words_in(takes))
+        if (std::ranges::count(words, word) == 0) words.push_back(word);
+      same->takes = listed({words.begin(), words.end()}, "or");
+    }
   }
 }
 
@@ -89,12 +103,6 @@ std::vector<Place> places() {
   all.push_back({"search"});
   all.push_back({"known", true, {"signature = \"crash\"", "why = \"it is reported\""}});
   return all;
-}
-
-/// Whether the key takes one of several words: `"all" or "alive"`.
-bool is_choice(const std::string& takes) {
-  const std::size_t last = takes.rfind('"');
-  return takes.starts_with('"') && last + 1 == takes.size() && takes.find(" such ") == std::string::npos;
 }
 
 std::string in_json(std::string_view text) {
