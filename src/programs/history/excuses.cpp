@@ -43,7 +43,7 @@ bool Excuse::explains(measure::Symptom symptom) const {
 }
 
 Excuses::Excuses(const scenario::Scenario& scenario, const Lives& lives, const Outages& outages)
-    : lives_(lives), outages_(outages), runs_(scenario.cluster.nodes), written_(scenario.cluster.nodes, -1) {
+    : lives_(lives), outages_(outages), written_(scenario.cluster.nodes, -1) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& fault = scenario.faults[i];
         fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps)
@@ -96,14 +96,12 @@ void Excuses::take(const Message& message) {
 
 void Excuses::take(const NodeChange& change) {
   using What = NodeChange::What;
-  if (change.what == What::starts) runs_[change.node] = true;
-  if (change.goes_down()) runs_[change.node] = false;
   if (phase_ < Phase::load) return;
   last_hit_ = change.at;
   if (change.what == What::paused) ++paused_;
   if (change.what == What::resumed && paused_ > 0) --paused_;
   if (change.what == What::starts) add_start(change.node, change.at);
-  if (change.removes && runs_[*change.removes])
+  if (change.removes && lives_.runs(*change.removes))
     add_outsider(*change.removes, change.by, change.at, "after its removal");
   if (const Lives::Life& life = lives_.of(change.node); change.goes_down() && life.has_given_in)
     all_.push_back(
@@ -138,8 +136,9 @@ void Excuses::add_outsider(NodeId node, Fate by, Tick now, const char* mark) {
 }
 
 void Excuses::add_deaths() {
-  for (NodeId node = 0; node < runs_.size(); ++node)
-    if (const NodeChange& end = lives_.last_end(node); !runs_[node] && end.is_killed() && !end.is_restarted)
+  for (NodeId node = 0; node < written_.size(); ++node)
+    if (const NodeChange& end = lives_.last_end(node);
+        !lives_.runs(node) && end.is_killed() && !end.is_restarted)
       all_.push_back({Excuse::Cause::death,
                       {end.by},
                       {},

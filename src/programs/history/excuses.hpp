@@ -67,7 +67,6 @@ class Excuses {
   const Outages& outages_;
   std::vector<Excuse> all_;
   std::vector<Excuse> cued_;   // of faults that have not opened yet
-  std::vector<bool> runs_;     // by node
   std::vector<Tick> written_;  // by node: when the last write began that it acknowledged
   NodeId paused_ = 0;
   Tick last_hit_ = 0;
