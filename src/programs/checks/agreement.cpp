@@ -29,15 +29,12 @@ class Circle {
   Circle(const history::History& history, NodeId first) : history_(history), first_(first) {}
 
   void observe(const history::Record& record) {
-    const auto* phase = std::get_if<history::PhaseChange>(&record);
     const auto* round = std::get_if<history::Round>(&record);
     if (const auto* said = std::get_if<history::Statement>(&record); said != nullptr && has(said->node))
       matches_[said->node] = said->matches;
-    else if (const auto* change = std::get_if<history::NodeChange>(&record);
-             change != nullptr && change->goes_down())
+    else if (const auto* change = history::going_down(record))
       matches_.erase(change->node);
-    else if ((phase != nullptr && phase->phase == history::Phase::wait) ||
-             (round != nullptr && !round->is_settling))
+    else if (history::enters(record, history::Phase::wait) || (round != nullptr && !round->is_settling))
       matches_.clear();
     else
       return;

@@ -30,9 +30,7 @@ class Detectors final : public Check {
     if (const auto* step = std::get_if<history::Step>(&record))
       for (auto each = open_.begin(); each != open_.end();)
         if (const auto& [node, open] = *each++; std::abs(step->at - open.last_at) >= kSecond) close(node);
-    if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && change->goes_down())
-      note_end(change->node, change->at);
+    if (const auto* change = history::going_down(record)) note_end(change->node, change->at);
     if (const auto* finding = std::get_if<measure::Finding>(&record); finding != nullptr && finding->ending)
       note_end(finding->node, finding->at);
   }

@@ -29,9 +29,7 @@ class Duplicates final : public Check {
       : context_(context), holdings_(context.history.holdings()), shown_(holdings_.nodes()) {}
 
   void observe(const history::Record& record) override {
-    if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && change->goes_down())
-      forget(change->node);
+    if (const auto* change = history::going_down(record)) forget(change->node);
     if (const auto* follows = std::get_if<history::Subscription>(&record))
       forget(follows->node);  // it may be told all anew
     if (const auto* finding = std::get_if<measure::Finding>(&record))

@@ -53,9 +53,7 @@ class Growth final : public Check {
       calm_.resize(usage_.size());
       for (const measure::Usage& usage : calm->usage) calm_[usage.node].push_back(usage);
     }
-    if (const auto* change = std::get_if<history::PhaseChange>(&record);
-        change != nullptr && change->phase == history::Phase::end)
-      find_growth();
+    if (history::enters(record, history::Phase::end)) find_growth();
     if (const auto* usage = std::get_if<measure::Usage>(&record)) usage_[usage->node].push_back(*usage);
     if (const auto* message = std::get_if<history::Message>(&record))
       last_hits_.at(message->by) = message->at;

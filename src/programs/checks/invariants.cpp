@@ -70,15 +70,12 @@ class Settled final : public Check {
   explicit Settled(const Context& context) : scenario_(context.scenario), history_(context.history) {}
 
   void observe(const history::Record& record) override {
-    const auto* phase = std::get_if<history::PhaseChange>(&record);
     const auto* round = std::get_if<history::Round>(&record);
     if (const auto* inquiry = std::get_if<history::Inquiry>(&record))
       take(*inquiry);
-    else if (const auto* change = std::get_if<history::NodeChange>(&record);
-             change != nullptr && change->goes_down())
+    else if (const auto* change = history::going_down(record))
       std::erase_if(last_, [&](const auto& each) { return each.first.second == change->node; });
-    else if ((phase != nullptr && phase->phase == history::Phase::wait) ||
-             (round != nullptr && !round->is_settling))
+    else if (history::enters(record, history::Phase::wait) || (round != nullptr && !round->is_settling))
       last_.clear();
   }
 
@@ -138,8 +135,7 @@ class Always final : public Check {
   void observe(const history::Record& record) override {
     if (std::holds_alternative<history::FoundRight>(record) && !context_.history.excuses().may_end())
       have_broken_.clear();  // the earlier findings may be excused
-    if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && change->goes_down())
+    if (const auto* change = history::going_down(record))
       std::erase_if(silent_, [&](const auto& each) { return each.first.second == change->node; });
     const auto* inquiry = std::get_if<history::Inquiry>(&record);
     if (inquiry == nullptr) return;

@@ -18,9 +18,7 @@ class MaelstromFigures final : public Check {
       : context_(context), history_(context.history), is_final_(history_.nodes()) {}
 
   void observe(const history::Record& record) override {
-    if (const auto* change = std::get_if<history::PhaseChange>(&record);
-        change != nullptr && change->phase == history::Phase::end)
-      conclude_figures();
+    if (history::enters(record, history::Phase::end)) conclude_figures();
     if (const auto* message = std::get_if<history::Message>(&record);
         message != nullptr && message->what == history::Message::What::sent && message->at <= counts_until_ &&
         history_.phase().phase != history::Phase::idle)

@@ -44,9 +44,7 @@ class Membership final : public Check {
     if (const auto* change = std::get_if<history::NodeChange>(&record);
         change != nullptr && is_member(change->node))
       note(*change);
-    if (const auto* change = std::get_if<history::PhaseChange>(&record);
-        change != nullptr && change->phase == history::Phase::load)
-      begin();
+    if (history::enters(record, history::Phase::load)) begin();
     if (const auto* silence = std::get_if<history::Silence>(&record);
         silence != nullptr && silence->about == history::Silence::About::members)
       mute_.push_back(silence->node);

@@ -34,8 +34,7 @@ class Progress final : public Check {
       pause.until = change->at;
       pause.end = holdings_.versions();
     }
-    if (const auto* phase = std::get_if<history::PhaseChange>(&record);
-        phase != nullptr && phase->phase == history::Phase::end)
+    if (history::enters(record, history::Phase::end))
       for (const Pause& pause : pauses_) look_at(pause);
   }
 

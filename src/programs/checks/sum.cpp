@@ -29,9 +29,7 @@ class Sums final : public Check {
         is_distinct_(workload::has_distinct_deltas(workload::kind_of(context.scenario), context.scenario)) {}
 
   void observe(const history::Record& record) override {
-    if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && change->goes_down())
-      sums_.erase(change->node);
+    if (const auto* change = history::going_down(record)) sums_.erase(change->node);
     if (const auto* sample = std::get_if<history::Sample>(&record);
         sample != nullptr && sample->sum && !sample->is_late)
       note(*sample, *sample->sum);

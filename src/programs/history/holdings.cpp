@@ -15,9 +15,7 @@ void Holdings::observe(const Record& record) {
   if (const auto* silence = std::get_if<Silence>(&record);
       silence != nullptr && silence->about == Silence::About::versions)
     holders_[silence->node].blind_until = kNever;
-  if (const auto* change = std::get_if<PhaseChange>(&record);
-      change != nullptr && change->phase == Phase::load)
-    begin();
+  if (enters(record, Phase::load)) begin();
 }
 
 /// Times begin anew.

@@ -19,7 +19,7 @@ void Outages::observe(const Record& record) {
     if (message->from != kInitiator)
       losses_[{message->from, Way::from, message->by - 1U}].push_back(message->at);
   }
-  if (const auto* phase = std::get_if<PhaseChange>(&record); phase != nullptr && phase->phase == Phase::load)
+  if (enters(record, Phase::load))
     for (std::vector<Absence>& own : absences_)  // times begin anew
       std::erase_if(own, [](const Absence& each) { return each.has_exited; });
   const auto* change = std::get_if<NodeChange>(&record);

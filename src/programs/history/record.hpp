@@ -294,6 +294,18 @@ using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, No
                             LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
                             measure::Usage, Calm, FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction>;
 
+/// Whether the run enters this phase with the record.
+inline bool enters(const Record& record, Phase phase) {
+  const auto* const change = std::get_if<PhaseChange>(&record);
+  return change != nullptr && change->phase == phase;
+}
+
+/// The record, if a node goes down with it; else null.
+inline const NodeChange* going_down(const Record& record) {
+  const auto* const change = std::get_if<NodeChange>(&record);
+  return change != nullptr && change->goes_down() ? change : nullptr;
+}
+
 class Observer {
  public:
   virtual ~Observer() = default;
