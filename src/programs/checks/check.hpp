@@ -17,6 +17,8 @@ using scenario::Figure;
 
 class Check : public history::Observer {
  public:
+  void observe(const history::Record& /*record*/) override {}
+
   /// From when on the run may end, unless something changes. kNever: something is not right now. The run
   /// goes on until the check has been content for a stretch of time.
   virtual Tick settles() const { return 0; }

@@ -4,16 +4,6 @@
 #include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {
-namespace {
-
-class Checker final : public Check {
- public:
-  explicit Checker(const Context&) {}
-
-  void observe(const history::Record&) override {}
-};
-
-}  // namespace
 
 Kind checker() {
   return {.name = "checker",
@@ -24,7 +14,7 @@ Kind checker() {
                     "a command that reads the history of a run, and exits with 1 if that is wrong"}},
           .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("check"); },
           .needs = "there is no checker; this needs \"check\" in [nodes]",
-          .make = make<Checker>,
+          .make = [](const Context&) { return std::make_unique<Check>(); },
           .subject = "your checker"};
 }
 

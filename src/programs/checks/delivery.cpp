@@ -19,8 +19,6 @@ class Delivery final : public Check {
  public:
   explicit Delivery(const Context& context) : context_(context), holdings_(context.history.holdings()) {}
 
-  void observe(const history::Record&) override {}
-
   /// While faults may act, a node may still show what it need not show.
   Tick settles() const override {
     const history::History& history = context_.history;

@@ -15,8 +15,6 @@ class Owners final : public Check {
  public:
   explicit Owners(const Context& context) : history_(context.history), holdings_(history_.holdings()) {}
 
-  void observe(const history::Record&) override {}
-
   Tick settles() const override {
     for (Slot slot = 0; slot < holdings_.versions(); ++slot)
       if (!keepers_of(slot).empty()) return kNever;
