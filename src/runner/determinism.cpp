@@ -5,9 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstdlib>
 #include <memory>
-#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -24,40 +22,15 @@ namespace {
 
 using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
-/// Reads a file line by line.
-class Lines {
- public:
-  explicit Lines(std::FILE* file) : file_(file) {
-    if (std::fseek(file, 0, SEEK_SET) != 0) throw CannotRun("cannot read a temporary file");
-  }
-  ~Lines() { std::free(text_); }
-  Lines(const Lines&) = delete;
-  Lines& operator=(const Lines&) = delete;
-
-  /// The next line, without its end; empty when there is none. Good until the next call.
-  std::string_view next() {
-    const ssize_t length = getline(&text_, &size_, file_);
-    if (length <= 0) return {};
-    return {text_, static_cast<std::size_t>(length - 1)};
-  }
-
- private:
-  std::FILE* file_;
-  char* text_ = nullptr;
-  std::size_t size_ = 0;
-};
-
-std::optional<Difference> compare(std::FILE* first, std::FILE* second) {
-  Lines firsts(first);
-  Lines seconds(second);
-  for (std::uint64_t line = 1;; ++line) {
-    const std::string_view one = firsts.next();
-    const std::string_view other = seconds.next();
-    if (one != other) return Difference{line, std::string(one), std::string(other)};
-    if (one.empty()) return std::nullopt;
-  }
+/// The next line, without its end; empty when there is none.
+std::string next_line(const File& file) {
+  std::string line;
+  for (int letter; (letter = getc_unlocked(file.get())) != EOF && letter != '\n';)
+    line += static_cast<char>(letter);
+  return line;
 }
 
+/// The file is ready to be read from its start.
 File trace_of(const scenario::Scenario& scenario, const std::function<void(measure::EventSink&)>& run) {
   File file(std::tmpfile(), &std::fclose);
   if (file == nullptr)
@@ -65,6 +38,7 @@ File trace_of(const scenario::Scenario& scenario, const std::function<void(measu
   report::TraceWriter writer(file.get(), "to a temporary file", scenario);
   run(writer);
   writer.finish();
+  if (std::fseek(file.get(), 0, SEEK_SET) != 0) throw CannotRun("cannot read a temporary file");
   return file;
 }
 
@@ -130,9 +104,14 @@ measure::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
 std::optional<Difference> first_difference(const scenario::Scenario& scenario,
                                            const std::function<void(measure::EventSink&)>& first,
                                            const std::function<void(measure::EventSink&)>& second) {
-  const File one = trace_of(scenario, first);
-  const File other = trace_of(scenario, second);
-  return compare(one.get(), other.get());
+  const File firsts = trace_of(scenario, first);
+  const File seconds = trace_of(scenario, second);
+  for (std::uint64_t line = 1;; ++line) {
+    const std::string one = next_line(firsts);
+    const std::string other = next_line(seconds);
+    if (one != other) return Difference{line, one, other};
+    if (one.empty()) return std::nullopt;
+  }
 }
 
 Run checked(Run run, Run again) {

@@ -29,17 +29,11 @@ ProgressLine::~ProgressLine() {
 
 // Limits the rate of updates, since short runs end too fast for a terminal.
 void ProgressLine::say(const std::string& text, double done) {
-  constexpr auto kShowEvery = std::chrono::milliseconds(50);
-  if (shown_ && Clock::now() < *shown_ + kShowEvery) return;
-  shown_ = Clock::now();
+  constexpr Duration kShowEvery = 50 * kMillisecond;
+  if (shown_ && stopwatch_.passed() < *shown_ + kShowEvery) return;
+  shown_ = stopwatch_.passed();
   listener_.progress(text + (done > 0 ? fmt::format(", {} left", stopwatch_.time_for(1 - done, done)) : ""));
 }
-
-TimeLimit::TimeLimit(std::optional<Duration> limit) {
-  if (limit) until_ = std::chrono::steady_clock::now() + std::chrono::microseconds(*limit);
-}
-
-bool TimeLimit::interrupted() { return until_ && std::chrono::steady_clock::now() >= *until_; }
 
 Progress::Progress(Listener& listener, std::optional<Duration> limit, std::uint32_t runs,
                    const std::string& what)

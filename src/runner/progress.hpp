@@ -61,23 +61,22 @@ class ProgressLine {
   }
 
  private:
-  using Clock = std::chrono::steady_clock;
-
   Listener& listener_;
   Stopwatch stopwatch_;
-  std::optional<Clock::time_point> shown_ = {};  // when the line last changed
+  std::optional<Duration> shown_ = {};  // when the line last changed
 };
 
 /// Ends runs when some time has passed since its construction.
 class TimeLimit : public Watch {
  public:
   /// `limit`: nothing means no limit.
-  explicit TimeLimit(std::optional<Duration> limit);
+  explicit TimeLimit(std::optional<Duration> limit) : limit_(limit) {}
 
-  bool interrupted() override;
+  bool interrupted() override { return limit_ && stopwatch_.passed() >= *limit_; }
 
  private:
-  std::optional<std::chrono::steady_clock::time_point> until_;
+  std::optional<Duration> limit_;
+  Stopwatch stopwatch_;
 };
 
 /// Watches the runs of a scenario: tells their progress, and ends them at a time limit.

@@ -14,14 +14,6 @@
 namespace hearsay::runner {
 namespace {
 
-/// How one run ended: with an outcome, or by an exception.
-struct End {
-  std::optional<measure::Outcome> outcome = {};
-  std::exception_ptr thrown = {};
-
-  bool well() const { return outcome && !outcome->interrupted; }
-};
-
 class Repeater {
  public:
   Repeater(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
@@ -62,22 +54,22 @@ class Repeater {
     return next_++;
   }
 
-  End attempt(std::uint32_t index) {
+  Runs attempt(std::uint32_t index) {
     scenario::Scenario scenario = scenario_;
     scenario::set_seed(scenario, scenario.seed + index);
     // A run that no longer counts is cut short.
     Share share([this, index] { return index >= limit_ || watch_.interrupted(); });
     engine::Observer& observer = jobs_ == 1 ? static_cast<engine::Observer&>(watch_) : share;
     try {
-      return {.outcome = run_(scenario, observer)};
+      return {run_(scenario, observer), nullptr};
     } catch (...) {
-      return {.thrown = std::current_exception()};
+      return {std::nullopt, std::current_exception()};
     }
   }
 
-  void ended(std::uint32_t index, End end) {
+  void ended(std::uint32_t index, Runs end) {
     const std::lock_guard lock(mutex_);
-    if (!end.well()) lower_limit(index + 1);
+    if (!end.outcome || end.outcome->interrupted) lower_limit(index + 1);
     ended_.add(index, std::move(end));
     while (ended_.taken() < limit_ && settle_next()) look(ended_.taken());
     watch_.done(ended_.taken());
@@ -86,7 +78,7 @@ class Repeater {
 
   /// Merges the next run. Returns false if it has not ended yet.
   bool settle_next() {
-    std::optional<End> next = ended_.take();
+    std::optional<Runs> next = ended_.take();
     if (!next) return false;
     if (next->outcome)
       merge_next(merged_, *std::move(next->outcome));
@@ -118,7 +110,7 @@ class Repeater {
   std::uint32_t wanted_;              // all runs, or as many as were enough
   std::uint32_t next_look_ = 1;       // after how many runs to ask `enough_` again
   std::atomic<std::uint32_t> limit_;  // how many of the first runs count; read without the lock
-  InOrder<End> ended_;
+  InOrder<Runs> ended_;
   std::optional<measure::Outcome> merged_;
   std::exception_ptr thrown_;
 };

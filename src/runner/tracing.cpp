@@ -20,17 +20,6 @@ class Tracing final : public Listening {
   report::TraceWriter& writer_;
 };
 
-measure::Outcome run_tracing(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer,
-                             report::TraceWriter& writer) {
-  Tracing tracing(observer, writer);
-  try {
-    return run(scenario, tracing);
-  } catch (...) {
-    writer.flush();
-    throw;
-  }
-}
-
 }  // namespace
 
 Run traced(Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
@@ -39,7 +28,14 @@ Run traced(Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
     std::optional<std::uint32_t> number;
     if (first_seed) number = static_cast<std::uint32_t>(scenario.seed - *first_seed);
     report::TraceWriter writer(trace.file, trace.name, scenario, number);
-    measure::Outcome outcome = run_tracing(run, scenario, observer, writer);
+    Tracing tracing(observer, writer);
+    measure::Outcome outcome;
+    try {
+      outcome = run(scenario, tracing);
+    } catch (...) {
+      writer.flush();
+      throw;
+    }
     writer.finish();
     return outcome;
   };

@@ -10,6 +10,14 @@
 #include "programs/programs.hpp"
 
 namespace hearsay::runner {
+namespace {
+
+bool may_have_virtual_time(const scenario::Scenario& scenario) {
+  return !scenario.programs.command.empty() && scenario.programs.time != "real";
+}
+
+}  // namespace
+
 const std::vector<WorldKind>& worlds() {
   static const std::vector<WorldKind> table = {
       {.name = "live", .run = live::run, .deterministic = false},
@@ -28,10 +36,8 @@ const WorldKind& world_named(std::string_view name) {
 
 std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, Fit how) {
   if (scenario.world == "sim") return runs_that_fit(scenario, jobs, how);
-  const scenario::Programs& programs = scenario.programs;
-  const bool has_virtual_time = !programs.command.empty() && programs.time != "real";
-  const bool shares_logs = !programs.logs.empty();
-  return has_virtual_time && !shares_logs ? jobs : 1;
+  const bool shares_logs = !scenario.programs.logs.empty();
+  return may_have_virtual_time(scenario) && !shares_logs ? jobs : 1;
 }
 
 void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs) {
@@ -41,14 +47,6 @@ void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs) 
     throw CannotRun(scenario.file + ": " + error.what());
   }
 }
-
-namespace {
-
-bool may_have_virtual_time(const scenario::Scenario& scenario) {
-  return !scenario.programs.command.empty() && scenario.programs.time != "real";
-}
-
-}  // namespace
 
 std::string real_time_notice(const std::vector<const scenario::Scenario*>& scenarios, std::uint32_t runs) {
   constexpr std::uint64_t kFew = 50;
