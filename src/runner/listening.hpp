@@ -10,22 +10,34 @@
 
 namespace hearsay::runner {
 
+/// Passes all calls on to another observer, which must outlive it. A subclass overrides those that it adds
+/// to.
+template <typename Base = engine::Observer>
+class Forwarding : public Base {
+ public:
+  explicit Forwarding(Base& next) : next_(next) {}
+
+  void ready(const std::vector<std::uint16_t>& ports) override { next_.ready(ports); }
+  void published(Version version) override { next_.published(version); }
+  void learned(Version version, Tick at, NodeId holders, bool commits) override {
+    next_.learned(version, at, holders, commits);
+  }
+  void progress(const engine::Progress& progress) override { next_.progress(progress); }
+  measure::EventSink* events() override { return next_.events(); }
+  bool interrupted() override { return next_.interrupted(); }
+
+ protected:
+  Base& next_;
+};
+
 /// An observer that passes the events of a run to a sink, and everything to another observer.
-class Listening : public engine::Observer, private measure::EventSink {
+class Listening : public Forwarding<>, private measure::EventSink {
  public:
   /// `observer` and `sink` must outlive this object.
-  Listening(engine::Observer& observer, measure::EventSink& sink) : observer_(observer), sink_(sink) {}
-
-  void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
-  void published(Version version) override { observer_.published(version); }
-  void learned(Version version, Tick at, NodeId holders, bool commits) override {
-    observer_.learned(version, at, holders, commits);
-  }
-  void progress(const engine::Progress& progress) override { observer_.progress(progress); }
-  bool interrupted() override { return observer_.interrupted(); }
+  Listening(engine::Observer& observer, measure::EventSink& sink) : Forwarding(observer), sink_(sink) {}
 
   measure::EventSink* events() override {
-    its_sink_ = observer_.events();
+    its_sink_ = next_.events();
     return this;
   }
 
@@ -39,7 +51,6 @@ class Listening : public engine::Observer, private measure::EventSink {
     if (its_sink_ != nullptr) its_sink_->reached(now);
   }
 
-  engine::Observer& observer_;
   measure::EventSink& sink_;
   measure::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
 };

@@ -8,6 +8,7 @@
 
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
+#include "runner/listening.hpp"
 #include "runner/runs_at_once.hpp"
 #include "runner/worlds.hpp"
 
@@ -15,25 +16,15 @@ namespace hearsay::runner {
 namespace {
 
 /// Passes everything on to a watch, and also ends the runs after a signal.
-class SignalWatch final : public Watch {
+class SignalWatch final : public Forwarding<Watch> {
  public:
-  explicit SignalWatch(Watch& watch) : watch_(watch) {}
+  using Forwarding::Forwarding;
 
-  void ready(const std::vector<std::uint16_t>& ports) override { watch_.ready(ports); }
-  void published(Version version) override { watch_.published(version); }
-  void learned(Version version, Tick at, NodeId holders, bool commits) override {
-    watch_.learned(version, at, holders, commits);
-  }
-  void progress(const engine::Progress& progress) override { watch_.progress(progress); }
-  measure::EventSink* events() override { return watch_.events(); }
-  void done(std::uint32_t runs) override { watch_.done(runs); }
-  bool skips(std::size_t index) override { return watch_.skips(index); }
-  bool may_skip(std::size_t index) override { return watch_.may_skip(index); }
+  void done(std::uint32_t runs) override { next_.done(runs); }
+  bool skips(std::size_t index) override { return next_.skips(index); }
+  bool may_skip(std::size_t index) override { return next_.may_skip(index); }
 
-  bool interrupted() override { return runner::interrupted() || watch_.interrupted(); }
-
- private:
-  Watch& watch_;
+  bool interrupted() override { return runner::interrupted() || next_.interrupted(); }
 };
 
 class SignalRowWatch final : public RowWatch {

@@ -7,18 +7,6 @@
 #include "runner/interrupt.hpp"
 
 namespace hearsay::runner {
-namespace {
-
-class WithSink final : public Watch {
- public:
-  explicit WithSink(measure::EventSink* sink) : sink_(sink) {}
-  measure::EventSink* events() override { return sink_; }
-
- private:
-  measure::EventSink* sink_;
-};
-
-}  // namespace
 
 const measure::Outcome* outcome_unless_refused(const Runs& run) {
   try {

@@ -31,6 +31,16 @@ struct Job {
   std::function<Run(const Run& world)> wrap = {};
 };
 
+/// Tells a sink all that happens in a run, unless the sink is null.
+class WithSink final : public Watch {
+ public:
+  explicit WithSink(measure::EventSink* sink) : sink_(sink) {}
+  measure::EventSink* events() override { return sink_; }
+
+ private:
+  measure::EventSink* sink_;
+};
+
 /// Receives what came of a scenario. Returns whether the scenarios after it are still needed.
 using Take = std::function<bool(std::size_t index, Runs run)>;
 

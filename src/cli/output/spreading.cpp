@@ -3,37 +3,29 @@
 #include <algorithm>
 #include <utility>
 
+#include "runner/listening.hpp"
+
 namespace hearsay::cli {
 namespace {
 
 /// Passes everything on to another observer, and notes how versions spread.
-class SpreadObserver final : public engine::Observer {
+class SpreadObserver final : public runner::Forwarding<> {
  public:
   SpreadObserver(engine::Observer& observer, NodeId nodes, Spreading& spreading)
-      : observer_(observer), nodes_(nodes), spreading_(spreading) {}
+      : Forwarding(observer), nodes_(nodes), spreading_(spreading) {}
 
   void learned(Version version, Tick at, NodeId holders, bool commits) override {
     constexpr Version kMost = 1'000;
-    observer_.learned(version, at, holders, commits);
+    next_.learned(version, at, holders, commits);
     if (version > kMost) return;
-    Eighths& eighths = spreading_.try_emplace(version, every(kNever)).first->second;
+    const auto [own, is_new] = spreading_.try_emplace(version);
+    Eighths& eighths = own->second;
+    if (is_new) eighths.fill(kNever);
     for (std::size_t i = std::size_t{holders} * eighths.size() / nodes_; i-- > 0 && eighths[i] == kNever;)
       eighths[i] = at;
   }
-  void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
-  void published(Version version) override { observer_.published(version); }
-  void progress(const engine::Progress& progress) override { observer_.progress(progress); }
-  measure::EventSink* events() override { return observer_.events(); }
-  bool interrupted() override { return observer_.interrupted(); }
 
  private:
-  static Eighths every(Tick at) {
-    Eighths eighths;
-    eighths.fill(at);
-    return eighths;
-  }
-
-  engine::Observer& observer_;
   NodeId nodes_;
   Spreading& spreading_;
 };

@@ -166,13 +166,6 @@ Duration longer_to_show(Duration before, const verdict::Failure& target, const m
   return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
 }
 
-/// Hears the events of the run that plays the result.
-class StoryWatch final : public runner::Watch {
- public:
-  measure::EventSink* events() override { return &story; }
-  Story story;
-};
-
 }  // namespace
 
 std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
@@ -218,7 +211,8 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   minimal.test = be_patient(minimal.test);
   scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
   smallest.programs.haste.recall = recall_nothing;
-  StoryWatch watch;
+  Story story;
+  runner::WithSink watch(&story);
   const runner::Runs played =
       runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
   if (runner.interrupted()) return {};
@@ -235,7 +229,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   }
   if (!failure) return {};
   found.toml = minimal.test.toml();
-  found.story = watch.story.of(smallest, *failure);
+  found.story = story.of(smallest, *failure);
   if (runs.is_spent())
     found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
   found.runs = runs.count() + 1;
