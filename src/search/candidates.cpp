@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "search/renumber.hpp"
-
 namespace hearsay::search {
 
 std::vector<Oracle::Result> Candidates::take_first(const std::vector<TestCase>& smaller) {
@@ -53,12 +51,6 @@ TestCase publishing(TestCase test, std::int64_t versions, Tick end) {
   test.versions = static_cast<std::uint64_t>(versions);
   test.interval = end / std::max<std::int64_t>(versions, 1);
   return test;
-}
-
-void set_nodes(TestCase& test, std::int64_t nodes, const scenario::Programs& program) {
-  if (const std::uint32_t each = test.clients.value_or(0) / test.nodes; each > 0 && test.interval > 0)
-    test.clients = each * static_cast<NodeId>(nodes);
-  keep_nodes(test, static_cast<NodeId>(nodes), program);
 }
 
 }  // namespace hearsay::search

@@ -47,7 +47,4 @@ class Candidates {
 /// A test case with so many versions, the last of them at `end`.
 TestCase publishing(TestCase test, std::int64_t versions, Tick end);
 
-/// Takes nodes away. Clients stay as many for each node.
-void set_nodes(TestCase& test, std::int64_t nodes, const scenario::Programs& program);
-
 }  // namespace hearsay::search

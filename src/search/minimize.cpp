@@ -9,6 +9,7 @@
 #include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
 #include "search/candidates.hpp"
+#include "search/renumber.hpp"
 #include "search/thresholds.hpp"
 
 namespace hearsay::search {
@@ -150,11 +151,6 @@ class Minimizer {
     }
   }
 
-  std::vector<Result> take_first(const std::vector<TestCase>& smaller) {
-    return candidates_.take_first(smaller);
-  }
-  Result take(const TestCase& smaller) { return candidates_.take(smaller); }
-
   // ---- Steps.
 
   /// Tries the round that fails alone, since the earlier ones seldom matter; and then the last 2, 4, 8
@@ -167,7 +163,7 @@ class Minimizer {
         cut_out(shorter.emplace_back(test_), -1, ends[ends.size() - kept]);
         shorter.back().seed += i;
       }
-    take_first(shorter);
+    candidates_.take_first(shorter);
   }
 
   /// Tries without each earlier round. The latest comes first, so the others keep their times.
@@ -211,12 +207,12 @@ class Minimizer {
           std::vector<Step>& steps = smaller.emplace_back(test_).steps;
           steps.erase(steps.begin() + std::max<std::ptrdiff_t>(last - size, 0), steps.begin() + last);
         }
-        const std::vector<Result> results = take_first(smaller);
+        const std::vector<Result> results = candidates_.take_first(smaller);
         end -= size * (std::ranges::find(results, Result::fails) - results.begin() + 1);
       }
   }
 
-  void close_gaps() { take(without_gaps(test_)); }
+  void close_gaps() { candidates_.take(without_gaps(test_)); }
 
   /// Tries what each kind calls milder, one node in the place of several or of a role, all traffic in the
   /// place of a part, and a fixed time in the place of a line of the log.
@@ -252,7 +248,7 @@ class Minimizer {
     TestCase sooner = test_;
     sooner.steps[0].set_at(0);
     sooner.interval = std::min(sooner.interval, kMillisecond);
-    take(sooner);
+    candidates_.take(sooner);
   }
 
   /// Makes each step begin at once, and hit with certainty but only a few times.
@@ -266,21 +262,21 @@ class Minimizer {
         if (limit < limited.steps[i].limit.value_or(kNever))
           smaller.emplace_back(limited).steps[i].limit = limit;
 
-      take_first(smaller);
+      candidates_.take_first(smaller);
     }
   }
 
   // ---- The load and the nodes.
 
   void stop_writing() {
-    if (oracle_.version() == 0) take(publishing(test_, 0, 0));
+    if (oracle_.version() == 0) candidates_.take(publishing(test_, 0, 0));
   }
 
   void publish_less() {
     std::vector<TestCase> smaller;
     for (const std::uint32_t less : kSizes)
       if (less < test_.versions) smaller.emplace_back(test_).versions = less;
-    take_first(smaller);
+    candidates_.take_first(smaller);
   }
 
   /// That number often is the size of some buffer in the program.
@@ -290,7 +286,7 @@ class Minimizer {
       TestCase smaller = test_;
       smaller.versions =
           too_few_versions_ < kFew ? too_few_versions_ + 1 : (too_few_versions_ + test_.versions) / 2;
-      if (take(smaller) != Result::fails) too_few_versions_ = smaller.versions;
+      if (candidates_.take(smaller) != Result::fails) too_few_versions_ = smaller.versions;
     }
   }
 
@@ -301,7 +297,7 @@ class Minimizer {
     for (const std::int64_t less : {1, 2, 3})
       for (std::uint64_t i = 0; i < kSeeds && less < oracle_.version(); ++i)
         smaller.emplace_back(publishing(test_, less, test_.interval * oracle_.version())).seed += i;
-    take_first(smaller);
+    candidates_.take_first(smaller);
   }
 
   /// Publishes few versions, and leaves more time for each. Some failures need that: a node must know a
@@ -312,7 +308,7 @@ class Minimizer {
     for (std::int64_t less = 1; less <= 3 && test_.versions > 3; ++less)
       for (Step& step : smaller.emplace_back(publishing(test_, less, kSlower * test_.writes_end())).steps)
         for (Duration* const time : {&step.window.at, &step.window.every}) *time *= kSlower;
-    take_first(smaller);
+    candidates_.take_first(smaller);
   }
 
   /// With fewer nodes, the failure may need another seed, and fewer hits.
@@ -322,14 +318,14 @@ class Minimizer {
     for (const std::uint32_t less : kSizes)
       for (std::uint64_t i = 0; i < kSeeds && less < test_.nodes && (less > 1 || !limits_.is_expensive);
            ++i) {
-        set_nodes(smaller.emplace_back(test_), less, limits_.program);
+        keep_nodes(smaller.emplace_back(test_), less, limits_.program);
         smaller.back().seed += i;
         TestCase once = smaller.back();
         for (Step& step : once.steps)
           if (step.limit) step.limit = 1;
         if (once != smaller.back()) smaller.push_back(std::move(once));
       }
-    take_first(smaller);
+    candidates_.take_first(smaller);
   }
 
   Candidates candidates_;

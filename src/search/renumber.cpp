@@ -100,6 +100,8 @@ std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Prog
 }  // namespace
 
 void keep_nodes(TestCase& test, NodeId count, const scenario::Programs& program) {
+  if (const std::uint32_t each = test.clients.value_or(0) / test.nodes; each > 0 && test.interval > 0)
+    test.clients = each * count;
   const std::set<NodeId> kept = nodes_to_keep(test, count, program);
   const Visit renumber = [&](const Nodes& before) {
     Nodes after;

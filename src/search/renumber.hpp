@@ -7,7 +7,8 @@
 namespace hearsay::search {
 
 /// Takes nodes away, and renumbers the others. Each side and each selector of a step keeps its first node, if
-/// there is room, and so does a name of DNS. `program` tells which names a node has.
+/// there is room, and so does a name of DNS. `program` tells which names a node has. Clients stay as many
+/// for each node.
 void keep_nodes(TestCase& test, NodeId count, const scenario::Programs& program);
 
 }  // namespace hearsay::search

@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "search/renumber.hpp"
+
 namespace hearsay::search {
 namespace {
 
@@ -74,8 +76,9 @@ void Thresholds::find_nodes() {
   std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
   if (limits_.is_expensive) values.erase(values.begin());
   if (!limits_.keeps_nodes && !limits_.needs_all_nodes)
-    find({Of::nodes, test_.nodes}, values, 1,
-         [this](TestCase& test, std::int64_t nodes) { set_nodes(test, nodes, limits_.program); });
+    find({Of::nodes, test_.nodes}, values, 1, [this](TestCase& test, std::int64_t nodes) {
+      keep_nodes(test, static_cast<NodeId>(nodes), limits_.program);
+    });
 }
 
 void Thresholds::shorten_steps() {

@@ -96,7 +96,7 @@ std::optional<std::vector<Row>> FixedRows::begin() {
     }
   }
   for (const Row& row : rows)
-    if (!row.why_not.empty()) tester_.tell(Kind::untested, row.name, "does not apply: " + row.why_not);
+    if (!row.why_not.empty()) tester_.tell({Kind::untested, row.name, "does not apply: " + row.why_not});
   std::erase_if(rows, [](const Row& row) { return !row.why_not.empty(); });
 
   tell_time(calm_time, calm_size, rows);
@@ -135,10 +135,10 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
 /// Nodes that work without end even without faults would use up the budget of every run.
 void FixedRows::give_up(const Row& calm, const measure::Outcome& outcome) {
   tester_.tell(
-      Kind::untested, calm.name,
-      fmt::format("not tested: the nodes do not come to rest, and sent {} messages in {} without faults; "
-                  "does a node answer each answer?",
-                  outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond)));
+      {Kind::untested, calm.name,
+       fmt::format("not tested: the nodes do not come to rest, and sent {} messages in {} without faults; "
+                   "does a node answer each answer?",
+                   outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond))});
   tester_.undecided.push_back(calm);
 }
 
@@ -163,8 +163,8 @@ void FixedRows::take(const Row& row, runner::Runs run) {
   if (!run.thrown)
     judge(row, TestResult(row, subject_, std::move(run.outcome).value()));
   else if (row.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr)
-    tester_.tell(Kind::untested, row.name,
-                 "does not apply: the other nodes form no cluster without the late one");
+    tester_.tell(
+        {Kind::untested, row.name, "does not apply: the other nodes form no cluster without the late one"});
   else if (trial_.first_new() == nullptr)
     judge_refused(row, run.thrown);
 }
@@ -195,7 +195,7 @@ void FixedRows::judge_refused(const Row& row, const std::exception_ptr& thrown) 
                                .can_shrink = false,
                                .has_run = false});
     tester_.listener.failed(trial_);
-    tester_.tell(Kind::failed, row.name, trial_.failures.back().text, "no-cluster");
+    tester_.tell({Kind::failed, row.name, trial_.failures.back().text, "no-cluster"});
   }
 }
 
@@ -237,9 +237,9 @@ void FixedRows::judge(Row row, const TestResult& result) {
     judge_held(row, waited);
   } else if (has_only_state && waited.end == Waited::End::unknown && waited.overtime &&
              waited.overtime->has_progress) {
-    tester_.tell(Kind::untested, row.name,
-                 fmt::format("not tested: after {} without faults, nodes were still catching up",
-                             format_duration(waited.overtime->quiet)));
+    tester_.tell({Kind::untested, row.name,
+                  fmt::format("not tested: after {} without faults, nodes were still catching up",
+                              format_duration(waited.overtime->quiet))});
     if (!row.only_warns) tester_.undecided.push_back(row);
   } else if (row.only_warns && !last.is_grave()) {
     tester_.warn(
@@ -268,18 +268,18 @@ void FixedRows::judge_held(Row row, const Waited& waited) {
   if (is_late) row.test.quiet = waited.overtime->quiet;
   tester_.note_bugs(row, waited);
   if (!result.is_judged() || result.found().busy) {
-    tester_.tell(Kind::untested, row.name,
-                 "not tested: " + why_untested(result.judgement) + refusals_in(result));
+    tester_.tell(
+        {Kind::untested, row.name, "not tested: " + why_untested(result.judgement) + refusals_in(result)});
     if (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply))
       tester_.undecided.push_back(row);
   } else if (!result.bugs.empty()) {
     tester_.note_pass(row, result);
   } else if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
     const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
-    tester_.tell(Kind::untested, row.name,
-                 result.outcome.messages.sent == 0 ? "nothing to break: nodes sent each other no messages"
-                 : lacks_traffic                   ? "nothing to break: nodes sent each other " + row.if_idle
-                                                   : "no node noticed the fault: it hit no message");
+    tester_.tell({Kind::untested, row.name,
+                  result.outcome.messages.sent == 0 ? "nothing to break: nodes sent each other no messages"
+                  : lacks_traffic                   ? "nothing to break: nodes sent each other " + row.if_idle
+                                                    : "no node noticed the fault: it hit no message"});
   } else {
     const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(row, result);
     const std::string text = (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark;

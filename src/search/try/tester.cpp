@@ -59,11 +59,6 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
          row.test.versions * row.test.nodes * kWorkOfWrite;
 }
 
-void Tester::tell(TryLine::Kind kind, std::string_view name, const std::string& text,
-                  const std::string& signature) {
-  tell({kind, std::string(name), text, signature});
-}
-
 void Tester::tell(const TryLine& line) {
   if (!line.signature.empty()) trial.first_runs.try_emplace(line.signature, trial.runs);
   if (!runner.interrupted()) listener.found(line);
@@ -212,9 +207,9 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
       trial.failures.push_back(failure);
       listener.failed(trial);
     }
-    tell(failure.is_new() ? TryLine::Kind::failed : TryLine::Kind::warning, row.name,
-         failure.is_new() ? failure.text : fmt::format("known ({}): {}", failure.why_known, failure.text),
-         failure.signature);
+    tell({failure.is_new() ? TryLine::Kind::failed : TryLine::Kind::warning, row.name,
+          failure.is_new() ? failure.text : fmt::format("known ({}): {}", failure.why_known, failure.text),
+          failure.signature});
   }
   return std::ranges::any_of(bugs, &verdict::Failure::is_new);
 }

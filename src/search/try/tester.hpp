@@ -61,9 +61,6 @@ struct Tester {
   /// For programs that never rest. Only a storm takes ten times as much as calm.
   std::uint64_t budget_by_time(const Row& row) const;
 
-  void tell(TryLine::Kind kind, std::string_view name, const std::string& text,
-            const std::string& signature = "");
-
   void tell(const TryLine& line);
 
   /// Counts a warning, and tells it the first time, or `always`. `row` is null if no single run shows it.
