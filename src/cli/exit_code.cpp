@@ -21,12 +21,7 @@ std::ptrdiff_t rank(int exit_code) {
 }
 
 /// Escapes control characters: names of files may have some that a terminal would execute.
-std::string on_a_terminal(std::string_view text) {
-  std::string shown;
-  for (std::size_t end; (end = text.find('\n')) != std::string_view::npos; text.remove_prefix(end + 1))
-    shown += printable(text.substr(0, end)) + '\n';
-  return shown + printable(text);
-}
+std::string on_a_terminal(std::string_view text) { return printable(text, "\n"); }
 
 Failure cannot_run(std::string_view why) { return {kCannotRun, "cannot run here: " + on_a_terminal(why)}; }
 
@@ -34,17 +29,13 @@ Failure cannot_run(std::string_view why) { return {kCannotRun, "cannot run here:
 
 int worse(int one, int other) { return rank(one) < rank(other) ? other : one; }
 
+int exit_code_of(verdict::Verdict verdict) {
+  if (verdict == verdict::Verdict::pass) return kPass;
+  return verdict == verdict::Verdict::fail ? kFailed : kInconclusive;
+}
+
 int exit_code_of(const verdict::Judgement& judgement) {
-  if (!judgement.bugs.empty()) return kBug;
-  switch (judgement.verdict) {
-    case verdict::Verdict::pass:
-      return kPass;
-    case verdict::Verdict::fail:
-      return kFailed;
-    case verdict::Verdict::inconclusive:
-      break;
-  }
-  return kInconclusive;
+  return judgement.bugs.empty() ? exit_code_of(judgement.verdict) : kBug;
 }
 
 Failure failure() {

@@ -21,6 +21,8 @@ enum ExitCode : int {
 /// Returns the exit code that comes first in the ranking above.
 int worse(int one, int other);
 
+int exit_code_of(verdict::Verdict verdict);
+
 /// The exit code of a result: kBug if it shows a bug, else that of its verdict.
 int exit_code_of(const verdict::Judgement& judgement);
 

@@ -38,7 +38,6 @@ namespace {
 using baseline::Baseline;
 using questions::Comparison;
 using scenario::Scenario;
-using verdict::Verdict;
 
 constexpr std::uint32_t kRunsOfACheck = 1'000;
 constexpr std::uint32_t kRunsInRealTime = 50;
@@ -95,12 +94,6 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
   return all;
 }
 
-int exit_code_of_check(const report::Check& check) {
-  if (!check.result.judgement.bugs.empty()) return kBug;
-  if (check.verdict == Verdict::fail) return kFailed;
-  return check.verdict == Verdict::pass ? kPass : kInconclusive;
-}
-
 /// Complains of an exception that a scenario ended with.
 Failure complained(const Comparison& work, const std::exception_ptr& thrown) {
   try {
@@ -131,7 +124,8 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
     if (std::optional<report::Check>& check = checked[i].check) {
       check->result.command = command_of(options);
       check->show = command_to_show(all[i], options);
-      exit_code = worse(exit_code, exit_code_of_check(*check));
+      exit_code =
+          worse(exit_code, check->result.judgement.bugs.empty() ? exit_code_of(check->verdict) : kBug);
       checks.all.push_back(*std::move(check));
       continue;
     }

@@ -103,9 +103,7 @@ int merge_search(const MergeOptions& options) {
     outputs.say(fmt::format("{}: a search in {}\n\n{}{}", search.program, shown_count(search.shards, "shard"),
                             text_of_search(search, tried, outputs.style()),
                             report::summary_of(tried, outputs.style())));
-    exit_code = worse(exit_code, tried.verdict == verdict::Verdict::pass   ? kPass
-                                 : tried.verdict == verdict::Verdict::fail ? kFailed
-                                                                           : kInconclusive);
+    exit_code = worse(exit_code, exit_code_of(tried.verdict));
   }
   const report::Nights nights =
       options.nights.empty() ? report::Nights() : add_nights(options.nights, merged);

@@ -222,10 +222,7 @@ int TrialOutputs::conclude(report::Tried tried) const {
   const int written = outputs_.write([&](std::size_t format) { return in_format(tried, format); });
   outputs_.say(annotations_of({report::test_suite(tried)}));
   if (runner::interrupted()) return kInterrupted;
-  return worse(tried.verdict == verdict::Verdict::pass   ? kPass
-               : tried.verdict == verdict::Verdict::fail ? kFailed
-                                                         : kInconclusive,
-               written);
+  return worse(exit_code_of(tried.verdict), written);
 }
 
 }  // namespace hearsay::cli

@@ -53,11 +53,8 @@ int tell_bugs(const report::Comparison& comparison) {
 /// The exit code of --gate.
 int gate(const report::Comparison& comparison) {
   int exit_code = kPass;
-  for (const report::Row& row : comparison.rows) {
-    const verdict::Verdict verdict = report::verdict_on(row);
-    if (verdict == verdict::Verdict::inconclusive) exit_code = worse(exit_code, kInconclusive);
-    if (verdict == verdict::Verdict::fail) exit_code = worse(exit_code, kFailed);
-  }
+  for (const report::Row& row : comparison.rows)
+    exit_code = worse(exit_code, exit_code_of(report::verdict_on(row)));
   return exit_code;
 }
 
