@@ -38,10 +38,9 @@ std::string without_end(std::string lines) {
   return lines;
 }
 
-int parse(CLI::App& app, int argc, char** argv) {
+void parse(CLI::App& app, int argc, char** argv) {
   try {
     app.parse(argc, argv);
-    return kPass;
   } catch (const CLI::ParseError& error) {
     std::ostringstream out;
     std::ostringstream err;
@@ -51,7 +50,6 @@ int parse(CLI::App& app, int argc, char** argv) {
       throw InputError(unknown_word(app).value_or(lacks_words ? too_short(app) : without_end(err.str())));
     }
     print(fitted(out.str()));
-    return kPass;
   }
 }
 
@@ -92,8 +90,8 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   group_commands(app, "Other commands");
   find_examples(app);
   read_integers_as_decimal(app);
-  const int parsed = parse(app, argc, argv);
-  return parsed == kPass ? exit_code : parsed;
+  parse(app, argc, argv);
+  return exit_code;
 }
 
 [[noreturn]] void end_without_memory() {

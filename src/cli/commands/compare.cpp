@@ -63,64 +63,41 @@ std::uint32_t runs_for(runner::Runner& runner, const scenario::Scenario& scenari
   return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(kMessages / (messages * rows), 1, kMostOfARow));
 }
 
-class Comparing {
- public:
-  Comparing(const CompareOptions& options, const std::vector<Variant>& variants, std::size_t reference)
-      : options_(options), variants_(variants), reference_(reference) {
-    comparison_.by_scenario = by_scenario(variants);
-  }
-
-  int run() {
-    runs_ = options_.repeat
-                ? *options_.repeat
-                : runs_for(runner_, variants_[reference_].scenario, variants_.size(), options_.quiet);
-    if (runner::interrupted()) exit_code_ = kInterrupted;
-    for (const Variant& variant : variants_) {
-      if (exit_code_ == kPass)
-        measure_guarded(variant);
-      else
-        leave_out(variant, "");
+/// Measures the rows one after the other. After an error or an interruption, the others are left out.
+int measure_rows(const std::vector<Variant>& variants, std::size_t reference, const CompareOptions& options) {
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
+  const std::uint32_t runs =
+      options.repeat ? *options.repeat
+                     : runs_for(local, variants[reference].scenario, variants.size(), options.quiet);
+  report::Comparison comparison = {.rows = {}, .by_scenario = by_scenario(variants)};
+  int exit_code = runner::interrupted() ? kInterrupted : kPass;
+  for (const Variant& variant : variants) {
+    const auto leave_out = [&](const std::string& why) {
+      comparison.missing.push_back({variant.scenario, command_of(options), why});
+    };
+    if (exit_code != kPass) {
+      leave_out("");
+      continue;
     }
-    const bool reached = reference_ < comparison_.rows.size();
-    const int concluded =
-        conclude(std::move(comparison_), reached ? std::optional(reference_) : std::nullopt, options_.rows);
-    return worse(exit_code_, concluded);
-  }
-
- private:
-  void measure_guarded(const Variant& variant) {
     try {
-      measure(variant);
+      const std::string row = fmt::format(
+          "row {} of {}", comparison.rows.size() + comparison.missing.size() + 1, variants.size());
+      if (auto outcome = runner::run_merged(local, variant.scenario, runs, progress_line(options.quiet), row))
+        comparison.rows.push_back(row_of(variant, *std::move(outcome),
+                                         theory::commit_chance(variant.scenario), command_of(options)));
+      else
+        leave_out("");
     } catch (...) {
       const Failure thrown = failure();
       complain(fmt::format("{}: {}\n", variant.scenario.file, thrown.why));
-      leave_out(variant, thrown.why);
-      exit_code_ = thrown.exit_code;
+      leave_out(thrown.why);
+      exit_code = thrown.exit_code;
     }
-    if (runner::interrupted()) exit_code_ = kInterrupted;
+    if (runner::interrupted()) exit_code = kInterrupted;
   }
-
-  void measure(const Variant& variant) {
-    const std::string row = fmt::format(
-        "row {} of {}", comparison_.rows.size() + comparison_.missing.size() + 1, variants_.size());
-    auto outcome = runner::run_merged(runner_, variant.scenario, runs_, progress_line(options_.quiet), row);
-    if (!outcome) return leave_out(variant, "");
-    comparison_.rows.push_back(
-        row_of(variant, *std::move(outcome), theory::commit_chance(variant.scenario), command_of(options_)));
-  }
-
-  void leave_out(const Variant& variant, const std::string& why) {
-    comparison_.missing.push_back({variant.scenario, command_of(options_), why});
-  }
-
-  const CompareOptions& options_;
-  runner::LocalRunner runner_{options_.jobs, progress_line(options_.quiet)};
-  const std::vector<Variant>& variants_;
-  std::size_t reference_;
-  std::uint32_t runs_ = 1;  // of each row
-  report::Comparison comparison_;
-  int exit_code_ = kPass;
-};
+  const auto measured = reference < comparison.rows.size() ? std::optional(reference) : std::nullopt;
+  return worse(exit_code, conclude(std::move(comparison), measured, options.rows));
+}
 
 void check(const std::vector<Variant>& variants, const CompareOptions& options) {
   if (variants.size() < 2)
@@ -158,7 +135,7 @@ int compare(const CompareOptions& options) {
       runner::check_that_it_fits(variant.scenario, options.repeat.value_or(1));
     return kPass;
   }
-  return Comparing(options, all, reference).run();
+  return measure_rows(all, reference, options);
 }
 
 }  // namespace

@@ -164,36 +164,23 @@ void list_checks() {
   out.say(table.text("", out.style().width));
 }
 
-/// A format, as `hearsay list` shows it.
-struct Listed {
-  std::string_view name;
-  std::string_view summary;
-};
-
-template <typename Format>
-std::vector<Listed> all_of(const std::vector<Format>& formats, std::vector<Listed> more = {}) {
-  std::vector<Listed> all;
-  all.reserve(formats.size() + more.size());
-  for (const Format& format : formats) all.push_back({format.name, format.summary});
-  all.insert(all.end(), more.begin(), more.end());
-  return all;
-}
-
 /// What each command that writes results can write.
-std::vector<std::pair<std::string_view, std::vector<Listed>>> formats_of_commands() {
-  return {{"run", all_of(report::formats(), {{"html", kPageSummary}, {"trace", kTraceSummary}})},
-          {"compare", all_of(report::comparison_formats())},
-          {"check", all_of(report::check_formats())},
-          {"sweep", all_of(report::comparison_formats())},
-          {"report", all_of(report::comparison_formats())},
-          {"limit", all_of(report::limit_formats())}};
-}
-
 void list_formats() {
   report::Table table({{"", Align::left}, {"", Align::left}});
-  for (const auto& [command, formats] : formats_of_commands())
-    for (const Listed& format : formats)
-      table.add({fmt::format("{} --{} FILE", command, format.name), std::string(format.summary)});
+  const auto add = [&](std::string_view command, std::string_view format, std::string_view summary) {
+    table.add({fmt::format("{} --{} FILE", command, format), std::string(summary)});
+  };
+  const auto add_all = [&](std::string_view command, const auto& formats) {
+    for (const auto& format : formats) add(command, format.name, format.summary);
+  };
+  add_all("run", report::formats());
+  add("run", "html", kPageSummary);
+  add("run", "trace", kTraceSummary);
+  add_all("compare", report::comparison_formats());
+  add_all("check", report::check_formats());
+  add_all("sweep", report::comparison_formats());
+  add_all("report", report::comparison_formats());
+  add_all("limit", report::limit_formats());
   const Outputs out;
   out.say(table.text("", out.style().width));
 }

@@ -14,6 +14,9 @@ namespace {
 
 constexpr std::uint32_t kMostRuns = 1'000'000;
 
+std::string name_of_program = "hearsay";
+std::string name_of_release = "hearsay";
+
 std::string without_leading_zeros(std::string text) {
   const std::size_t first = std::min(text.find_first_not_of(" +-"), text.size());
   if (first == text.size() || text.find_first_not_of("0123456789", first) != std::string::npos) return text;
@@ -58,17 +61,13 @@ void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const st
 }
 
 void read_integers_as_decimal(CLI::App& app) {
-  std::vector<CLI::App*> commands = {&app};
-  while (!commands.empty()) {
-    CLI::App& command = *commands.back();
-    commands.pop_back();
-    for (CLI::App* inner : command.get_subcommands([](CLI::App*) { return true; })) commands.push_back(inner);
-    for (CLI::Option* option : command.get_options([](CLI::Option*) { return true; })) {
-      const std::string name = option->get_type_name();
-      const std::string type = name.substr(0, name.find(':'));
-      if (type == "INT" || type == "UINT" || type == "N" || type == "J")
-        option->transform(without_leading_zeros);
-    }
+  for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; }))
+    read_integers_as_decimal(*command);
+  for (CLI::Option* option : app.get_options([](CLI::Option*) { return true; })) {
+    const std::string name = option->get_type_name();
+    const std::string type = name.substr(0, name.find(':'));
+    if (type == "INT" || type == "UINT" || type == "N" || type == "J")
+      option->transform(without_leading_zeros);
   }
 }
 
@@ -133,29 +132,11 @@ std::vector<std::string> Overrides::settings() const {
   return all;
 }
 
-namespace {
+const std::string& program_name() { return name_of_program; }
+void set_program_name(const std::string& started_as) { name_of_program = shell_word(started_as); }
 
-std::string& name_of_program() {
-  static std::string name = "hearsay";
-  return name;
-}
-
-}  // namespace
-
-const std::string& program_name() { return name_of_program(); }
-void set_program_name(const std::string& started_as) { name_of_program() = shell_word(started_as); }
-
-namespace {
-
-std::string& name_of_release() {
-  static std::string release = "hearsay";
-  return release;
-}
-
-}  // namespace
-
-const std::string& own_release() { return name_of_release(); }
-void set_own_release(const std::string& release) { name_of_release() = release; }
+const std::string& own_release() { return name_of_release; }
+void set_own_release(const std::string& release) { name_of_release = release; }
 
 std::string shell_file(const std::string& name) {
   return shell_word(name.starts_with('-') ? "./" + name : name);
