@@ -57,17 +57,11 @@ struct TestOptions {
   TrialOutputs outputs;
 };
 
-std::vector<std::string_view> names_of_workloads() {
-  std::vector<std::string_view> names;
-  for (const scenario::KnownWorkload& kind : workload::known_workloads()) names.push_back(kind.name);
-  return names;
-}
-
 void check_workload(const std::string& name) {
-  const std::vector<std::string_view> names = names_of_workloads();
+  const std::vector<std::string> names = workload::maelstrom_names();
   if (std::ranges::find(names, name) != names.end()) return;
   throw InputError(fmt::format("-w: Hearsay tests gossip, and has the workloads {}, but not {}",
-                               listed(names, "and"), quote(name)));
+                               listed({names.begin(), names.end()}, "and"), quote(name)));
 }
 
 /// "10", or "2n" for two on each node.
@@ -275,7 +269,7 @@ int test_program(const TestOptions& options) {
     print(Verbatim{toml});
     return kPass;
   }
-  options.outputs.check();
+  options.outputs.check({});
   host::be_guarded();
   runner::catch_interrupts();
   const programs::Found found =
@@ -313,7 +307,8 @@ void add_test(CLI::App& app, int& exit_code) {
   const auto add = [&command](const char* name, auto& value, const char* type, const std::string& meaning) {
     return command.add_option(name, value, meaning)->type_name(type);
   };
-  add("-w,--workload", test.workload, "NAME", listed(names_of_workloads(), "or"))->required();
+  const std::vector<std::string> workloads = workload::maelstrom_names();
+  add("-w,--workload", test.workload, "NAME", listed({workloads.begin(), workloads.end()}, "or"))->required();
   add("--bin", options->bin, "FILE", "The program of a node")->required();
   add("arguments", options->arguments, "TEXT", "For the program; write -- before those that begin with -");
   add("--node-count", options->nodes, "N", "How many nodes; default: 5")
@@ -346,7 +341,7 @@ void add_test(CLI::App& app, int& exit_code) {
   add("--seed", test.seed, "N", "Another seed draws other operations and partitions; default: 1");
   command.add_flag("--print-scenario", options->print_scenario,
                    "Run nothing, and print the scenario, for run, explain or shrink");
-  options->outputs.add_to(command);
+  options->outputs.add_all_to(command);
   add_unlisted(command, *options);
   command.callback([options, &exit_code] { exit_code = test_program(*options); });
 }

@@ -142,7 +142,7 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
       ->type_name("SIGNATURE");
   options->subject.add_to(command);
   add_jobs(command, options->jobs);
-  options->outputs.add_to(command, true);
+  options->outputs.add_all_to(command, true);
   options->shards.add_to(
       command, std::to_string(kUsualTasksOfSearch) + "; each searches as long as --for or --runs says");
   command

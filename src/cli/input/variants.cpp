@@ -34,10 +34,6 @@ std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>&
   return variants;
 }
 
-bool varies_seed(const Settings& row) {
-  return std::any_of(row.begin(), row.end(), [](const Setting& setting) { return setting.key == "seed"; });
-}
-
 }  // namespace
 
 Axis parse_loss(const std::string& text) {
@@ -89,7 +85,8 @@ std::vector<Variant> variants(const std::vector<std::string>& paths, const Overr
     for (Variant& variant : read_rows(read, rows)) all.push_back(std::move(variant));
   }
   for (Variant& variant : all)
-    if (!varies_seed(variant.settings)) scenario::set_seed(variant.scenario, all.front().scenario.seed);
+    if (std::ranges::count(variant.settings, "seed", &Setting::key) == 0)
+      scenario::set_seed(variant.scenario, all.front().scenario.seed);
   return all;
 }
 

@@ -157,15 +157,14 @@ std::string TrialOutputs::in_format(const report::Tried& tried, std::size_t form
   return format == 0   ? report::to_json(tried)
          : format == 1 ? report::junit_xml({report::test_suite(tried)})
          : format == 2 ? report::to_markdown(tried)
-                       : page_of_search(tried, outputs_.file_of(format));
+                       : page_of_search(tried, file_of(format));
 }
 
-void TrialOutputs::add_to(CLI::App& command, bool has_page) {
-  outputs_.add_to(command, "json", "the rows, the verdict and the failure as JSON");
-  outputs_.add_to(command, "junit", "JUnit XML, with one case for each row");
-  outputs_.add_to(command, "markdown", "the rows and the story, for the summary of a CI job");
-  if (has_page)
-    outputs_.add_to(command, "html", "a page with the signatures, how they came, and what was tested");
+void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
+  add_to(command, "json", "the rows, the verdict and the failure as JSON");
+  add_to(command, "junit", "JUnit XML, with one case for each row");
+  add_to(command, "markdown", "the rows and the story, for the summary of a CI job");
+  if (has_page) add_to(command, "html", "a page with the signatures, how they came, and what was tested");
   add_keep(
       command, folder_,
       "Where a failure leaves its scenario, logs, messages and page, in place of the last one; default: " +
@@ -213,14 +212,13 @@ void TrialOutputs::keep_run_of(report::Tried::Failure& failure, Recorded recorde
 
 void TrialOutputs::save(report::Tried tried) const {
   mind_interruption(tried);
-  outputs_.write(
-      [&](std::size_t format) { return outputs_.is_regular(format) ? in_format(tried, format) : ""; });
+  write([&](std::size_t format) { return is_regular(format) ? in_format(tried, format) : ""; });
 }
 
 int TrialOutputs::conclude(report::Tried tried) const {
   mind_interruption(tried);
-  const int written = outputs_.write([&](std::size_t format) { return in_format(tried, format); });
-  outputs_.say(annotations_of({report::test_suite(tried)}));
+  const int written = write([&](std::size_t format) { return in_format(tried, format); });
+  say(annotations_of({report::test_suite(tried)}));
   if (runner::interrupted()) return kInterrupted;
   return worse(exit_code_of(tried.verdict), written);
 }

@@ -31,17 +31,11 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
 std::string page_of_search(const report::Tried& tried, const std::string& path);
 
 /// What `try` and `test` write besides their text.
-class TrialOutputs {
+class TrialOutputs : public Outputs {
  public:
-  /// Only a search `has_page`.
-  void add_to(CLI::App& command, bool has_page = false);
+  /// Adds the formats and --keep. Only a search `has_page`.
+  void add_all_to(CLI::App& command, bool has_page = false);
 
-  /// Call this before anything starts. Throws InputError.
-  void check(const std::vector<std::string>& inputs = {}) const { outputs_.check(inputs); }
-
-  void say(const std::string& text) const { outputs_.say(text); }
-  void say_line(const std::string& sentence) const { outputs_.say_line(sentence); }
-  report::TextStyle style() const { return outputs_.style(); }
   void keep_in(std::string folder) { folder_ = std::move(folder); }
 
   /// Gives a failure its folder, and writes its scenario there. That takes no run. The first failure of
@@ -65,7 +59,6 @@ class TrialOutputs {
  private:
   std::string in_format(const report::Tried& tried, std::size_t format) const;
 
-  Outputs outputs_;
   std::string folder_ = "hearsay-failure";
 };
 

@@ -42,10 +42,6 @@ class SearchTasks final : public runner::SlurmWork {
   report::Search& search_;
 };
 
-std::string id_of_signature(std::string_view signature) {
-  return fmt::format("{:08x}", XXH32(signature.data(), signature.size(), 0));
-}
-
 /// Whether there is no file, or an empty one.
 bool holds_nothing(const std::string& path) {
   std::error_code error;
@@ -152,7 +148,7 @@ void ShardPart::save(const report::Tried& tried, bool is_finished) {
 }
 
 std::string scenario_in(const std::string& path, std::string_view signature) {
-  return path + '#' + id_of_signature(signature);
+  return fmt::format("{}#{:08x}", path, XXH32(signature.data(), signature.size(), 0));
 }
 
 std::optional<std::string> read_scenario_in_search(const std::string& name) {

@@ -1,7 +1,6 @@
 #include "cli/shards/shards.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -14,6 +13,7 @@
 #include "base/errors.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/output/program_version.hpp"
 #include "results/store/checksum.hpp"
 #include "runner/slurm.hpp"
 
@@ -31,15 +31,15 @@ bool is_interpreter(std::string_view name) {
 
 /// The file that the shell finds for a name such as "serf". Empty for a path and for an interpreter.
 std::filesystem::path found_on_path(const std::string& name) {
-  const char* const path = std::getenv("PATH");
-  if (path == nullptr || name.empty() || name.find('/') != std::string::npos || is_interpreter(name))
+  if (std::getenv("PATH") == nullptr || name.find('/') != std::string::npos || is_interpreter(name))
     return {};
-  std::istringstream folders(path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    std::filesystem::path file = std::filesystem::path(folder) / name;
-    if (access(file.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(file)) return file;
-  }
-  return {};
+  return installed_file(name);
+}
+
+std::string short_checksum(const std::string& text) {
+  store::Checksum checksum;
+  checksum(text);
+  return checksum.text().substr(0, kDigitsOfName);
 }
 
 std::string why_not_for_sbatch(const std::string& option) {
@@ -127,17 +127,11 @@ std::string maker_of(const std::string& hearsay, const std::vector<std::string>&
   for (const std::filesystem::path& file : files) {
     std::ostringstream bytes;
     bytes << std::ifstream(file, std::ios::binary).rdbuf();
-    store::Checksum checksum;
-    checksum(bytes.str());
-    sums.insert(checksum.text().substr(0, kDigitsOfName));
+    sums.insert(short_checksum(bytes.str()));
   }
   std::string maker =
       sums.empty() ? hearsay : fmt::format("{} with the program {}", hearsay, fmt::join(sums, "+"));
-  if (!description.empty()) {
-    store::Checksum checksum;
-    checksum(description);
-    maker += " and the description " + checksum.text().substr(0, kDigitsOfName);
-  }
+  if (!description.empty()) maker += " and the description " + short_checksum(description);
   const char* const wanted = std::getenv(runner::kMakerVariable);
   if (wanted != nullptr && wanted != maker)
     throw CannotRun(fmt::format("this machine has {}, but the job needs {}", maker, wanted));
