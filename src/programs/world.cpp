@@ -249,7 +249,7 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
   const Tick end = history_.has_begun() ? now() : 0;
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{
-      .at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_), .is_whole = is_whole});
+      .at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
   if (is_whole) checks_.conclude();
   found_.unjudged_steps =

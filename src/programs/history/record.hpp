@@ -266,7 +266,7 @@ struct PhaseChange {
   Phase phase;
   Tick until = kNever;   ///< of a wait whose length is fixed
   Tick calm_since = 0;   ///< at the end: when a fault last acted
-  bool is_whole = true;  ///< at the end: false if the run was broken off, so that lacks mean nothing
+  
   NodeId writers = 0;    ///< after it: how many nodes take writes in a run without faults
 };
 
