@@ -2,25 +2,19 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <cstddef>
-#include <system_error>
+
+#include "base/units.hpp"
 
 namespace hearsay {
 
 std::optional<Shard> parse_shard(std::string_view text) {
-  const auto read = [](std::string_view digits, std::uint32_t& number) {
-    const char* const end = digits.data() + digits.size();
-    const std::from_chars_result result = std::from_chars(digits.data(), end, number);
-    return result.ec == std::errc() && result.ptr == end;
-  };
   const std::size_t slash = text.find('/');
-  Shard shard;
-  if (slash == std::string_view::npos || !read(text.substr(0, slash), shard.number) ||
-      !read(text.substr(slash + 1), shard.count))
-    return {};
-  if (shard.number < 1 || shard.number > shard.count || shard.count > kMostShards) return {};
-  return shard;
+  if (slash == std::string_view::npos) return {};
+  const auto number = parse_number<std::uint32_t>(text.substr(0, slash));
+  const auto count = parse_number<std::uint32_t>(text.substr(slash + 1));
+  if (!number || !count || *number < 1 || *number > *count || *count > kMostShards) return {};
+  return Shard{*number, *count};
 }
 
 std::string to_string(Shard shard) { return fmt::format("{}/{}", shard.number, shard.count); }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 
 #include "base/unicode.hpp"
@@ -57,13 +56,6 @@ std::optional<Decimal> parse_decimal(std::string_view text) {
   return decimal;
 }
 
-std::optional<Duration> parse_digits(std::string_view digits) {
-  Duration value = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  if (error != std::errc{} || end != digits.data() + digits.size()) return {};
-  return value;
-}
-
 /// The fraction of a unit, if it is a whole number of microseconds.
 std::optional<Duration> fraction_of(Duration unit, std::string_view fraction) {
   constexpr std::size_t kMostDigits = 15;  // more cannot be exact, and would overflow
@@ -77,7 +69,7 @@ std::optional<Duration> fraction_of(Duration unit, std::string_view fraction) {
       divisor *= 10;
     }
   }
-  const std::optional<Duration> numerator = parse_digits(fraction);
+  const std::optional<Duration> numerator = parse_number<Duration>(fraction);
   const bool exact = numerator && *numerator * unit % divisor == 0;
   return exact ? std::optional(*numerator * unit / divisor) : std::nullopt;
 }
@@ -110,16 +102,10 @@ std::string_view take_number(std::string_view& text) {
 std::optional<Duration> span_of_units(std::string_view digits, Duration unit) {
   const std::optional<Decimal> number = parse_decimal(digits);
   if (!number) return {};
-  const std::optional<Duration> whole = parse_digits(number->whole);
+  const std::optional<Duration> whole = parse_number<Duration>(number->whole);
   const std::optional<Duration> rest = fraction_of(unit, number->fraction);
   if (!whole || !rest || *whole > kLongest / unit) return {};
   return *whole * unit + *rest;
-}
-
-std::optional<double> parse_real(const std::string& digits) {
-  double number = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  return error == std::errc{} ? std::optional(number) : std::nullopt;
 }
 
 }  // namespace
@@ -145,7 +131,7 @@ std::optional<double> parse_share(std::string_view text) {
   const std::string_view digits = take_number(text);
   if (!parse_decimal(digits) || (!text.empty() && text != "%")) return {};
   // Shifting the text, not dividing the number, makes "0.1%" the very double that 0.001 is.
-  const std::optional<double> share = parse_real(std::string(digits) + (text.empty() ? "" : "e-2"));
+  const std::optional<double> share = parse_number<double>(std::string(digits) + (text.empty() ? "" : "e-2"));
   return share && *share <= 1 ? share : std::nullopt;
 }
 
@@ -153,7 +139,7 @@ std::optional<double> parse_rate(std::string_view text) {
   const std::string_view digits = take_number(text);
   if (!parse_decimal(digits) || !text.starts_with('/')) return {};
   const std::optional<Duration> unit = unit_named(after_space(text.substr(1)));
-  const std::optional<double> number = parse_real(std::string(digits));
+  const std::optional<double> number = parse_number<double>(std::string(digits));
   if (!unit || !number) return {};
   return *number / (static_cast<double>(*unit) / kSecond);
 }

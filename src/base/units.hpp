@@ -3,6 +3,7 @@
 // How durations, shares and rates are written. Shared by the scenario reader, the grammar of expectations and
 // the command line.
 
+#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,14 @@
 #include "base/time.hpp"
 
 namespace hearsay {
+
+/// The number that all of `text` is, as std::from_chars reads it. Nothing for any other text.
+template <typename Number>
+std::optional<Number> parse_number(std::string_view text) {
+  Number number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
 
 /// "250us", "1.5s", "2m": a decimal number and a unit of us, ms, s, m, h; a whole number of microseconds
 /// from 0 to kLongest. Also as people type it: "1.5 sec", "2 Minutes", "1m30s". Nothing for any other text.

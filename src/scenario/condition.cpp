@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -218,12 +217,8 @@ Comparison read_comparison(Cursor& cursor, bool of_rate) {
 }
 
 std::optional<double> parse_plain_number(std::string_view text) {
-  double value = 0;
-  const auto [end, error] =
-      std::from_chars(text.data(), text.data() + text.size(), value, std::chars_format::fixed);
   const bool plain = text.find_first_not_of("0123456789.") == std::string_view::npos;
-  if (!plain || error != std::errc{} || end != text.data() + text.size()) return {};
-  return value;
+  return plain ? parse_number<double>(text) : std::nullopt;
 }
 
 std::optional<double> parse_count(std::string_view text) {

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/text.hpp"
+#include "base/units.hpp"
 #include "scenario/types.hpp"
 #include "scenario/words.hpp"
 
@@ -28,13 +29,7 @@ std::string allowed_of(Selects what) {
 /// Digits alone, at most a node id.
 std::optional<NodeId> parse_id(std::string_view text) {
   constexpr std::size_t kMostDigits = 9;
-  if (text.empty() || text.size() > kMostDigits) return {};
-  NodeId id = 0;
-  for (const char digit : text) {
-    if (digit < '0' || digit > '9') return {};
-    id = id * 10 + static_cast<NodeId>(digit - '0');
-  }
-  return id;
+  return text.size() <= kMostDigits ? parse_number<NodeId>(text) : std::nullopt;
 }
 
 std::optional<NodeRange> parse_range(std::string_view text) {

@@ -1,25 +1,17 @@
 #include "scenario/spelling.hpp"
 
-#include <charconv>
 #include <cmath>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::scenario {
 namespace {
-
-template <typename Number>
-std::optional<Number> number_in(std::string_view text) {
-  Number number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
 
 void trim(Node& node) {
   if (auto* text = std::get_if<Text>(&node.value)) text->text = std::string(trimmed(text->text));
@@ -34,9 +26,9 @@ void unquote(Node& node) {
       node.value = static_cast<std::int64_t>(*real);
   } else if (const auto* text = node.as<Text>()) {
     const std::string word = lower_case(text->text);
-    if (const auto whole = number_in<std::int64_t>(word))
+    if (const auto whole = parse_number<std::int64_t>(word))
       node.value = *whole;
-    else if (const auto number = number_in<double>(word))
+    else if (const auto number = parse_number<double>(word))
       node.value = *number;
     else if (word == "true" || word == "false")
       node.value = word == "true";

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "models/control/json_tree.hpp"
 #include "models/control/replies.hpp"
@@ -307,9 +307,8 @@ Response Api::replace_faults(std::string_view body) {
 
 Response Api::act_on_node(std::string_view id, std::string_view verb, std::string_view body) {
   const NodeId nodes = scenario_.cluster.nodes;
-  NodeId node = nodes;
-  const auto [end, wrong] = std::from_chars(id.data(), id.data() + id.size(), node);
-  if (wrong != std::errc() || end != id.data() + id.size() || node >= nodes)
+  const NodeId node = parse_number<NodeId>(id).value_or(nodes);
+  if (node >= nodes)
     return error(404, "there is no such node", id, fmt::format("a node from 0 to {}", nodes - 1));
   for (const Verb& known : kVerbs) {
     if (known.name != verb) continue;

@@ -1,8 +1,8 @@
-#include <charconv>
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/units.hpp"
 #include "models/wire/body.hpp"
 
 namespace hearsay::wire {
@@ -15,11 +15,9 @@ constexpr std::string_view kWhiteSpace = " \t\r\n\v\f";
 std::optional<Version> version_of(std::string_view text) {
   const std::size_t first = text.find_first_not_of(kWhiteSpace);
   if (first == std::string_view::npos) return std::nullopt;
-  const char* const end = text.data() + text.find_last_not_of(kWhiteSpace) + 1;
-  Version version = 0;
-  const auto [stop, error] = std::from_chars(text.data() + first, end, version);
-  if (error != std::errc() || stop != end || version < 1) return std::nullopt;
-  return version;
+  const auto version =
+      parse_number<Version>(text.substr(first, text.find_last_not_of(kWhiteSpace) + 1 - first));
+  return version && *version >= 1 ? version : std::nullopt;
 }
 
 bool is_version(const json& value) {
