@@ -21,7 +21,6 @@ class Bits {
   void set(std::size_t i) { words_[i / 64] |= std::uint64_t{1} << (i % 64); }
   void set_if(bool wanted, std::size_t i) { words_[i / 64] |= std::uint64_t{wanted} << (i % 64); }
   bool empty() const { return words_.empty(); }  ///< its size is 0
-  const std::uint64_t* words() const { return words_.data(); }
   void clear(std::size_t i) { words_[i / 64] &= ~(std::uint64_t{1} << (i % 64)); }
 
  private:

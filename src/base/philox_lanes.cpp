@@ -70,8 +70,6 @@ std::array<std::uint32_t, 4> philox(std::uint64_t key, std::array<std::uint32_t,
   return std::bit_cast<std::array<std::uint32_t, 4>>(words);
 }
 
-bool philox_in_lanes() { return has_avx2(); }
-
 HEARSAY_AVX2 std::size_t philox_lanes(std::uint64_t key, std::size_t count, const std::uint32_t* a,
                                       const std::uint32_t* b, std::uint32_t c, std::uint32_t d,
                                       const std::array<std::uint32_t*, 4>& into) {
@@ -101,8 +99,6 @@ std::array<std::uint32_t, 4> philox(std::uint64_t key, std::array<std::uint32_t,
   const philox4x32_ctr_t drawn = philox4x32(words, halves);
   return {drawn.v[0], drawn.v[1], drawn.v[2], drawn.v[3]};
 }
-
-bool philox_in_lanes() { return false; }
 
 std::size_t philox_lanes(std::uint64_t, std::size_t, const std::uint32_t*, const std::uint32_t*,
                          std::uint32_t, std::uint32_t, const std::array<std::uint32_t*, 4>&) {

@@ -5,6 +5,7 @@
 #include <bit>
 #include <cmath>
 
+#include "base/avx2.hpp"
 #include "base/philox_lanes.hpp"
 #include "base/uniform_lanes.hpp"
 
@@ -33,7 +34,7 @@ Key Key::with(std::uint64_t part) const { return Key(xxh64(part, value_)); }
 void Key::blocks(std::size_t count, const std::uint32_t* a, const std::uint32_t* b, std::uint32_t c,
                  std::uint32_t d, const std::array<std::uint32_t*, 4>& into) const {
   std::size_t i = 0;
-  if (count > 1 && philox_in_lanes()) i = philox_lanes(value_, count, a, b, c, d, into);
+  if (count > 1 && has_avx2()) i = philox_lanes(value_, count, a, b, c, d, into);
   for (; i < count; ++i) {
     const Block drawn = block(a[i], b[i], c, d);
     for (std::size_t word = 0; word < 4; ++word)

@@ -116,9 +116,7 @@ std::string shell_word(const std::string& text) {
 }
 
 void fail(Location where, std::string what) {
-  std::vector<Problem> problems;
-  problems.push_back({std::move(where), std::move(what)});
-  throw InputError(std::move(problems));
+  throw InputError(std::vector<Problem>{{std::move(where), std::move(what)}});
 }
 
 bool continues_log_line(std::string_view line) {
