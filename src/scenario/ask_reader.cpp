@@ -16,32 +16,19 @@ namespace {
 constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
 
 ValueType<std::string> any_text(std::string_view example) {
-  const std::string allowed = fmt::format("a string, such as {}", example);
-  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
-            const Text* text = node.as<Text>();
-            if (text == nullptr) return {{}, mismatch(allowed, node)};
-            return {text->text, {}};
-          }};
+  return text_that(fmt::format("a string, such as {}", example), [](std::string_view) { return true; });
 }
 
 ValueType<std::string> request_line() {
-  const std::string allowed = R"(a method and a path, such as "GET /versions")";
-  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
-            static const Pattern form(R"(^[A-Z]+ /[^\x00-\x20\x7f]*$)");
-            const Text* text = node.as<Text>();
-            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
-            return {text->text, {}};
-          }};
+  static const Pattern form(R"(^[A-Z]+ /[^\x00-\x20\x7f]*$)");
+  return text_that(R"(a method and a path, such as "GET /versions")",
+                   [](std::string_view text) { return form.is_in(text); });
 }
 
 ValueType<std::string> json_pointer() {
-  const std::string allowed = R"(a JSON pointer, such as "/items")";
-  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
-            static const Pattern form(R"(^(/([^~]|~[01])*)?$)");
-            const Text* text = node.as<Text>();
-            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
-            return {text->text, {}};
-          }};
+  static const Pattern form(R"(^(/([^~]|~[01])*)?$)");
+  return text_that(R"(a JSON pointer, such as "/items")",
+                   [](std::string_view text) { return form.is_in(text); });
 }
 
 /// Reads one request, such as `write` or an action.

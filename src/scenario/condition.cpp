@@ -87,44 +87,21 @@ std::vector<MetricName> metrics_with(std::span<const Figure* const> figures) {
   return all;
 }
 
-struct FieldName {
-  std::string_view name;
-};
+constexpr std::array<std::string_view, 12> kFieldsOfMessages = {
+    "sent",    "delivered", "dropped", "failed", "in_flight",   "duplicated",
+    "delayed", "rejected",  "foreign", "bytes",  "per_version", "redundancy"};
+constexpr std::array<std::string_view, 2> kFieldsOfFaults = {"hit", "eligible"};
+constexpr std::array<std::string_view, 3> kFieldsOfStaleness = {"p50", "p99", "max"};
 
-constexpr std::array<FieldName, 12> kFieldsOfMessages = {{{"sent"},
-                                                          {"delivered"},
-                                                          {"dropped"},
-                                                          {"failed"},
-                                                          {"in_flight"},
-                                                          {"duplicated"},
-                                                          {"delayed"},
-                                                          {"rejected"},
-                                                          {"foreign"},
-                                                          {"bytes"},
-                                                          {"per_version"},
-                                                          {"redundancy"}}};
-constexpr std::array<FieldName, 2> kFieldsOfFaults = {{{"hit"}, {"eligible"}}};
-constexpr std::array<FieldName, 3> kFieldsOfStaleness = {{{"p50"}, {"p99"}, {"max"}}};
-
-template <typename Named>
-Names names_in(const Named& table) {
-  Names words;
-  for (const auto& entry : table) words.push_back(entry.name);
-  return words;
-}
-
-/// Reads a name and returns its entry in `table`. Errors call it a `kind`.
-template <typename Named>
-const auto& take_name(Cursor& cursor, const Named& table, std::string_view kind) {
+/// Reads one of the `allowed` names and returns it. Errors call it a `kind`.
+std::string_view take_name(Cursor& cursor, std::span<const std::string_view> allowed, std::string_view kind) {
+  const Names known(allowed.begin(), allowed.end());
   const std::string_view word = cursor.until(". \t\r\n(<>=");
-  if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, listed(names_in(table), "or")));
-  const auto found =
-      std::find_if(table.begin(), table.end(), [&](const auto& entry) { return entry.name == word; });
-  if (found == table.end()) {
-    cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), hint_for(word, names_in(table))));
-  }
+  if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, listed(known, "or")));
+  if (std::ranges::count(known, word) == 0)
+    cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), hint_for(word, known)));
   cursor.advance(word.size());
-  return *found;
+  return word;
 }
 
 /// 0.99 for "p99". Nothing if the word is not a quantile.
@@ -154,7 +131,7 @@ void read_fault(Cursor& cursor, Condition& condition, const std::vector<std::str
   condition.fault = name;
   cursor.advance(name.size());
   if (!cursor.take(".")) cursor.expected(".hit or .eligible");
-  condition.field = take_name(cursor, kFieldsOfFaults, "field").name;
+  condition.field = take_name(cursor, kFieldsOfFaults, "field");
 }
 
 void read_within(Cursor& cursor, Condition& condition) {
@@ -173,7 +150,8 @@ void read_within(Cursor& cursor, Condition& condition) {
 void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   if (word.find('.') != std::string_view::npos) return;
-  const auto meant = std::ranges::find(metrics, word_meant(word, names_in(metrics)), &MetricName::name);
+  const auto meant =
+      std::ranges::find(metrics, word_meant(word, names_of(metrics, &MetricName::name)), &MetricName::name);
   if (meant != metrics.end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
 }
@@ -181,17 +159,17 @@ void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics
 void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::string>& faults,
                  const std::vector<MetricName>& metrics) {
   refuse_without_field(cursor, metrics);
-  const MetricName& metric = take_name(cursor, metrics, "metric");
+  const std::string_view name = take_name(cursor, names_of(metrics, &MetricName::name), "metric");
+  const MetricName& metric = *std::ranges::find(metrics, name, &MetricName::name);
   condition.metric = metric.metric;
   condition.figure = metric.figure;
   if (!metric.example.empty() && !cursor.take("."))
     cursor.expected(fmt::format("a field, as in {},", quote(metric.example)));
   if (condition.metric == Metric::commit_latency) read_latency_field(cursor, condition);
   if (condition.metric == Metric::messages) {
-    condition.field = take_name(cursor, kFieldsOfMessages, "field").name;
+    condition.field = take_name(cursor, kFieldsOfMessages, "field");
   }
-  if (condition.metric == Metric::staleness)
-    condition.field = take_name(cursor, kFieldsOfStaleness, "field").name;
+  if (condition.metric == Metric::staleness) condition.field = take_name(cursor, kFieldsOfStaleness, "field");
   if (condition.metric == Metric::fault) read_fault(cursor, condition, faults);
   if (condition.metric == Metric::commit_rate && cursor.take("(")) read_within(cursor, condition);
 }

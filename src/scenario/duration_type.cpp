@@ -10,6 +10,7 @@
 #include "base/units.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/types.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -19,10 +20,12 @@ using Shape = DurationModel::Shape;
 constexpr std::string_view kDurations = "unit us, ms, s, m or h; at most 1000h";
 constexpr Duration kMostMean = kHour;
 
-constexpr std::array<std::pair<std::string_view, Shape>, 4> kShapes = {{{"normal", Shape::normal},
-                                                                        {"lognormal", Shape::lognormal},
-                                                                        {"exponential", Shape::exponential},
-                                                                        {"pareto", Shape::pareto}}};
+using NamedShape = std::pair<std::string_view, Shape>;
+
+constexpr std::array<NamedShape, 4> kShapes = {{{"normal", Shape::normal},
+                                                {"lognormal", Shape::lognormal},
+                                                {"exponential", Shape::exponential},
+                                                {"pareto", Shape::pareto}}};
 
 /// A bare number is the likeliest slip, so its error says what it lacks.
 bool is_bare_number(const Node& node) {
@@ -54,17 +57,9 @@ std::optional<DurationModel> parse_uniform(std::string_view text) {
 }
 
 ValueType<Shape> shape() {
-  std::vector<std::string_view> names;
-  names.reserve(std::size(kShapes));
-  for (const auto& [name, shape] : kShapes) names.push_back(name);
-  ValueType<std::string> named = choice(std::move(names));
-  return {named.allowed, [read = std::move(named.read)](const Node& node) -> Reading<Shape> {
-            Reading<std::string> reading = read(node);
-            if (!reading.value) return {{}, std::move(reading.why)};
-            return {std::find_if(kShapes.begin(), kShapes.end(), [&](const auto& known) {
-                      return known.first == *reading.value;
-                    })->second};
-          }};
+  return converted<Shape>(choice(names_of(kShapes, &NamedShape::first)), [](std::string_view name) {
+    return std::ranges::find(kShapes, name, &NamedShape::first)->second;
+  });
 }
 
 /// Reads a table { distribution, mean, jitter, min, max }.

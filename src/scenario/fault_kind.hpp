@@ -38,6 +38,8 @@ struct FaultKind {
 
   /// See Fault::changes_cluster; null: no fault of this kind does.
   bool (*changes_cluster)(const Fault& fault) = nullptr;
+
+  std::string_view name() const { return declaration.name; }
 };
 
 /// For `check`: finds an error unless exactly one of `parameters` is there, as a value or as a ramp.

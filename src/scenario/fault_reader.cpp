@@ -14,15 +14,13 @@
 #include "scenario/phase.hpp"
 #include "scenario/ramp_reader.hpp"
 #include "scenario/window_reader.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
-std::vector<std::string_view> names_of(const std::vector<FaultKind>& kinds) {
-  std::vector<std::string_view> names;
-  names.reserve(kinds.size());
-  for (const FaultKind& kind : kinds) names.push_back(kind.declaration.name);
-  return names;
+ValueType<std::string> fault_name() {
+  return text_that("1 to 64 letters, digits, spaces, - and _, such as \"bad wifi\"", is_name);
 }
 
 /// `fault "wifi"`, or `fault 2` (from 1) for one without a name.
@@ -48,10 +46,8 @@ class FaultReader {
   Fault read() {
     const std::size_t before = problems_.size();
     if (fields_.require("name", fault_name(), fault_.name)) refuse_names_of_phases();
-    fields_.require("kind", choice(names_of(context_.kinds)), fault_.kind);
-    const auto kind = std::find_if(context_.kinds.begin(), context_.kinds.end(), [&](const FaultKind& known) {
-      return known.declaration.name == fault_.kind;
-    });
+    fields_.require("kind", choice(names_of(context_.kinds, &FaultKind::name)), fault_.kind);
+    const auto kind = std::ranges::find(context_.kinds, fault_.kind, &FaultKind::name);
     if (kind == context_.kinds.end()) {
       read_window(true);
       fields_.accept_others();

@@ -9,17 +9,10 @@
 #include "base/unicode.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/settings.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
-
-template <typename Named>
-std::vector<std::string_view> names_of(const std::vector<Named>& all) {
-  std::vector<std::string_view> names;
-  names.reserve(all.size());
-  for (const Named& each : all) names.push_back(each.name);
-  return names;
-}
 
 template <typename Named>
 const Named* find(const std::vector<Named>& all, std::string_view name) {
@@ -52,7 +45,8 @@ Gossip read_gossip(Fields fields, const Known& known, const Members& members) {
   Gossip gossip;
   std::string like;
   const bool has_like = fields.find("like") != nullptr;
-  if (has_like && !fields.read("like", choice(names_of(known.presets)), like)) fields.accept_others();
+  if (has_like && !fields.read("like", choice(names_of(known.presets, &Preset::name)), like))
+    fields.accept_others();
   const Preset* preset = find(known.presets, like);
   if (preset != nullptr) gossip.protocol = preset->protocol;
   const Member* written = fields.find("protocol");
@@ -60,7 +54,8 @@ Gossip read_gossip(Fields fields, const Known& known, const Members& members) {
     fields.refuse(*written, "cannot be combined with \"like\": remove one of them");
   else if (const Preset* meant = preset_meant(written, known))
     fields.refuse(*written, "names a program, not a protocol; write like = " + quote(meant->name));
-  else if (written != nullptr && !fields.read("protocol", choice(names_of(known.protocols)), gossip.protocol))
+  else if (written != nullptr &&
+           !fields.read("protocol", choice(names_of(known.protocols, &Declaration::name)), gossip.protocol))
     fields.accept_others();
   if (const Declaration* protocol = find(known.protocols, gossip.protocol))
     for (const Parameter& parameter : protocol->parameters)

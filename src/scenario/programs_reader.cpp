@@ -14,17 +14,14 @@
 #include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
 #include "scenario/values_reader.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
 ValueType<std::string> absolute_path() {
-  const std::string allowed = R"(an absolute path, such as "/proc/self/stat")";
-  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
-            const Text* const text = node.as<Text>();
-            if (text == nullptr || !text->text.starts_with('/')) return {{}, mismatch(allowed, node)};
-            return {text->text, {}};
-          }};
+  return text_that(R"(an absolute path, such as "/proc/self/stat")",
+                   [](std::string_view text) { return text.starts_with('/'); });
 }
 
 constexpr Duration kServersStartWithin = 60 * kSecond;
@@ -93,9 +90,6 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
     top.refuse(*nodes, "does not work with `up`, which cannot run programs");
     return programs;
   }
-  std::vector<std::string_view> workloads;
-  workloads.reserve(known.workloads.size());
-  for (const KnownWorkload& workload : known.workloads) workloads.push_back(workload.name);
   std::string speaks;
   Group own = read_service(fields, problems);
   programs.command = std::move(own.command);
@@ -103,7 +97,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   programs.environment = std::move(own.environment);
   programs.values = std::move(own.values);
   fields.read("speaks", choice({"maelstrom"}), speaks);
-  fields.read("workload", choice(workloads), programs.workload);
+  fields.read("workload", choice(names_of(known.workloads, &KnownWorkload::name)), programs.workload);
   fields.read("topology", choice({"grid", "line", "tree2", "tree3", "tree4", "total"}), programs.topology);
   fields.read("time", choice({"virtual", "real"}), programs.time);
   fields.read("logs", plain_text("logs"), programs.logs);

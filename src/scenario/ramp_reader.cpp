@@ -20,12 +20,7 @@ const Parameter& parameter_of(const FaultKind& kind, std::string_view name) {
 /// A share, or microseconds.
 ValueType<double> strength(bool is_share) {
   if (is_share) return share();
-  ValueType<Duration> span = duration(0, "50ms");
-  return {span.allowed, [read = std::move(span.read)](const Node& node) -> Reading<double> {
-            Reading<Duration> reading = read(node);
-            if (!reading.value) return {{}, std::move(reading.why)};
-            return {static_cast<double>(*reading.value)};
-          }};
+  return converted<double>(duration(0, "50ms"), [](Duration span) { return static_cast<double>(span); });
 }
 
 class RampReader {

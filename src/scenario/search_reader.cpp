@@ -4,16 +4,15 @@
 #include <string_view>
 
 #include "scenario/types.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
 ValueType<std::vector<std::string>> list_of_kinds(const Known& known) {
-  std::vector<std::string_view> names;
-  names.reserve(known.faults.size());
-  for (const FaultKind& kind : known.faults) names.push_back(kind.declaration.name);
+  const ValueType<std::string> kind = choice(names_of(known.faults, &FaultKind::name));
   const std::string allowed = R"(a list of kinds of fault, such as ["power-off"])";
-  return {allowed, [allowed, kind = choice(names)](const Node& node) -> Reading<std::vector<std::string>> {
+  return {allowed, [allowed, kind](const Node& node) -> Reading<std::vector<std::string>> {
             const Array* const list = node.as<Array>();
             if (list == nullptr) return {{}, mismatch(allowed, node)};
             std::vector<std::string> all;

@@ -133,8 +133,7 @@ class SelectorReader {
   std::string meant(const Node& node) const {
     const auto* text = node.as<Text>();
     if (text == nullptr || what_ == Selects::group) return "";
-    std::vector<std::string_view> names;
-    for (const auto& [name, group] : members_.groups) names.push_back(name);
+    const std::vector<std::string_view> names = names_of(members_.groups, &Groups::value_type::first);
     const std::string_view likely = word_meant(text->text, names);
     if (!likely.empty()) return fmt::format("; did you mean {}?", quote(likely));
     return names.empty() ? "" : "; known groups: " + listed(names, "and");
@@ -167,9 +166,7 @@ class SelectorReader {
   }
 
   Result role(const Table& table) const {
-    std::vector<std::string_view> names;
-    names.reserve(members_.roles.size());
-    for (const auto& [name, names_a_node] : members_.roles) names.emplace_back(name);
+    const auto names = names_of(members_.roles, &decltype(Members::roles)::value_type::first);
     if (names.empty())
       return refuse("cannot have a role: that needs [nodes.roles], and only the nodes of a fault have one");
     const Reading<std::string> name = choice(names).read(table.find("role")->node);

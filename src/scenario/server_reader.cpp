@@ -13,6 +13,7 @@
 #include "scenario/deployment_reader.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -28,9 +29,7 @@ void read_operations(Fields& nodes, Server& server, std::vector<Problem>& proble
   if (remove) server.actions.emplace(kRemove, *remove);
   const std::size_t before = problems.size();
   server.roles = read_asks("role", "primary", nodes, "roles", problems);
-  std::vector<std::string_view> roles;
-  roles.reserve(server.roles.size());
-  for (const auto& [name, role] : server.roles) roles.emplace_back(name);
+  const std::vector<std::string_view> roles = names_of(server.roles, &Asks::value_type::first);
   for (const auto& [name, action] : server.actions)
     if (!action.role.empty() && !server.roles.contains(action.role) && problems.size() == before)
       problems.push_back(

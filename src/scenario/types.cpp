@@ -51,6 +51,34 @@ ValueType<double> number_within(const std::string& allowed, double least, double
   });
 }
 
+/// From 1; may have a fraction.
+ValueType<double> number() {
+  constexpr double kMost = 1e9;
+  return number_within("a number from 1 to 1000000000, such as 2.5", 1, kMost, no_text);
+}
+
+/// From 0.01 to 100.
+ValueType<double> factor() {
+  constexpr double kMost = 100;
+  return number_within("a factor from 0.01 to 100, such as 1.5", 1 / kMost, kMost, no_text);
+}
+
+/// "2/s", "30/m", "5/h", or a number, per second: from 0.001/h to 10^9/s.
+ValueType<double> rate() {
+  constexpr double kMost = 1e9;
+  constexpr double kLeast = 0.001 / 3600;
+  return number_within(
+      "a rate from 0.001/h to 1000000000/s, such as \"2/s\", \"30/m\", \"5/h\" or 2, a number per second",
+      kLeast, kMost, parse_rate);
+}
+
+/// Makes a type of Value from a type of T. Its values hold the alternative `As`.
+template <typename As, typename T>
+ValueType<Value> as_value(ValueType<T> type) {
+  return converted<Value>(std::move(type),
+                          [](T value) { return Value(std::in_place_type<As>, std::move(value)); });
+}
+
 /// The default, or 3 if there is none or a smaller one.
 std::int64_t example_of(const Parameter& parameter) {
   std::int64_t fallback = 0;
@@ -131,24 +159,6 @@ ValueType<double> share() {
   return number_within("a share from 0 to 1, such as \"30%\" or 0.3", 0, 1, parse_share);
 }
 
-ValueType<double> number() {
-  constexpr double kMost = 1e9;
-  return number_within("a number from 1 to 1000000000, such as 2.5", 1, kMost, no_text);
-}
-
-ValueType<double> factor() {
-  constexpr double kMost = 100;
-  return number_within("a factor from 0.01 to 100, such as 1.5", 1 / kMost, kMost, no_text);
-}
-
-ValueType<double> rate() {
-  constexpr double kMost = 1e9;
-  constexpr double kLeast = 0.001 / 3600;
-  return number_within(
-      "a rate from 0.001/h to 1000000000/s, such as \"2/s\", \"30/m\", \"5/h\" or 2, a number per second",
-      kLeast, kMost, parse_rate);
-}
-
 ValueType<bool> yes_or_no() {
   return type_of<bool>("true or false", [](const Node& node) -> std::optional<bool> {
     const auto* value = node.as<bool>();
@@ -179,21 +189,14 @@ ValueType<Text> placed_text(std::string_view example) {
 }
 
 ValueType<std::string> plain_text(std::string_view example) {
-  ValueType<Text> placed = placed_text(example);
-  return {placed.allowed, [read = std::move(placed.read)](const Node& node) -> Reading<std::string> {
-            Reading<Text> reading = read(node);
-            if (!reading.value) return {{}, std::move(reading.why)};
-            return {std::move(reading.value->text), {}};
-          }};
+  return converted<std::string>(placed_text(example), [](Text placed) { return std::move(placed.text); });
 }
 
-ValueType<std::string> fault_name() {
-  return type_of<std::string>("1 to 64 letters, digits, spaces, - and _, such as \"bad wifi\"",
-                              [](const Node& node) -> std::optional<std::string> {
-                                const auto* text = node.as<Text>();
-                                if (text == nullptr || !is_name(text->text)) return {};
-                                return text->text;
-                              });
+ValueType<std::string> text_that(const std::string& allowed, bool (*is_right)(std::string_view text)) {
+  return type_of<std::string>(allowed, [is_right](const Node& node) {
+    const auto* text = node.as<Text>();
+    return text != nullptr && is_right(text->text) ? std::optional(text->text) : std::nullopt;
+  });
 }
 
 ValueType<std::string> regular_expression() {

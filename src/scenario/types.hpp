@@ -35,6 +35,16 @@ struct ValueType {
 /// `must be {allowed}, not {what the node holds}`.
 std::string mismatch(std::string_view allowed, const Node& node);
 
+/// The type whose values are those of `type`, changed by `convert`.
+template <typename To, typename From, typename Convert>
+ValueType<To> converted(ValueType<From> type, Convert convert) {
+  return {type.allowed, [read = std::move(type.read), convert](const Node& node) -> Reading<To> {
+            Reading<From> reading = read(node);
+            if (!reading.value) return {{}, std::move(reading.why), std::move(reading.inside)};
+            return {convert(*std::move(reading.value))};
+          }};
+}
+
 /// From `least` to `most`.
 ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example);
 
@@ -48,19 +58,13 @@ ValueType<DurationModel> duration_model();
 /// "30%", 0.3, or 0 and 1: from 0 to 1.
 ValueType<double> share();
 
-/// From 1; may have a fraction.
-ValueType<double> number();
-
-/// From 0.01 to 100.
-ValueType<double> factor();
-
-/// "2/s", "30/m", "5/h", or a number, per second: from 0.001/h to 10^9/s.
-ValueType<double> rate();
-
 /// true or false.
 ValueType<bool> yes_or_no();
 
 ValueType<std::string> choice(std::vector<std::string_view> words);
+
+/// A text for which `is_right` holds.
+ValueType<std::string> text_that(const std::string& allowed, bool (*is_right)(std::string_view text));
 
 /// Not empty, no control characters, so at most one line.
 ValueType<std::string> plain_text(std::string_view example);
@@ -74,7 +78,6 @@ ValueType<Text> placed_text(std::string_view example);
 /// 1 to 64 letters, digits, spaces, - and _: the name of a fault or a group. All visible characters
 /// outside ASCII count as letters.
 bool is_name(std::string_view text);
-ValueType<std::string> fault_name();
 
 /// Where a selector stands: in a fault, in [[network.group]], in [cluster.groups].
 enum class Selects { senders, receivers, nodes, side, latencies, group };
@@ -95,16 +98,6 @@ ValueType<Selector> selector(Selects what, const Members& members);
 /// [A, B], or pairs [[A, B], [C, D]]: an array that has only arrays is a list of pairs. `what` is `latencies`
 /// or `side`. With `side`, no node is on both sides, and only the second side may be "*", all others.
 ValueType<std::vector<Sides>> sides(Selects what, const Members& members);
-
-/// Makes a type of Value from a type of T. Its values hold the alternative `As`.
-template <typename As, typename T>
-ValueType<Value> as_value(ValueType<T> type) {
-  return {type.allowed, [read = std::move(type.read)](const Node& node) -> Reading<Value> {
-            Reading<T> reading = read(node);
-            if (!reading.value) return {{}, std::move(reading.why), std::move(reading.inside)};
-            return {Value(std::in_place_type<As>, *std::move(reading.value)), {}};
-          }};
-}
 
 /// What `parameter` may hold in the cluster of `members`, which must outlive the type.
 ValueType<Value> value_of(const Parameter& parameter, const Members& members);

@@ -2,11 +2,21 @@
 
 // What people mean by a word that scenarios do not have.
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace hearsay::scenario {
+
+/// The name of each of `all`, in their order. `name_of` returns a view of it, or a reference.
+template <typename All, typename NameOf>
+std::vector<std::string_view> names_of(const All& all, NameOf name_of) {
+  std::vector<std::string_view> names;
+  names.reserve(all.size());
+  for (const auto& each : all) names.emplace_back(std::invoke(name_of, each));
+  return names;
+}
 
 /// The full name of a key that people often write without its table: "gossip.fanout" for "fanout". Empty for
 /// other keys.
