@@ -39,10 +39,8 @@ Node node_of_ids(const Selector& selector) {
 Node node_of_sides(const std::vector<Sides>& all) {
   Array pairs;
   for (const Sides& sides : all) pairs.push_back({{}, Array{node_of(sides.a), node_of(sides.b)}});
-  const auto is_array = [](const Node& side) { return side.as<Array>() != nullptr; };
-  return pairs.size() == 1 && !std::ranges::all_of(*pairs.front().as<Array>(), is_array)
-             ? pairs.front()
-             : Node{{}, std::move(pairs)};
+  return pairs.size() == 1 && !pairs.front().is_array_of<Array>() ? pairs.front()
+                                                                  : Node{{}, std::move(pairs)};
 }
 
 struct NodeOfValue {

@@ -35,10 +35,7 @@ std::span<Node> Fields::tables(std::string_view key, std::string_view path) {
   Member* member = find(key);
   if (member == nullptr) return {};
   Array* array = std::get_if<Array>(&member->node.value);
-  const bool right = array != nullptr && std::all_of(array->begin(), array->end(), [](const Node& node) {
-                       return node.as<Table>() != nullptr;
-                     });
-  if (right) return *array;
+  if (array != nullptr && (array->empty() || member->node.is_array_of<Table>())) return *array;
   refuse(*member, fmt::format("must be an array of tables, each written [[{}]], not {}", path,
                               describe(member->node)));
   return {};

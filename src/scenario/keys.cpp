@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "scenario/load.hpp"
@@ -30,18 +29,13 @@ std::string value_text(const Node& node) {
   return "{" + inside + "}";
 }
 
-bool of_tables(const Array& array) {
-  return !array.empty() && std::all_of(array.begin(), array.end(),
-                                       [](const Node& node) { return node.as<Table>() != nullptr; });
-}
-
 void collect(const Table& table, const std::string& prefix, Keys& keys);
 
 void collect(const Node& node, const std::string& key, Keys& keys) {
   if (const auto* table = node.as<Table>(); table != nullptr && !table->members.empty())
     return collect(*table, key + ".", keys);
   const auto* array = node.as<Array>();
-  if (array == nullptr || !of_tables(*array)) {
+  if (!node.is_array_of<Table>()) {
     keys[key] = value_text(node);
     return;
   }

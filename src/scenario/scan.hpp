@@ -6,7 +6,6 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <tuple>
 
 #include "base/errors.hpp"
 
@@ -17,9 +16,7 @@ struct Position {
   unsigned line = 1;
   unsigned column = 1;
 
-  friend bool operator<(const Position& a, const Position& b) {
-    return std::tie(a.line, a.column) < std::tie(b.line, b.column);
-  }
+  friend auto operator<=>(const Position&, const Position&) = default;
 };
 
 /// Where the text of each """…""" and '''…''' begins, by the place of its opening quotes.

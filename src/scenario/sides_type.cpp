@@ -10,13 +10,10 @@ namespace hearsay::scenario {
 namespace {
 
 constexpr std::size_t kMostPairs = 100;
+constexpr std::string_view kTwoSides =
+    "two selectors of nodes, such as [\"0..4\", \"5..9\"], or an array of such pairs";
 
 using SidesRead = Reading<std::vector<Sides>>;
-
-bool all_arrays(const Array& array) {
-  return !array.empty() && std::all_of(array.begin(), array.end(),
-                                       [](const Node& node) { return node.as<Array>() != nullptr; });
-}
 
 /// The first node that is written on both sides.
 std::optional<NodeId> on_both(const Sides& sides) {
@@ -52,21 +49,15 @@ class SidesReader {
  public:
   SidesReader(Selects what, const Members& members) : what_(what), side_(selector(what, members)) {}
 
-  std::string allowed() const {
-    return "two selectors of nodes, such as [\"0..4\", \"5..9\"], or an array of such pairs";
-  }
-
   SidesRead read(const Node& node) const {
     const auto* array = node.as<Array>();
-    if (array == nullptr) return refuse(mismatch(allowed(), node));
-    if (!all_arrays(*array)) {
-      if (array->size() != 2)
-        return refuse(fmt::format("must be {}, not {} selectors", allowed(), array->size()));
-      std::vector<Sides> one(1);
-      const std::string why = pair(*array, one.front());
-      return why.empty() ? SidesRead{std::move(one)} : refuse(why);
-    }
-    return pairs(*array);
+    if (array == nullptr) return refuse(mismatch(kTwoSides, node));
+    if (node.is_array_of<Array>()) return pairs(*array);
+    if (array->size() != 2)
+      return refuse(fmt::format("must be {}, not {} selectors", kTwoSides, array->size()));
+    std::vector<Sides> one(1);
+    const std::string why = pair(*array, one.front());
+    return why.empty() ? SidesRead{std::move(one)} : refuse(why);
   }
 
  private:
@@ -103,7 +94,7 @@ class SidesReader {
 
 ValueType<std::vector<Sides>> sides(Selects what, const Members& members) {
   const SidesReader reader(what, members);
-  return {reader.allowed(), [reader](const Node& node) { return reader.read(node); }};
+  return {std::string(kTwoSides), [reader](const Node& node) { return reader.read(node); }};
 }
 
 }  // namespace hearsay::scenario

@@ -31,40 +31,18 @@ class Converter {
 
  private:
   Node convert(const toml::node& from) const {
-    Node node{place(from.source()), Date{}};
-    switch (from.type()) {
-      case toml::node_type::integer:
-        node.value = from.as_integer()->get();
-        break;
-      case toml::node_type::floating_point:
-        node.value = from.as_floating_point()->get();
-        break;
-      case toml::node_type::boolean:
-        node.value = from.as_boolean()->get();
-        break;
-      case toml::node_type::string:
-        node.value = Text{from.as_string()->get(), first(from.source())};
-        break;
-      case toml::node_type::array:
-        node.value = convert(*from.as_array());
-        break;
-      case toml::node_type::table:
-        node.value = convert(*from.as_table());
-        break;
-      case toml::node_type::date:
-        node.value =
-            Date{text_of(from.as_date()->get()), seconds_of(toml::date_time(from.as_date()->get(), {}))};
-        break;
-      case toml::node_type::date_time:
-        node.value = Date{text_of(from.as_date_time()->get()), seconds_of(from.as_date_time()->get())};
-        break;
-      case toml::node_type::time:
-        node.value = Date{text_of(from.as_time()->get())};
-        break;
-      default:
-        break;
-    }
-    return node;
+    const Location where = place(from.source());
+    if (const auto* whole = from.as_integer()) return {where, whole->get()};
+    if (const auto* real = from.as_floating_point()) return {where, real->get()};
+    if (const auto* truth = from.as_boolean()) return {where, truth->get()};
+    if (const auto* text = from.as_string()) return {where, Text{text->get(), first(from.source())}};
+    if (const auto* array = from.as_array()) return {where, convert(*array)};
+    if (const auto* table = from.as_table()) return {where, convert(*table)};
+    if (const auto* day = from.as_date())
+      return {where, Date{text_of(day->get()), seconds_of(toml::date_time(day->get(), {}))}};
+    if (const auto* both = from.as_date_time())
+      return {where, Date{text_of(both->get()), seconds_of(both->get())}};
+    return {where, Date{text_of(from.as_time()->get())}};
   }
 
   static std::string text_of(const auto& value) {

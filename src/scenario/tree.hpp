@@ -3,6 +3,7 @@
 // What a TOML text says, each key and value with its place. Files that extend each other and settings are
 // merged in this form, so that every error still names the very place it is about.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -54,6 +55,13 @@ struct Node {
   template <typename T>
   const T* as() const {
     return std::get_if<T>(&value);
+  }
+
+  /// Whether it is an array that is not empty, and has only values of type T.
+  template <typename T>
+  bool is_array_of() const {
+    const Array* array = as<Array>();
+    return array != nullptr && !array->empty() && std::ranges::all_of(*array, &Node::as<T>);
   }
 };
 

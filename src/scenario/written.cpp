@@ -64,13 +64,6 @@ struct Write {
 
 std::string written(const Node& node, bool keeps_lines) { return std::visit(Write{keeps_lines}, node.value); }
 
-bool is_tables(const Node& node) {
-  const auto* array = node.as<Array>();
-  return array != nullptr && !array->empty() &&
-         std::all_of(array->begin(), array->end(),
-                     [](const Node& each) { return each.as<Table>() != nullptr; });
-}
-
 std::string lines_of(const Table& table, bool keeps_lines) {
   std::string text;
   for (const Member& member : table.members) text += written(member, keeps_lines) + "\n";
@@ -83,7 +76,7 @@ std::string file_of(const Table& tree, bool keeps_lines) {
   for (const Member& member : tree.members) {
     if (const auto* table = member.node.as<Table>()) {
       sections += fmt::format("\n[{}]\n{}", written_key(member.key), lines_of(*table, keeps_lines));
-    } else if (is_tables(member.node)) {
+    } else if (member.node.is_array_of<Table>()) {
       for (const Node& each : *member.node.as<Array>())
         sections +=
             fmt::format("\n[[{}]]\n{}", written_key(member.key), lines_of(*each.as<Table>(), keeps_lines));
