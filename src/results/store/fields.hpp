@@ -36,6 +36,14 @@ class Bind {
   Statement& statement_;
 };
 
+/// Executes a statement with these values as its parameters.
+template <typename... Values>
+void execute_with(Statement& statement, const Values&... values) {
+  const Bind bind(statement);
+  for_all(bind, values...);
+  statement.execute();
+}
+
 /// Reads fields from the columns of a row, one after the other.
 class Take {
  public:

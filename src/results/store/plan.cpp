@@ -11,6 +11,7 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "results/store/fields.hpp"
 
 namespace hearsay::store {
 namespace {
@@ -56,9 +57,7 @@ std::string shown(const std::string& line) { return line.empty() ? "nothing" : "
 /// The checksum of everything that the results depend on.
 std::string checksum_of(const Plan& plan) {
   Checksum checksum;
-  checksum(plan.program);
-  checksum(plan.scenario);
-  checksum(plan.repeat);
+  for_all(checksum, plan.program, plan.scenario, plan.repeat);
   for (const Settings& row : plan.rows) {
     checksum(row.size());
     for (const Setting& setting : row) checksum(setting.key), checksum(setting.value);
@@ -99,22 +98,14 @@ Stored read_plan(Database& database, Schema schema) {
 
 void write_plan(Database& database, const Plan& plan) {
   Statement insertion = database.prepare("INSERT INTO sweep VALUES (1, ?, ?, ?, ?, ?, ?)");
-  insertion.bind(plan.program);
-  insertion.bind(plan.command);
-  insertion.bind(plan.file);
-  insertion.bind(plan.scenario);
-  insertion.bind(std::int64_t{plan.repeat});
-  const std::string checksum = checksum_of(plan);
-  insertion.bind(checksum);
-  insertion.execute();
+  execute_with(insertion, plan.program, plan.command, plan.file, plan.scenario, plan.repeat,
+               checksum_of(plan));
 }
 
 void write_names(Database& database, const Plan& plan) {
   Statement update =
       database.prepare("UPDATE sweep SET (command, file) = (?1, ?2) WHERE (command, file) IS NOT (?1, ?2)");
-  update.bind(plan.command);
-  update.bind(plan.file);
-  update.execute();
+  execute_with(update, plan.command, plan.file);
 }
 
 void write_rows(Database& database, const Plan& plan, const Stored& stored) {
@@ -122,25 +113,16 @@ void write_rows(Database& database, const Plan& plan, const Stored& stored) {
   for (std::size_t i = 0; i < stored.numbers.size(); ++i) numbers[stored.plan.rows[i]] = stored.numbers[i];
   database.run("DELETE FROM settings; DELETE FROM cells");
   Statement update = database.prepare("UPDATE sweep SET checksum = ?");
-  const std::string checksum = checksum_of(plan);
-  update.bind(checksum);
-  update.execute();
+  execute_with(update, checksum_of(plan));
   Statement row = database.prepare("INSERT INTO cells VALUES (?, ?)");
   Statement setting = database.prepare("INSERT INTO settings VALUES (?, ?, ?, ?)");
   std::int64_t next = stored.numbers.empty() ? 0 : 1 + *std::ranges::max_element(stored.numbers);
   for (std::size_t index = 0; index < plan.rows.size(); ++index) {
     const auto known = numbers.find(plan.rows[index]);
     const std::int64_t number = known != numbers.end() ? known->second : next++;
-    row.bind(number);
-    row.bind(static_cast<std::int64_t>(index));
-    row.execute();
-    for (std::size_t i = 0; i < plan.rows[index].size(); ++i) {
-      setting.bind(number);
-      setting.bind(static_cast<std::int64_t>(i));
-      setting.bind(plan.rows[index][i].key);
-      setting.bind(plan.rows[index][i].value);
-      setting.execute();
-    }
+    execute_with(row, number, index);
+    for (std::size_t i = 0; i < plan.rows[index].size(); ++i)
+      execute_with(setting, number, i, plan.rows[index][i].key, plan.rows[index][i].value);
   }
 }
 

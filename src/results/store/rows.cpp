@@ -126,53 +126,29 @@ void write_versions(Database& database, std::int64_t row, const Outcome& outcome
   }
 }
 
-void write_faults(Database& database, std::int64_t row, const Outcome& outcome) {
-  Writer<Evidence, std::int64_t, std::size_t> faults(database, "faults");
-  Statement times = insertion(database, "fault_times", 4);
-  const Bind bind(times);
-  for (std::size_t fault = 0; fault < outcome.faults.size(); ++fault) {
-    faults.write(outcome.faults[fault], row, fault);
-    const std::vector<Tick>& instants = outcome.faults[fault].times;
-    for (std::size_t i = 0; i < instants.size(); ++i) {
-      bind(row), bind(fault), bind(i), bind(instants[i]);
-      times.execute();
-    }
+/// Writes records whose key is their place in a list.
+template <typename Record>
+void write_list(Database& database, std::string_view table, std::int64_t row,
+                const std::vector<Record>& all) {
+  Writer<Record, std::int64_t, std::size_t> writer(database, table);
+  for (std::size_t i = 0; i < all.size(); ++i) writer.write(all[i], row, i);
+}
+
+/// Writes the list of numbers that each of these records has.
+template <typename Record, typename Number>
+void write_numbers(Database& database, std::string_view table, std::int64_t row,
+                   const std::vector<Record>& all, std::vector<Number> Record::*list) {
+  Statement statement = insertion(database, table, 4);
+  for (std::size_t record = 0; record < all.size(); ++record) {
+    const std::vector<Number>& numbers = all[record].*list;
+    for (std::size_t i = 0; i < numbers.size(); ++i) execute_with(statement, row, record, i, numbers[i]);
   }
-}
-
-void write_phases(Database& database, std::int64_t row, const Outcome& outcome) {
-  Writer<PhaseMessages, std::int64_t, std::size_t> phases(database, "phases");
-  for (std::size_t i = 0; i < outcome.phases.size(); ++i) phases.write(outcome.phases[i], row, i);
-}
-
-void write_facts(Database& database, std::int64_t row, const Outcome& outcome) {
-  Writer<Fact, std::int64_t, std::size_t> facts(database, "facts");
-  for (std::size_t i = 0; i < outcome.facts.size(); ++i) facts.write(outcome.facts[i], row, i);
-}
-
-void write_findings(Database& database, std::int64_t row, const measure::Programs& programs) {
-  Writer<measure::Finding, std::int64_t, std::size_t> findings(database, "findings");
-  for (std::size_t i = 0; i < programs.findings.size(); ++i) findings.write(programs.findings[i], row, i);
 }
 
 void write_figures(Database& database, std::int64_t row, const measure::Programs& programs) {
   Writer<measure::Tally, std::int64_t, std::size_t, std::string> figures(database, "figures");
   for (std::size_t run = 0; run < programs.figures.size(); ++run)
     for (const auto& [name, tally] : programs.figures[run]) figures.write(tally, row, run, name);
-}
-
-void write_apart(Database& database, std::int64_t row, const measure::Served& served) {
-  Writer<measure::Apart, std::int64_t, std::size_t> keys(database, "apart");
-  Statement behind = insertion(database, "behind", 4);
-  const Bind bind(behind);
-  for (std::size_t key = 0; key < served.apart.size(); ++key) {
-    keys.write(served.apart[key], row, key);
-    const std::vector<NodeId>& nodes = served.apart[key].behind;
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
-      bind(row), bind(key), bind(i), bind(nodes[i]);
-      behind.execute();
-    }
-  }
 }
 
 /// Selects the records of a table that belong to a row of the sweep.
@@ -215,32 +191,30 @@ void read_taken(Database& database, std::int64_t row, Outcome& outcome) {
   }
 }
 
-void read_faults(Database& database, std::int64_t row, Schema schema, Outcome& outcome) {
-  Statement records = records_of(database, "faults", row, "fault");
-  while (records.next()) outcome.faults.push_back(record_at<Evidence>(records, 2, schema));
-  Statement times = records_of(database, "fault_times", row, "fault, place");
-  while (times.next()) {
-    times.skip();
-    const auto fault = static_cast<std::size_t>(times.take_number());
-    times.skip();
-    if (fault < outcome.faults.size()) outcome.faults[fault].times.push_back(times.take_number());
+/// Reads what `write_list` wrote. The column `place` has the places in the list.
+template <typename Record, typename... More>
+std::vector<Record> read_list(Database& database, std::string_view table, std::int64_t row,
+                              std::string_view place, More... more) {
+  std::vector<Record> all;
+  for (Statement records = records_of(database, table, row, place); records.next();)
+    all.push_back(record_at<Record>(records, 2, more...));
+  return all;
+}
+
+/// Reads what `write_numbers` wrote.
+template <typename Record, typename Number>
+void read_numbers(Statement numbers, std::vector<Record>& all, std::vector<Number> Record::*list) {
+  while (numbers.next()) {
+    numbers.skip();
+    const auto record = static_cast<std::size_t>(numbers.take_number());
+    numbers.skip();
+    if (record < all.size()) (all[record].*list).push_back(static_cast<Number>(numbers.take_number()));
   }
-}
-
-void read_phases(Database& database, std::int64_t row, Outcome& outcome) {
-  Statement records = records_of(database, "phases", row, "place");
-  while (records.next()) outcome.phases.push_back(record_at<PhaseMessages>(records, 2));
-}
-
-void read_facts(Database& database, std::int64_t row, Outcome& outcome) {
-  Statement records = records_of(database, "facts", row, "place");
-  while (records.next()) outcome.facts.push_back(record_at<Fact>(records, 2));
 }
 
 void read_programs(Database& database, std::int64_t row, Outcome& outcome) {
   measure::Programs& programs = outcome.programs.value();
-  for (Statement records = records_of(database, "findings", row, "place"); records.next();)
-    programs.findings.push_back(record_at<measure::Finding>(records, 2));
+  programs.findings = read_list<measure::Finding>(database, "findings", row, "place");
   for (Statement records = records_of(database, "figures", row, "run, name"); records.next();) {
     records.skip();
     const auto run = static_cast<std::size_t>(records.take_number());
@@ -259,23 +233,8 @@ void read_earlier_programs(Database& database, std::int64_t row, Schema schema, 
     outcome.programs.value().findings.push_back(std::move(finding));
   }
   std::vector<Members> members;
-  if (schema == Schema::fourth)
-    for (Statement records = records_of(database, "members", row, "run"); records.next();)
-      members.push_back(record_at<Members>(records, 2));
+  if (schema == Schema::fourth) members = read_list<Members>(database, "members", row, "run");
   add_figures(members, outcome);
-}
-
-void read_apart(Database& database, std::int64_t row, measure::Served& served) {
-  Statement records = records_of(database, "apart", row, "apart");
-  while (records.next()) served.apart.push_back(record_at<measure::Apart>(records, 2));
-  Statement behind = records_of(database, "behind", row, "apart, place");
-  while (behind.next()) {
-    behind.skip();
-    const auto key = static_cast<std::size_t>(behind.take_number());
-    behind.skip();
-    if (key < served.apart.size())
-      served.apart[key].behind.push_back(static_cast<NodeId>(behind.take_number()));
-  }
 }
 
 /// Whether an outcome is consistent, so that later code can rely on it.
@@ -297,12 +256,15 @@ void write_row(Database& database, std::int64_t row, const Measured& measured) {
   Writer<Totals, std::int64_t, std::string> results(database, "results");
   results.write(totals, row, checksum);
   write_versions(database, row, outcome);
-  write_faults(database, row, outcome);
-  write_phases(database, row, outcome);
-  write_facts(database, row, outcome);
-  if (outcome.programs) write_findings(database, row, *outcome.programs);
+  write_list(database, "faults", row, outcome.faults);
+  write_numbers(database, "fault_times", row, outcome.faults, &Evidence::times);
+  write_list(database, "phases", row, outcome.phases);
+  write_list(database, "facts", row, outcome.facts);
+  if (outcome.programs) write_list(database, "findings", row, outcome.programs->findings);
   if (outcome.programs) write_figures(database, row, *outcome.programs);
-  if (outcome.served) write_apart(database, row, *outcome.served);
+  if (!outcome.served) return;
+  write_list(database, "apart", row, outcome.served->apart);
+  write_numbers(database, "behind", row, outcome.served->apart, &measure::Apart::behind);
 }
 
 Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
@@ -323,16 +285,21 @@ Measured read_row(Database& database, std::int64_t row, Schema schema, const std
   const auto totals = record_at<Totals>(found, 0, schema);
   Measured measured = measured_of(totals);
   measured.origin = read_origin(database, row, schema, started_by);
-  read_versions(database, row, schema, measured.outcome);
-  read_taken(database, row, measured.outcome);
-  read_faults(database, row, schema, measured.outcome);
-  read_phases(database, row, measured.outcome);
-  if (schema >= Schema::second) read_facts(database, row, measured.outcome);
-  if (measured.outcome.programs && schema > Schema::fourth) read_programs(database, row, measured.outcome);
-  if (measured.outcome.programs && schema <= Schema::fourth)
-    read_earlier_programs(database, row, schema, measured.outcome);
-  if (measured.outcome.served && schema >= Schema::third) read_apart(database, row, *measured.outcome.served);
-  if (checksum_of(totals, measured.outcome, schema) != checksum || !is_whole(measured.outcome))
+  Outcome& outcome = measured.outcome;
+  read_versions(database, row, schema, outcome);
+  read_taken(database, row, outcome);
+  outcome.faults = read_list<Evidence>(database, "faults", row, "fault", schema);
+  read_numbers(records_of(database, "fault_times", row, "fault, place"), outcome.faults, &Evidence::times);
+  outcome.phases = read_list<PhaseMessages>(database, "phases", row, "place");
+  if (schema >= Schema::second) outcome.facts = read_list<Fact>(database, "facts", row, "place");
+  if (outcome.programs && schema > Schema::fourth) read_programs(database, row, outcome);
+  if (outcome.programs && schema <= Schema::fourth) read_earlier_programs(database, row, schema, outcome);
+  if (outcome.served && schema >= Schema::third) {
+    std::vector<measure::Apart>& apart = outcome.served->apart;
+    apart = read_list<measure::Apart>(database, "apart", row, "apart");
+    read_numbers(records_of(database, "behind", row, "apart, place"), apart, &measure::Apart::behind);
+  }
+  if (checksum_of(totals, outcome, schema) != checksum || !is_whole(outcome))
     throw InputError(
         fmt::format("{}: is damaged: the results of row {} are not what was measured", database.path(), row));
   return measured;
