@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "base/units.hpp"
 #include "results/baseline/rows.hpp"
 
 namespace hearsay::baseline {
@@ -41,11 +40,10 @@ void read_first_schema(const Object& sample, std::uint64_t runs, std::uint64_t& 
   figures.committed = commits(sample, totals, "committed");
   figures.sent = totalled(decoded(sample.text("sent"), runs), sample, totals, "sent");
   figures.learned = totalled(decoded(sample.text("learned"), runs), sample, totals, "learned");
-  within.each([&](const std::string& time, const std::string&, const nlohmann::json&) {
-    const std::optional<Duration> span = parse_duration(time);
-    if (!span) within.refuse(time, "is not a duration; write a number and a unit, such as 5s");
-    figures.within[*span] = commits(within, totals.object("within"), time);
-  });
+  for (const std::string& time : within.keys()) {
+    const Duration span = within.duration(time, time);
+    figures.within[span] = commits(within, totals.object("within"), time);
+  }
 }
 
 }  // namespace hearsay::baseline

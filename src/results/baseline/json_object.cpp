@@ -10,6 +10,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::baseline {
 namespace {
@@ -37,26 +38,6 @@ std::string reason(const Json::parse_error& error) {
   return printable(what.substr(0, quoted)) + shortened(what.substr(quoted));
 }
 
-/// Checks the JSON while it is parsed: duplicate keys and nesting.
-class Strictness {
- public:
-  explicit Strictness(const std::string& file) : file_(file) {}
-
-  void see(int depth, Json::parse_event_t event, const Json& parsed) {
-    if (depth > kDeepest) throw InputError(file_ + ": is not a baseline: values are nested too deep");
-    if (event == Json::parse_event_t::object_start) keys_.emplace_back();
-    if (event == Json::parse_event_t::object_end) keys_.pop_back();
-    if (event != Json::parse_event_t::key) return;
-    const std::string& key = parsed.get_ref<const std::string&>();
-    if (!keys_.back().insert(key).second)
-      throw InputError(fmt::format("{}: the key {} appears twice in one object", file_, quote(key)));
-  }
-
- private:
-  const std::string& file_;
-  std::vector<std::set<std::string>> keys_;
-};
-
 /// The value, as errors describe it.
 std::string described(const Json& value) {
   if (value.is_string()) return quote(shortened(value.get_ref<const std::string&>()));
@@ -68,10 +49,16 @@ std::string described(const Json& value) {
 }  // namespace
 
 Json parse_json(std::string_view text, const std::string& file) {
-  Strictness strictness(file);
+  std::vector<std::set<std::string>> keys;  // of the objects that are open
+  // Checks the JSON while it is parsed: duplicate keys and nesting.
   const auto see = [&](int depth, Json::parse_event_t event, Json& parsed) {
-    strictness.see(depth, event, parsed);
-    return true;
+    if (depth > kDeepest) throw InputError(file + ": is not a baseline: values are nested too deep");
+    if (event == Json::parse_event_t::object_start) keys.emplace_back();
+    if (event == Json::parse_event_t::object_end) keys.pop_back();
+    if (event != Json::parse_event_t::key) return true;
+    const std::string& key = parsed.get_ref<const std::string&>();
+    if (keys.back().insert(key).second) return true;
+    throw InputError(fmt::format("{}: the key {} appears twice in one object", file, quote(key)));
   };
   try {
     return Json::parse(text, see);
@@ -123,6 +110,18 @@ std::uint64_t Object::number(std::string_view key, std::uint64_t least, std::uin
 }
 
 Object Object::object(std::string_view key) const { return {at(key), place_of(key)}; }
+
+Duration Object::duration(std::string_view text, std::string_view key) const {
+  const std::optional<Duration> span = parse_duration(text);
+  if (!span) refuse(key, "is not a duration; write a number and a unit, such as 5s");
+  return *span;
+}
+
+std::vector<std::string> Object::keys() const {
+  std::vector<std::string> all;
+  for (const auto& [key, value] : value_.items()) all.push_back(key);
+  return all;
+}
 
 void Object::allow(std::initializer_list<std::string_view> known) const {
   for (const auto& [key, value] : value_.items())

@@ -7,6 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "base/time.hpp"
 
 namespace hearsay::baseline {
 
@@ -20,7 +23,7 @@ class Object {
   /// Error texts begin with `place`.
   Object(const nlohmann::json& value, std::string place);
 
-  const std::string& place() const { return place_; }
+  const nlohmann::json& json() const { return value_; }
   std::size_t size() const { return value_.size(); }
 
   bool has(std::string_view key) const { return value_.contains(std::string(key)); }
@@ -28,14 +31,13 @@ class Object {
   std::uint64_t number(std::string_view key, std::uint64_t least, std::uint64_t most) const;
   Object object(std::string_view key) const;
 
+  /// The duration that `text` is. An error points to the value of `key`.
+  Duration duration(std::string_view text, std::string_view key) const;
+
   /// Throws if the object has a key that is not among `known`.
   void allow(std::initializer_list<std::string_view> known) const;
 
-  /// Calls `visit(key, value's place, value)` for each key.
-  template <typename Visit>
-  void each(const Visit& visit) const {
-    for (const auto& [key, value] : value_.items()) visit(key, place_of(key), value);
-  }
+  std::vector<std::string> keys() const;
 
   /// Throws an InputError that points to the value of `key`.
   [[noreturn]] void refuse(std::string_view key, const std::string& why) const;

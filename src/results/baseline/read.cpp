@@ -10,7 +10,6 @@
 #include "base/errors.hpp"
 #include "base/ids.hpp"
 #include "base/text.hpp"
-#include "base/units.hpp"
 #include "results/baseline/baseline.hpp"
 #include "results/baseline/first_schema.hpp"
 #include "results/baseline/json_object.hpp"
@@ -61,12 +60,6 @@ class Rows {
   std::uint64_t& left_;  // numbers of the whole file
 };
 
-Duration duration_of(const std::string& text, const std::string& place) {
-  const std::optional<Duration> span = parse_duration(text);
-  if (!span) throw InputError(place + ": is not a duration; write a number and a unit, such as 5s");
-  return *span;
-}
-
 void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
   figures.committed = rows.read(object, "committed");
   figures.learned = rows.read(object, "learned");
@@ -75,25 +68,20 @@ void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
   if (object.has("acknowledged")) figures.acknowledged = rows.read(object, "acknowledged");
   const Object latency = object.object("latency");
   latency.allow({"p50", "p90", "p99"});
-  latency.each([&](const std::string& name, const std::string& place, const nlohmann::json&) {
+  for (const std::string& name : latency.keys()) {
     const Object pace = latency.object(name);
     pace.allow({"time", "committed"});
-    figures.pace[name] = {duration_of(pace.text("time"), place), rows.read(pace, "committed")};
-  });
+    figures.pace[name] = {latency.duration(pace.text("time"), name), rows.read(pace, "committed")};
+  }
   const Object within = object.object("within");
-  within.each([&](const std::string& time, const std::string& place, const nlohmann::json&) {
-    figures.within[duration_of(time, place)] = rows.read(within, time);
-  });
+  for (const std::string& time : within.keys())
+    figures.within[within.duration(time, time)] = rows.read(within, time);
   const Object expected = object.object("expected");
-  expected.each([&](const std::string& that, const std::string&, const nlohmann::json&) {
-    figures.facts[that] = rows.read(expected, that);
-  });
+  for (const std::string& that : expected.keys()) figures.facts[that] = rows.read(expected, that);
   for (const char* key : {"members", "figures"}) {
     if (!object.has(key)) continue;
     const Object named = object.object(key);
-    named.each([&](const std::string& name, const std::string&, const nlohmann::json&) {
-      figures.named[name] = rows.read(named, name);
-    });
+    for (const std::string& name : named.keys()) figures.named[name] = rows.read(named, name);
   }
 }
 
@@ -107,8 +95,7 @@ std::string one_of(const Object& object, const std::string& key, std::string_vie
 
 std::map<std::string, std::string> read_keys(const Object& keys) {
   std::map<std::string, std::string> all;
-  keys.each(
-      [&](const std::string& key, const std::string&, const nlohmann::json&) { all[key] = keys.text(key); });
+  for (const std::string& key : keys.keys()) all[key] = keys.text(key);
   return all;
 }
 
@@ -168,16 +155,16 @@ Baseline read_text(std::string_view text, const std::string& file) {
   Baseline baseline;
   std::uint64_t numbers_left = kMostNumbers;
   const Object scenarios = object.object("scenarios");
-  scenarios.each([&](const std::string& name, const std::string&, const nlohmann::json& value) {
+  for (const std::string& name : scenarios.keys()) {
     const Object written = scenarios.object(name);
     Block block = read_block(written, written.has("schema") ? method_of(written) : method, numbers_left);
     if (block.method != Method::present) {
-      nlohmann::json earlier = value;
+      nlohmann::json earlier = written.json();
       earlier.emplace("schema", object.text("schema"));
       block.earlier = earlier.dump();
     }
     baseline.emplace(name, std::move(block));
-  });
+  }
   return baseline;
 }
 
