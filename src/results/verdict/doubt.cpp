@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/shown.hpp"
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 
@@ -155,7 +156,7 @@ Outcome at_worst(const Outcome& outcome) {
 
 std::string interference(const Outcome& outcome) {
   const std::uint64_t told = outcome.meddled + outcome.foreign.size();
-  return told == 0 ? "" : fmt::format("outside clients sent nodes {} version{}", told, told == 1 ? "" : "s");
+  return told == 0 ? "" : "outside clients sent nodes " + shown_count(told, "version");
 }
 
 std::string why_unsure(const Outcome& outcome) {

@@ -2,11 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "base/check.hpp"
 #include "results/verdict/facts.hpp"
 #include "scenario/phase.hpp"
 
@@ -15,13 +13,6 @@ namespace {
 
 using measure::Outcome;
 using measure::VersionRecord;
-
-template <typename Named>
-const Named& named(const std::vector<Named>& all, const std::string& name) {
-  const auto found = std::find_if(all.begin(), all.end(), [&](const Named& one) { return one.name == name; });
-  HEARSAY_CHECK(found != all.end(), "there is no such phase: " + name);
-  return *found;
-}
 
 }  // namespace
 

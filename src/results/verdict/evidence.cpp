@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 
@@ -15,9 +16,8 @@ using measure::Evidence;
 
 std::string cause_on_nodes(const Evidence& fault, Duration first_publish) {
   if (fault.eligible == 0) return "it acted on no node";
-  return fmt::format(
-      "it acted on {} node{}, but no version was on its way then; the first is published at {}",
-      fault.eligible, fault.eligible == 1 ? "" : "s", format_duration(first_publish));
+  return fmt::format("it acted on {}, but no version was on its way then; the first is published at {}",
+                     shown_count(fault.eligible, "node"), format_duration(first_publish));
 }
 
 std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration first_publish) {

@@ -9,7 +9,6 @@
 namespace hearsay::verdict {
 namespace {
 
-using measure::Evidence;
 using measure::Messages;
 using measure::Outcome;
 using measure::Summary;
@@ -22,17 +21,6 @@ double count(const Messages& messages, const Summary&) {
 double per_version(const Messages&, const Summary& summary) { return summary.per_version; }
 
 double redundancy(const Messages&, const Summary& summary) { return summary.redundancy; }
-
-std::uint64_t hit(const Evidence& evidence) { return evidence.hit; }
-std::uint64_t eligible(const Evidence& evidence) { return evidence.eligible; }
-
-template <typename Field>
-const Field& field(const std::vector<Field>& fields, const std::string& name) {
-  const auto found =
-      std::find_if(fields.begin(), fields.end(), [&](const Field& f) { return f.name == name; });
-  HEARSAY_CHECK(found != fields.end(), "a condition names a field that exists: " + name);
-  return *found;
-}
 
 double or_infinite(Duration span) {
   return span == kNever ? std::numeric_limits<double>::infinity() : static_cast<double>(span);
@@ -61,11 +49,12 @@ std::optional<double> observed_figure(const Condition& condition, const Outcome&
   return tally->count > 0 || value > condition.bound ? std::optional(value) : std::nullopt;
 }
 
-const Evidence& evidence(const Outcome& outcome, const std::string& name) {
-  const auto found = std::find_if(outcome.faults.begin(), outcome.faults.end(),
-                                  [&](const Evidence& fault) { return fault.name == name; });
-  HEARSAY_CHECK(found != outcome.faults.end(), "an outcome has evidence of every fault: " + name);
-  return *found;
+double observed_fault(const std::string& field, const measure::Evidence& fault) {
+  return static_cast<double>(field == "hit" ? fault.hit : fault.eligible);
+}
+
+double observed_staleness(const std::string& field, const measure::Lag& staleness) {
+  return or_infinite(field == "p50" ? staleness.p50 : field == "p99" ? staleness.p99 : staleness.max);
 }
 
 }  // namespace
@@ -75,7 +64,7 @@ bool anything_learned(const Outcome& outcome) {
                              [](const measure::VersionRecord& version) { return version.learnings > 0; });
 }
 
-const std::vector<MessageField>& message_fields() {
+const MessageField& message_field(const std::string& name) {
   static const std::vector<MessageField> fields = {
       {"sent", Course::rising, true, count<&Messages::sent>},
       {"delivered", Course::rising, false, count<&Messages::delivered>},
@@ -90,20 +79,7 @@ const std::vector<MessageField>& message_fields() {
       {"per_version", Course::free, true, per_version},
       {"redundancy", Course::free, true, redundancy},
   };
-  return fields;
-}
-
-const MessageField& message_field(const std::string& name) { return field(message_fields(), name); }
-
-const std::vector<FaultField>& fault_fields() {
-  static const std::vector<FaultField> fields = {{"hit", hit}, {"eligible", eligible}};
-  return fields;
-}
-
-const std::vector<StalenessField>& staleness_fields() {
-  static const std::vector<StalenessField> fields = {
-      {"p50", &measure::Lag::p50}, {"p99", &measure::Lag::p99}, {"max", &measure::Lag::max}};
-  return fields;
+  return named(fields, name);
 }
 
 Course course_of(const Condition& condition) {
@@ -136,8 +112,7 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
       if (condition.is_ratio() && !anything_learned(outcome)) return {};
       return message_field(condition.field).value(outcome.messages, summary);
     case Metric::fault:
-      return static_cast<double>(
-          field(fault_fields(), condition.field).value(evidence(outcome, condition.fault)));
+      return observed_fault(condition.field, named(outcome.faults, condition.fault));
     case Metric::coverage:
       return settled ? std::optional(summary.coverage) : std::nullopt;
     case Metric::commit_latency:
@@ -150,7 +125,7 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
       return static_cast<double>(outcome.served->apart.size());
     case Metric::staleness:
       if (!outcome.served) return {};
-      return or_infinite(outcome.served->staleness.*field(staleness_fields(), condition.field).value);
+      return observed_staleness(condition.field, outcome.served->staleness);
     case Metric::figure:
       return observed_figure(condition, outcome);
     case Metric::commit_rate:

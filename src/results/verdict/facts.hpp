@@ -2,10 +2,12 @@
 
 // The figures that are judged as observed, without statistics. Expectations call them by these names.
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/check.hpp"
 #include "results/measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -23,26 +25,16 @@ struct MessageField {
   double (*value)(const measure::Messages& messages, const measure::Summary& summary);
 };
 
-const std::vector<MessageField>& message_fields();
-
 /// The field called `name`, which must exist.
 const MessageField& message_field(const std::string& name);
 
-/// One figure of a fault's evidence.
-struct FaultField {
-  std::string_view name;
-  std::uint64_t (*value)(const measure::Evidence& evidence);
-};
-
-const std::vector<FaultField>& fault_fields();
-
-/// One figure of staleness.
-struct StalenessField {
-  std::string_view name;
-  Duration measure::Lag::*value;
-};
-
-const std::vector<StalenessField>& staleness_fields();
+/// The one of `all` that is called `name`, which must exist.
+template <typename Named>
+const Named& named(const std::vector<Named>& all, const std::string& name) {
+  const auto found = std::ranges::find(all, name, &Named::name);
+  HEARSAY_CHECK(found != all.end(), "an expectation names something that exists: " + name);
+  return *found;
+}
 
 /// The course of the figure that a condition is about. The condition must not be on a rate.
 Course course_of(const Condition& condition);

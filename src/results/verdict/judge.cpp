@@ -43,7 +43,7 @@ Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& out
                 .severity = expectation.severity};
   const double wrong_fail = kWrongFail / static_cast<double>(rates);
   if (!condition.is_rate())
-    judge_fact(scenario, index, condition, outcome, judged);
+    judge_fact(scenario, index, outcome, judged);
   else if (expectation.during.empty())
     judge_rate(condition, outcome, wrong_fail, judged);
   else if (const Outcome part = part_during(expectation.during, scenario, outcome).outcome;

@@ -174,7 +174,8 @@ void look_at_added_runs(const Condition& condition, std::span<const Fact> added,
 /// The figure of a run, or of one phase of it. Nothing if the condition wants few messages and no node
 /// learned anything.
 std::optional<double> observed(const Scenario& scenario, const Expectation& expectation,
-                               const Condition& condition, const Outcome& outcome) {
+                               const Outcome& outcome) {
+  const Condition& condition = expectation.condition;
   const bool wants_few =
       condition.comparison == Comparison::at_most || condition.comparison == Comparison::below;
   if (condition.metric == Metric::messages && wants_few && scenario.publish.versions > 0 &&
@@ -232,8 +233,7 @@ std::vector<Fact> facts_of(const Scenario& scenario, const Outcome& run) {
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
     if (scenario.expectations[i].condition.is_rate()) continue;
     const auto value = [&](const Outcome& outcome) {
-      return observed(scenario, scenario.expectations[i], scenario.expectations[i].condition, outcome)
-          .value_or(kNotSeen);
+      return observed(scenario, scenario.expectations[i], outcome).value_or(kNotSeen);
     };
     const double seen = value(run);
     facts[i] = {seen, seen};
@@ -271,8 +271,8 @@ std::string nothing_during(const std::string& phase) {
   return fmt::format("no version was published during {}", quote(phase));
 }
 
-void judge_fact(const Scenario& scenario, std::size_t expectation, const Condition& condition,
-                const Outcome& outcome, Judged& judged) {
+void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome& outcome, Judged& judged) {
+  const Condition& condition = scenario.expectations[expectation].condition;
   const std::vector<Fact> runs = by_run(scenario, expectation, outcome);
   const std::size_t asked = runs.size() - outcome.added;
   const Worst worst = worst_of(condition, std::span(runs).first(asked));

@@ -17,7 +17,7 @@ std::string why_no_version(const measure::Outcome& outcome);
 std::string nothing_during(const std::string& phase);
 
 /// Judges an expectation that is not on a rate, and fills in `judged`.
-void judge_fact(const scenario::Scenario& scenario, std::size_t expectation, const Condition& condition,
-                const measure::Outcome& outcome, Judged& judged);
+void judge_fact(const scenario::Scenario& scenario, std::size_t expectation, const measure::Outcome& outcome,
+                Judged& judged);
 
 }  // namespace hearsay::verdict
