@@ -54,11 +54,7 @@ std::string to_json(const Checks& checks);
 std::string to_junit(const Checks& checks);
 
 /// A format that `hearsay check --NAME FILE` writes.
-struct CheckFormat {
-  std::string_view name;
-  std::string_view summary;
-  std::string (*write)(const Checks& checks);
-};
+using CheckFormat = FormatOf<Checks>;
 
 /// json, markdown and junit, in this order.
 const std::vector<CheckFormat>& check_formats();

@@ -52,8 +52,7 @@ Json subject(const Check& check, const Change& change) {
 }
 
 Json object(const Check& check) {
-  Json subjects = Json::array();
-  for (const Change& change : check.changes) subjects.push_back(subject(check, change));
+  const Json subjects = array_of(check.changes, [&](const Change& change) { return subject(check, change); });
   Json shown = result_object(check.result);
   shown["check"] = {{"against", check.against},
                     {"alpha", verdict::kFalseAlarm},
@@ -66,10 +65,6 @@ Json object(const Check& check) {
 
 }  // namespace
 
-std::string to_json(const Checks& checks) {
-  Json all = Json::array();
-  for (const Check& check : checks.all) all.push_back(object(check));
-  return json_text(all);
-}
+std::string to_json(const Checks& checks) { return json_text(array_of(checks.all, object)); }
 
 }  // namespace hearsay::report

@@ -71,11 +71,7 @@ std::string to_markdown(const Comparison& comparison);
 std::string to_junit(const Comparison& comparison);
 
 /// A format that `hearsay compare --NAME FILE` writes.
-struct ComparisonFormat {
-  std::string_view name;
-  std::string_view summary;
-  std::string (*write)(const Comparison& comparison);
-};
+using ComparisonFormat = FormatOf<Comparison>;
 
 /// json, csv, markdown, junit, svg and html, in this order.
 const std::vector<ComparisonFormat>& comparison_formats();

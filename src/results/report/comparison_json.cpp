@@ -48,9 +48,7 @@ Json object(const Comparison& comparison, const Row& row) {
 }  // namespace
 
 std::string to_json(const Comparison& comparison) {
-  Json all = Json::array();
-  for (const Row& row : comparison.rows) all.push_back(object(comparison, row));
-  return json_text(all);
+  return json_text(array_of(comparison.rows, [&](const Row& row) { return object(comparison, row); }));
 }
 
 }  // namespace hearsay::report

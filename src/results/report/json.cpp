@@ -63,14 +63,6 @@ Json messages_object(const measure::Messages& messages, const Summary& summary) 
           {"bytes", messages.bytes}};
 }
 
-/// Only faults on nodes have this.
-Json times(const measure::Evidence& fault) {
-  if (!fault.on_nodes) return nullptr;
-  Json all = Json::array();
-  for (const Tick at : fault.times) all.push_back(milliseconds(at));
-  return all;
-}
-
 Json fault_object(const measure::Evidence& fault) {
   const auto interval = hit_interval(fault);
   Json object = {{"name", fault.name},
@@ -86,7 +78,7 @@ Json fault_object(const measure::Evidence& fault) {
                  {"confidence", kConfidence},
                  {"expected", or_null(fault.chance)},
                  {"instants", fault.on_nodes ? Json(fault.instants) : Json()},
-                 {"times_ms", times(fault)}};
+                 {"times_ms", fault.on_nodes ? array_of(fault.times, milliseconds) : Json()}};
   const measure::HitUnits& units = fault.units;
   if (units.datagrams + units.packets + units.requests + units.responses != 0)
     object["hit_units"] = {{"datagrams", units.datagrams},
@@ -94,12 +86,6 @@ Json fault_object(const measure::Evidence& fault) {
                            {"requests", units.requests},
                            {"responses", units.responses}};
   return object;
-}
-
-Json fault_objects(const Outcome& outcome) {
-  Json all = Json::array();
-  for (const measure::Evidence& evidence : outcome.faults) all.push_back(fault_object(evidence));
-  return all;
 }
 
 Json expectation_object(const verdict::Judged& judged) {
@@ -117,12 +103,6 @@ Json expectation_object(const verdict::Judged& judged) {
   shown["sequential_test"] = nullptr;
   shown["why"] = judged.why;
   return shown;
-}
-
-Json expectation_objects(const verdict::Judgement& judgement) {
-  Json all = Json::array();
-  for (const verdict::Judged& judged : judgement.expectations) all.push_back(expectation_object(judged));
-  return all;
 }
 
 Json lag_object(const std::optional<measure::Lag>& lag) {
@@ -190,8 +170,8 @@ Json result_object(const Result& result) {
           {"commit_latency_ms", commit_latency_object(summary)},
           {"coverage", summary.latencies.empty() ? Json() : Json(summary.coverage)},
           {"messages", messages_object(outcome.messages, summary)},
-          {"faults", fault_objects(outcome)},
-          {"expectations", expectation_objects(result.judgement)},
+          {"faults", array_of(outcome.faults, fault_object)},
+          {"expectations", array_of(result.judgement.expectations, expectation_object)},
           {"verdict", verdict::to_string(result.judgement.verdict)},
           {"trace_digest", outcome.trace_digest ? Json(to_string(*outcome.trace_digest)) : Json()},
           {"learned_digest", to_string(outcome.learned_digest)},
@@ -209,8 +189,7 @@ std::string json_text(const Json& json) {
 }
 
 std::string to_json(const std::vector<Result>& results, bool several) {
-  Json all = Json::array();
-  for (const Result& result : results) all.push_back(result_object(result));
+  const Json all = array_of(results, result_object);
   const Json& shown = several || results.size() != 1 ? all : all[0];
   return json_text(shown);
 }

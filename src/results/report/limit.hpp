@@ -81,11 +81,7 @@ std::string to_text(const Limit& limit, const TextStyle& style);
 std::string to_json(const Limit& limit);
 
 /// A format that `hearsay limit --NAME FILE` writes.
-struct LimitFormat {
-  std::string_view name;
-  std::string_view summary;
-  std::string (*write)(const Limit& limit);
-};
+using LimitFormat = FormatOf<Limit>;
 
 /// json, svg and html, in this order.
 const std::vector<LimitFormat>& limit_formats();

@@ -39,12 +39,15 @@ struct Results {
   bool several = false;  ///< more than one scenario was asked for
 };
 
-/// A format that `--NAME FILE` writes.
-struct Format {
+/// A format in which `--NAME FILE` writes a `Subject`.
+template <typename Subject>
+struct FormatOf {
   std::string_view name;     ///< "json"
   std::string_view summary;  ///< one line for `hearsay list formats` and the help
-  std::string (*write)(const Results& results);
+  std::string (*write)(const Subject& subject);
 };
+
+using Format = FormatOf<Results>;
 
 /// json, csv, junit and markdown, in this order.
 const std::vector<Format>& formats();

@@ -11,6 +11,14 @@ nlohmann::ordered_json result_object(const Result& result);
 
 nlohmann::ordered_json maelstrom_object(const measure::MaelstromFigures& figures);
 
+/// An array of what `make` returns for each of `all`.
+template <typename All, typename Make>
+nlohmann::ordered_json array_of(const All& all, Make make) {
+  nlohmann::ordered_json array = nlohmann::ordered_json::array();
+  for (const auto& each : all) array.push_back(make(each));
+  return array;
+}
+
 /// The JSON as indented text. File names may have invalid UTF-8, which is replaced: that is better than no
 /// result.
 std::string json_text(const nlohmann::ordered_json& json);

@@ -134,10 +134,6 @@ std::string to_json(const Tried& tried) {
                     {"brief", row.brief},
                     {"scenario", text_or_null(row.scenario)},
                     {"repeat", text_or_null(row.repeat)}});
-  nlohmann::ordered_json failures = nlohmann::ordered_json::array();
-  for (const Tried::Failure& each : tried.failures) failures.push_back(failure_object(each));
-  nlohmann::ordered_json trends = nlohmann::ordered_json::array();
-  for (const Tried::Trend& each : tried.trends) trends.push_back(trend_object(each));
   const Tried::Failure* const first = tried.first_new();
   return json_text(
       {{"schema", "hearsay/try/1"},
@@ -149,7 +145,7 @@ std::string to_json(const Tried& tried) {
        {"rows", rows},
        {"maelstrom", tried.figures ? maelstrom_object(*tried.figures) : nlohmann::ordered_json()},
        {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
-       {"failures", failures},
+       {"failures", array_of(tried.failures, failure_object)},
        {"warnings", tried.warnings},
        {"coverage", tried.coverage ? coverage_object(tried) : nlohmann::ordered_json()},
        {"tested",
@@ -159,21 +155,20 @@ std::string to_json(const Tried& tried) {
        {"first_runs", tried.first_runs},
        {"options", tried.options},
        {"build", tried.build},
-       {"nights", trends}});
+       {"nights", array_of(tried.trends, trend_object)}});
 }
 
 std::string to_markdown(const Tried& tried) {
   std::string text = fmt::format("### {}: {}\n\n", markdown_text(printable(tried.program)),
                                  verdict::to_string(tried.verdict));
-  text += markdown_line({"test", "result", "what was seen"}) +
-          markdown_rule({Align::left, Align::left, Align::left});
+  Table rows({{"test", Align::left}, {"result", Align::left}, {"what was seen", Align::left}});
   for (const Tried::Row& row : tried.rows)
-    text += markdown_line({printable(row.name), word_of(row.end), printable(row.text)});
-  if (!tried.trends.empty())
-    text += '\n' + markdown_line({"signature", "in all nights", ""}) +
-            markdown_rule({Align::left, Align::left, Align::left});
+    rows.add({printable(row.name), word_of(row.end), printable(row.text)});
+  text += rows.markdown();
+  Table trends({{"signature", Align::left}, {"in all nights", Align::left}, {"", Align::left}});
   for (const Tried::Trend& trend : tried.trends)
-    text += markdown_line({printable(trend.signature), std::string(trend.word()), trend.text});
+    trends.add({printable(trend.signature), std::string(trend.word()), trend.text});
+  if (!tried.trends.empty()) text += '\n' + trends.markdown();
   for (const Tried::Failure& failure : tried.failures)
     if (failure.is_new()) text += markdown_block(about_failure(failure));
   return text;
