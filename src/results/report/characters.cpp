@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <iterator>
+#include <span>
 
 #include "base/unicode.hpp"
 
@@ -25,10 +25,9 @@ constexpr Codes kWide[] = {{0x1100, 0x115F},   {0x2329, 0x232A},   {0x2E80, 0x30
 /// Accents, joiners, and signs that choose how the character before them looks.
 constexpr Codes kNoRoom[] = {{0x0300, 0x036F}, {0x200B, 0x200F}, {0x20D0, 0x20FF}, {0xFE00, 0xFE0F}};
 
-template <std::size_t kSize>
-bool is_among(const Codes (&all)[kSize], std::uint32_t code) {
-  return std::any_of(std::begin(all), std::end(all),
-                     [code](const Codes& some) { return some.first <= code && code <= some.last; });
+bool is_among(std::span<const Codes> all, std::uint32_t code) {
+  return std::ranges::any_of(all,
+                             [code](const Codes& some) { return some.first <= code && code <= some.last; });
 }
 
 }  // namespace

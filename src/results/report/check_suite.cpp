@@ -25,7 +25,11 @@ TestCase subject_case(const Check& check, const verdict::Change& change) {
 std::vector<TestSuite> test_suites(const Checks& checks) {
   std::vector<TestSuite> suites;
   for (const Check& check : checks.all) {
-    TestSuite suite = compared_suite(check.result, check.verdict, check.reasons);
+    Result result = check.result;  // it was compared with another one, so its expectations have no cases
+    result.judgement.verdict = check.verdict;
+    result.judgement.expectations.clear();
+    result.judgement.reasons = check.reasons;
+    TestSuite suite = test_suite(result);
     suite.properties.emplace_back("against", printable(check.against));
     for (const verdict::Change& change : check.changes) suite.cases.push_back(subject_case(check, change));
     suites.push_back(std::move(suite));

@@ -16,8 +16,6 @@
 namespace hearsay::report {
 namespace {
 
-std::string share_or_dash(const std::optional<double>& share) { return share ? rounded_share(*share) : "-"; }
-
 /// Shows one digit more than a rate of a thousand versions needs.
 std::string outline(const verdict::Interval& interval) {
   return fmt::format("{:.4g}..{:.4g}%", 100 * interval.low, 100 * interval.high);
@@ -70,8 +68,8 @@ std::string figure_cell(const checks::Figure& figure, const Row& row) {
 std::vector<std::string> cells_of_versions(const Row& row) {
   const measure::Summary summary = measure::summarize(row.result.outcome);
   const verdict::CommitRate rate(row.result.outcome);
-  std::vector<std::string> all = {share_or_dash(rate.value()), rate.value() ? outline(rate.interval()) : "-",
-                                  fmt::to_string(summary.never_entered), share_or_dash(row.theory)};
+  std::vector<std::string> all = {share_cell(rate.value()), rate.value() ? outline(rate.interval()) : "-",
+                                  fmt::to_string(summary.never_entered), share_cell(row.theory)};
   for (const double share : {0.5, 0.9, 0.99}) all.push_back(latency_cell(summary, share));
   all.push_back(summary.latencies.empty() ? "-" : rounded_share(summary.coverage));
   all.push_back(rounded_number(summary.per_version));

@@ -100,4 +100,10 @@ std::string to_text(const Comparison& comparison, const TextStyle& style) {
   return (plot_fits ? text : with_plot(comparison, style, kPlotSteps / 2)) + note;
 }
 
+std::string to_markdown(const Comparison& comparison) {
+  Table table(columns(comparison));
+  for (const Row& row : comparison.rows) table.add(cells(comparison, row));
+  return table.markdown() + '\n' + legend();
+}
+
 }  // namespace hearsay::report

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/rounded.hpp"
+#include "base/units.hpp"
 
 namespace hearsay::report {
 
@@ -29,6 +30,8 @@ std::string_view to_string(measure::End end) {
 }
 
 std::string_view to_string(measure::Unit unit) { return unit == measure::Unit::run ? "run" : "version"; }
+
+std::string share_cell(std::optional<double> share) { return share ? rounded_share(*share) : "-"; }
 
 std::string latency_cell(const measure::Summary& summary, double share) {
   if (summary.latencies.empty()) return "-";

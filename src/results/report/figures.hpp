@@ -33,6 +33,9 @@ std::optional<verdict::Interval> hit_interval(const measure::Evidence& fault);
 std::string_view to_string(measure::End end);
 std::string_view to_string(measure::Unit unit);
 
+/// A share as a cell of a table: "-" where there is none.
+std::string share_cell(std::optional<double> share);
+
 /// A quantile as a cell of a table: "lost" where it falls on a lost version, "-" where none has settled.
 std::string latency_cell(const measure::Summary& summary, double share);
 

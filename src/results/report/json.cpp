@@ -107,7 +107,8 @@ Json expectation_object(const verdict::Judged& judged) {
 
 Json lag_object(const std::optional<measure::Lag>& lag) {
   if (!lag) return nullptr;
-  return {{"p50", milliseconds(lag->p50)}, {"p99", milliseconds(lag->p99)}, {"max", milliseconds(lag->max)}};
+  const auto time = [](Duration span) { return span == kNever ? Json() : Json(milliseconds(span)); };
+  return {{"p50", time(lag->p50)}, {"p99", time(lag->p99)}, {"max", time(lag->max)}};
 }
 
 Json served_object(const std::optional<measure::Served>& served) {
@@ -119,9 +120,7 @@ Json served_object(const std::optional<measure::Served>& served) {
                     {"since_ms", milliseconds(apart.since)},
                     {"behind", apart.behind},
                     {"newest", apart.newest}});
-  const auto never = [](Duration span) { return span == kNever ? Json() : Json(milliseconds(span)); };
-  const measure::Lag& stale = served->staleness;
-  return {{"staleness_ms", {{"p50", never(stale.p50)}, {"p99", never(stale.p99)}, {"max", never(stale.max)}}},
+  return {{"staleness_ms", lag_object(served->staleness)},
           {"beaten_by_older", served->beaten},
           {"apart", std::move(keys)}};
 }

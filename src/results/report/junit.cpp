@@ -44,34 +44,19 @@ void add_properties(pugi::xml_node node, const TestSuite& suite) {
   }
 }
 
-const char* element(End end) {
-  switch (end) {
-    case End::fail:
-      return "failure";
-    case End::error:
-      return "error";
-    case End::skipped:
-      return "skipped";
-    case End::pass:
-    case End::warned:
-      break;
-  }
-  return "system-out";
-}
-
 /// GitLab shows the text of these elements and not their attributes, Jenkins both.
 void add_end(pugi::xml_node node, const TestCase& test) {
-  if (test.end == End::pass || test.end == End::warned)
-    return add_text(node, element(test.end), test.details);
-  pugi::xml_node end = node.append_child(element(test.end));
+  if (test.end == End::pass || test.end == End::warned) return add_text(node, "system-out", test.details);
+  pugi::xml_node end = node.append_child(test.end == End::fail    ? "failure"
+                                         : test.end == End::error ? "error"
+                                                                  : "skipped");
   set(end, "type", test.type);
   set(end, "message", test.message);
   end.text().set(xml_text(test.details).c_str());
 }
 
 std::string count(const TestSuite& suite, End end) {
-  return fmt::to_string(std::count_if(suite.cases.begin(), suite.cases.end(),
-                                      [end](const TestCase& test) { return test.end == end; }));
+  return fmt::to_string(std::ranges::count(suite.cases, end, &TestCase::end));
 }
 
 std::string seconds(double value) { return fmt::format("{:.3f}", value); }

@@ -71,9 +71,8 @@ std::string course(const Limit& limit, const std::vector<LimitRow>& rows) {
 
 /// "Among 50 nodes, with the fault "wifi", ".
 std::string circumstances(const Limit& limit) {
-  std::string text = limit.key == "cluster.nodes"
-                         ? ""
-                         : fmt::format("Among {} node{}, ", limit.nodes, limit.nodes == 1 ? "" : "s");
+  std::string text =
+      limit.key == "cluster.nodes" ? "" : fmt::format("Among {}, ", plural(limit.nodes, "node"));
   if (!limit.beside.empty())
     text += fmt::format("{} the fault{} {}, ", text.empty() ? "With" : "with",
                         limit.beside.size() == 1 ? "" : "s", fmt::join(limit.beside, " and "));
@@ -131,10 +130,6 @@ std::string remarks(const Limit& limit) {
   return text;
 }
 
-}  // namespace
-
-namespace {
-
 /// Whether the condition holds no further with the next fanout.
 bool helps_not(const Limit& limit) {
   const auto now = breaking(limit.rows);
@@ -179,8 +174,10 @@ std::optional<Breaking> breaking(const std::vector<LimitRow>& rows) {
 }
 
 std::string to_text(const Limit& limit, const TextStyle& style) {
-  if (limit.of_runs)
-    return table_of_runs(limit, style) + "\n" + wrapped(answer(limit), 0, style.width) + "\n";
+  const auto paragraph = [&](std::string_view text) {
+    return text.empty() ? "" : wrapped(text, 0, style.width) + "\n";
+  };
+  if (limit.of_runs) return table_of_runs(limit, style) + "\n" + paragraph(answer(limit));
   const bool all_entered =
       std::ranges::all_of(limit.rows, [](const LimitRow& row) { return row.never_entered == 0; });
   std::vector<Table::Column> columns = {{short_key(limit.key), Align::right},
@@ -197,15 +194,11 @@ std::string to_text(const Limit& limit, const TextStyle& style) {
     cells.push_back(coloured(row.verdict, in_table(row), style));
     table.add(std::move(cells));
   }
-  const std::string next = limit.next ? wrapped(next_answer(limit), 0, style.width) + "\n" : "";
-  const std::string caution = limit.coupled ? wrapped(
-                                                  "Versions share messages here, so these verdicts are less "
-                                                  "sure than those of `hearsay run`: leave a margin.",
-                                                  0, style.width) +
-                                                  "\n"
-                                            : "";
-  return table.text("", style.width) + caution + "\n" + wrapped(answer(limit), 0, style.width) + "\n" + next +
-         (limit.unchecked.empty() ? "" : wrapped(limit.unchecked, 0, style.width) + "\n");
+  constexpr std::string_view kCaution =
+      "Versions share messages here, so these verdicts are less sure than those of `hearsay run`: leave a "
+      "margin.";
+  return table.text("", style.width) + (limit.coupled ? paragraph(kCaution) : "") + "\n" +
+         paragraph(answer(limit)) + paragraph(next_answer(limit)) + paragraph(limit.unchecked);
 }
 
 }  // namespace hearsay::report

@@ -11,11 +11,6 @@
 #include "base/shard.hpp"
 
 namespace hearsay::report {
-namespace {
-
-using SearchRow = Tried::Row;
-
-}  // namespace
 
 bool Search::has_finished(std::uint32_t shard) const {
   return parts.contains(shard) && parts.at(shard).is_finished;
@@ -55,7 +50,7 @@ bool Search::take(const Search& other) {
 // Each shard runs the same fixed scenarios. So their rows count once.
 Tried Search::merged() const {
   Tried all = {"try", program, seed};
-  std::set<std::pair<std::string, SearchRow::End>> seen;
+  std::set<std::pair<std::string, Tried::Row::End>> seen;
   std::uint64_t survived = 0;
   bool has_passed = false;
   for (const auto& [shard, part] : parts) {
@@ -64,11 +59,11 @@ Tried Search::merged() const {
     has_passed |= part.is_finished && part.tried.verdict == verdict::Verdict::pass;
 
     const auto seen_before = seen;
-    for (const SearchRow& row : part.tried.rows) {
-      if (row.end == SearchRow::End::failed || seen_before.contains({row.name + row.signature, row.end}))
+    for (const Tried::Row& row : part.tried.rows) {
+      if (row.end == Tried::Row::End::failed || seen_before.contains({row.name + row.signature, row.end}))
         continue;
       seen.emplace(row.name + row.signature, row.end);
-      if (row.name != kRowOfSearch || row.end == SearchRow::End::warning) all.rows.push_back(row);
+      if (row.name != kRowOfSearch || row.end == Tried::Row::End::warning) all.rows.push_back(row);
     }
   }
   all.options = options;
@@ -82,18 +77,18 @@ Tried Search::merged() const {
   const std::vector<std::uint32_t> lacking = missing();
   if (survived > 0) {
     const std::string text = fmt::format("{} runs passed in {} of {} shards", survived, parts.size(), shards);
-    all.rows.push_back({SearchRow::End::passed, std::string(kRowOfSearch), text, "", text});
+    all.rows.push_back({Tried::Row::End::passed, std::string(kRowOfSearch), text, "", text});
   }
   if (!lacking.empty()) {
     const std::string which =
         fmt::format("part{} {} of {}", lacking.size() > 1 ? "s" : "", as_ranges(lacking), shards);
     all.rows.push_back(
-        {SearchRow::End::untested, std::string(kRowOfSearch), "missing or unfinished: " + which});
+        {Tried::Row::End::untested, std::string(kRowOfSearch), "missing or unfinished: " + which});
     all.unfinished = which;
   }
   for (const Tried::Failure& failure : all.failures)
     if (failure.is_new())
-      all.rows.push_back({SearchRow::End::failed, failure.row, failure.text, failure.signature});
+      all.rows.push_back({Tried::Row::End::failed, failure.row, failure.text, failure.signature});
   if (!has_passed || !lacking.empty()) all.verdict = verdict::Verdict::inconclusive;
   if (all.first_new() != nullptr) all.verdict = verdict::Verdict::fail;
   return all;

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include "base/unicode.hpp"
-#include "base/units.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
@@ -9,11 +8,6 @@
 
 namespace hearsay::report {
 namespace {
-
-std::string rate_cell(const measure::Outcome& outcome) {
-  const std::optional<double> rate = verdict::CommitRate(outcome).value();
-  return rate ? rounded_share(*rate) : "-";
-}
 
 std::vector<std::string> row(const Result& result, const TextStyle& style) {
   const measure::Outcome& outcome = result.outcome;
@@ -24,7 +18,7 @@ std::vector<std::string> row(const Result& result, const TextStyle& style) {
           outcome.world,
           fmt::to_string(outcome.runs),
           committed_cell(summary.committed, summary.published, summary.never_entered),
-          rate_cell(outcome),
+          share_cell(verdict::CommitRate(outcome).value()),
           latency_cell(summary, 0.5),
           latency_cell(summary, 0.99),
           fmt::to_string(outcome.messages.sent)};

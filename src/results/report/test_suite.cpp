@@ -48,8 +48,8 @@ Location place(const scenario::Scenario& scenario, std::size_t i) {
   return i < scenario.expectations.size() ? scenario.expectations[i].where : Location{.file = scenario.file};
 }
 
-}  // namespace
-
+/// The test case of an expectation. It fails if the expectation fails, and is an error if that is
+/// inconclusive. If the expectation is only a warning, the case is never worse than `warned`.
 TestCase test_case(const verdict::Judged& judged, const Location& where, const std::string& command) {
   TestCase shown = {.name = in_full(judged), .end = end_of(judged), .where = where};
   const std::string verdict(verdict::to_string(judged.verdict));
@@ -61,6 +61,8 @@ TestCase test_case(const verdict::Judged& judged, const Location& where, const s
   return shown;
 }
 
+/// The test case for everything else that decides a verdict: faults that never hit, a late machine, an
+/// interruption, a bug. Every suite has one, so no suite is empty.
 TestCase evidence_case(const verdict::Judgement& judgement, const Location& where,
                        const std::string& command) {
   TestCase shown = {.name = "evidence", .where = where};
@@ -75,6 +77,8 @@ TestCase evidence_case(const verdict::Judgement& judgement, const Location& wher
   return shown;
 }
 
+}  // namespace
+
 TestSuite test_suite(const Result& result) {
   TestSuite suite = {.name = result.scenario.name, .file = result.scenario.file};
   const bool in_real_time = result.outcome.lag.has_value();
@@ -86,13 +90,6 @@ TestSuite test_suite(const Result& result) {
     suite.cases.push_back(test_case(judged[i], place(result.scenario, i), result.command));
   suite.out = to_text(result, {});
   return suite;
-}
-
-TestSuite compared_suite(Result result, verdict::Verdict verdict, std::vector<std::string> reasons) {
-  result.judgement.verdict = verdict;
-  result.judgement.expectations.clear();
-  result.judgement.reasons = std::move(reasons);
-  return test_suite(result);
 }
 
 TestSuite test_suite(const Missing& missing) {

@@ -41,21 +41,9 @@ struct TestSuite {
   std::string out = {};  ///< the result as text for people
 };
 
-/// The test case of an expectation. It fails if the expectation fails, and is an error if that is
-/// inconclusive. If the expectation is only a warning, the case is never worse than `warned`.
-TestCase test_case(const verdict::Judged& judged, const Location& where, const std::string& command);
-
-/// The test case for everything else that decides a verdict: faults that never hit, a late machine, an
-/// interruption, a bug. Every suite has one, so no suite is empty.
-TestCase evidence_case(const verdict::Judgement& judgement, const Location& where,
-                       const std::string& command);
-
 /// The suite of a result: its evidence and its expectations. The verdict `fail` becomes a failure, and
 /// `inconclusive` becomes an error.
 TestSuite test_suite(const Result& result);
-
-/// The suite of a result that was compared with another one. Its expectations have no cases.
-TestSuite compared_suite(Result result, verdict::Verdict verdict, std::vector<std::string> reasons);
 
 /// The suite of a scenario without a result. Its case is an error, or `skipped` if the scenario was not run.
 TestSuite test_suite(const Missing& missing);

@@ -140,18 +140,16 @@ std::string further_messages(const Result& result, const Summary& summary) {
   return text;
 }
 
+/// Only staleness can last to the end.
 std::string lag(const measure::Lag& lag) {
-  return fmt::format("p50 {}, p99 {}, max {}", rounded_duration(lag.p50), rounded_duration(lag.p99),
-                     rounded_duration(lag.max));
-}
-
-std::string staleness(const measure::Served& served) {
   const auto shown = [](Duration span) {
     return span == kNever ? std::string("to the end") : rounded_duration(span);
   };
-  const measure::Lag& stale = served.staleness;
-  std::string text =
-      fmt::format("p50 {}, p99 {}, max {}", shown(stale.p50), shown(stale.p99), shown(stale.max));
+  return fmt::format("p50 {}, p99 {}, max {}", shown(lag.p50), shown(lag.p99), shown(lag.max));
+}
+
+std::string staleness(const measure::Served& served) {
+  std::string text = lag(served.staleness);
   if (served.beaten > 0)
     text += fmt::format("; {} lost against older ones, since clocks differ", plural(served.beaten, "write"));
   return text;
