@@ -17,17 +17,7 @@
 namespace hearsay::report {
 namespace {
 
-std::string_view finding(verdict::Verdict verdict) {
-  switch (verdict) {
-    case verdict::Verdict::pass:
-      return "holds";
-    case verdict::Verdict::fail:
-      return "fails";
-    case verdict::Verdict::inconclusive:
-      break;
-  }
-  return "not sure";
-}
+std::string_view finding(verdict::Verdict verdict) { return word_for(verdict, "holds", "fails", "not sure"); }
 
 std::string in_table(const LimitRow& row) {
   const bool seems = !row.sure && row.verdict != verdict::Verdict::inconclusive;

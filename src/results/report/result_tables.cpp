@@ -47,24 +47,12 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
                      obstacles(outcome, version));
 }
 
-std::string_view mark(verdict::Verdict verdict) {
-  switch (verdict) {
-    case verdict::Verdict::pass:
-      return "✓";
-    case verdict::Verdict::fail:
-      return "✗";
-    case verdict::Verdict::inconclusive:
-      break;
-  }
-  return "?";
-}
-
 /// A warning does not fail, whatever it finds.
 std::string mark_of(const verdict::Judged& judged, const TextStyle& style) {
   if (judged.is_waived) return "–";
   const bool warns = judged.severity == scenario::Severity::warn && judged.verdict == verdict::Verdict::fail;
   return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
-               : coloured(judged.verdict, mark(judged.verdict), style);
+               : coloured(judged.verdict, word_for(judged.verdict, "✓", "✗", "?"), style);
 }
 
 }  // namespace

@@ -76,18 +76,6 @@ std::size_t taken(const std::vector<std::size_t>& widths, std::size_t most = std
   return sum;
 }
 
-std::string_view colour(verdict::Verdict verdict) {
-  switch (verdict) {
-    case verdict::Verdict::pass:
-      return "32";
-    case verdict::Verdict::fail:
-      return "31";
-    case verdict::Verdict::inconclusive:
-      break;
-  }
-  return "33";
-}
-
 }  // namespace
 
 /// How wide each column is; 0: it is left out.
@@ -196,7 +184,7 @@ std::string wrapped(std::string_view text, std::size_t indent, std::size_t width
 
 std::string coloured(verdict::Verdict verdict, std::string_view word, const TextStyle& style) {
   if (!style.colour) return std::string(word);
-  return fmt::format("\x1b[{}m{}\x1b[0m", colour(verdict), word);
+  return fmt::format("\x1b[{}m{}\x1b[0m", word_for(verdict, "32", "31", "33"), word);
 }
 
 }  // namespace hearsay::report

@@ -70,17 +70,7 @@ Verdict worst(const Judgement& judgement) {
 
 }  // namespace
 
-std::string_view to_string(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::pass:
-      return "pass";
-    case Verdict::fail:
-      return "fail";
-    case Verdict::inconclusive:
-      break;
-  }
-  return "inconclusive";
-}
+std::string_view to_string(Verdict verdict) { return word_for(verdict, "pass", "fail", "inconclusive"); }
 
 std::size_t count_rates(const Scenario& scenario) {
   return static_cast<std::size_t>(

@@ -19,6 +19,12 @@ namespace hearsay::verdict {
 /// In order of rank: the worst of several verdicts is the smallest.
 enum class Verdict { fail, inconclusive, pass };
 
+/// The one of three words that belongs to the verdict.
+inline std::string_view word_for(Verdict verdict, std::string_view pass, std::string_view fail,
+                                 std::string_view inconclusive) {
+  return verdict == Verdict::pass ? pass : verdict == Verdict::fail ? fail : inconclusive;
+}
+
 std::string_view to_string(Verdict verdict);
 
 using scenario::Comparison;
