@@ -129,7 +129,7 @@ Api::Api(const scenario::Scenario& scenario, const scenario::Known& known, std::
          Controlled& cluster)
     : scenario_(scenario),
       known_(known),
-      guard_(std::move(token)),
+      token_(std::move(token)),
       cluster_(cluster),
       history_(scenario.written) {
   for (const scenario::Fault& fault : scenario.faults) rules_.push_back({fault.where, fault.written});
@@ -137,7 +137,7 @@ Api::Api(const scenario::Scenario& scenario, const scenario::Known& known, std::
 }
 
 Response Api::answer(const Request& request) {
-  if (auto refusal = guard_.refusal(request)) return *std::move(refusal);
+  if (auto refusal = refusal_of(request, token_)) return *std::move(refusal);
   if (request.body.size() > kMostBody)
     return error(413, "the body is too long", "body", fmt::format("at most {} bytes", kMostBody));
   try {

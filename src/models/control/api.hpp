@@ -45,7 +45,7 @@ class Api {
   Response answer(const Request& request);
 
   /// Returns the refusal if the request has a wrong host, origin or token; else nothing.
-  std::optional<Response> refusal(const Request& request) const { return guard_.refusal(request); }
+  std::optional<Response> refusal(const Request& request) const { return refusal_of(request, token_); }
 
  private:
   Response route(const Request& request);
@@ -67,7 +67,7 @@ class Api {
 
   scenario::Scenario scenario_;
   scenario::Known known_;
-  Guard guard_;
+  std::string token_;
   Controlled& cluster_;
   scenario::Array rules_;  // as written
   History history_;

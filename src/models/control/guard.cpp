@@ -32,29 +32,29 @@ bool is_local(std::string_view host) {
   return name == "localhost" || name == "[::1]" || is_loopback(name);
 }
 
+// Takes the same time for a wrong token as for the right one, so that timing reveals nothing.
+bool knows_token(const std::string& authorization, const std::string& token) {
+  const std::string expected = std::string(kBearer) + token;
+  if (authorization.size() != expected.size()) return false;
+  unsigned differences = 0;
+  for (std::size_t i = 0; i < expected.size(); ++i)
+    differences |= static_cast<unsigned char>(authorization[i]) ^ static_cast<unsigned char>(expected[i]);
+  return differences == 0;
+}
+
 }  // namespace
 
-std::optional<Response> Guard::refusal(const Request& request) const {
+std::optional<Response> refusal_of(const Request& request, const std::string& token) {
   if (!is_local(request.host))
     return error(403, "this Host header is not allowed", "Host: " + request.host,
                  "127.0.0.1, localhost or [::1], with any port");
   if (!request.origin.empty() && request.origin != "http://" + request.host)
     return error(403, "requests from other origins are refused", "Origin: " + request.origin,
                  "http://" + request.host + ", or no Origin at all");
-  if (request.method == "GET" || request.method == "HEAD" || knows_token(request.authorization))
+  if (request.method == "GET" || request.method == "HEAD" || knows_token(request.authorization, token))
     return std::nullopt;
   return error(401, "changes need the token that was given or printed at the start", "Authorization",
                "Authorization: Bearer TOKEN");
-}
-
-// Takes the same time for a wrong token as for the right one, so that timing reveals nothing.
-bool Guard::knows_token(const std::string& authorization) const {
-  const std::string expected = std::string(kBearer) + token_;
-  if (authorization.size() != expected.size()) return false;
-  unsigned differences = 0;
-  for (std::size_t i = 0; i < expected.size(); ++i)
-    differences |= static_cast<unsigned char>(authorization[i]) ^ static_cast<unsigned char>(expected[i]);
-  return differences == 0;
 }
 
 std::string make_token() {

@@ -9,19 +9,9 @@
 
 namespace hearsay::control {
 
-class Guard {
- public:
-  /// A request that changes something needs `Authorization: Bearer TOKEN`. `token` must not be empty.
-  explicit Guard(std::string token) : token_(std::move(token)) {}
-
-  /// Returns the refusal, or nothing if the request is allowed.
-  std::optional<Response> refusal(const Request& request) const;
-
- private:
-  bool knows_token(const std::string& authorization) const;
-
-  std::string token_;
-};
+/// Returns the refusal, or nothing if the request is allowed. A request that changes something needs
+/// `Authorization: Bearer TOKEN`. `token` must not be empty.
+std::optional<Response> refusal_of(const Request& request, const std::string& token);
 
 /// A token that nobody can guess: 128 random bits from the system, in hexadecimal.
 std::string make_token();

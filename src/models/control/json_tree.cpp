@@ -28,12 +28,6 @@ constexpr int kMostKeys = 5'000;  // the largest allowed number of faults has fe
 /// Refuses the whole body.
 [[noreturn]] void refuse_body(std::string what) { refuse("body", std::move(what), "one JSON object"); }
 
-Location at(const std::string& place) {
-  Location where;
-  where.file = place;
-  return where;
-}
-
 std::string below(const std::string& place, std::string_view key) {
   std::string pointer = place + "/";
   for (const char letter : key) {
@@ -82,7 +76,7 @@ Table to_table(const Json& object, const std::string& place) {
   Table table;
   for (const auto& [key, value] : object.items()) {
     const std::string where = below(place, key);
-    table.put({key, at(where), to_node(value, where)});
+    table.put({key, Location{where}, to_node(value, where)});
   }
   return table;
 }
@@ -94,7 +88,7 @@ Array to_array(const Json& array, const std::string& place) {
 }
 
 Node to_node(const Json& value, const std::string& place) {
-  const Location where = at(place);
+  const Location where{place};
   switch (value.type()) {
     case Json::value_t::object:
       return {where, to_table(value, place)};

@@ -25,13 +25,7 @@ Response error(int status, std::string_view what, std::string_view where, std::s
 }
 
 void refuse(std::string where, std::string what, std::string allowed) {
-  Problem problem;
-  problem.where.file = std::move(where);
-  problem.what = std::move(what);
-  problem.allowed = std::move(allowed);
-  std::vector<Problem> problems;
-  problems.push_back(std::move(problem));
-  throw InputError(std::move(problems));
+  throw InputError(std::vector<Problem>{{{std::move(where)}, std::move(what), std::move(allowed)}});
 }
 
 Response bad_input(const std::vector<Problem>& problems) {

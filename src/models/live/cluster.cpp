@@ -1,6 +1,8 @@
 #include "models/live/cluster.hpp"
 
 #include <event2/util.h>
+#include <fmt/format.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <ctime>
@@ -8,13 +10,33 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
-#include "models/live/descriptors.hpp"
 
 namespace hearsay::live {
 namespace {
 
 constexpr Duration kMostAtOnce = 2 * kMillisecond;
 constexpr Duration kWatchEvery = 100 * kMillisecond;
+
+// Each node needs a listener and both ends of one connection. Standard streams, the event loop, transfers in
+// flight, output files and foreign clients need some more.
+constexpr rlim_t kANode = 3;
+constexpr rlim_t kBeside = 160;
+
+/// Makes sure that this process may open enough file descriptors for `nodes` nodes. Raises the limit as far
+/// as the system allows. If that is too low, throws CannotRun, which says how many are needed and how to
+/// allow them.
+void need_descriptors(std::uint32_t nodes) {
+  const rlim_t needed = kANode * nodes + kBeside;
+  rlimit limit = {};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  const rlim_t most = std::max(needed, limit.rlim_max);
+  const rlimit raised = {most, most};
+  if (limit.rlim_cur == most || setrlimit(RLIMIT_NOFILE, &raised) == 0) return;
+  throw CannotRun(
+      fmt::format("{} {} {} open files, but the system allows this process {}; `ulimit -Hn {}` as root, or a "
+                  "`nofile` line in /etc/security/limits.conf, raises the limit",
+                  nodes, nodes == 1 ? "node needs" : "nodes need", needed, limit.rlim_max, needed));
+}
 
 /// Checks the limit on open files before the event loop opens any: libevent would end the process.
 const scenario::Scenario& with_room(const scenario::Scenario& scenario) {
@@ -53,8 +75,6 @@ Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer)
       inbox_(engine_.nodes()),
       excused_until_(scenario.cluster.nodes),
       started_(std::chrono::steady_clock::now()) {}
-
-Cluster::~Cluster() = default;
 
 std::uint16_t Cluster::open_to_control(const ControlOptions& options) {
   control_ = std::make_unique<Control>(

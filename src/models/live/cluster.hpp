@@ -26,8 +26,6 @@ class Cluster final : private NodeHandler {
   /// ports or file descriptors. `scenario` and `observer` must outlive the cluster.
   Cluster(const scenario::Scenario& scenario, engine::Observer& observer);
 
-  ~Cluster() override;
-
   /// Starts the HTTP control interface, and returns its port. Call it at most once, before `run`. Throws
   /// CannotRun as a Listener does.
   std::uint16_t open_to_control(const ControlOptions& options);

@@ -4,8 +4,6 @@
 #include <event2/http.h>
 #include <fmt/format.h>
 
-#include <cstdlib>
-#include <memory>
 #include <string>
 
 #include "models/control/replies.hpp"
@@ -39,16 +37,9 @@ const char* method_of(evhttp_request* request) {
   }
 }
 
-std::string decoded(std::string_view path) {
-  std::size_t size = 0;  // the text may contain NUL
-  const std::unique_ptr<char, decltype(&std::free)> text(
-      evhttp_uridecode(std::string(path).c_str(), 0, &size), &std::free);
-  return text == nullptr ? std::string() : std::string(text.get(), size);
-}
-
 control::Request read(evhttp_request* request) {
   return {.method = method_of(request),
-          .path = decoded(path_of(request)),
+          .path = percent_decoded(path_of(request)),
           .host = std::string(header_of(request, "Host")),
           .origin = std::string(header_of(request, "Origin")),
           .authorization = std::string(header_of(request, "Authorization")),

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include <cstdint>
+#include <cstdlib>
 #include <cstring>
 #include <new>
 #include <utility>
@@ -100,6 +101,13 @@ std::string_view body_of(evhttp_request* request) {
 std::string_view header_of(evhttp_request* request, const char* name) {
   const char* value = evhttp_find_header(evhttp_request_get_input_headers(request), name);
   return value == nullptr ? std::string_view() : value;
+}
+
+std::string percent_decoded(std::string_view text) {
+  std::size_t size = 0;
+  const std::unique_ptr<char, decltype(&std::free)> plain(
+      evhttp_uridecode(std::string(text).c_str(), 0, &size), &std::free);
+  return plain == nullptr ? std::string() : std::string(plain.get(), size);
 }
 
 std::size_t header_bytes(evhttp_request* request) {

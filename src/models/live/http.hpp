@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 
 struct evhttp;
@@ -42,6 +43,9 @@ std::uint64_t connections_turned_away();
 std::string_view path_of(evhttp_request* request);
 std::string_view body_of(evhttp_request* request);
 std::string_view header_of(evhttp_request* request, const char* name);
+
+/// Decodes percent-encoded text. The result may contain NUL.
+std::string percent_decoded(std::string_view text);
 
 /// How many bytes the request line and headers have, to compare with kMostHeaders.
 std::size_t header_bytes(evhttp_request* request);

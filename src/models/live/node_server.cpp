@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include <cctype>
-#include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -37,11 +36,9 @@ bool is_encoded(std::string_view text) {
 /// Decodes a percent-encoded key. Returns nothing if the key is empty or not UTF-8.
 std::optional<std::string> key_of(std::string_view encoded) {
   if (!is_encoded(encoded)) return {};
-  std::size_t size = 0;
-  const std::unique_ptr<char, decltype(&std::free)> plain(
-      evhttp_uridecode(std::string(encoded).c_str(), 0, &size), &std::free);
-  if (plain == nullptr || size == 0 || !is_text({plain.get(), size})) return {};
-  return std::string(plain.get(), size);
+  std::string key = percent_decoded(encoded);
+  if (key.empty() || !is_text(key)) return {};
+  return key;
 }
 
 /// Whether the request is GET or HEAD. HEAD is answered like GET, without the body.
@@ -132,13 +129,9 @@ void NodeServer::gossip(evhttp_request* request) {
           request, 400, "Bad Request",
           "the body must be a version, a decimal number from 1 to 2^63-1, or JSON such as {\"tells\": [7]}");
     case Answer::Kind::unheard:
-      return leave_unheard(request);
+      // Cuts the connection. That is safe: evhttp does not use the connection after this handler returns.
+      return evhttp_connection_free(evhttp_request_get_connection(request));
   }
-}
-
-// Cuts the connection. That is safe: evhttp does not use the connection after this handler returns.
-void NodeServer::leave_unheard(evhttp_request* request) {
-  evhttp_connection_free(evhttp_request_get_connection(request));
 }
 
 void NodeServer::versions(evhttp_request* request) {

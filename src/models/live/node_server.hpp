@@ -96,7 +96,6 @@ class NodeServer {
  private:
   static void handle(evhttp_request* request, void* self);
   void gossip(evhttp_request* request);
-  static void leave_unheard(evhttp_request* request);
   void versions(evhttp_request* request);
   void state(evhttp_request* request, std::string_view path);
   void write(evhttp_request* request, Entry entry);
