@@ -69,9 +69,6 @@ void Recorder::note(const Event& event, Version version) {
       if (spread.again.size() == kMostAgain) spread.again.erase(spread.again.begin());
       spread.again.emplace_back(event.to, event.at);
       return;
-    case Event::Kind::commit:
-      spread.committed = event.at;
-      return;
     case Event::Kind::send:
       ++spread.sent;
       if (event.fate != kGoesOn && lacks())

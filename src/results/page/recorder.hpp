@@ -32,7 +32,6 @@ struct Spread {
 
   Version version = 0;
   Tick published = 0;
-  Tick committed = kNever;
   std::uint64_t sent = 0;                ///< messages that tell it
   std::vector<Learning> learnings = {};  ///< by node, the first time; or by share of the nodes
   std::vector<std::pair<NodeId, Tick>> again =

@@ -6,6 +6,7 @@
 #include "faults/played.hpp"
 #include "results/page/objects.hpp"
 #include "results/page/traffic.hpp"
+#include "results/report/result_object.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -21,11 +22,7 @@ std::string_view to_string(NodeEvent::What what) {
   return what == NodeEvent::What::up ? "up" : "down";
 }
 
-Json node_events(const std::vector<NodeEvent>& events) {
-  Json all = Json::array();
-  for (const auto& [what, at, node] : events) all.push_back({at, node, to_string(what)});
-  return all;
-}
+Json node_event_row(const NodeEvent& event) { return {event.at, event.node, to_string(event.what)}; }
 
 /// With many nodes, the longest spread of a version is 1,000 ticks. And then a version shows, on average, at
 /// most half as many dropped messages as there are nodes.
@@ -52,22 +49,13 @@ Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& 
   return all;
 }
 
-Json expectation_objects(const verdict::Judgement& judgement) {
-  Json all = Json::array();
-  for (const verdict::Judged& judged : judgement.expectations)
-    all.push_back(
-        {{"that", judged.that}, {"verdict", verdict::to_string(judged.verdict)}, {"why", judged.why}});
-  return all;
+Json judged_object(const verdict::Judged& judged) {
+  return {{"that", judged.that}, {"verdict", verdict::to_string(judged.verdict)}, {"why", judged.why}};
 }
 
-Json remedy_objects(const std::vector<Remedy>& remedies) {
-  Json all = Json::array();
-  for (const Remedy& remedy : remedies)
-    all.push_back({{"with", remedy.with},
-                   {"saves", remedy.saves},
-                   {"loses", remedy.loses},
-                   {"messages", remedy.messages}});
-  return all;
+Json remedy_object(const Remedy& remedy) {
+  return {
+      {"with", remedy.with}, {"saves", remedy.saves}, {"loses", remedy.loses}, {"messages", remedy.messages}};
 }
 
 /// Rounds and cues move the faults of programs, so the journal has their windows.
@@ -103,12 +91,12 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   Json recording = about(scenario, run.world, run.duration, scale.tick);
   recording["verdict"] = verdict::to_string(judged.judgement.verdict);
   recording["interrupted"] = run.interrupted;
-  recording["expectations"] = expectation_objects(judged.judgement);
+  recording["expectations"] = report::array_of(judged.judgement.expectations, judged_object);
   recording["reasons"] = judged.judgement.reasons;
   recording["messages"] = account(run.messages);
   recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
-  recording["node_events"] = node_events(recorder.node_events());
-  recording["remedies"] = remedy_objects(remedies);
+  recording["node_events"] = report::array_of(recorder.node_events(), node_event_row);
+  recording["remedies"] = report::array_of(remedies, remedy_object);
   recording["controls"] = false;
   recording["virtual"] = run.programs && !run.lag;
   recording["traffic"] = traffic_of(scenario, run, recorder);
