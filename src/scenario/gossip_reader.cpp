@@ -39,6 +39,23 @@ const Preset* preset_meant(const Member* protocol, const Known& known) {
   return preset != nullptr ? preset : find(known.presets, word_in(*name) + "-lan");
 }
 
+Table* gossip_in(Table& tree) {
+  Member* member = tree.find("gossip");
+  return member != nullptr ? std::get_if<Table>(&member->node.value) : nullptr;
+}
+
+/// Removes those of the old keys that do not go with the protocol, or the preset, that `later` names.
+template <typename IsOld>
+void drop_overruled(Table& gossip, const Table& later, const Known& known, IsOld is_old) {
+  const Text* name = later.find_text("protocol");
+  const Declaration* protocol = name != nullptr ? find(known.protocols, word_in(*name)) : nullptr;
+  const bool like = later.find("like") != nullptr;
+  if (protocol == nullptr && !like) return;
+  std::erase_if(gossip.members, [&](const Member& each) {
+    return is_old(each) && (like || find(protocol->parameters, each.key) == nullptr);
+  });
+}
+
 }  // namespace
 
 Gossip read_gossip(Fields fields, const Known& known, const Members& members) {
@@ -63,27 +80,6 @@ Gossip read_gossip(Fields fields, const Known& known, const Members& members) {
   fields.finish();
   return gossip;
 }
-
-namespace {
-
-Table* gossip_in(Table& tree) {
-  Member* member = tree.find("gossip");
-  return member != nullptr ? std::get_if<Table>(&member->node.value) : nullptr;
-}
-
-/// Removes those of the old keys that do not go with the protocol, or the preset, that `later` names.
-template <typename IsOld>
-void drop_overruled(Table& gossip, const Table& later, const Known& known, IsOld is_old) {
-  const Text* name = later.find_text("protocol");
-  const Declaration* protocol = name != nullptr ? find(known.protocols, word_in(*name)) : nullptr;
-  const bool like = later.find("like") != nullptr;
-  if (protocol == nullptr && !like) return;
-  std::erase_if(gossip.members, [&](const Member& each) {
-    return is_old(each) && (like || find(protocol->parameters, each.key) == nullptr);
-  });
-}
-
-}  // namespace
 
 void drop_overruled(Table& tree, const Known& known) {
   Table* gossip = gossip_in(tree);

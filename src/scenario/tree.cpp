@@ -31,38 +31,6 @@ struct Describe {
   }
 };
 
-}  // namespace
-
-const Member* Table::find(std::string_view key) const {
-  const auto found = lower_bound(members, key);
-  return found != members.end() && found->key == key ? &*found : nullptr;
-}
-
-Member* Table::find(std::string_view key) {
-  const auto found = lower_bound(members, key);
-  return found != members.end() && found->key == key ? &*found : nullptr;
-}
-
-const Text* Table::find_text(std::string_view key) const {
-  const Member* member = find(key);
-  return member != nullptr ? member->node.as<Text>() : nullptr;
-}
-
-void Table::put(Member member) {
-  if (Member* same = find(member.key)) {
-    *same = std::move(member);
-  } else {
-    members.insert(lower_bound(members, member.key), std::move(member));
-  }
-}
-
-void Table::erase(std::string_view key) {
-  const auto found = lower_bound(members, key);
-  if (found != members.end() && found->key == key) members.erase(found);
-}
-
-namespace {
-
 /// `of_sections`: the tables in `over` are sections, whatever their keys.
 void lay_over(Table& base, Table&& over, bool of_sections) {
   std::vector<Member> added;
@@ -92,6 +60,34 @@ void lay_over(Table& base, Table&& over, bool of_sections) {
 }
 
 }  // namespace
+
+const Member* Table::find(std::string_view key) const {
+  const auto found = lower_bound(members, key);
+  return found != members.end() && found->key == key ? &*found : nullptr;
+}
+
+Member* Table::find(std::string_view key) {
+  const auto found = lower_bound(members, key);
+  return found != members.end() && found->key == key ? &*found : nullptr;
+}
+
+const Text* Table::find_text(std::string_view key) const {
+  const Member* member = find(key);
+  return member != nullptr ? member->node.as<Text>() : nullptr;
+}
+
+void Table::put(Member member) {
+  if (Member* same = find(member.key)) {
+    *same = std::move(member);
+  } else {
+    members.insert(lower_bound(members, member.key), std::move(member));
+  }
+}
+
+void Table::erase(std::string_view key) {
+  const auto found = lower_bound(members, key);
+  if (found != members.end() && found->key == key) members.erase(found);
+}
 
 bool is_merged_by_key(std::string_view key) {
   constexpr std::array<std::string_view, 8> kSections = {"groups", "env",   "values",     "files",
