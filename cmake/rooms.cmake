@@ -86,6 +86,7 @@ if(CMAKE_UNITY_BUILD)
   set_property(TARGET hearsay_core PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
   target_link_libraries(hearsay_asking PUBLIC hearsay_writing)
   target_link_libraries(hearsay_commands PUBLIC hearsay_asking)
+  set_property(TARGET hearsay_worlds PROPERTY UNITY_BUILD_BATCH_SIZE 32) # one room, but too large for one file
   optimise(hearsay_calls -O2)
   optimise(hearsay_checking -O2)
   optimise(hearsay_worlds -O2)

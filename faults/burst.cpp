@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
 

@@ -1,11 +1,9 @@
-#include <optional>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "base/bytes.hpp"
 #include "base/units.hpp"
-#include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
 

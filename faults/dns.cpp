@@ -1,10 +1,8 @@
 #include <fmt/format.h>
 
-#include <memory>
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 #include "scenario/groups.hpp"
 

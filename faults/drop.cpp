@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
 namespace hearsay::faults {

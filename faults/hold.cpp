@@ -1,11 +1,8 @@
 #include <fmt/format.h>
 
-#include <memory>
-#include <string>
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "faults/kinds.hpp"
 #include "faults/window.hpp"
 
 namespace hearsay::faults {

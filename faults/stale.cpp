@@ -1,9 +1,7 @@
-#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
 namespace hearsay::faults {

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/scope.hpp"
 
 namespace hearsay::faults {

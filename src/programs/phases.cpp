@@ -1,7 +1,5 @@
 #include "programs/phases.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <bit>
 #include <cstdint>

@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <optional>
 
-#include "base/shown.hpp"
 #include "engine/finish.hpp"
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"
 #include "faults/restarts.hpp"
 #include "programs/checker.hpp"
 #include "programs/checks/excusing.hpp"
-#include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/learnings.hpp"
 #include "programs/time_modes.hpp"
@@ -248,8 +246,7 @@ void World::ask_checker(bool& interrupted) try {
 measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_since) {
   const Tick end = history_.has_begun() ? now() : 0;
   cluster_.flush_logs(*this);
-  history_.add(PhaseChange{
-      .at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_)});
+  history_.add(PhaseChange{.at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
   if (is_whole) checks_.conclude();
   found_.unjudged_steps =

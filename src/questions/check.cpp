@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/earlier_presets.hpp"
-#include "results/report/result_tables.hpp"
 #include "results/verdict/change.hpp"
 #include "results/verdict/comparable.hpp"
 #include "results/verdict/doubt.hpp"
@@ -81,7 +81,7 @@ std::string not_sure_yet(const Comparison& work, const std::vector<verdict::Chan
   if (names.empty() && work.runs >= least) return "";
   if (names.empty())
     return fmt::format("{} cannot show a change; give --repeat {} or more, or leave it out",
-                       report::plural(work.runs, "run"), least);
+                       shown_count(work.runs, "run"), least);
   const std::string what = fmt::format("not sure yet whether this is worse: {}", fmt::join(names, ", "));
   const std::size_t there = work.before->figures.runs();
   if (runs <= there || work.against) return fmt::format("{}; --repeat {} would show it", what, runs);
@@ -287,7 +287,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
   check.verdict = check.reasons.empty() ? Verdict::pass : Verdict::inconclusive;
   constexpr std::uint32_t kFew = 200;
   if (check.verdict == Verdict::pass && work.runs < kFew && work.scenario.world == "sim")
-    check.told.push_back(report::plural(work.runs, "run") +
+    check.told.push_back(shown_count(work.runs, "run") +
                          " can only find large changes; leave out --repeat, here and with --update");
   return check;
 }

@@ -14,7 +14,6 @@
 #include <tuple>
 #include <utility>
 
-#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "faults/played.hpp"

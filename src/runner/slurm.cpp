@@ -14,7 +14,6 @@
 #include <string_view>
 #include <system_error>
 #include <thread>
-#include <utility>
 
 #include "base/errors.hpp"
 #include "base/own_path.hpp"

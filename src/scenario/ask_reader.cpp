@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 
 #include "base/text.hpp"
 #include "scenario/pattern.hpp"

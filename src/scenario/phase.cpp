@@ -1,7 +1,5 @@
 #include "scenario/phase.hpp"
 
-#include <algorithm>
-
 namespace hearsay::scenario {
 namespace {
 

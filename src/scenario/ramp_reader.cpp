@@ -1,7 +1,6 @@
 #include "scenario/ramp_reader.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/text.hpp"
 #include "base/units.hpp"

@@ -1,7 +1,6 @@
 #include "scenario/search_reader.hpp"
 
 #include <string>
-#include <string_view>
 
 #include "scenario/types.hpp"
 #include "scenario/words.hpp"

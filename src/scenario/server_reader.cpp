@@ -6,7 +6,6 @@
 #include <array>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "base/text.hpp"
 #include "scenario/ask_reader.hpp"

@@ -72,7 +72,7 @@ ValueType<std::string> plain_text(std::string_view example);
 /// A pattern of RE2, without placeholders.
 ValueType<std::string> regular_expression();
 
-/// The same, with its place.
+/// As `plain_text`, with its place.
 ValueType<Text> placed_text(std::string_view example);
 
 /// 1 to 64 letters, digits, spaces, - and _: the name of a fault or a group. All visible characters

@@ -8,7 +8,7 @@
 namespace hearsay::scenario {
 
 /// Writes a tree as TOML, in the order of its keys. The text parses to the same tree, except for places.
-/// Equal trees give equal texts. The tree must not have dates: no scenario has any.
+/// Equal trees give equal texts.
 std::string to_toml(const Table& tree);
 
 /// The same for people to read: a script or a configuration keeps its lines.

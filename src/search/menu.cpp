@@ -1,7 +1,5 @@
 #include "search/menu.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 

@@ -1,7 +1,6 @@
 #include "search/shapes.hpp"
 
 #include <algorithm>
-#include <map>
 
 namespace hearsay::search {
 namespace {

@@ -1,6 +1,5 @@
 #include "search/thresholds.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 

@@ -1,11 +1,7 @@
 // `hearsay report`: what a sweep has measured so far.
 
-#include <fmt/format.h>
-
 #include <memory>
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "cli/commands/commands.hpp"
 #include "cli/runs/rows.hpp"

@@ -6,15 +6,12 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include "base/errors.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/shards.hpp"
@@ -23,7 +20,6 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/written.hpp"
-#include "search/try/profile.hpp"
 #include "search/try/try.hpp"
 
 namespace hearsay::cli {

@@ -18,7 +18,6 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "cli/exit_code.hpp"
 #include "cli/input/variants.hpp"
 #include "programs/host/guard.hpp"
 #include "runner/interrupt.hpp"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 
 #include "questions/changes.hpp"
 #include "results/verdict/comparable.hpp"

@@ -4,7 +4,6 @@
 
 #include <xxhash.h>
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <filesystem>
 #include <fstream>

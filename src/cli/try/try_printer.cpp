@@ -23,7 +23,6 @@
 #include "scenario/written.hpp"
 #include "search/generate.hpp"
 #include "search/try/coverage.hpp"
-#include "search/try/profile.hpp"
 #include "search/try/suite.hpp"
 
 namespace hearsay::cli {

@@ -31,8 +31,9 @@ const Parameter kTo = {"to", ParameterType::nodes, "*", "which receivers"};
 const Parameter kFor = {"for", ParameterType::duration, "never", "how long it is open"};
 
 std::string_view name_of(ParameterType type) {
-  constexpr std::string_view kNames[] = {"share",  "duration", "duration_range", "count",  "number", "rate",
-                                         "factor", "nodes",    "sides",          "choice", "command"};
+  constexpr std::string_view kNames[] = {"share",   "duration", "duration_range", "count", "number",
+                                         "rate",    "factor",   "nodes",          "sides", "choice",
+                                         "command", "pattern",  "step",           "name",  "domains"};
   return kNames[static_cast<std::size_t>(type)];
 }
 

@@ -23,8 +23,7 @@ class Viewers {
   /// Answers a request for the page, its files or its events. Returns false if `path` is anything else.
   bool answer(evhttp_request* request, std::string_view path);
 
-  /// Sends an event to all browsers. A browser that reads too slowly misses whole events, never a part of
-  /// one.
+  /// Sends an event to all browsers. It closes the connection of one that reads too slowly.
   void tell(std::string_view event, const std::string& data);
 
   bool empty() const { return listening_.empty(); }

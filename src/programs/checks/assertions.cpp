@@ -5,12 +5,10 @@
 
 #include <filesystem>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <variant>
-#include <vector>
 
 #include "base/json_text.hpp"
 #include "base/shown.hpp"

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "base/shown.hpp"
-#include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {

@@ -2,11 +2,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <string_view>
 #include <variant>
-#include <vector>
 
 #include "base/shown.hpp"
 #include "programs/checks/flaws.hpp"

@@ -5,9 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
-#include <string_view>
 #include <variant>
-#include <vector>
 
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"

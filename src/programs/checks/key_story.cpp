@@ -4,10 +4,8 @@
 
 #include <algorithm>
 #include <set>
-#include <span>
 
 #include "base/shown.hpp"
-#include "base/text.hpp"
 
 namespace hearsay::checks {
 

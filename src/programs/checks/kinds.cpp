@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "base/text.hpp"
 #include "programs/workload/kinds.hpp"
 
 namespace hearsay::checks {

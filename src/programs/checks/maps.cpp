@@ -9,8 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/shown.hpp"
-#include "base/text.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/key_story.hpp"

@@ -11,7 +11,6 @@
 
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"
-#include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {
 namespace {

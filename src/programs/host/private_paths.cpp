@@ -11,16 +11,13 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <map>
-#include <set>
 #include <tuple>
-#include <utility>
 #include <vector>
 
 #include "base/errors.hpp"

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <string_view>
 
 #include "programs/history/views.hpp"
 #include "programs/servers/names.hpp"

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "results/report/figures.hpp"
@@ -30,7 +31,7 @@ std::string interval_of(const Evidence& fault) {
 std::string times(const Evidence& fault, std::uint32_t runs) {
   constexpr std::size_t kMostShown = 3;
   if (fault.instants == 0) return "";
-  if (runs > 1) return "at " + plural(fault.instants, "instant");
+  if (runs > 1) return "at " + shown_count(fault.instants, "instant");
   std::string text;
   for (const Tick at : std::span(fault.times).first(std::min(fault.times.size(), kMostShown)))
     text +=
@@ -45,7 +46,7 @@ std::string units_hit(const measure::HitUnits& units) {
   for (const auto& [count, unit] :
        {std::pair(units.datagrams, "datagram"), std::pair(units.packets, "TCP packet"),
         std::pair(units.requests, "HTTP request"), std::pair(units.responses, "HTTP response")})
-    if (count != 0) parts.push_back(plural(count, unit));
+    if (count != 0) parts.push_back(shown_count(count, unit));
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 

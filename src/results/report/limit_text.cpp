@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "base/rounded.hpp"
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/limit.hpp"
-#include "results/report/result_tables.hpp"
 #include "results/report/table.hpp"
 
 namespace hearsay::report {
@@ -62,7 +62,7 @@ std::string course(const Limit& limit, const std::vector<LimitRow>& rows) {
 /// "Among 50 nodes, with the fault "wifi", ".
 std::string circumstances(const Limit& limit) {
   std::string text =
-      limit.key == "cluster.nodes" ? "" : fmt::format("Among {}, ", plural(limit.nodes, "node"));
+      limit.key == "cluster.nodes" ? "" : fmt::format("Among {}, ", shown_count(limit.nodes, "node"));
   if (!limit.beside.empty())
     text += fmt::format("{} the fault{} {}, ", text.empty() ? "With" : "with",
                         limit.beside.size() == 1 ? "" : "s", fmt::join(limit.beside, " and "));
@@ -79,7 +79,7 @@ std::string remarks_on_runs(const Limit& limit) {
     best = &*std::ranges::find(limit.rows, found->holds, &LimitRow::value);
   if (best == nullptr) return text;
   return text + fmt::format(" At {} it held in {}, over {} in all; a longer time may show more.", best->value,
-                            plural(best->held, "run"), rounded_duration(best->watched));
+                            shown_count(best->held, "run"), rounded_duration(best->watched));
 }
 
 std::string table_of_runs(const Limit& limit, const TextStyle& style) {

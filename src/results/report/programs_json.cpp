@@ -5,7 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 #include "results/report/result_object.hpp"

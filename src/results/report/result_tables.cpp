@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 
@@ -34,10 +35,10 @@ std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
   if (version.down > 0) text += fmt::format("; {} of the others down", version.down);
   for (const measure::Taken& taken : version.taken) {
     text += fmt::format("; {} dropped {} to the others", quote(outcome.faults.at(taken.fault).name),
-                        plural(taken.messages, "message"));
+                        shown_count(taken.messages, "message"));
   }
   if (version.refused > 0)
-    text += fmt::format("; {} to the others failed", plural(version.refused, "message"));
+    text += fmt::format("; {} to the others failed", shown_count(version.refused, "message"));
   return text;
 }
 
@@ -56,10 +57,6 @@ std::string mark_of(const verdict::Judged& judged, const TextStyle& style) {
 }
 
 }  // namespace
-
-std::string plural(std::uint64_t count, std::string_view noun) {
-  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
-}
 
 std::string in_full(const verdict::Judged& judged) {
   std::string text = printable(judged.that);

@@ -12,9 +12,6 @@
 
 namespace hearsay::report {
 
-/// "3 messages", "1 message".
-std::string plural(std::uint64_t count, std::string_view noun);
-
 /// One line per result.
 Table summary_of(const std::vector<Result>& results, const TextStyle& style);
 

@@ -8,13 +8,13 @@
 #include <optional>
 #include <set>
 
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/report/check.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/next_setting.hpp"
-#include "results/report/result_tables.hpp"
 #include "results/verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -143,7 +143,7 @@ std::string subject_of(const Comparison& comparison) {
   std::string text = comparison.by_scenario ? "" : printable(first.scenario.name);
   if (std::ranges::all_of(comparison.rows,
                           [&](const Row& row) { return row.result.outcome.nodes == first.outcome.nodes; }))
-    text += (text.empty() ? "" : ", ") + plural(first.outcome.nodes, "node");
+    text += (text.empty() ? "" : ", ") + shown_count(first.outcome.nodes, "node");
   return text;
 }
 

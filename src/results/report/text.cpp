@@ -6,6 +6,7 @@
 
 #include "base/check.hpp"
 #include "base/rounded.hpp"
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -33,7 +34,7 @@ std::string heading(const Result& result, const TextStyle& style) {
   const Outcome& outcome = result.outcome;
   const std::string line =
       fmt::format("{}  ({}, {}, {}, {})", printable(result.scenario.name), outcome.world,
-                  plural(outcome.nodes, "node"), seeds(outcome), rounded_duration(outcome.duration));
+                  shown_count(outcome.nodes, "node"), seeds(outcome), rounded_duration(outcome.duration));
   return wrapped(line, 2, style.width) + '\n' +
          (result.program.empty() ? ""
                                  : wrapped("program: " + printable(result.program), 2, style.width) + '\n');
@@ -151,7 +152,8 @@ std::string lag(const measure::Lag& lag) {
 std::string staleness(const measure::Served& served) {
   std::string text = lag(served.staleness);
   if (served.beaten > 0)
-    text += fmt::format("; {} lost against older ones, since clocks differ", plural(served.beaten, "write"));
+    text +=
+        fmt::format("; {} lost against older ones, since clocks differ", shown_count(served.beaten, "write"));
   return text;
 }
 
@@ -160,7 +162,7 @@ std::string as_maelstrom(const measure::Programs& programs, std::uint32_t runs) 
   std::string text =
       fmt::format("msgs-per-op {:.4g} in {}",
                   static_cast<double>(figures.messages) / static_cast<double>(figures.operations),
-                  plural(figures.operations, "operation"));
+                  shown_count(figures.operations, "operation"));
   if (figures.stable + figures.lost > 0) text += fmt::format("; lost-count {}", figures.lost);
   if (figures.stable > 0)
     text +=
@@ -185,12 +187,12 @@ std::string times(const checks::Figure& figure, const measure::Tally& all,
   if (all.count > 0)
     parts.push_back(fmt::format("{}{} after {}", shown(all.least),
                                 all.least == all.greatest ? "" : ".." + shown(all.greatest),
-                                plural(all.count, figure.each)));
+                                shown_count(all.count, figure.each)));
   if (const Duration late = figure.precision == nullptr ? 0 : figure.precision(scenario);
       all.least != kNever && late > 0)
     parts.push_back(fmt::format("may be up to {} too long", format_duration(late)));
   if (all.censored > 0)
-    parts.push_back(fmt::format("{} broken off, the longest after {}", plural(all.censored, "wait"),
+    parts.push_back(fmt::format("{} broken off, the longest after {}", shown_count(all.censored, "wait"),
                                 shown(all.greatest_censored)));
   return fmt::format("{}", fmt::join(parts, "; "));
 }

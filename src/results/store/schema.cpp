@@ -8,8 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/errors.hpp"
-
 namespace hearsay::store {
 namespace {
 

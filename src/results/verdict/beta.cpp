@@ -2,7 +2,6 @@
 
 #include <boost/math/special_functions/beta.hpp>
 #include <boost/math/special_functions/gamma.hpp>
-#include <cmath>
 
 namespace hearsay::verdict {
 namespace {

@@ -1,7 +1,5 @@
 #include "results/verdict/change.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -9,7 +7,6 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/verdict/comparing.hpp"
 #include "results/verdict/demand.hpp"

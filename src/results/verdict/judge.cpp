@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/shown.hpp"
-#include "base/units.hpp"
 #include "results/verdict/demand.hpp"
 #include "results/verdict/during.hpp"
 #include "results/verdict/evidence.hpp"

@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
-#include "base/text.hpp"
 #include "base/units.hpp"
 #include "scenario/keys.hpp"
 

@@ -1,9 +1,5 @@
 #include "search/shrink/target.hpp"
 
-#include <fmt/format.h>
-
-#include <string_view>
-
 #include "base/units.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"

@@ -4,14 +4,12 @@
 
 #include <algorithm>
 #include <functional>
-#include <string_view>
 #include <utility>
 
 #include "base/text.hpp"
 #include "faults/drawing.hpp"
 #include "programs/checks/kinds.hpp"
 #include "scenario/groups.hpp"
-#include "search/try/profile.hpp"
 #include "search/try/try.hpp"
 
 namespace hearsay::questions {

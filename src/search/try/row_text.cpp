@@ -3,19 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <string_view>
 #include <vector>
 
 #include "base/shown.hpp"
 #include "base/units.hpp"
-#include "faults/kinds.hpp"
 #include "programs/checks/beliefs.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
-#include "results/report/result_tables.hpp"
 
 namespace hearsay::questions {
 
@@ -58,7 +55,7 @@ std::string of_figure(const checks::Figure& figure, const Row& row, const measur
   const std::int64_t value = checks::value_of(figure, *tally);
   if (figure.unit == checks::Figure::Unit::count)
     return value == 0 ? fmt::format("no {}", figure.in_row)
-                      : report::plural(static_cast<std::uint64_t>(value), figure.in_row);
+                      : shown_count(static_cast<std::uint64_t>(value), figure.in_row);
   const bool lacks_kill = figure.name == checks::kDetection &&
                           std::ranges::count(row.test.steps, "kill", &search::Step::kind) == 0;
   return value == 0 || value == kNever
@@ -172,9 +169,9 @@ std::string waste_in(const Row& calm, const measure::Outcome& outcome) {
 
 std::string in_short(const Row& row) {
   constexpr std::size_t kMostNamed = 4;
-  std::vector<std::string> parts = {report::plural(row.test.nodes, "node") +
+  std::vector<std::string> parts = {shown_count(row.test.nodes, "node") +
                                     (row.has_two_releases ? " of two releases" : "")};
-  if (row.test.versions > 0) parts.push_back(report::plural(row.test.versions, "write"));
+  if (row.test.versions > 0) parts.push_back(shown_count(row.test.versions, "write"));
   if (row.test.steps.size() > kMostNamed)
     return fmt::format("{} and {} steps", fmt::join(parts, ", "), row.test.steps.size());
   for (const search::Step& step : row.test.steps)
@@ -208,7 +205,7 @@ void Reach::add(const Row& row, const TestResult& result) {
 }
 
 std::string Reach::brief() const {
-  return fmt::format("{} with up to {}{}", report::plural(runs_, "run"), report::plural(most_nodes_, "node"),
+  return fmt::format("{} with up to {}{}", shown_count(runs_, "run"), shown_count(most_nodes_, "node"),
                      unjudged_ == 0 ? "" : fmt::format("; {} more had no verdict", unjudged_));
 }
 
@@ -224,10 +221,9 @@ std::string Reach::text() const {
   for (const checks::Figure* figure : checks::figures())
     if (const auto wait = waits_.find(figure); wait != waits_.end() && wait->second > 0)
       waits += fmt::format("; {} after at most {}", figure->in_row, rounded_up(wait->second));
-  const std::string lossy =
-      lossy_ == 0 ? "" : fmt::format("; {} lost versions", report::plural(lossy_, "run"));
+  const std::string lossy = lossy_ == 0 ? "" : fmt::format("; {} lost versions", shown_count(lossy_, "run"));
   const std::string steps =
-      fmt::format("; {} of {} hit something", steps_ - idle_steps_, report::plural(steps_, "step"));
+      fmt::format("; {} of {} hit something", steps_ - idle_steps_, shown_count(steps_, "step"));
   return fmt::format("{} run{} with {}{} node{}{}{}{}{}{}{}", runs_, runs_ == 1 ? "" : "s", nodes,
                      most_nodes_, most_nodes_ == 1 ? "" : "s", writes, faults, steps, waits, lossy, cut);
 }

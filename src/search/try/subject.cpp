@@ -1,11 +1,8 @@
 #include "search/try/subject.hpp"
 
-#include <fmt/format.h>
-
 #include <array>
 #include <string_view>
 
-#include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/verdict/verdict.hpp"

@@ -8,7 +8,6 @@
 #include "base/text.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
-#include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
 
 namespace hearsay::questions {

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "search/try/fixed_rows.hpp"
-#include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
 #include "search/try/search.hpp"
 

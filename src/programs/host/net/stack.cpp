@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <string_view>
 
 #include "programs/host/net/connection.hpp"
 

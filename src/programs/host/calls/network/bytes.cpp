@@ -18,7 +18,6 @@
 #include "programs/host/calls/files.hpp"
 #include "programs/host/calls/network/network.hpp"
 #include "programs/host/filter.hpp"
-#include "programs/host/net/stack.hpp"
 
 namespace hearsay::host {
 namespace {

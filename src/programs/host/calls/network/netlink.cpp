@@ -15,7 +15,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "programs/host/calls/files.hpp"
 #include "programs/host/calls/network/interfaces.hpp"
