@@ -33,6 +33,7 @@ find_library(RE2 re2 REQUIRED)
 find_library(HTTP_PARSER http_parser REQUIRED)
 
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)
+option(HEARSAY_LINT "Leave out the tests that tools/lint-exempt lists" OFF)
 set(HEARSAY_UNUSED_ROOMS "" CACHE STRING "Rooms that no test of this preset needs")
 set(HEARSAY_SANITIZE "" CACHE STRING "Sanitizers to build with, as -fsanitize= takes them")
 

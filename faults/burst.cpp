@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
 

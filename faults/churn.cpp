@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/random.hpp"
+#include "faults/kinds.hpp"
 #include "faults/limit.hpp"
 #include "faults/ramping.hpp"
 #include "faults/restarts.hpp"

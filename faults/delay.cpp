@@ -4,6 +4,7 @@
 
 #include "base/bytes.hpp"
 #include "base/units.hpp"
+#include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
 

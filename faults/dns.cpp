@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 #include "scenario/groups.hpp"
 

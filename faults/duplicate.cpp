@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
 namespace hearsay::faults {

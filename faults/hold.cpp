@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "faults/kinds.hpp"
 #include "faults/window.hpp"
 
 namespace hearsay::faults {

@@ -1,3 +1,4 @@
+#include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 
 namespace hearsay::faults {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
+#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/scope.hpp"
 

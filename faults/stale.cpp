@@ -2,6 +2,7 @@
 #include <span>
 #include <vector>
 
+#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
 namespace hearsay::faults {

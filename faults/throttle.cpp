@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "faults/kinds.hpp"
 #include "faults/scope.hpp"
 
 namespace hearsay::faults {

@@ -24,6 +24,12 @@ endif()
 
 add_custom_target(test_programs)
 
+# tools/lint reads the tests in their groups, but not those that are exempt.
+if(HEARSAY_LINT)
+  file(STRINGS ${PROJECT_SOURCE_DIR}/tools/lint-exempt not_linted)
+  list(TRANSFORM not_linted PREPEND ${PROJECT_SOURCE_DIR}/)
+endif()
+
 # tests(ROOM [THREADS] IN group USES libraries...): adds the files tests/ROOM/*.cpp to a test program, and sets
 # ROOM_tests to its name. In the debug build each room has its own program. The other presets compile a whole
 # group as one file, since most of the time goes into templates that the rooms share. The thread sanitizer
@@ -40,16 +46,16 @@ function(tests room)
     test_program(${program} ${TESTS_IN})
   endif()
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/*.cpp)
+  list(REMOVE_ITEM sources ${not_linted})
   target_sources(${program} PRIVATE ${sources})
   target_link_libraries(${program} PRIVATE ${TESTS_USES})
   set(${room}_tests ${program} PARENT_SCOPE)
 endfunction()
 
-# These tests cost most, and a quicker test of each kind exists. They get the label `slow`: .ci/release runs them,
-# and tools/test does not.
+# tools/test runs the tests without a label. .ci/run adds those with `gate`, and .ci/release those with `slow`.
+# These cost most, and a quicker test of each kind exists, so they are `slow`.
 set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/PushLiveStatistics.*
-         LimitTest.StatisticsOfCoverage* ShippedChanges.* *.MemberlistShowsItsKnownBugs *.SentinelMissesAFailover*
-         KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*
+         LimitTest.StatisticsOfCoverage* ShippedChanges.* KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*
          TwentyMoments/*/1 TwentyMoments/*/2 TwentyMoments/*/3 KeptFailures.OfAShardOutlast* MuchWork.IsNoHang*
          Membership.LimitSaysHowMuchLoss* Turns.ShowARace* TryWithServers.PassesACorrectNodeOfSwim*
          Rounds.OfASearchGiveTheSameResult*)
@@ -59,28 +65,43 @@ if(NOT HEARSAY_SANITIZE)
   string(APPEND not_in_shards :${slow})
 endif()
 
-# Makes a program, and tells CTest its tests. Most tests take less time than the start of their program, so they
-# run in 24 shards. Those with Statistics in their names run one by one, and take too long for the sanitizers.
-# The group `outer` waits for clocks and other programs, so it starts first. Nothing runs beside LatenciesAgree,
-# since it compares times. Property tests use a fixed seed.
+# Most tests of commands start whole clusters, so they belong to the gate. These are quick.
+set(quick_commands StoryOfAFailure.* Listed* ExitCode.* Failure.* RunCommand.* Output.* Commands.* Help.* Init.*
+                   List.* Options.* Version.* AFailure.* EvidenceOfAFailure.Has*)
+list(JOIN quick_commands : quick_commands)
+
+# Most tests take less time than the start of their program, so they run in shards. Property tests use a fixed seed.
+function(shards name program count filter cost label)
+  math(EXPR last "${count} - 1")
+  foreach(shard RANGE ${last})
+    add_test(NAME ${name}/${shard} COMMAND ${program} --gtest_filter=${filter})
+    set_tests_properties(${name}/${shard} PROPERTIES TIMEOUT 600 COST ${cost} LABELS "${label}" ENVIRONMENT
+                         "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=${count};GTEST_SHARD_INDEX=${shard}")
+  endforeach()
+endfunction()
+
+# Makes a program, and tells CTest its tests. Those with Statistics in their names run one by one, and take too long
+# for the sanitizers. All groups but `inner` wait for clocks and other programs, so they start first. Nothing runs
+# beside LatenciesAgree, since it compares times.
 function(test_program program group)
   add_executable(${program} ${HEARSAY_HOT_OBJECTS})
   add_dependencies(test_programs ${program})
   target_link_libraries(${program} PRIVATE hearsay_test_support)
   target_precompile_headers(${program} REUSE_FROM hearsay_test_support)
-  set(cost 0)
-  if(group STREQUAL "outer")
-    set(cost 1000)
+  set(cost 1000)
+  if(group STREQUAL "inner")
+    set(cost 0)
   endif()
-  foreach(shard RANGE 23)
-    add_test(NAME ${program}/${shard} COMMAND ${program} --gtest_filter=-${not_in_shards})
-    set_tests_properties(${program}/${shard} PROPERTIES TIMEOUT 600 COST ${cost} ENVIRONMENT
-                         "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=24;GTEST_SHARD_INDEX=${shard}")
-  endforeach()
+  if(group STREQUAL "commands")
+    shards(${program}/quick ${program} 4 ${quick_commands}-${not_in_shards} ${cost} "")
+    shards(${program} ${program} 24 -${quick_commands}:${not_in_shards} ${cost} gate)
+  else()
+    shards(${program} ${program} 12 -${not_in_shards} ${cost} "")
+  endif()
   if(NOT HEARSAY_SANITIZE)
     set(usual DISCOVERY_MODE PRE_TEST PROPERTIES COST ${cost} ENVIRONMENT RC_PARAMS=seed=1)
-    gtest_discover_tests(${program} TEST_FILTER "*Statistics*-*.LatenciesAgree:${slow}" ${usual} TIMEOUT 120 LABELS statistics)
-    gtest_discover_tests(${program} TEST_FILTER "*.LatenciesAgree" ${usual} TIMEOUT 120 LABELS statistics RUN_SERIAL TRUE)
+    gtest_discover_tests(${program} TEST_FILTER "*Statistics*-*.LatenciesAgree:${slow}" ${usual} TIMEOUT 120 LABELS gate)
+    gtest_discover_tests(${program} TEST_FILTER "*.LatenciesAgree" ${usual} TIMEOUT 120 LABELS gate RUN_SERIAL TRUE)
     gtest_discover_tests(${program} TEST_FILTER "${slow}" ${usual} TIMEOUT 600 LABELS slow)
   endif()
 endfunction()
@@ -107,8 +128,10 @@ tests(worlds    IN outer USES hearsay_sim hearsay_live)
 tests(host      IN outer USES hearsay_host)
 tests(programs  IN outer USES hearsay_programs hearsay_runner)
 tests(questions IN outer USES hearsay_questions)
-tests(cli       IN outer USES hearsay_cli ${json})
-target_sources(${engine_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)
+tests(cli       IN commands USES hearsay_cli ${json})
+if(NOT HEARSAY_LINT)
+  target_sources(${engine_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)
+endif()
 
 # engine/example_test.cpp includes the exact example of this page.
 set(page ${PROJECT_SOURCE_DIR}/docs/add-a-protocol.md)
@@ -147,13 +170,21 @@ if(NOT HEARSAY_SANITIZE STREQUAL "thread")
   set_tests_properties(clients/python PROPERTIES TIMEOUT 120 COST 1000)
 endif()
 
+# One run of each real server that Debian has, from the description that comes with Hearsay.
+if(NOT HEARSAY_SANITIZE)
+  foreach(server serf redis sentinel nats alertmanager)
+    add_test(NAME servers/${server} COMMAND hearsay run ${server} --repeat 1)
+    set_tests_properties(servers/${server} PROPERTIES TIMEOUT 300 COST 1000)
+  endforeach()
+endif()
+
 # The program must print what the documents show.
 if(NOT HEARSAY_SANITIZE)
   file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/*.md ${PROJECT_SOURCE_DIR}/docs/*.md)
   list(REMOVE_ITEM pages docs/reference.md)
   foreach(page ${pages})
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
-    set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000)
+    set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000 LABELS gate)
   endforeach()
   set_tests_properties(docs/guide.md docs/maelstrom.md PROPERTIES LABELS slow)
   add_test(NAME docs/reference.md COMMAND bash -c
@@ -162,6 +193,9 @@ endif()
 
 # Short runs of each study and of four benchmarks, to check that they still work. They measure speed and time,
 # so they do not run under the sanitizers. Their COST makes these long tests start before short ones.
+if(HEARSAY_SANITIZE)
+  return()
+endif()
 add_test(NAME study/agreement COMMAND hearsay-study agreement --repeat 1)
 add_test(NAME study/check COMMAND hearsay-study check --checks 500 --runs 100)
 add_test(NAME bench/sim COMMAND hearsay-bench sim --brief --nodes 10000 --total-nodes 20000 --runs 1)
@@ -173,5 +207,5 @@ add_test(NAME study/limit COMMAND hearsay-study limit --searches 2)
 add_test(NAME study/verdicts COMMAND hearsay-study verdicts --commands 300)
 add_test(NAME study/protocols COMMAND hearsay-study protocols --nodes 100)
 set_tests_properties(study/agreement study/check study/limit study/verdicts study/protocols bench/sim bench/live
-                     bench/programs bench/shards PROPERTIES TIMEOUT 300 COST 100 LABELS statistics)
-set_property(TEST study/agreement study/check study/limit APPEND PROPERTY LABELS slow)
+                     bench/programs bench/shards PROPERTIES TIMEOUT 300 COST 100 LABELS gate)
+set_tests_properties(study/agreement study/check study/limit PROPERTIES LABELS slow)

@@ -23,6 +23,7 @@
 #include "programs/host/descriptor.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/host/folder.hpp"
+#include "programs/host/guard.hpp"
 #include "programs/host/last_words.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <iterator>
 
+#include "base/errors.hpp"
 #include "base/text.hpp"
 #include "programs/host/own_files.hpp"
 #include "programs/host/virtual_clock.hpp"

@@ -15,8 +15,10 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "programs/cluster.hpp"
+#include "programs/host/disk.hpp"
 #include "programs/host/errors.hpp"
 
 namespace hearsay::programs {

@@ -22,6 +22,7 @@
 #include "programs/second_runs.hpp"
 #include "programs/time_modes.hpp"
 #include "programs/transport.hpp"
+#include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
 namespace {

@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/shown.hpp"
 #include "engine/finish.hpp"
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"
 #include "faults/restarts.hpp"
 #include "programs/checker.hpp"
 #include "programs/checks/excusing.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/learnings.hpp"
 #include "programs/time_modes.hpp"

@@ -14,6 +14,7 @@
 #include "results/report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
 
 namespace hearsay::questions {
 namespace {

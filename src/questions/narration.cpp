@@ -14,6 +14,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "faults/played.hpp"

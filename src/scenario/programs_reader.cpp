@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/group_reader.hpp"
 #include "scenario/groups.hpp"

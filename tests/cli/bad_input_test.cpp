@@ -50,7 +50,7 @@ TEST(BadUsage, IsRefused) {
            {{"run", file, "--repaet=3"}, "run: there is no option \"--repaet\"; did you mean \"--repeat\"?"},
            {{"--vresion"}, "hearsay: there is no option \"--vresion\"; did you mean \"--version\"?"},
            {{"init", "a", "b"}, "init: unexpected argument \"b\""},
-           {{"merge", "a.db"}, "merge needs --store FILE, for example"},
+           {{"merge", "a.db"}, "merge needs --store FILE or --nights FILE, for example"},
            {{"run"}, "run needs more arguments, for example: hearsay run my.toml"},
            {{"run", file, "--nonsense"}, "there is no option \"--nonsense\"; --help lists all options"},
            {{"run", file, "--seed", "-1"}, "--seed"},

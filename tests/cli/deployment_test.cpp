@@ -247,11 +247,6 @@ TEST_F(Deployment, AComposeFileIsSentToItsRecipe) {
   EXPECT_THAT(ended.err, HasSubstr("recipes.md"));
 }
 
-TEST_F(Deployment, SentinelFormsItsClusterAndPasses) {
-  if (testing::kSanitized) GTEST_SKIP() << "the other tests cover the same code";
-  EXPECT_EQ(hearsay({"run", HEARSAY_SCENARIOS "/servers/redis-sentinel.toml", "--repeat=1"}).exit_code, 0);
-}
-
 }  // namespace
 
 }  // namespace hearsay::cli

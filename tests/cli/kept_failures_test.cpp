@@ -115,7 +115,7 @@ TEST_P(KeptFailures, RepeatFromTheDiskAfterASignalAtAnyMoment) {
     if (signal == SIGKILL) continue;
     const std::string summary = ended.out.substr(ended.out.rfind("signature\n"));
     EXPECT_EQ(bugs_in(summary), printed);
-    EXPECT_THAT(summary, AllOf(HasSubstr("(kept)"), ContainsRegex("found in [0-9]+ runs")));
+    EXPECT_THAT(summary, AllOf(HasSubstr("look in kept\n"), ContainsRegex("found in [0-9]+ runs")));
   }
 }
 

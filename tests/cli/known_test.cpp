@@ -32,13 +32,13 @@ class KnownFailures : public WithServers {
     return nlohmann::json::parse(try_with(more, options).out);
   }
 
-  /// It sees neither a kill nor a loss of power, and crashes when it is asked to stop.
+  /// It sees no kill, crash or loss of power, and crashes when it is asked to stop.
   const std::string flawed_ = server("trusts panics", kMembers);
 };
 
 TEST_F(KnownFailures, EachSignatureGetsAFolderAndCanBeAccepted) {
   const nlohmann::json all = tried("", {"--keep-going", "--junit", "all.xml"});
-  ASSERT_EQ(all["failures"].size(), 3U) << all;
+  ASSERT_EQ(all["failures"].size(), 4U) << all;
   EXPECT_EQ(all["failure"], all["failures"][0]);
   EXPECT_EQ(all["failures"][1]["folder"], "kept/2");
   for (const nlohmann::json& failure : all["failures"]) {
@@ -53,8 +53,9 @@ TEST_F(KnownFailures, EachSignatureGetsAFolderAndCanBeAccepted) {
   EXPECT_EQ(next["verdict"], "fail");
   EXPECT_EQ(next["failure"]["signature"], all["failures"][1]["signature"]);
 
-  const Ended accepted = try_with(first + known(all["failures"][1]["signature"]) +
-                                  known(all["failures"][2]["signature"]) + known("long gone"));
+  const Ended accepted =
+      try_with(first + known(all["failures"][1]["signature"]) + known(all["failures"][2]["signature"]) +
+               known(all["failures"][3]["signature"]) + known("long gone"));
   EXPECT_EQ(accepted.exit_code, 0) << accepted.out << accepted.err;
   for (const char* part : {"we know", "long gone", "No new failure was found"})
     EXPECT_THAT(accepted.out, HasSubstr(part));

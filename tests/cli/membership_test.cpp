@@ -104,7 +104,7 @@ TEST_F(Membership, ASweepShowsWhatAValueBuysAndKeepsIt) {
   const std::string store = folder_.path("it.db");
   EXPECT_EQ(nlohmann::json::parse(hearsay({"report", store, "--json", "-"}).out)[1]["programs"],
             rows[1]["programs"]);
-  EXPECT_THAT(hearsay({"report", store}).out, ContainsRegex("timeout +detection +merge +false deaths"));
+  EXPECT_THAT(hearsay({"report", store}).out, ContainsRegex("timeout +detection +false deaths .*bytes"));
 }
 
 TEST_F(Membership, CheckFindsThatDetectionGotSlower) {

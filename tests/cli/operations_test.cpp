@@ -89,7 +89,7 @@ TEST_F(Operations, AnInvariantMayMendUnlessItMustAlwaysHold) {
 TEST_F(Operations, OnlyExitCodeOneBreaksAnInvariant) {
   const Ended broken = play(leaders("", R"(invariants.own = { run = "echo slot 7 is lost; exit 1" })"));
   EXPECT_EQ(broken.exit_code, 1);
-  EXPECT_THAT(kept("report.md"), HasSubstr("# invariant: own: slot \\# is lost"));
+  EXPECT_THAT(kept("report.md"), HasSubstr("Signature: invariant: own: slot \\# is lost"));
   const Ended silent = play(leaders("", R"(invariants.own = { run = "echo unsure; exit 3" })"));
   EXPECT_EQ(silent.exit_code, 2);
   EXPECT_THAT(silent.out, HasSubstr("gave no answer to the invariant \"own\""));

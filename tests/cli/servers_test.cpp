@@ -80,7 +80,7 @@ TEST_F(Servers, ASeedGivesTheSamePackets) {
 TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
   const Ended polled = command("run", server("once", crash()));
   EXPECT_EQ(polled.exit_code, 1);
-  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 in the end: \"crash\" killed it 1.4s after it "
+  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 in the end: \"crash\" killed it 1.495s after it "
                                     "served the version, and its folder was wiped"));
   const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
@@ -165,7 +165,7 @@ TEST_F(Servers, ShrinkAndExplainTellWhatMatters) {
       server("once", kFromLog + fault("slow", "skew", "nodes = 0\nfactor = 0.9") + split());
   const Ended small = command("shrink", scenario);
   EXPECT_THAT(small.out, AllOf(HasSubstr("nodes = 2"), HasSubstr("versions = 1"),
-                               HasSubstr("\"split\" drops it"), Not(HasSubstr("slow"))));
+                               HasSubstr("the partition drops it"), Not(HasSubstr("slow"))));
   EXPECT_THAT(command("explain", scenario).out,
               AllOf(HasSubstr("3 of 10 versions are lost: 3, 4, 5"), HasSubstr("without \"split\" all"),
                     Not(HasSubstr("topology"))));

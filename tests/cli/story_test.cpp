@@ -59,8 +59,9 @@ TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) 
     if (second >= 50 && second < 56) send(second, 3, 9, 1, true);
   }
   EXPECT_THAT(story(), HasSubstr("node 0 gets version 1 from a client"));
-  EXPECT_THAT(story(), HasSubstr("50s  node 3 sends \"tell\" with version 1 to node 9: \"cut\" drops it, 6 "
-                                 "times until 55s"));
+  EXPECT_THAT(story(),
+              HasSubstr("50s  node 3 sends \"tell\" with version 1 to node 9: the network drops it, 6 "
+                        "times until 55s"));
 }
 
 TEST_F(StoryOfAFailure, TellsWhatANewNodeLearnsAtOnceAndNotThatItKnowsNobody) {
@@ -80,7 +81,7 @@ TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
   for (NodeId from = 0; from < 25; ++from)
     if (from != 9) send(1, from, 9, 1, true);
   EXPECT_THAT(story(),
-              HasSubstr("24 nodes send \"tell\" with version 1 to node 9: \"cut\" drops it, 24 times"));
+              HasSubstr("24 nodes send \"tell\" with version 1 to node 9: the network drops it, 24 times"));
 }
 
 TEST_F(StoryOfAFailure, LeavesRoomForMessagesAmongManyWrites) {
@@ -93,7 +94,7 @@ TEST_F(StoryOfAFailure, LeavesRoomForMessagesAmongManyWrites) {
 
 TEST_F(StoryOfAFailure, DoesNotNeedToSeeVersionsInMessages) {
   for (NodeId to = 1; to < 25; ++to) send(1, 0, to, 0, to == 9);
-  EXPECT_THAT(story(), HasSubstr("node 0 sends \"tell\" to node 9: \"cut\" drops it"));
+  EXPECT_THAT(story(), HasSubstr("node 0 sends \"tell\" to node 9: the network drops it"));
   EXPECT_THAT(story(), Not(HasSubstr("node 8")));
 }
 

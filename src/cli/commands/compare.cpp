@@ -20,6 +20,7 @@
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "runner/repeat.hpp"
 #include "runner/runner.hpp"
 #include "runner/worlds.hpp"
 

@@ -127,8 +127,8 @@ int merge_search(const MergeOptions& options) {
 
 int merge_parts(MergeOptions options, const std::string& program) {
   if (options.nights.empty() && (options.parts.empty() || options.store.empty()))
-    throw InputError(fmt::format("merge: {} required",
-                                 options.parts.empty() ? "the parts are" : "--store or --nights is"));
+    throw InputError(fmt::format("merge needs {}, for example: hearsay merge my.*-of-4.db --store all.db",
+                                 options.parts.empty() ? "the parts" : "--store FILE or --nights FILE"));
   if (!options.nights.empty() &&
       std::filesystem::weakly_canonical(options.nights) == std::filesystem::weakly_canonical(options.store))
     throw InputError("--store and --nights must name two files");

@@ -12,6 +12,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/exit_code.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/output/recorded.hpp"

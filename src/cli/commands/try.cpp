@@ -12,6 +12,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/shards.hpp"
@@ -20,6 +21,7 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/written.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/try.hpp"
 
 namespace hearsay::cli {

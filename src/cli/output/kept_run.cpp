@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"

@@ -18,6 +18,7 @@
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
+#include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
 #include "cli/print.hpp"
 #include "results/report/table.hpp"

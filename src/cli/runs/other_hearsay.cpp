@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "cli/exit_code.hpp"
 #include "cli/input/variants.hpp"
 #include "programs/host/guard.hpp"
 #include "runner/interrupt.hpp"

@@ -12,6 +12,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/input/arguments.hpp"
 #include "questions/earlier_presets.hpp"
 #include "runner/at_once.hpp"
 

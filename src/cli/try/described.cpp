@@ -15,6 +15,7 @@
 #include "cli/output/program_version.hpp"
 #include "runner/load.hpp"
 #include "scenario/load.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -16,6 +16,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/shell_command.hpp"
 #include "programs/host/private_paths.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"

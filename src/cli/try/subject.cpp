@@ -21,6 +21,7 @@
 #include "runner/load.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
+#include "search/try/profile.hpp"
 
 namespace hearsay::cli {
 

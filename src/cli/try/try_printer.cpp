@@ -23,6 +23,7 @@
 #include "scenario/written.hpp"
 #include "search/generate.hpp"
 #include "search/try/coverage.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/suite.hpp"
 
 namespace hearsay::cli {
@@ -104,8 +105,7 @@ void TryPrinter::found(const questions::TryLine& line) {
   using End = report::Tried::Row::End;
   constexpr std::array kEnds = {End::passed, End::failed, End::untested, End::warning};
   tried_.rows.push_back({kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text, line.signature,
-                         line.brief, line.scenario,
-                         line.scenario.empty() ? "" : command_of_search(options_.runs, line.signature)});
+                         line.brief, line.scenario});
   heartbeat_.between([this] { outputs_.say(report::text_of_row(tried_.rows.back(), outputs_.style())); });
 }
 
@@ -165,9 +165,8 @@ std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
 /// The command that makes the same runs on any machine. For a warning, it makes them until that comes.
 std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
                                           const std::string& warning) const {
-  constexpr std::uint64_t kMostRuns = 999'999;
   TryOptions options = options_;
-  options.runs = !rounds && options.time ? kMostRuns : rounds;
+  options.runs = rounds;
   options.time.reset();
   std::string text = fmt::format("{} try{}{}", program_name(), options_of(options),
                                  warning.empty() ? "" : " --warning " + shell_word(warning));
@@ -247,6 +246,9 @@ const report::Tried& TryPrinter::update(const questions::Trial& trial) {
   sum.add(now);
   for (report::Tried::Failure& failure : tried_.failures)
     failure.count = sum.failure_with(failure.signature)->count;
+  for (report::Tried::Row& row : tried_.rows)
+    if (!row.scenario.empty())
+      row.repeat = command_of_search(options_.time ? trial.rounds : options_.runs, row.signature);
   tried_.runs = sum.runs;
   tried_.warnings = sum.warnings;
   tried_.tested = sum.tested;
@@ -265,9 +267,9 @@ const report::Tried& TryPrinter::update(const questions::Trial& trial) {
 void TryPrinter::conclude(const questions::Trial& trial) const {
   if (trial.loss && !runner::interrupted())
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
-  if (options_.time && trial.has_virtual_time && !trial.has_stopped)
-    outputs_.say("\nto repeat this search: " + command_of_search(trial.rounds) + '\n');
-  outputs_.say(report::summary_of(tried_, outputs_.style()));
+  const bool is_by_clock = options_.time && trial.has_virtual_time && !trial.has_stopped;
+  outputs_.say(
+      report::summary_of(tried_, outputs_.style(), is_by_clock ? command_of_search(trial.rounds) : ""));
 }
 
 int TryPrinter::keep_warning() {

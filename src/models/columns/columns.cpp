@@ -18,6 +18,7 @@
 #include "engine/finish.hpp"
 #include "engine/network.hpp"
 #include "engine/timers.hpp"
+#include "faults/heal.hpp"
 #include "faults/node_control.hpp"
 #include "models/columns/calendar.hpp"
 #include "models/columns/rounds.hpp"

@@ -15,6 +15,7 @@
 #include "base/text.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/key_story.hpp"
 #include "programs/checks/old_signature.hpp"
 #include "programs/checks/signature.hpp"
 #include "scenario/pattern.hpp"

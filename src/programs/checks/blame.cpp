@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/shown.hpp"
+#include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {

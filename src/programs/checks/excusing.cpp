@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/shown.hpp"
+#include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"

@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"

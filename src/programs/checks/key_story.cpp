@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/shown.hpp"
+#include "base/text.hpp"
 
 namespace hearsay::checks {
 

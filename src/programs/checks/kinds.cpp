@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/text.hpp"
 #include "programs/workload/kinds.hpp"
 
 namespace hearsay::checks {

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/shown.hpp"
+#include "base/text.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/key_story.hpp"

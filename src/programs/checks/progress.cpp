@@ -11,6 +11,7 @@
 
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {
 namespace {

@@ -28,8 +28,8 @@ bool Debts::is_orphan(Slot slot) const {
 }
 
 bool Debts::lacks_any(NodeId node, Tick since) const {
-  if (holdings_.holder(node).acknowledged == holdings_.acknowledged()) return false;
-  if (since <= 0 && !lives_.has_changes()) return true;
+  if (!holdings_.lacks_any(node, since)) return false;
+  if (!lives_.has_changes()) return true;
   for (Slot slot = holdings_.versions(); slot > 0 && holdings_.write(slot - 1).asked >= since; --slot)
     if (holdings_.is_acknowledged(slot - 1) && !holdings_.trail(slot - 1, node).held && is_owed(slot - 1))
       return true;

@@ -127,6 +127,14 @@ void Holdings::take(const Message& message) {
   }
 }
 
+bool Holdings::lacks_any(NodeId node, Tick since) const {
+  if (holders_[node].acknowledged == acknowledged_) return false;
+  if (since <= 0) return true;
+  for (Slot slot = versions(); slot > 0 && writes_[slot - 1].asked >= since; --slot)
+    if (is_acknowledged(slot - 1) && !trail(slot - 1, node).held) return true;
+  return false;
+}
+
 Holdings::Lack Holdings::lack_of(Slot slot, const std::vector<NodeId>& among) const {
   Lack lack;
   for (const NodeId node : among)

@@ -87,6 +87,9 @@ class Holdings {
 
   bool is_acknowledged(Slot slot) const { return writes_[slot].acknowledged != kNever; }
 
+  /// Whether the node has not shown some acknowledged version that was written at `since` or later.
+  bool lacks_any(NodeId node, Tick since) const;
+
   /// Which of some nodes lack a version.
   struct Lack {
     std::vector<NodeId> sure = {};

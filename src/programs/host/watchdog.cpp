@@ -13,8 +13,10 @@
 #include <utility>
 
 #include "base/free_memory.hpp"
+#include "programs/host/arch/system_calls.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/host/go_runtime.hpp"
+#include "programs/host/net/stack.hpp"
 #include "programs/host/supervisor.hpp"
 
 namespace hearsay::host {

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/pattern.hpp"

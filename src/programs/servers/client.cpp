@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/host/errors.hpp"
 
 namespace hearsay::programs {
 

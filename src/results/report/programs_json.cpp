@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 #include "results/report/result_object.hpp"

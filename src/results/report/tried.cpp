@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "results/report/markdown.hpp"
 #include "results/report/result_object.hpp"

@@ -122,8 +122,8 @@ struct Tried {
 std::string text_of_row(const Tried::Row& row, const TextStyle& style);
 
 /// The last lines of a search: what it tested, each signature with where to look, the counts, and the
-/// verdict.
-std::string summary_of(const Tried& tried, const TextStyle& style);
+/// verdict. `repeat` is a command that makes the same runs; it may be empty.
+std::string summary_of(const Tried& tried, const TextStyle& style, const std::string& repeat = "");
 
 std::string to_json(const Tried& tried);
 std::string to_markdown(const Tried& tried);

@@ -89,9 +89,10 @@ std::string text_of_row(const Tried::Row& row, const TextStyle& style) {
   return fmt::format("  {}{}\n", head, wrapped(row.text, kIndent, style.width));
 }
 
-std::string summary_of(const Tried& tried, const TextStyle& style) {
+std::string summary_of(const Tried& tried, const TextStyle& style, const std::string& repeat) {
   std::string text = tried.coverage ? '\n' + text_of_coverage(tried, style.width) : "";
   if (!tried.failures.empty() || !tried.warnings.empty()) text += '\n' + table_of_signatures(tried, style);
+  if (!repeat.empty()) text += "\nto repeat this search: " + repeat + '\n';
   const Verdict verdict =
       tried.verdict == Verdict::pass && !tried.unfinished.empty() ? Verdict::inconclusive : tried.verdict;
   return fmt::format("{}\n{}{}\nVerdict: {}\n", text, counts_of_rows(tried),

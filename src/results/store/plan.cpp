@@ -9,6 +9,7 @@
 #include <set>
 #include <sstream>
 
+#include "base/check.hpp"
 #include "base/errors.hpp"
 #include "results/store/fields.hpp"
 

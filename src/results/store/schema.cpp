@@ -1,4 +1,5 @@
 #include "results/store/schema.hpp"
+#include "base/errors.hpp"
 
 #include <fmt/format.h>
 

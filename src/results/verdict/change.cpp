@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/verdict/comparing.hpp"
 #include "results/verdict/demand.hpp"

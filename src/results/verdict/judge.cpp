@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/shown.hpp"
+#include "base/units.hpp"
 #include "results/verdict/demand.hpp"
 #include "results/verdict/during.hpp"
 #include "results/verdict/evidence.hpp"

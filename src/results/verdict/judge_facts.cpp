@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/during.hpp"

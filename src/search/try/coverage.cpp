@@ -10,6 +10,7 @@
 #include "faults/drawing.hpp"
 #include "programs/checks/kinds.hpp"
 #include "scenario/groups.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/try.hpp"
 
 namespace hearsay::questions {

@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "base/units.hpp"
+#include "programs/checks/flaws.hpp"
 #include "scenario/fault_writer.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/tester.hpp"
 
 namespace hearsay::questions {

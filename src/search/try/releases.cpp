@@ -7,6 +7,7 @@
 
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/waiting.hpp"
 
 namespace hearsay::questions {

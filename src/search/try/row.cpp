@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "runner/load.hpp"
 #include "scenario/fault_writer.hpp"
+#include "search/try/profile.hpp"
 
 namespace hearsay::questions {
 

@@ -9,6 +9,7 @@
 
 #include "base/shown.hpp"
 #include "base/units.hpp"
+#include "faults/kinds.hpp"
 #include "programs/checks/beliefs.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"

@@ -3,6 +3,7 @@
 #include <array>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/verdict/verdict.hpp"

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
 
 namespace hearsay::questions {

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "base/shown.hpp"
+#include "faults/kinds.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
 #include "scenario/written.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
 #include "search/try/row_text.hpp"
 

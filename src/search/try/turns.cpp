@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "search/try/fixed_rows.hpp"
+#include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
 #include "search/try/search.hpp"
 

@@ -18,6 +18,7 @@
 #include "programs/host/calls/files.hpp"
 #include "programs/host/calls/network/network.hpp"
 #include "programs/host/filter.hpp"
+#include "programs/host/net/stack.hpp"
 
 namespace hearsay::host {
 namespace {

@@ -13,6 +13,7 @@
 #include "programs/host/calls/identity.hpp"
 #include "programs/host/calls/network/network.hpp"
 #include "programs/host/calls/table.hpp"
+#include "programs/host/net/socket.hpp"
 
 namespace hearsay::host {
 namespace {

@@ -12,6 +12,7 @@
 
 #include "programs/host/calls/network/netlink.hpp"
 #include "programs/host/calls/network/network.hpp"
+#include "programs/host/net/stack.hpp"
 
 namespace hearsay::host {
 namespace {
