@@ -268,7 +268,7 @@ class Phases : private Stepper {
     for (NodeId node = 0; goes_on() && node < history.nodes(); ++node)
       if (history.is_starting(node))
         note(world_.client().why_not_back(node), checks::kNoRestart, node,
-             {measure::Symptom::silence, measure::Symptom::failed_start});
+             {measure::Symptom::silence, measure::Symptom::failed_start, measure::Symptom::not_ready});
   }
 
   /// A node that gives no answer, or an error, is asked again.

@@ -121,6 +121,24 @@ TEST(Excuses, EndWhenTheClusterHasBeenRightForAWhile) {
   }
 }
 
+TEST(Excuses, ANodeMayWaitForAQuorumOnlyIfHalfOfTheNodesHaveMoved) {
+  for (const NodeId moved : {2U, 3U}) {
+    Harmed run(Harm::move, 0, 5 * kSecond);
+    for (NodeId node = 0; node < moved; ++node) {
+      run.run().add(
+          NodeChange{.at = kSecond, .node = node, .what = NodeChange::What::killed, .by = 1, .moves = true});
+      for (const auto what : {NodeChange::What::starts, NodeChange::What::ready})
+        run.run().add(NodeChange{2 * kSecond, node, what});
+    }
+    run.run().found().add(kCrashes, {.flaw = kNoRestart,
+                                     .node = 4,
+                                     .at = kMinute,
+                                     .scope = {{measure::Symptom::silence, measure::Symptom::not_ready}}});
+    run.show(Bug::segfault, 3, kMinute);
+    EXPECT_EQ(run.end().findings_of(kCrashes).size(), moved == 2 ? 2U : 1U);
+  }
+}
+
 TEST(Excuses, TheResultNamesTheFindingAndItsExcuse) {
   Harmed run(Harm::power, 2, 5 * kSecond);
   run.harm();

@@ -25,6 +25,7 @@ std::pair<std::string_view, const measure::Flaw*> warning_of(const Excuse& excus
     case Excuse::Cause::lost_data:
       return {kUnsynced, &kNotSynced};
     case Excuse::Cause::outsider:
+    case Excuse::Cause::no_quorum:
       return {kOutsiders, &kStaysOutside};
     case Excuse::Cause::failed_join:
       return {kOutsiders, &kGivesUpJoining};

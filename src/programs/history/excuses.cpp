@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/shown.hpp"
 #include "base/text.hpp"
@@ -36,6 +37,8 @@ bool Excuse::explains(measure::Symptom symptom) const {
       return symptom == order;
     case Cause::failure:
       return is_among({lack, order, refusal, silence});
+    case Cause::no_quorum:
+      return is_among({not_ready, refusal});
     case Cause::death:
       break;
   }
@@ -67,7 +70,9 @@ void Excuses::observe(const Record& record) {
     written_[write->node] = write->invoked;
   if (const auto* change = std::get_if<PhaseChange>(&record)) {
     phase_ = change->phase;
-    if (phase_ == Phase::end) add_deaths();
+    if (phase_ != Phase::end) return;
+    add_lost_quorum();
+    add_deaths();
   }
 }
 
@@ -144,6 +149,24 @@ void Excuses::add_deaths() {
                       {},
                       fmt::format("while node {} is down for good, ", node),
                       end.at});
+}
+
+/// A program with a consensus inside, such as Consul, then elects no leader. So the other nodes wait, too.
+void Excuses::add_lost_quorum() {
+  Excuse lost = {
+      Excuse::Cause::no_quorum, {}, {}, "half of the nodes are outside or down, and ", kNever, kNever,
+      "without a quorum"};
+  std::set<NodeId> away;
+  for (const Excuse& each : all_)
+    if (each.cause == Excuse::Cause::outsider && each.until == kNever) {
+      away.insert(each.node.value());
+      lost.from = std::min(lost.from, each.from);
+      lost.faults.push_back(each.faults.at(0));
+    }
+  if (away.empty()) return;
+  for (NodeId node = 0; node < written_.size(); ++node)
+    if (!lives_.runs(node) && lives_.last_end(node).is_killed()) away.insert(node);
+  if (2 * away.size() >= written_.size()) all_.push_back(std::move(lost));
 }
 
 /// As long as clients write, a node has shown that it is back only when it has taken a write.

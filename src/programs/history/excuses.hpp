@@ -22,8 +22,9 @@ struct Excuse {
     failed_join,  ///< faults took the packets of a node that was joining
     damage,       ///< a damaged datagram has arrived
     wrong_clock,
-    death,    ///< a node is down for good
-    failure,  ///< a failure has taken a node out of the cluster. Only the judge makes these
+    death,      ///< a node is down for good
+    no_quorum,  ///< in the end, half of the nodes are outsiders or down for good
+    failure,    ///< a failure has taken a node out of the cluster. Only the judge makes these
   };
 
   Cause cause;
@@ -62,6 +63,7 @@ class Excuses {
   void add_start(NodeId node, Tick now);
   void add_outsider(NodeId node, Fate by, Tick now, const char* mark);
   void add_deaths();
+  void add_lost_quorum();
 
   const Lives& lives_;
   const Outages& outages_;

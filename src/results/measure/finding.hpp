@@ -32,6 +32,7 @@ enum class Symptom : std::uint8_t {
   silence,       ///< a node runs, but does not answer
   exit,          ///< a node exited with a status
   failed_start,  ///< a node did not come up again
+  not_ready,     ///< the same, though it runs
   crash,         ///< a fatal signal, a hang or a flood
 };
 
