@@ -159,11 +159,11 @@ TEST(Judge, AKnownFindingHidesNoOther) {
   const measure::Programs found = Troubles{.loggers = {1}}.run(scenario, {2});
   const Rulings before = judge(scenario, found.findings);
   ASSERT_EQ(before.failures().size(), 2U);
-  scenario.search.known.push_back({signature_of(before.failures()[0]), "reported"});
+  scenario.search.known[signature_of(before.failures()[0])] = "reported";
   const Rulings after = judge(scenario, found.findings);
   EXPECT_EQ(std::ranges::count(after.all, Standing::known, &Ruling::standing), 1);
   EXPECT_TRUE(after.has_new_failure());
-  scenario.search.known.push_back({signature_of(before.failures()[1]), "reported"});
+  scenario.search.known[signature_of(before.failures()[1])] = "reported";
   EXPECT_EQ(judge(scenario, found.findings).gravest(), Standing::known);
 }
 

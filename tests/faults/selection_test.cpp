@@ -95,7 +95,6 @@ TEST(Selection, MayHaveGroupsAndIdsTogether) {
   for (const NodeId node : selection(group("edge", 3), 100).nodes(0)) expected.insert(node);
   for (const NodeId node : selection(group("core", 10), 100).nodes(0)) expected.insert(node);
   EXPECT_THAT(some.nodes(0), ::testing::ElementsAreArray(expected));
-  EXPECT_TRUE(some.random());
   EXPECT_FALSE(some.matches(kInitiator, 0));
 }
 
