@@ -231,12 +231,13 @@ class Narration {
   std::vector<const Event*> in_order() const {
     std::vector<const Event*> order;
     std::set<std::pair<NodeId, Tick>> downs;
+    std::set<std::pair<NodeId, Tick>> changes;
     std::set<Tick> exchanges;  // when they began
     for (const Event& event : events_) {
       if (event.kind == Event::Kind::down) downs.emplace(event.to, event.at);
+      if (event.kind == Event::Kind::change) changes.emplace(event.to, event.at);
       if (event.connection.ends_exchange()) exchanges.insert(event.at - event.connection.age);
     }
-    std::map<NodeId, Tick> changed;          // when each node was last started, or changed otherwise
     std::map<NodeId, std::set<NodeId>> met;  // by each node since it came up
     for (const Event& event : events_) {
       if (event.kind == Event::Kind::up) met[event.to].clear();
@@ -244,9 +245,9 @@ class Narration {
         if (event.kind == Event::Kind::believes_alive) known->second.insert(event.to);
         if (!known->second.contains(event.to)) continue;
       }
-      if (event.kind == Event::Kind::change) changed[event.to] = event.at;
-      const bool is_ready_at_once = event.kind == Event::Kind::up && scenario_.programs.server &&
-                                    changed.contains(event.to) && event.at < changed[event.to] + kSecond;
+      const bool is_ready_at_once =
+          event.kind == Event::Kind::up && scenario_.programs.server &&
+          changes.upper_bound({event.to, event.at - kSecond}) != changes.upper_bound({event.to, event.at});
       const bool is_exchange =
           event.connection.is_event() && exchanges.contains(event.at - event.connection.age);
       const bool may_have_version =

@@ -144,5 +144,12 @@ TEST(Screen, ManyKeysFit) {
   EXPECT_THAT(text, HasSubstr("interval"));
 }
 
+TEST(LineOfCommand, BreaksBetweenWordsOnlyOnATerminal) {
+  const std::string command = "hearsay try --warning 'it stays outside' my.toml";
+  EXPECT_EQ(line_of_command("run: ", command, {.width = 30}), "run: " + command + '\n');
+  EXPECT_EQ(line_of_command("run: ", command, {.width = 30, .is_terminal = true}),
+            "run: hearsay try --warning \\\n  'it stays outside' my.toml\n");
+}
+
 }  // namespace
 }  // namespace hearsay::report

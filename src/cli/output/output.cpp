@@ -193,6 +193,7 @@ bool Outputs::on_terminal() const { return isatty(for_people()) == 1; }
 report::TextStyle Outputs::style() const {
   report::TextStyle style = {.colour = on_terminal() && std::getenv("NO_COLOR") == nullptr};
   style.width = std::max(style.width, columns_of(for_people()));
+  style.is_terminal = on_terminal();
   return style;
 }
 

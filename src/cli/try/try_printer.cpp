@@ -53,7 +53,7 @@ void print_loss(const questions::Counterexample& loss, const std::string& to_rep
               '\n');
   for (const std::string& line : loss.thresholds)
     outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
-  outputs.say("to repeat: " + to_repeat + '\n');
+  outputs.say(report::line_of_command("to repeat: ", to_repeat, outputs.style()));
 }
 
 }  // namespace
@@ -226,11 +226,12 @@ void TryPrinter::examined(const questions::Counterexample& failure) {
 
   outputs_.say(fmt::format(
       "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
-      "\"…\"\n{}\nto repeat: {}\n{}",
+      "\"…\"\n{}\n{}{}",
       scenario::toml_string(told.signature),
       failure.names_a_symptom ? "  # This signature names only a symptom, so it accepts other bugs, too.\n"
                               : "",
-      told.repeat, options_.keeps_going ? "\n" : ""));
+      report::line_of_command("to repeat: ", told.repeat, outputs_.style()),
+      options_.keeps_going ? "\n" : ""));
 }
 
 const report::Tried& TryPrinter::update(const questions::Trial& trial) {

@@ -71,6 +71,7 @@ std::string to_markdown(const Results& results);
 struct TextStyle {
   bool colour = false;     ///< ANSI colours: a terminal, and no NO_COLOR
   std::size_t width = 80;  ///< characters per line
+  bool is_terminal = false;
 };
 
 /// One result for people: figures, faults with their evidence, lost versions and why, expectations, verdict.

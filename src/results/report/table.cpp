@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "base/unicode.hpp"
 #include "results/report/characters.hpp"
@@ -180,6 +181,24 @@ std::string wrapped(std::string_view text, std::size_t indent, std::size_t width
     taken += report::width(word);
   }
   return lines;
+}
+
+std::string line_of_command(std::string_view lead, std::string_view command, const TextStyle& style) {
+  std::string lines;
+  std::string line(lead);
+  bool is_quoted = false;
+  for (std::size_t begin = 0, end = 0; begin < command.size(); begin = end) {
+    for (end = begin + (command[begin] == ' ' ? 1 : 0);
+         end < command.size() && (is_quoted || command[end] != ' '); ++end)
+      if (command[end] == '\'' && (is_quoted || end == 0 || command[end - 1] != '\\')) is_quoted = !is_quoted;
+    std::string_view word = command.substr(begin, end - begin);
+    if (style.is_terminal && begin > 0 && width(line) + width(word) + 2 > style.width) {
+      lines += std::exchange(line, "  ") + " \\\n";
+      word.remove_prefix(1);
+    }
+    line += word;
+  }
+  return lines + line + '\n';
 }
 
 std::string coloured(verdict::Verdict verdict, std::string_view word, const TextStyle& style) {

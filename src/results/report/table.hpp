@@ -54,4 +54,8 @@ std::string coloured(verdict::Verdict verdict, std::string_view word, const Text
 /// Words are not split.
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t width);
 
+/// A line with a command of the shell after `lead`. A terminal would break a long one inside a word, so there
+/// it goes on after a backslash. A log keeps it whole, for scripts.
+std::string line_of_command(std::string_view lead, std::string_view command, const TextStyle& style);
+
 }  // namespace hearsay::report

@@ -38,13 +38,13 @@ std::string text_of_coverage(const Tried& tried, std::size_t width) {
   return text;
 }
 
-/// A signature or a command is never cut or wrapped, since users copy it.
+/// A signature is never cut or wrapped, since users copy it.
 std::string table_of_signatures(const Tried& tried, const TextStyle& style) {
   std::string text = "         runs  signature\n";
   const auto add = [&](Verdict colour, std::string_view what, std::uint64_t runs,
                        const std::string& signature, const std::string& where) {
     text += fmt::format("  {}  {:>4}  {}\n", coloured(colour, what, style), runs, printable(signature));
-    if (!where.empty()) text += fmt::format("{:15}{}\n", "", printable(where));
+    if (!where.empty()) text += line_of_command(std::string(15, ' '), printable(where), style);
   };
   for (const Tried::Failure& each : tried.failures)
     add(each.is_new() ? Verdict::fail : Verdict::inconclusive, each.is_new() ? "fails" : "known", each.count,
@@ -92,7 +92,7 @@ std::string text_of_row(const Tried::Row& row, const TextStyle& style) {
 std::string summary_of(const Tried& tried, const TextStyle& style, const std::string& repeat) {
   std::string text = tried.coverage ? '\n' + text_of_coverage(tried, style.width) : "";
   if (!tried.failures.empty() || !tried.warnings.empty()) text += '\n' + table_of_signatures(tried, style);
-  if (!repeat.empty()) text += "\nto repeat this search: " + repeat + '\n';
+  if (!repeat.empty()) text += '\n' + line_of_command("to repeat this search: ", repeat, style);
   const Verdict verdict =
       tried.verdict == Verdict::pass && !tried.unfinished.empty() ? Verdict::inconclusive : tried.verdict;
   return fmt::format("{}\n{}{}\nVerdict: {}\n", text, counts_of_rows(tried),
