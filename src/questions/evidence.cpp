@@ -63,8 +63,9 @@ std::string answer_of(const Journal& journal, NodeId node, const std::string& ke
       if (line.node == node && line.at >= since && line.at <= until && fits.is_in(line.text))
         lines.push_back(timed_line(line.at, line.text));
     if (lines.size() > kMostLines) lines.erase(lines.begin(), lines.end() - kMostLines);
-    return fmt::format("# node {}, {}\n{}", node, when,
-                       lines.empty() ? "(no line)\n" : fmt::format("{}", fmt::join(lines, "")));
+    return fmt::format(
+        "# node {}, {}\n{}", node, when,
+        lines.empty() ? "(no such line in this time)\n" : fmt::format("{}", fmt::join(lines, "")));
   }
   const auto last =
       std::find_if(journal.requests.rbegin(), journal.requests.rend(), [&](const Journal::Request& each) {
@@ -103,15 +104,15 @@ std::string block_of(const std::vector<Happened>& all, bool has_signs) {
   return text.empty() ? "" : as_block(text);
 }
 
-/// The last lines of a node until a moment. A kind of line stands at most twice.
+/// The last lines of a node until a moment. Of each kind, only the last three stand.
 std::vector<Happened> last_happenings(const Journal& journal, NodeId node, Tick since, Tick until) {
-  constexpr std::size_t kMost = 25;
+  constexpr std::size_t kMost = 20;
   std::map<std::string, int> times;
-  std::vector<Happened> all = happenings_of(journal, node, since);
-  std::erase_if(
-      all, [&](const Happened& each) { return each.at > until || ++times[checks::masked(each.text)] > 2; });
-  if (all.size() > kMost) all.erase(all.begin(), all.end() - kMost);
-  return all;
+  const std::vector<Happened> all = happenings_of(journal, node, since);
+  std::vector<Happened> last;
+  for (auto each = all.rbegin(); each != all.rend() && last.size() < kMost; ++each)
+    if (each->at <= until && ++times[checks::masked(each->text)] <= 3) last.insert(last.begin(), *each);
+  return last;
 }
 
 }  // namespace
@@ -198,24 +199,27 @@ std::string Evidence::lines() const {
 
   const Tick since = first_step == kNever ? -kNever : first_step;
   const Tick until = finding.ending ? shows - 1 : shows;
-  std::string text;
-  for (const bool differs : {true, false}) {
-    std::size_t shown = 0;
-    for (auto node = nodes.begin(); node != nodes.end() && shown < kMostNodes && (passing || !differs);
-         ++node) {
+  const auto blocks_of = [&](std::size_t most, bool differs) {
+    std::string blocks;
+    for (auto node = nodes.begin(); node != nodes.end() && most > 0; ++node) {
       std::vector<Happened> all = differs ? differences_of(journal, *passing, *node, since)
                                           : last_happenings(journal, *node, since, until);
       std::erase_if(all, [&](const Happened& each) { return each.at > until; });
-      if (!all.empty()) text += fmt::format("\nNode {}:\n{}", *node, block_of(all, differs));
-      shown += all.empty() ? 0 : 1;
+      if (all.empty()) continue;
+      blocks += fmt::format("\nNode {}:\n{}", *node, block_of(all, differs));
+      --most;
     }
-    if (text.empty()) continue;
-    text.insert(0, differs ? fmt::format("\nThe same run {} passes. Only the run that fails has the lines "
-                                         "with `+`, and only the one that passes has those with `-`.\n",
-                                         report::markdown_text(passing->change))
-                           : "\nThese are the last lines. A kind of line stands at most twice.\n");
-    break;
-  }
+    return blocks;
+  };
+  std::string text = passing ? blocks_of(kMostNodes, true) : "";
+  const std::string context = blocks_of(text.empty() ? kMostNodes : 1, false);
+  if (passing)
+    text.insert(0, fmt::format("\nThe same run {} passes. {}\n", report::markdown_text(passing->change),
+                               text.empty() ? "It has the same kinds of line."
+                                            : "Only the run that fails has the lines with `+`, and only the "
+                                              "one that passes has those with `-`."));
+  if (!context.empty())
+    text += "\nThese are the last lines of the run that fails, with at most three of a kind.\n" + context;
   std::string last;
   for (std::size_t count = 0; const Journal::Line& line : journal.lines)
     if (finding.ending && line.node == finding.node && line.at == shows && ++count <= kMostLast)

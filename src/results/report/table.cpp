@@ -184,6 +184,7 @@ std::string wrapped(std::string_view text, std::size_t indent, std::size_t width
 }
 
 std::string line_of_command(std::string_view lead, std::string_view command, const TextStyle& style) {
+  const std::string indent(std::min(lead.find_first_not_of(' '), lead.size()) + 2, ' ');
   std::string lines;
   std::string line(lead);
   bool is_quoted = false;
@@ -193,7 +194,7 @@ std::string line_of_command(std::string_view lead, std::string_view command, con
       if (command[end] == '\'' && (is_quoted || end == 0 || command[end - 1] != '\\')) is_quoted = !is_quoted;
     std::string_view word = command.substr(begin, end - begin);
     if (style.is_terminal && begin > 0 && width(line) + width(word) + 2 > style.width) {
-      lines += std::exchange(line, "  ") + " \\\n";
+      lines += std::exchange(line, indent) + " \\\n";
       word.remove_prefix(1);
     }
     line += word;
