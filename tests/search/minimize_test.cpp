@@ -132,7 +132,8 @@ TEST(Minimize, FindsThresholdsWithTheNodesThatTheUserHasAskedFor) {
   TestCase test = with_pauses(3);
   test.nodes = 6;
   FailsIf oracle([](const TestCase& each) { return step_named(each, "1") != nullptr; });
-  const Minimal found = minimize(test, oracle, {.is_expensive = true, .keeps_nodes = true, .only_thresholds = true});
+  const Minimal found =
+      minimize(test, oracle, {.is_expensive = true, .keeps_nodes = true, .only_thresholds = true});
   EXPECT_EQ(found.test.nodes, 6U);
   EXPECT_EQ(found.test.steps.size(), 1U);
 }

@@ -66,8 +66,8 @@ bool is_choice(const std::string& takes) {
 }
 
 /// Learns the keys from the reader's errors. An unknown key makes the reader list all keys of the table. Then
-/// each key gets a date, which no key takes, and the error says what the key takes. Several kinds of fault may
-/// give one key different words.
+/// each key gets a date, which no key takes, and the error says what the key takes. Several kinds of fault
+/// may give one key different words.
 void add_keys(const Place& place, std::vector<Key>& keys) {
   for (const std::string& name : words_in(allowed_for(place, "no-such-key = 0"))) {
     std::string takes(values_of_key(place.table, name));

@@ -264,10 +264,10 @@ enum class Phase : std::uint8_t {
 struct PhaseChange {
   Tick at;
   Phase phase;
-  Tick until = kNever;   ///< of a wait whose length is fixed
-  Tick calm_since = 0;   ///< at the end: when a fault last acted
-  
-  NodeId writers = 0;    ///< after it: how many nodes take writes in a run without faults
+  Tick until = kNever;  ///< of a wait whose length is fixed
+  Tick calm_since = 0;  ///< at the end: when a fault last acted
+
+  NodeId writers = 0;  ///< after it: how many nodes take writes in a run without faults
 };
 
 /// A round has ended, and the cluster settles; or the next round begins. The run repeats the former before
