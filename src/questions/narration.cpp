@@ -326,7 +326,8 @@ class Narration {
       return fmt::format("node {} believes {} {}", event.from, named(passage.receivers),
                          event.kind == Event::Kind::believes_alive ? "alive" : "dead");
     if (is_send(event))
-      return fmt::format("{} {} to node {}: {}", who_sends(passage.senders), what_is_sent(passage), event.to,
+      return fmt::format("{} send{} {} to node {}: {}", named(passage.senders),
+                         passage.senders.size() == 1 ? "s" : "", what_is_sent(passage), event.to,
                          passage.fate.empty() ? "it arrives" : passage.fate);
     const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
     if (passage.times > 1 && !tells(event))
@@ -349,10 +350,6 @@ class Narration {
     constexpr std::size_t kMostNamed = 5;
     if (nodes.size() > kMostNamed) return fmt::format("{} nodes", nodes.size());
     return fmt::format("node{} {}", nodes.size() == 1 ? "" : "s", fmt::join(nodes, ", "));
-  }
-
-  static std::string who_sends(const std::set<NodeId>& senders) {
-    return named(senders) + (senders.size() == 1 ? " sends" : " send");
   }
 
   /// "gossip" with versions 1, 2
