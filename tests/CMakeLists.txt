@@ -58,7 +58,12 @@ set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/Pus
          LimitTest.StatisticsOfCoverage* ShippedChanges.* KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*
          TwentyMoments/*/1 TwentyMoments/*/2 TwentyMoments/*/3 KeptFailures.OfAShardOutlast* MuchWork.IsNoHang*
          Membership.LimitSaysHowMuchLoss* Turns.ShowARace* TryWithServers.PassesACorrectNodeOfSwim*
-         Rounds.OfASearchGiveTheSameResult*)
+         Rounds.OfASearchGiveTheSameResult* Programs.GiveTheSameResultSideBySide Programs.AreTriedThoughTheyDie*
+         Programs.ThatForgetAllAreShrunk* Programs.ThatFailWhenTwoMessagesCross* Programs.ThatComputeForEver*
+         Programs.AreHeldToOlderOnes Operations.TheReportOfACrashOrAHang* MaelstromCommand.FailsANodeThatNeverRetries*
+         MaelstromCommand.GivesUpOnNodes* Threads.TrySaysHowToBuild* TryWithServers.AnUnknownServer*
+         TryCommand.KeepsAFailureThatItHasTold* ForbiddenLines.AreKeptInAStore* With256MiB.ACostThatDoesNotGrow*
+         With256MiB.AFaultOnMillions* TooLarge.IsToldByOther* UserInput.APathOfAProgram*)
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
 if(NOT HEARSAY_SANITIZE)
