@@ -1,7 +1,8 @@
 -- A member of Tarantool's SWIM, with a line protocol: "set N" puts N into the payload; "all" and "members" list.
-local swim, socket, fiber, uuid = require('swim'), require('socket'), require('fiber'), require('uuid')
+local swim, socket, fiber = require('swim'), require('socket'), require('fiber')
 local address, id, gc = arg[1], tonumber(arg[2]), arg[3]
-local s = assert(swim.new({uri = address .. ':7946', uuid = string.format('00000000-0000-1000-8000-%012d', id + 1), heartbeat_rate = 1, ack_timeout = 2, gc_mode = gc}))
+local s = assert(swim.new({uri = address .. ':7946', uuid = string.format('00000000-0000-1000-8000-%012d', id + 1),
+                           heartbeat_rate = 1, ack_timeout = 2, gc_mode = gc}))
 local own = {}
 
 -- Probes the seeds that it does not know to be alive.
