@@ -49,13 +49,15 @@ target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-r
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 # With clang, -Wconversion also turns on -Wsign-conversion. With g++ it does not.
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>)
+# clang blames our code for a deprecated function that the std::stable_sort of g++ 12 calls.
+target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 target_include_directories(hearsay_options INTERFACE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR})
 if(HEARSAY_SANITIZE)
   target_compile_options(hearsay_options INTERFACE -fsanitize=${HEARSAY_SANITIZE}
                          -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(hearsay_options INTERFACE -fsanitize=${HEARSAY_SANITIZE})
 endif()
-# clang 14 does not check for use after return unless it is asked at run time. Leave out the code for it.
+# Leave out the check for use after return, which makes every call slower.
 if(HEARSAY_SANITIZE MATCHES address)
   target_compile_options(hearsay_options INTERFACE -fsanitize-address-use-after-return=never)
 elseif(HEARSAY_SANITIZE STREQUAL "thread")
