@@ -96,9 +96,8 @@ bool Tracer::serve(pid_t thread) {
       threads_.insert(static_cast<pid_t>(message));
   }
   const bool is_looping = has_interrupted_ && thread == spinning_;
-  const bool is_done = is_looping
-                           ? note_loop(thread)
-                           : std::ranges::count(kFatalSignals, signal) > 0 && note_signal(thread, signal);
+  const bool may_be_fatal = signal > 0 && std::ranges::count(kFatalSignals, signal) > 0;
+  const bool is_done = is_looping ? note_loop(thread) : may_be_fatal && note_signal(thread, signal);
   ptrace(is_done ? PTRACE_DETACH : PTRACE_CONT, thread, 0, long{signal});
   if (is_looping && !is_done) {
     usleep(kPause);

@@ -96,7 +96,7 @@ std::string_view Tried::Trend::word() const {
 std::vector<std::string> Tried::Tested::kinds_of_fault() const {
   std::vector<std::string> kinds;
   kinds.reserve(faults.size());
-  for (const auto& [kind, runs] : faults) kinds.push_back(kind);
+  for (const auto& [kind, count] : faults) kinds.push_back(kind);
   return kinds;
 }
 
