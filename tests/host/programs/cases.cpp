@@ -180,9 +180,14 @@ void signals() {
   raise(SIGUSR1);
   SHOW(sigsuspend(&none));
   raise(SIGUSR1);
-  SHOW(ppoll(nullptr, 0, &kLong, &none));
+  pollfd idle = {socket(AF_INET, SOCK_DGRAM, 0), POLLIN, 0};
+  SHOW(ppoll(&idle, 1, &kLong, &none));
   raise(SIGUSR1);
-  SHOW(pselect(0, nullptr, nullptr, nullptr, &kLong, &none));
+  constexpr int kOther = 60;
+  dup2(socket(AF_INET, SOCK_DGRAM, 0), kOther);
+  fd_set readable = {};
+  FD_SET(kOther, &readable);
+  SHOW(pselect(kOther + 1, &readable, nullptr, nullptr, &kLong, &none));
   SHOW(handled);
   const sigset_t alarms = blocked(SIGALRM);
   const int file = signalfd(-1, &alarms, 0);

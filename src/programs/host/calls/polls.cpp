@@ -49,6 +49,14 @@ bool lets_signal_in(const Call& call) {
   return mask != 0 && (call.pending_signals() & ~call.process.at<std::uint64_t>(mask)) != 0;
 }
 
+/// Lets the kernel make the call, since only it can change the mask and deliver the signal. It does so only
+/// if it finds none of the files ready.
+Answer go_on_to_signal(const Call& call, const std::vector<int>& descriptors) {
+  for (const int descriptor : descriptors)
+    if (const std::shared_ptr<File> socket = virtual_socket(call, descriptor)) look_idle(*socket);
+  return Answer::go_on();
+}
+
 /// A call with a mask of its own has seen all signals that it lets in already.
 std::optional<Answer> interrupt_poll(Call& call) {
   if (mask_address(call) != 0) return {};
@@ -72,7 +80,13 @@ std::optional<Answer> look_for_poll(Call& call, bool ends) {
     return Answer::give(-EFAULT);
   look_at_files(call, files);
   const auto ready = std::ssize(files) - std::ranges::count(files, 0, &pollfd::revents);
-  if (ready == 0 && !ends) return lets_signal_in(call) ? std::optional(Answer::go_on()) : std::nullopt;
+  if (ready == 0 && !ends) {
+    if (!lets_signal_in(call)) return {};
+    std::vector<int> descriptors;
+    for (const pollfd& each : files)
+      if (each.fd >= 0) descriptors.push_back(each.fd);
+    return go_on_to_signal(call, descriptors);
+  }
   call.process.write(call.argument(0), files.data(), files.size() * sizeof(pollfd));
   if (call.number() == SYS_ppoll && call.thread.wait.until != kForever)
     call.put(2, timespec_of(call.time_left()));
@@ -107,6 +121,7 @@ std::optional<Answer> look_for_select(Call& call, bool ends) {
   const std::size_t words = (count + 63) / 64;
   std::array<std::vector<std::uint64_t>, 3> sets;
   std::int64_t ready = 0;
+  std::vector<int> descriptors;
   for (std::size_t which = 0; which < 3; ++which) {
     const std::uint64_t address = call.argument(static_cast<int>(which) + 1);
     if (address == 0) continue;
@@ -118,6 +133,7 @@ std::optional<Answer> look_for_select(Call& call, bool ends) {
       if ((set[number / 64] & bit) == 0) continue;
       const std::shared_ptr<File> file = number < count ? call.file(static_cast<int>(number)) : nullptr;
       if (!file && number < count) return Answer::give(-EBADF);
+      if (file) descriptors.push_back(static_cast<int>(number));
       if (file && (events_of(call, *file, kAsked[which]) & kReady[which]) != 0)
         ++ready;
       else
@@ -126,7 +142,7 @@ std::optional<Answer> look_for_select(Call& call, bool ends) {
   }
   if (ready == 0 && !ends && !lets_signal_in(call)) return {};
   tell_time_left(call);
-  if (ready == 0 && !ends) return Answer::go_on();
+  if (ready == 0 && !ends) return go_on_to_signal(call, descriptors);
   for (std::size_t which = 0; which < 3; ++which)
     call.process.write(call.argument(static_cast<int>(which) + 1), sets[which].data(),
                        8 * sets[which].size());

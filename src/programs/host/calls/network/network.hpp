@@ -21,6 +21,9 @@ namespace hearsay::host {
 /// The virtual socket that a descriptor refers to; null if it is anything else.
 std::shared_ptr<File> virtual_socket(const Call& call, int descriptor);
 
+/// Makes the kernel take a virtual socket for idle, before it polls the socket itself.
+void look_idle(const File& socket);
+
 /// Handles a call whose first argument is no virtual socket. It may be one of netlink, or have an abstract
 /// name.
 Answer handle_other_file(Call& call);

@@ -123,6 +123,12 @@ std::shared_ptr<File> virtual_socket(const Call& call, int descriptor) {
   return file && file->socket ? file : nullptr;
 }
 
+/// The stand-in of a virtual socket is not connected, so it is always ready. One that listens never is.
+void look_idle(const File& socket) {
+  const sockaddr any_name = {AF_UNIX, {}};
+  if (bind(socket.ours.number(), &any_name, sizeof any_name.sa_family) == 0) listen(socket.ours.number(), 0);
+}
+
 /// The kernel turns ERESTARTSYS into EINTR, or makes the call again, as the handler of the signal wants it.
 int error_at_signal(const Call& call) {
   constexpr int kRestart = 512;
