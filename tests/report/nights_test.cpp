@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "results/report/search.hpp"
+
 namespace hearsay::report {
 namespace {
 
@@ -39,6 +41,28 @@ TEST(Nights, CallARareBugGoneOnlyAfterManyRuns) {
       nights.trends().at(0).text,
       HasSubstr(
           "2000 runs were made since night 1. Until then it came in 1 of 100 runs, so it is probably gone"));
+}
+
+TEST(Shards, CallAnEntryUnusedOnlyIfNoneOfThemShowedIt) {
+  Search search;
+  search.shards = 2;
+  const auto lacks = [&](std::uint32_t shard, const std::string& entry) {
+    Tried& tried = search.parts[shard].tried;
+    tried.rows.push_back({Tried::Row::End::warning, "known", entry, std::string(kUnusedEntry)});
+    ++tried.warnings[std::string(kUnusedEntry)];
+    search.parts[shard].is_finished = true;
+  };
+  lacks(1, "rare");
+  lacks(2, "other");
+  EXPECT_THAT(search.merged().rows, ::testing::IsEmpty());
+  EXPECT_THAT(search.merged().warnings, ::testing::IsEmpty());
+
+  lacks(1, "mended");
+  lacks(2, "mended");
+  EXPECT_THAT(search.merged().rows, ::testing::ElementsAre(::testing::Field(&Tried::Row::text, "mended")));
+  Nights nights;
+  nights.add(search.merged(), 0);
+  EXPECT_THAT(nights.trends(), ::testing::IsEmpty());  // it is no finding of a run
 }
 
 TEST(Nights, CountASearchOnce) {

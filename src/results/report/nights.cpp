@@ -31,7 +31,8 @@ Night night_of(const Tried& tried, std::int64_t date) {
         first == tried.first_runs.end() ? tried.runs : std::min(first->second, tried.runs);
   };
   for (const Tried::Failure& failure : tried.failures) note(failure.signature, failure.count);
-  for (const auto& [signature, count] : tried.warnings) note(signature, count);
+  for (const auto& [signature, count] : tried.warnings)
+    if (!is_about_all_runs(signature)) note(signature, count);
   return night;
 }
 
@@ -88,10 +89,11 @@ std::size_t Nights::add(const Tried& tried, std::int64_t date) {
   passed_rows.clear();
   gaps = tried.coverage ? tried.coverage->gaps : decltype(gaps)();
   for (auto& [signature, about] : signatures) about.folder.clear();
-  for (const auto& [signature, count] : tried.warnings) signatures[signature] = {"warns"};
+  for (const auto& [signature, count] : tried.warnings)
+    if (night.seen.contains(signature)) signatures[signature] = {"warns"};
   for (const Tried::Row& row : tried.rows) {
     if (row.end == Tried::Row::End::passed && row.name != kRowOfSearch) passed_rows.insert(row.name);
-    if (tried.warnings.contains(row.signature))
+    if (tried.warnings.contains(row.signature) && night.seen.contains(row.signature))
       signatures[row.signature] = {"warns", row.name, row.text, row.scenario};
   }
   for (const Tried::Failure& each : tried.failures)

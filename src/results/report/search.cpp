@@ -47,6 +47,29 @@ bool Search::take(const Search& other) {
 }
 
 // Each shard runs the same fixed scenarios. So their rows count once.
+namespace {
+
+/// That no run showed something holds only if each part says so.
+void drop_what_a_part_disproves(Tried& all, const Search& search) {
+  const auto is_disproved = [&](const Tried::Row& row) {
+    return is_about_all_runs(row.signature) && std::ranges::any_of(search.parts, [&](const auto& part) {
+             return std::ranges::count(part.second.tried.rows, row.text, &Tried::Row::text) == 0;
+           });
+  };
+  std::erase_if(all.rows, is_disproved);
+  for (const std::string_view name : {kUnusedEntry, kNeverHeld}) {
+    const std::string signature(name);
+    if (const auto left = std::ranges::count(all.rows, signature, &Tried::Row::signature); left > 0) {
+      all.warnings[signature] = static_cast<std::uint64_t>(left);
+    } else {
+      all.warnings.erase(signature);
+      all.first_runs.erase(signature);
+    }
+  }
+}
+
+}  // namespace
+
 Tried Search::merged() const {
   Tried all = {"try", program, seed};
   std::set<std::pair<std::string, Tried::Row::End>> seen;
@@ -73,6 +96,7 @@ Tried Search::merged() const {
       all.first_runs[signature] =
           std::min(all.first_runs[signature], run * all.runs / std::max<std::uint64_t>(part.tried.runs, 1));
   }
+  drop_what_a_part_disproves(all, *this);
   const std::vector<std::uint32_t> lacking = missing();
   if (survived > 0) {
     const std::string text = fmt::format("{} runs passed in {} of {} shards", survived, parts.size(), shards);

@@ -19,6 +19,14 @@ namespace hearsay::report {
 /// The name of the rows that tell of drawn runs.
 inline constexpr std::string_view kRowOfSearch = "search";
 
+/// The signatures of warnings about a whole search: an entry of [[known]] or an assertion that no run showed.
+inline constexpr std::string_view kUnusedEntry = "unused-entry";
+inline constexpr std::string_view kNeverHeld = "never-held";
+
+inline bool is_about_all_runs(std::string_view signature) {
+  return signature == kUnusedEntry || signature == kNeverHeld;
+}
+
 struct Tried {
   struct Row {
     enum class End { passed, failed, untested, warning } end;

@@ -90,7 +90,7 @@ void Tester::tell_what_never_came() {
   for (const auto& [signature, why] : subject.file.search.known)
     if (std::ranges::count(trial.failures, signature, &Counterexample::entry) == 0 &&
         !trial.warnings.contains(signature))
-      warn("unused-entry", "known",
+      warn(std::string(report::kUnusedEntry), "known",
            fmt::format("no run showed {}, so this entry of [[known]] may be out of date",
                        hearsay::shown(signature)),
            nullptr, true);
@@ -103,7 +103,7 @@ void Tester::tell_what_never_came() {
       fmt::format("each of {} held in some run", shown_count(sometimes.size(), "assertion"));
   if (count > kMostNamed) unmet.resize(kMostNamed), unmet.emplace_back("and more");
   if (count > 0)
-    warn("never-held", "sometimes",
+    warn(std::string(report::kNeverHeld), "sometimes",
          fmt::format("{} of {} never held, so no run tested that: {}", count,
                      shown_count(sometimes.size(), "assertion"), fmt::join(unmet, ", ")),
          nullptr);
