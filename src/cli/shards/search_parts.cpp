@@ -112,7 +112,13 @@ bool take_parts(report::Search& search, const std::string& path) {
 }
 
 void open_search(report::Search& search, const std::string& path) {
-  if (!holds_nothing(path)) take_parts(search, path);
+  if (!holds_nothing(path)) {
+    const report::Search earlier = read_search(path);
+    if (const std::string why = search.difference(earlier); !why.empty())
+      throw InputError(fmt::format(
+          "{} belongs to another search: {}; delete it, or name another file with --store", path, why));
+    search.take(earlier);
+  }
   if (const std::string why = why_not_replaceable(path); !why.empty())
     throw InputError(fmt::format("{}: cannot be written: {}", path, why));
 }

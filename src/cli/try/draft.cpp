@@ -354,10 +354,11 @@ Drafted draft_description(const std::string& command, const programs::Listening&
   }
   if (can_try) {
     const std::string why = why_it_fails(text_of(draft, requests, alone, file));
+    std::string said = remark(why.empty() ? "\"write\" and \"read\" held in a run without faults"
+                                          : "\"write\" and \"read\" are guesses, and did not work: " + why);
+    if (!why.empty() && !has_members) said += remark("mend them, or delete both and write \"members\"");
     requests.versions =
-        why.empty() ? remark("\"write\" and \"read\" held in a run without faults") + requests.versions
-                    : remark("\"write\" and \"read\" are guesses, and did not work: " + why) +
-                          (has_members ? as_comments(requests.versions) : requests.versions);
+        said + (!why.empty() && has_members ? as_comments(requests.versions) : requests.versions);
   }
   drafted.text = text_of(draft, requests, alone, file);
   return drafted;
