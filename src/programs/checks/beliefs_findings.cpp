@@ -150,7 +150,7 @@ std::optional<measure::Finding> Beliefs::returns_of(NodeId about, Tick since, st
   for (NodeId node = 0; node < count(); ++node) {
     const std::vector<Tick>& times = pair(node, about).returns;
     if (static_cast<std::size_t>(times.end() - std::ranges::lower_bound(times, since)) < least) continue;
-    const std::string when = times.size() == 1
+    const std::string when = times.front() == times.back()
                                  ? "at " + shown_time(times.front())
                                  : fmt::format("{} times, from {} to {}", times.size(),
                                                shown_time(times.front()), shown_time(times.back()));

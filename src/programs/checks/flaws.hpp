@@ -97,7 +97,8 @@ inline const measure::Flaw kNeverMerges = {"never-merges", "a node should try a 
 inline const measure::Flaw kStillDead = {"stays-dead",
                                          "nodes should see each other again within the quiet time"};
 inline const measure::Flaw kNeverJoins = {"never-joins", "a cluster should take in a node that comes late"};
-inline const measure::Flaw kHasty = {"hasty", "a node should not declare a peer dead that is only slow"};
+inline const measure::Flaw kHasty = {"hasty",
+                                     "a node should not declare a peer dead that runs and can be reached"};
 inline const measure::Flaw kComesBack = {"comes-back",
                                          "a node should not take old news of a dead peer for a sign of life"};
 
