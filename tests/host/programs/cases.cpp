@@ -184,7 +184,7 @@ void signals() {
   SHOW(ppoll(&idle, 1, &kLong, &none));
   raise(SIGUSR1);
   constexpr int kOther = 60;
-  dup2(socket(AF_INET, SOCK_DGRAM, 0), kOther);
+  dup2(made(socket(AF_INET, SOCK_DGRAM, 0)), kOther);
   fd_set readable = {};
   FD_SET(kOther, &readable);
   SHOW(pselect(kOther + 1, &readable, nullptr, nullptr, &kLong, &none));
