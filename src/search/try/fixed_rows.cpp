@@ -270,7 +270,7 @@ void FixedRows::judge_held(Row row, const Waited& waited) {
   if (!result.is_judged() || result.found().busy) {
     tester_.tell(
         {Kind::untested, row.name, "not tested: " + why_untested(result.judgement) + refusals_in(result)});
-    if (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply))
+    if (!row.only_warns && (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply)))
       tester_.undecided.push_back(row);
   } else if (!result.bugs.empty()) {
     tester_.note_pass(row, result);

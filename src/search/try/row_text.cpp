@@ -154,7 +154,8 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
 std::string why_untested(const verdict::Judgement& judgement) {
   constexpr std::string_view kNot = "not judged: ";
   for (const verdict::Judged& judged : judgement.expectations)
-    if (judged.verdict == verdict::Verdict::inconclusive)
+    if (judged.verdict == verdict::Verdict::inconclusive &&
+        (judged.severity == scenario::Severity::fail || judgement.reasons.empty()))
       return judged.why.substr(judged.why.starts_with(kNot) ? kNot.size() : 0);
   return judgement.reasons.empty() ? "" : judgement.reasons.front();
 }
