@@ -114,11 +114,15 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   std::string text = !talks     ? "the cluster never merges: "
                      : is_young ? "a live node is still believed dead: "
                                 : "a live node is believed dead, and stays so: ";
-  text += between.declared == kNever
-              ? fmt::format("node {} is back since {}, and at {} it still believes node {} dead{}", node,
-                            shown_time(declared), shown_time(end), about, others)
-              : fmt::format("node {} declared node {} dead at {}, and still believes that at {}{}", node,
-                            about, shown_time(declared), shown_time(end), others);
+  if (between.declared != kNever)
+    text += fmt::format("node {} declared node {} dead at {}, and still believes that at {}{}", node, about,
+                        shown_time(declared), shown_time(end), others);
+  else if (declared == kLongAgo)
+    text += fmt::format("at {} node {} still does not know node {}{}", shown_time(end), node, about,
+                        nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
+  else
+    text += fmt::format("node {} is back since {}, and at {} it still believes node {} dead{}", node,
+                        shown_time(declared), shown_time(end), about, others);
   const Tick shortly_before = declared - kGrace;
   const NodeId absent = between.declared == kNever ? node : about;
   if (const history::Outages::Absence* absence = outages.absence(absent, shortly_before, true);
