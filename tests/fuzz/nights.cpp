@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   } catch (const hearsay::InputError&) {
     return 0;
   }
-  if (!read.all.empty() && (report::to_text(read, 80).empty() || report::to_html(read, {}).empty()))
+  if (report::to_text(read, 80).empty() != read.trends().empty() || report::to_html(read, {}).empty())
     std::abort();
   const std::string written = report::to_json(read);
   if (report::to_json(report::parse_nights(written, "written.json")) != written) std::abort();
