@@ -3,11 +3,17 @@
 #include <cxxabi.h>
 #include <elfutils/libdwfl.h>
 #include <fmt/format.h>
+#include <sys/ptrace.h>
 
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string_view>
+#include <utility>
+
+#include "programs/host/arch/processor.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -46,22 +52,67 @@ DwflSession session_of(pid_t thread) {
   return session;
 }
 
+std::optional<std::uint64_t> word_at(pid_t thread, std::uint64_t address) {
+  errno = 0;
+  const long word = ptrace(PTRACE_PEEKDATA, thread, address, 0);
+  return errno == 0 ? std::optional(static_cast<std::uint64_t>(word)) : std::nullopt;
+}
+
+/// A walk along the stack of a thread. It pauses at the frame of a signal that libdw cannot pass.
+struct Walk {
+  pid_t thread;
+  Backtrace backtrace = {};
+  std::optional<Registers> interrupted = {};  // by that signal
+};
+
+int add_frame(Dwfl_Frame* frame, void* to) {
+  auto& walk = *static_cast<Walk*>(to);
+  Dwarf_Addr address = 0;
+  bool is_exact = false;  // else it is a return address, which may lie in the next line
+  if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
+  walk.backtrace.push_back(address - (is_exact ? 0 : 1));
+  if (walk.backtrace.size() == kMostFrames) return DWARF_CB_ABORT;
+  if (Dwarf_Word top = 0; dwfl_frame_reg(frame, processor().stack_pointer, &top) == 0)
+    walk.interrupted = saved_for_signal(
+        address, top, [&](std::uint64_t at) { return word_at(walk.thread, at).value_or(0); });
+  return walk.interrupted ? DWARF_CB_ABORT : DWARF_CB_OK;
+}
+
+/// Adds the frames that a signal has interrupted, up to the next signal.
+void walk_on(Walk& walk, Registers registers) {
+  struct Start {
+    pid_t thread;
+    Registers registers;
+  } start = {walk.thread, std::move(registers)};
+  Dwfl_Thread_Callbacks callbacks = {};
+  callbacks.next_thread = [](Dwfl*, void* from, void** of_thread) {
+    return std::exchange(*of_thread, from) == nullptr ? static_cast<Start*>(from)->thread : 0;
+  };
+  callbacks.memory_read = [](Dwfl*, Dwarf_Addr address, Dwarf_Word* to, void* from) {
+    const std::optional<std::uint64_t> word = word_at(static_cast<Start*>(from)->thread, address);
+    *to = word.value_or(0);
+    return word.has_value();
+  };
+  callbacks.set_initial_registers = [](Dwfl_Thread* thread, void* from) {
+    const auto& [numbered, program_counter] = static_cast<Start*>(from)->registers;
+    dwfl_thread_state_register_pc(thread, program_counter);
+    return dwfl_thread_state_registers(thread, 0, static_cast<unsigned>(numbered.size()), numbered.data());
+  };
+  if (const DwflSession session = session_of(walk.thread);
+      session && dwfl_attach_state(session.get(), nullptr, walk.thread, &callbacks, &start))
+    dwfl_getthread_frames(session.get(), walk.thread, add_frame, &walk);
+}
+
 }  // namespace
 
 Backtrace backtrace_of(pid_t thread) {
-  const DwflSession session = session_of(thread);
-  Backtrace backtrace;
-  if (!session || dwfl_linux_proc_attach(session.get(), thread, true) != 0) return backtrace;
-  const auto add = [](Dwfl_Frame* frame, void* to) -> int {
-    auto& all = *static_cast<Backtrace*>(to);
-    Dwarf_Addr address = 0;
-    bool is_exact = false;  // else it is a return address, which may lie in the next line
-    if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
-    all.push_back(address - (is_exact ? 0 : 1));
-    return all.size() < kMostFrames ? DWARF_CB_OK : DWARF_CB_ABORT;
-  };
-  dwfl_getthread_frames(session.get(), thread, add, &backtrace);
-  return backtrace;
+  Walk walk = {thread};
+  if (const DwflSession session = session_of(thread);
+      session && dwfl_linux_proc_attach(session.get(), thread, true) == 0)
+    dwfl_getthread_frames(session.get(), thread, add_frame, &walk);
+  while (std::optional<Registers> registers = std::exchange(walk.interrupted, {}))
+    walk_on(walk, std::move(*registers));
+  return std::move(walk.backtrace);
 }
 
 std::vector<Frame> frames_of(pid_t thread, const Backtrace& backtrace) {

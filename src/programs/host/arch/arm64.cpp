@@ -1,6 +1,10 @@
 #if defined(__aarch64__)
 
 #include <linux/audit.h>
+#include <ucontext.h>
+
+#include <csignal>
+#include <cstddef>
 
 #include "programs/host/arch/processor.hpp"
 
@@ -88,7 +92,7 @@ hearsay_look_end:
 namespace hearsay::host {
 
 const Processor& processor() {
-  static constexpr Processor kIt = {"aarch64", AUDIT_ARCH_AARCH64};
+  static constexpr Processor kIt = {"aarch64", AUDIT_ARCH_AARCH64, 31};
   return kIt;
 }
 
@@ -106,6 +110,20 @@ std::string code_for_vdso(std::string_view function, std::uint64_t size, const C
 /// Here Go reads the clock instead.
 std::optional<std::size_t> find_cycles_of_go(std::string_view) { return {}; }
 std::string code_in_place_of_cycles(std::uint32_t) { return ""; }
+
+/// Handlers return into the vDSO, which has no tables for that code. The stack then holds a siginfo_t and a
+/// ucontext_t.
+std::optional<Registers> saved_for_signal(std::uint64_t program_counter, std::uint64_t stack_pointer,
+                                          const std::function<std::uint64_t(std::uint64_t)>& word_at) {
+  constexpr std::uint64_t kReturnFromSignal = 0xD4000001'D2801168;  // mov x8, 139; svc 0
+  if (word_at(program_counter) != kReturnFromSignal) return {};
+  const std::uint64_t context = stack_pointer + sizeof(siginfo_t) + offsetof(ucontext_t, uc_mcontext);
+  Registers saved = {{}, word_at(context + offsetof(mcontext_t, pc))};
+  for (std::size_t at = offsetof(mcontext_t, regs); at <= offsetof(mcontext_t, sp);
+       at += sizeof(std::uint64_t))
+    saved.numbered.push_back(word_at(context + at));
+  return saved;
+}
 
 }  // namespace hearsay::host
 

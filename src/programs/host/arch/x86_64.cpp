@@ -77,7 +77,7 @@ std::string code_of_call(char number) { return {'\xB8', number, 0, 0, 0, '\x0F',
 }  // namespace
 
 const Processor& processor() {
-  static constexpr Processor kIt = {"x86_64", AUDIT_ARCH_X86_64};
+  static constexpr Processor kIt = {"x86_64", AUDIT_ARCH_X86_64, 7};
   return kIt;
 }
 
@@ -105,6 +105,12 @@ std::string code_in_place_of_cycles(std::uint32_t number) {
   std::string code = "\x48\xC7\xC0    ";  // mov $number, %rax
   std::memcpy(code.data() + 3, &number, sizeof number);
   return code;
+}
+
+/// Here the C library has the code that handlers return to, and its tables describe it.
+std::optional<Registers> saved_for_signal(std::uint64_t, std::uint64_t,
+                                          const std::function<std::uint64_t(std::uint64_t)>&) {
+  return {};
 }
 
 }  // namespace hearsay::host
