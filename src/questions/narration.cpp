@@ -10,39 +10,22 @@
 #include <map>
 #include <numeric>
 #include <set>
-#include <sstream>
 #include <tuple>
 #include <utility>
 
-#include "base/shown.hpp"
-#include "base/text.hpp"
-#include "base/units.hpp"
-#include "faults/played.hpp"
 #include "programs/checks/kinds.hpp"
-#include "programs/workload/kinds.hpp"
-#include "programs/workload/map.hpp"
+#include "questions/passage.hpp"
 #include "questions/story.hpp"
-#include "results/report/table.hpp"
 
 namespace hearsay::questions {
 namespace {
 
 using measure::Event;
 
-bool is_write(const Event& event) { return event.kind == Event::Kind::learn && event.from == kInitiator; }
-bool is_send(const Event& event) { return event.kind == Event::Kind::send; }
-bool is_belief(const Event& event) {
-  return event.kind == Event::Kind::believes_alive || event.kind == Event::Kind::believes_dead;
-}
-bool is_window(const Event& event) { return event.kind == Event::Kind::open; }
-
 /// Whether a fault did something to a message.
 bool is_hit_by_fault(const Event& sent) {
   return sent.fate != kGoesOn || (sent.marks & (kCut | kGarbled | kHeldBack)) != 0;
 }
-
-/// How much an event matters to the story.
-enum class Weight : std::uint8_t { essential, cause, context, none };
 
 /// What the events of a passage have in common.
 struct Likeness {
@@ -57,19 +40,6 @@ struct Likeness {
   std::size_t period = 0;
 
   friend auto operator<=>(const Likeness&, const Likeness&) = default;
-};
-
-/// Events that share a sentence.
-struct Passage {
-  Weight weight;
-  const Event* first;
-  std::string fate;  // of messages
-  Tick last = 0;
-  std::size_t times = 0;
-  std::set<NodeId> senders = {};
-  std::set<NodeId> receivers = {};
-  bool has_one_type = true;
-  bool has_same_versions = true;
 };
 
 class Narration {
@@ -99,14 +69,14 @@ class Narration {
     std::vector<Passage> all = passages(false);
     std::size_t essential = 0;
     for (const Passage& passage : all)
-      essential += passage.weight == Weight::essential ? lines_of(passage).size() : 0;
+      essential += passage.weight == Weight::essential ? wording().lines_of(passage).size() : 0;
     if (essential >= Story::kMostLines) all = passages(true);
     const std::vector<bool> is_kept = choose(all);
     std::vector<std::string> lines;
     std::size_t left_out = 0;
     for (std::size_t i = 0; i < all.size(); ++i) {
       if (!is_kept[i]) left_out += all[i].times;
-      if (is_kept[i]) std::ranges::move(lines_of(all[i]), std::back_inserter(lines));
+      if (is_kept[i]) std::ranges::move(wording().lines_of(all[i]), std::back_inserter(lines));
     }
     if (left_out > 0) lines.push_back(fmt::format("{:>7}  (other events, not shown: {})", "", left_out));
     return lines;
@@ -126,13 +96,8 @@ class Narration {
     }
   }
 
-  /// The story of a map is that of one key.
-  bool tells(const Event& event) const {
-    if (scenario::is_map(scenario_) && version_ != 0 && is_write(event))
-      return workload::access_of(scenario_, event.version).key ==
-             workload::access_of(scenario_, version_).key;
-    return version_ != 0 && (event.version == version_ || std::ranges::count(event.more, version_) > 0);
-  }
+  Wording wording() const { return {scenario_, version_}; }
+  bool tells(const Event& event) const { return wording().tells(event); }
 
   /// What became of a message that did not simply arrive. Empty if it did.
   std::string mishap_of(const Event& sent) const {
@@ -255,7 +220,7 @@ class Narration {
       const bool is_ordinary =
           event.is_packet && !may_have_version && (!event.connection.is_event() || is_exchange);
       if (event.at <= end_ && !is_ready_at_once && !is_ordinary &&
-          !(is_window(event) && words_of_window(event).empty()) &&
+          !(is_window(event) && wording().words_of_window(event).empty()) &&
           (event.kind != Event::Kind::learn || is_write(event)))
         order.push_back(&event);
     }
@@ -280,94 +245,13 @@ class Narration {
     std::vector<bool> is_kept(all.size());
     std::size_t lines = 0;
     for (const std::size_t i : order) {
-      lines += lines_of(all[i]).size();
+      lines += wording().lines_of(all[i]).size();
       const Weight weight = all[i].weight;
       const bool is_aside = weight == Weight::none && node_ != kInitiator && all.size() >= Story::kMostLines;
       if (weight != Weight::essential && (lines >= Story::kMostLines || is_aside)) break;
       is_kept[i] = true;
     }
     return is_kept;
-  }
-
-  static std::string time_of(Tick at) {
-    return format_duration(std::max<Tick>(at, 0) / kMillisecond * kMillisecond);
-  }
-
-  std::vector<std::string> lines_of(const Passage& passage) const {
-    constexpr std::size_t kIndent = 9;
-    std::string text = sentence(passage);
-    if (passage.times > 1 && !is_belief(*passage.first)) text += fmt::format(", {} times", passage.times);
-    if (time_of(passage.last) != time_of(passage.first->at)) text += " until " + time_of(passage.last);
-    std::istringstream wrapped(
-        fmt::format("{:>7}  {}", time_of(passage.first->at), report::wrapped(text, kIndent, Story::kWidth)));
-    std::vector<std::string> lines;
-    for (std::string line; std::getline(wrapped, line);) lines.push_back(line);
-    return lines;
-  }
-
-  /// A fault that waits for a cue gets its nodes only in the run, so its event has the words.
-  std::string words_of_window(const Event& event) const {
-    const scenario::Fault& rule = scenario_.faults.at(event.fate - 1U);
-    return scenario::is_cued(rule) ? event.type : faults::narration_of(rule, scenario_);
-  }
-
-  std::string sentence(const Passage& passage) const {
-    const Event& event = *passage.first;
-    if (is_window(event)) return words_of_window(event);
-    if (event.connection.is_event())
-      return fmt::format("node {} {}{}{}", event.from,
-                         event.connection.words(fmt::format("node {}", event.to)),
-                         passage.fate.empty() ? "" : ": ", passage.fate);
-    if (!is_send(event) && !event.type.empty()) return fmt::format("node {} {}", event.to, event.type);
-    if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
-    if (event.kind == Event::Kind::up)
-      return fmt::format("node {} is {}", event.to, scenario_.programs.server ? "ready" : "up again");
-    if (is_belief(event))
-      return fmt::format("node {} believes {} {}", event.from, named(passage.receivers),
-                         event.kind == Event::Kind::believes_alive ? "alive" : "dead");
-    if (is_send(event))
-      return fmt::format("{} send{} {} to node {}: {}", named(passage.senders),
-                         passage.senders.size() == 1 ? "s" : "", what_is_sent(passage), event.to,
-                         passage.fate.empty() ? "it arrives" : passage.fate);
-    const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
-    if (passage.times > 1 && !tells(event))
-      return kind.is_sum()                                  ? "a client adds a number"
-             : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
-                                                            : "a client writes another version";
-    if (scenario::is_map(scenario_)) {
-      const workload::Access access = workload::access_of(scenario_, event.version);
-      return fmt::format("a client {} key {} at node {}",
-                         access.deletes ? "deletes" : fmt::format("writes {} to", event.version), access.key,
-                         event.to);
-    }
-    if (kind.is_sum())
-      return fmt::format("a client adds {} at node {}", workload::value_of(kind, scenario_, event.version),
-                         event.to);
-    return fmt::format("node {} gets version {} from a client", event.to, event.version);
-  }
-
-  static std::string named(const std::set<NodeId>& nodes) {
-    constexpr std::size_t kMostNamed = 5;
-    if (nodes.size() > kMostNamed) return fmt::format("{} nodes", nodes.size());
-    return fmt::format("node{} {}", nodes.size() == 1 ? "" : "s", fmt::join(nodes, ", "));
-  }
-
-  /// "gossip" with versions 1, 2
-  std::string what_is_sent(const Passage& passage) const {
-    constexpr std::size_t kMostNamed = 4;
-    const Event& event = *passage.first;
-    if (event.is_packet) return "a packet";
-    std::string versions;
-    if (passage.has_same_versions && event.version != 0 && event.more.size() < kMostNamed)
-      versions = event.more.empty()
-                     ? fmt::format("version {}", event.version)
-                     : fmt::format("versions {}, {}", event.version, fmt::join(event.more, ", "));
-    else if (tells(event))
-      versions = fmt::format("version {}", version_);
-    else if (event.version != 0)
-      versions = version_ == 0 ? "versions" : "other versions";
-    if (!passage.has_one_type || event.type.empty()) return versions.empty() ? "a message" : versions;
-    return quote(event.type) + (versions.empty() ? "" : " with " + versions);
   }
 
   const scenario::Scenario& scenario_;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Chooses the events that a story tells, and puts them into sentences.
+// Chooses the events that a story tells, and groups them into passages.
 
 #include <string>
 #include <vector>

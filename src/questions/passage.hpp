@@ -1,0 +1,63 @@
+#pragma once
+
+// Puts the events that a story has chosen into sentences.
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "results/measure/event.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::questions {
+
+inline bool is_write(const measure::Event& event) {
+  return event.kind == measure::Event::Kind::learn && event.from == kInitiator;
+}
+inline bool is_send(const measure::Event& event) { return event.kind == measure::Event::Kind::send; }
+inline bool is_belief(const measure::Event& event) {
+  return event.kind == measure::Event::Kind::believes_alive ||
+         event.kind == measure::Event::Kind::believes_dead;
+}
+inline bool is_window(const measure::Event& event) { return event.kind == measure::Event::Kind::open; }
+
+/// How much an event matters to the story.
+enum class Weight : std::uint8_t { essential, cause, context, none };
+
+/// Events that share a sentence.
+struct Passage {
+  Weight weight;
+  const measure::Event* first;
+  std::string fate;  // of messages
+  Tick last = 0;
+  std::size_t times = 0;
+  std::set<NodeId> senders = {};
+  std::set<NodeId> receivers = {};
+  bool has_one_type = true;
+  bool has_same_versions = true;
+};
+
+/// The words of a story about one version. 0: it is about none.
+class Wording {
+ public:
+  Wording(const scenario::Scenario& scenario, Version version) : scenario_(scenario), version_(version) {}
+
+  /// Whether the event has that version. The story of a map is that of one key.
+  bool tells(const measure::Event& event) const;
+
+  /// A fault that waits for a cue gets its nodes only in the run, so its event has the words.
+  std::string words_of_window(const measure::Event& event) const;
+
+  /// The time and the sentence, wrapped.
+  std::vector<std::string> lines_of(const Passage& passage) const;
+
+ private:
+  std::string sentence(const Passage& passage) const;
+  std::string what_is_sent(const Passage& passage) const;
+
+  const scenario::Scenario& scenario_;
+  Version version_;
+};
+
+}  // namespace hearsay::questions
