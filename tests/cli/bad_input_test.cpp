@@ -84,6 +84,7 @@ TEST(BadUsage, IsRefused) {
            {{"run", file, "--set", "cluster.start_port=65536"}, "65535"},
            {{"run", file, "--set", "fault.wifi.probability=1"}, "wifi"},
            {{"run", folder.path("missing.toml")}, "missing.toml: no such file"},
+           {{"run", "serff"}, "serff: no such file or known server; did you mean \"serf\"?"},
            {{"run", "/dev/null"}, "/dev/null"},
            {{"up", "one.toml", "two.toml"}, "two.toml"},
            {{"up", "--nodes", "0"}, "--nodes 0: \"nodes\" in [cluster] must be"},
