@@ -2,6 +2,7 @@
 
 #include <cxxabi.h>
 #include <elfutils/libdwfl.h>
+#include <elfutils/version.h>
 #include <fmt/format.h>
 #include <sys/ptrace.h>
 
@@ -72,9 +73,11 @@ int add_frame(Dwfl_Frame* frame, void* to) {
   if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
   walk.backtrace.push_back(address - (is_exact ? 0 : 1));
   if (walk.backtrace.size() == kMostFrames) return DWARF_CB_ABORT;
+#if _ELFUTILS_PREREQ(0, 188)  // older releases do not show the registers of a frame
   if (Dwarf_Word top = 0; dwfl_frame_reg(frame, processor().stack_pointer, &top) == 0)
     walk.interrupted = saved_for_signal(
         address, top, [&](std::uint64_t at) { return word_at(walk.thread, at).value_or(0); });
+#endif
   return walk.interrupted ? DWARF_CB_ABORT : DWARF_CB_OK;
 }
 
