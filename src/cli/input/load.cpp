@@ -26,7 +26,8 @@ std::vector<fs::path> files_of(const std::string& path) {
   std::error_code error;
   if ((path.starts_with("–") || path.starts_with("—")) && !fs::exists(path, error))
     throw InputError(path + ": no such file; options begin with two hyphens, not with a dash");
-  if (path.find_first_of("./") == std::string::npos && !fs::exists(path, error) && !text_behind(path))
+  if (path.find_first_of("./") == std::string::npos && !fs::exists(path, error) && !error &&
+      !text_behind(path))
     throw InputError(printable(path) + ": no such file or known server" + suggestion(path, known_servers()));
   if (!fs::is_directory(path, error)) return {path};
   std::vector<fs::path> files;
