@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <unistd.h>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -100,7 +99,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
 }
 
 [[noreturn]] void end_at_memory_limit(const std::string& why) {
-  if (isatty(STDERR_FILENO) == 1) tell_progress("");
+  progress_line().progress("");
   complain("cannot run here: " + why + "\n");
   std::_Exit(kCannotRun);
 }

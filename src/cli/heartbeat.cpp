@@ -70,7 +70,7 @@ void Heartbeat::beat() {
   while (!ends_.wait_for(lock, std::chrono::seconds(1), [this] { return is_over_; })) {
     if (line_.empty()) continue;
     progress_line().progress(line_with_bar());
-    if (isatty(STDERR_FILENO) == 1 || since_output_.passed() < kInLog) continue;
+    if (takes_escape_codes(STDERR_FILENO) || since_output_.passed() < kInLog) continue;
     tell(fmt::format("after {}, at {:.0f}%: {}\n", in_words(since_start_), std::floor(100 * share_), line_));
     since_output_ = {};
   }

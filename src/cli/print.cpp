@@ -45,6 +45,20 @@ std::string without_commands(std::string_view text) {
   return out;
 }
 
+/// The value of a variable of the environment. It is empty if the variable is not set.
+std::string_view variable_text(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+/// Replaces the progress line on stderr, cut to the width of the terminal.
+void tell_progress(std::string_view line) {
+  const std::string shown = printable(line);
+  std::size_t end = std::min(shown.size(), columns_of(STDERR_FILENO) - 1);
+  while (!starts_character(shown[end])) --end;
+  tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
+}
+
 }  // namespace
 
 std::string harmless(std::string_view text, bool colour) {
@@ -83,11 +97,10 @@ void complain(std::string_view problems) {
   }
 }
 
-void tell_progress(std::string_view line) {
-  const std::string shown = printable(line);
-  std::size_t end = std::min(shown.size(), columns_of(STDERR_FILENO) - 1);
-  while (!starts_character(shown[end])) --end;
-  tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
+bool takes_escape_codes(int descriptor) { return isatty(descriptor) == 1 && variable_text("TERM") != "dumb"; }
+
+bool takes_colours(int descriptor) {
+  return takes_escape_codes(descriptor) && variable_text("NO_COLOR").empty();
 }
 
 runner::Listener& progress_line(bool quiet) {
@@ -95,7 +108,7 @@ runner::Listener& progress_line(bool quiet) {
     void progress(const std::string& line) override { tell_progress(line); }
   };
   static Terminal terminal;
-  return quiet || isatty(STDERR_FILENO) != 1 ? runner::nobody() : terminal;
+  return quiet || !takes_escape_codes(STDERR_FILENO) ? runner::nobody() : terminal;
 }
 
 std::size_t columns_of(int descriptor) {

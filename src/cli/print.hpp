@@ -36,10 +36,14 @@ void tell(const Verbatim& verbatim);
 /// ones.
 void complain(std::string_view problems);
 
-/// Replaces the progress line on stderr, cut to the width of the terminal. An empty `line` erases it.
-void tell_progress(std::string_view line);
+/// Whether the descriptor is a terminal that understands escape codes. With TERM=dumb, none does.
+bool takes_escape_codes(int descriptor);
 
-/// A listener that shows progress in one line, if stderr is a terminal and unless `quiet`.
+/// Whether text for this descriptor gets colours. A NO_COLOR that is not empty turns them off.
+bool takes_colours(int descriptor);
+
+/// A listener that shows progress in one line, if stderr takes escape codes and unless `quiet`. An empty line
+/// erases it.
 runner::Listener& progress_line(bool quiet = false);
 
 /// How many columns a terminal has. Elsewhere, as many as $COLUMNS says, or 80.

@@ -64,8 +64,8 @@ std::vector<std::string> command_for(const std::vector<std::string>& arguments,
   if (surroundings.leads_group) words.emplace_back("setsid");
   words.emplace_back("env");
   if (!surroundings.folder.empty()) words.push_back("--chdir=" + surroundings.folder);
-  for (const char* name :
-       {"NUM_GOROUTINES", "START_PORT", "NUM_NODES_TO_SEND", "SEND_INTERVAL", "NO_COLOR", "GITHUB_ACTIONS"})
+  for (const char* name : {"NUM_GOROUTINES", "START_PORT", "NUM_NODES_TO_SEND", "SEND_INTERVAL", "NO_COLOR",
+                           "TERM", "GITHUB_ACTIONS"})
     words.insert(words.end(), {"--unset", name});
   words.insert(words.end(), surroundings.environment.begin(), surroundings.environment.end());
   words.emplace_back(HEARSAY_PROGRAM);

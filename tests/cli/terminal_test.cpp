@@ -68,6 +68,12 @@ TEST_F(Terminal, ShowsNoColourWhereNoneIsWanted) {
   EXPECT_THAT(shown({}, {"NO_COLOR=1"}), AllOf(HasSubstr(kEraseLine), Not(HasSubstr(kGreen))));
 }
 
+TEST_F(Terminal, ShowsColoursIfNoColorIsEmpty) { EXPECT_THAT(shown({}, {"NO_COLOR="}), HasSubstr(kGreen)); }
+
+TEST_F(Terminal, ThatIsDumbGetsNoEscapeCodes) {
+  EXPECT_THAT(shown({}, {"TERM=dumb"}), AllOf(HasSubstr("committed"), Not(HasSubstr("\x1b"))));
+}
+
 TEST_F(Terminal, ShowsNoProgressWhereItIsToBeQuiet) {
   EXPECT_THAT(shown({"--quiet"}), AllOf(Not(HasSubstr(kEraseLine)), HasSubstr(kGreen)));
 }

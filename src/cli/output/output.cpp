@@ -8,7 +8,6 @@
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
-#include <cstdlib>
 #include <deque>
 #include <filesystem>
 #include <system_error>
@@ -191,7 +190,7 @@ int Outputs::for_people() const { return to_stdout() ? STDERR_FILENO : STDOUT_FI
 bool Outputs::on_terminal() const { return isatty(for_people()) == 1; }
 
 report::TextStyle Outputs::style() const {
-  report::TextStyle style = {.colour = on_terminal() && std::getenv("NO_COLOR") == nullptr};
+  report::TextStyle style = {.colour = takes_colours(for_people())};
   style.width = std::max(style.width, columns_of(for_people()));
   style.is_terminal = on_terminal();
   return style;

@@ -69,7 +69,7 @@ std::string to_markdown(const Results& results);
 
 /// How text is shown.
 struct TextStyle {
-  bool colour = false;     ///< ANSI colours: a terminal, and no NO_COLOR
+  bool colour = false;     ///< The text may have ANSI colours.
   std::size_t width = 80;  ///< characters per line
   bool is_terminal = false;
 };
