@@ -116,13 +116,14 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   fields.read("absent", one_or_more(absolute_path()), programs.absent);
   fields.read("expires", duration(1, "20s"), programs.expires);
   fields.read("stop_within", duration(0, "1s"), programs.stop_within);
+  fields.read("owned", yes_or_no(), programs.owned);
+  // A group accepts only those keys of [nodes] that are known by now.
   read_node_groups(fields, *nodes->node.as<Table>(), members, programs, problems);
   if (programs.server) {
     complete_servers(programs, members.nodes.value_or(0), fields.where(), problems);
     read_addresses(fields, members, programs, problems);
   }
-  if (fields.read("owned", yes_or_no(), programs.owned) && programs.owned && problems.empty())
-    check_owners(programs, fields);
+  if (programs.owned && problems.empty()) check_owners(programs, fields);
   check_placeholders(programs, fields, top, problems);
   fields.finish();
   refuse_what_is_simulated(top);
