@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <string>
 #include <tuple>
@@ -148,6 +149,79 @@ done)sh";
       log_of(machines(script, "[run]\nlength = '5s'\n" + fault("dns", "dns", "for = '3s'")));
   EXPECT_THAT(said, HasSubstr("during 10.1.2.1 127.0.0.1 0."));
   EXPECT_THAT(said, HasSubstr("after 10.1.2.2 10.1.2.1 127.0.0.1 1."));
+}
+
+TEST_F(Deployment, ALookupThatTimesOutIsATemporaryFailureInGlibcMuslAndGo) {
+  folder_.write("look.c", R"(#include <arpa/inet.h>
+#include <netdb.h>
+#include <stdio.h>
+const char* word(int error) { return error == 0 ? "found" : error == EAI_AGAIN ? "temporary" : "missing"; }
+int main(void) {
+  struct addrinfo* found;
+  struct sockaddr_in address = {AF_INET, 0, {inet_addr("10.1.2.2")}};
+  char name[99];
+  printf("%s", word(getaddrinfo("n1", 0, 0, &found)));
+  printf(", in reverse %s\n", word(getnameinfo((void*)&address, sizeof address, name, 99, 0, 0, NI_NAMEREQD)));
+})");
+  folder_.write("look.go", R"(package main
+import ("fmt"; "net")
+func main() {
+	_, err := net.LookupHost("n1")
+	fmt.Println(map[bool]string{true: "temporary", false: "missing"}[err.(*net.DNSError).Temporary()])
+})");
+  const std::string build = "cd " + folder_.path("") +
+                            " && cc -o glibc look.c && musl-gcc -static -o musl look.c && "
+                            "HOME=$PWD CGO_ENABLED=0 go build -o go look.go";
+  ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor)
+  const auto lookups = [&](const std::string& how) {
+    return log_of(
+        machines("sleep 2; [ {id} != 0 ] || for each in glibc musl go; do echo $each $(./$each); done",
+                 "[run]\nlength = '90s'\n" + fault("dns", "dns", "for = '80s'\nhow = '" + how + "'")));
+  };
+  EXPECT_THAT(lookups("timeout"),
+              ContainsRegex("glibc temporary, in reverse temporary\n.*musl temporary.*go temporary\n"));
+  EXPECT_THAT(lookups("missing"),
+              ContainsRegex("glibc missing, in reverse missing\n.*musl missing.*go missing\n"));
+}
+
+TEST_F(Deployment, LookupsFindEachEntryOfTheFileOfHostsAlsoUnderAFault) {
+  const std::string script = R"sh(sleep 2
+for each in localhost ip6-localhost db-0 127.0.0.1 ::1 10.1.2.1; do echo $each is $(getent hosts $each); done)sh";
+  const std::string said =
+      log_of(machines(script, "hostname = 'db-{id}.local'\n[run]\nlength = '5s'\n" +
+                                  fault("dns", "dns", "how = 'timeout'\noptional = true")));
+  for (const char* line :
+       {" localhost is ::1 ", "ip6-localhost is ::1 ", "db-0 is 10.1.2.1 ",
+        "127.0.0.1 is 127.0.0.1 localhost", "::1 is ::1 localhost", "10.1.2.1 is 10.1.2.1 db-0.local"})
+    EXPECT_THAT(said, HasSubstr(line));
+}
+
+TEST_F(Deployment, EachKeyOfNodesWorksBesideAGroup) {
+  const std::string scenario = server("", R"(read = { http = 'GET /versions', every = '1s' }
+owned = true
+expires = '1m'
+durable = false
+date = 2030-01-01
+time = 'virtual'
+logs = 'logs'
+forbid = 'ERROR'
+check = 'true'
+absent = '/none'
+subnet = '10.0.0.0/24'
+names.all = '*'
+start_within = '9s'
+stop_within = '1s'
+hangs_after = '9s'
+one_host = false
+one_process = false
+[[nodes.group]]
+nodes = 0
+env.ROLE = 'seed'
+)");
+  const Ended ended = command("run", scenario, {"--dry-run"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_THAT(command("run", scenario + "owned = false", {"--dry-run"}).err,
+              HasSubstr("cannot differ between nodes"));
 }
 
 TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {

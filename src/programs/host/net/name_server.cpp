@@ -96,14 +96,24 @@ std::vector<std::size_t> machines_of(const std::string& name, const Directory& d
 
 std::string without_domain(const std::string& name) { return name.substr(0, name.find('.')); }
 
+constexpr std::string_view kLocalhostOfIpv6InReverse =
+    "1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.ip6.arpa";
+
+/// Whether the name is in the lines that /etc/hosts has for localhost, also in reverse.
+bool is_of_localhost(const std::string& name) {
+  if (const std::optional<Address> address = address_in_reverse(name))
+    return address->ip == Address::localhost().ip;
+  return name == "localhost" || name == "ip6-localhost" || name == kLocalhostOfIpv6InReverse;
+}
+
 /// Whether the name is in the lines that /etc/hosts has for localhost and for the machine itself.
 bool is_own_name(const std::string& name, const Stack& stack) {
+  if (is_of_localhost(name)) return true;
   const Directory& directory = stack.directory();
   if (const std::optional<Address> address = address_in_reverse(name))
-    return address->ip == Address::localhost().ip || address->ip == directory.address(stack.machine()).ip;
+    return address->ip == directory.address(stack.machine()).ip;
   const std::string own = lower_case(directory.name(stack.machine()));
-  return name == own || name == without_domain(own) || name == "localhost" || name == "ip6-localhost" ||
-         name == "1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.ip6.arpa";
+  return name == own || name == without_domain(own);
 }
 
 bool is_about(const NameFault& fault, const std::string& name) {
@@ -205,11 +215,12 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
   if (fate.is_unanswered) return {};
 
   std::vector<std::string> values;
-  const bool is_reverse = address_in_reverse(name).has_value();
+  const bool is_reverse = address_in_reverse(name) || name == kLocalhostOfIpv6InReverse;
   for (const std::size_t machine : machines_of(name, *fate.directory))
     values.push_back(is_reverse ? directory_.name(machine)
                                 : from.shown(fate.directory->address(machine)).ip_text());
-  if (name == "localhost") values = {Address::localhost().ip_text()};
+  const bool is_localhost = values.empty() && is_of_localhost(name);
+  if (is_localhost) values = {is_reverse ? "localhost" : Address::localhost().ip_text()};
   if (values.empty() && name == without_domain(lower_case(directory_.name(from.machine()))))
     values = {from.shown(directory_.address(from.machine())).ip_text()};
   if (values.empty() || fate.is_missing) {
@@ -219,7 +230,8 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
     const auto first = static_cast<std::ptrdiff_t>(answers_++ % values.size());
     std::rotate(values.begin(), values.begin() + first, values.end());
     for (const std::string& value : values) add_answer(reply.get(), question, value);
-  } else if (ldns_rr_get_type(question) == LDNS_RR_TYPE_AAAA && name == "localhost" && !from.shares_host()) {
+  } else if (ldns_rr_get_type(question) == LDNS_RR_TYPE_AAAA && is_localhost && !is_reverse &&
+             !from.shares_host()) {
     add_answer(reply.get(), question, "::1");
   }
   return {is_datagram ? datagram_of(reply.get(), read) : bytes_of_message(reply.get()), fate.delay};

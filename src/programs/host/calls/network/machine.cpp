@@ -89,14 +89,15 @@ std::string stat_of(const Call& call) {
 
 }  // namespace
 
-/// Without "search", resolvers would try each name in the domain of the host, too. They ask DNS before
-/// /etc/hosts, so that the name server learns which names a program needs.
+/// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
+/// that the name server learns which names a program needs. If glibc read /etc/hosts afterwards, it would
+/// report a timeout as a missing name.
 std::optional<std::string> text_of_machine(const Call& call, const std::string& path, int flags) {
   if (path == "/etc/hosts") return text_of_hosts(*call.machine.network, flags);
   if (path == "/etc/resolv.conf")
     return fmt::format("nameserver {}\noptions ndots:0\n{}", net::NameServer::address().ip_text(),
                        name_of_machine(call).find('.') == std::string::npos ? "" : "search .\n");
-  if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: dns files\n";
+  if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: dns\n";
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
   if (path == "/proc/self/stat" ||
