@@ -8,6 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/unicode.hpp"
+
 namespace hearsay::scenario {
 namespace {
 
@@ -46,6 +48,36 @@ std::optional<std::string> decoded(std::string bytes) {
   if (!text || text->find('\0') != std::string::npos) return {};
   if (text->find('\n') == std::string::npos) std::ranges::replace(*text, '\r', '\n');
   return text;
+}
+
+bool is_utf8(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const std::optional<Character> next = first_character(bytes);
+    if (!next) return false;
+    bytes.remove_prefix(next->bytes);
+  }
+  return true;
+}
+
+std::string from_latin1(std::string_view bytes) {
+  std::string text;
+  for (const char letter : bytes) {
+    const unsigned code = static_cast<unsigned char>(letter);
+    if (code >= 0x80U) text += static_cast<char>(0xC0U | code >> 6U);
+    text += code >= 0x80U ? static_cast<char>(0x80U | (code & 0x3FU)) : letter;
+  }
+  return text;
+}
+
+std::optional<std::string> to_latin1(std::string_view text) {
+  std::string bytes;
+  while (!text.empty()) {
+    const std::optional<Character> next = first_character(text);
+    if (!next || next->code > 0xFFU) return {};
+    bytes += static_cast<char>(next->code);
+    text.remove_prefix(next->bytes);
+  }
+  return bytes;
 }
 
 }  // namespace hearsay::scenario

@@ -1,10 +1,13 @@
 #include "scenario/included.hpp"
 
+#include <optional>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "scenario/decode.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/types.hpp"
@@ -24,26 +27,47 @@ Text text_of(Table& reference, const Location& where, const FileReader& read) {
   fields.finish();
   if (!problems.empty()) throw InputError(std::move(problems));
   const std::string text = read(path, where);
-  return {is_one_line ? line_ends.replaced(trimmed(text), " ") : text, where};
+  return {is_one_line ? line_ends.replaced(trimmed(text), " ") : text, where, !is_utf8(text)};
 }
 
-void include_in_nodes(Node& node, const FileReader& read) {
+Text text_of_latin1(Table& table, const Location& where, std::vector<Problem>& problems) {
+  Fields fields(table, where, " in a text of Latin-1", problems);
+  const Member& member = *fields.find("latin1");
+  const Text* const text = member.node.as<Text>();
+  const std::optional<std::string> bytes = text == nullptr ? std::nullopt : to_latin1(text->text);
+  if (!bytes) fields.refuse(member, "must be a string of characters up to U+00FF, one for each byte");
+  fields.finish();
+  return {bytes.value_or(""), where, bytes && !is_utf8(*bytes)};
+}
+
+/// Among the files and the values of [nodes] and of its groups, replaces each table that has the key `form`.
+void replace_tables(Node& node, std::string_view form,
+                    const std::function<Text(Table&, const Location&)>& text_for) {
   Table* const nodes = std::get_if<Table>(&node.value);
   if (nodes == nullptr) return;
   for (const char* const key : {"files", "values"})
     if (Member* const texts = nodes->find(key); texts != nullptr && texts->node.as<Table>() != nullptr)
       for (Member& each : std::get<Table>(texts->node.value).members)
-        if (Table* const reference = std::get_if<Table>(&each.node.value);
-            reference != nullptr && reference->find("file") != nullptr)
-          each.node.value = text_of(*reference, each.node.where, read);
+        if (Table* const table = std::get_if<Table>(&each.node.value);
+            table != nullptr && table->find(form) != nullptr)
+          each.node.value = text_for(*table, each.node.where);
   if (Member* const groups = nodes->find("group"); groups != nullptr && groups->node.as<Array>() != nullptr)
-    for (Node& group : std::get<Array>(groups->node.value)) include_in_nodes(group, read);
+    for (Node& group : std::get<Array>(groups->node.value)) replace_tables(group, form, text_for);
 }
 
 }  // namespace
 
 void include_files(Table& tree, const FileReader& read) {
-  if (Member* const nodes = tree.find("nodes")) include_in_nodes(nodes->node, read);
+  if (Member* const nodes = tree.find("nodes"))
+    replace_tables(nodes->node, "file",
+                   [&](Table& table, const Location& where) { return text_of(table, where, read); });
+}
+
+void decode_latin1(Table& tree, std::vector<Problem>& problems) {
+  if (Member* const nodes = tree.find("nodes"))
+    replace_tables(nodes->node, "latin1", [&](Table& table, const Location& where) {
+      return text_of_latin1(table, where, problems);
+    });
 }
 
 }  // namespace hearsay::scenario

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "scenario/decode.hpp"
 #include "scenario/load.hpp"
 #include "scenario/settings.hpp"
 
@@ -17,7 +18,8 @@ std::string value_text(const Node& node) {
   const auto* table = node.as<Table>();
   if (array == nullptr && table == nullptr) {
     const auto* text = node.as<Text>();
-    return text != nullptr ? text->text : describe(node);
+    if (text == nullptr) return describe(node);
+    return text->is_latin1 ? from_latin1(text->text) : text->text;
   }
   std::string inside;
   const auto add = [&](const std::string& item) { inside += (inside.empty() ? "" : ", ") + item; };
@@ -58,10 +60,13 @@ std::map<std::string, std::string> keys_of(const Table& tree) {
   return keys;
 }
 
-std::map<std::string, std::string> keys_of(const std::filesystem::path& path,
+std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Known& known,
                                            const std::vector<std::string>& settings) {
   std::vector<Problem> problems;
-  Table tree = load(path).tree;
+  // Baselines also hold the parameters that another protocol overrules, so only the servers are known here.
+  Known servers;
+  servers.describe_server = known.describe_server;
+  Table tree = load(path, servers).tree;
   for (const std::string& setting : settings) apply(setting, tree, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   return keys_of(tree);

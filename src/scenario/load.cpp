@@ -1,8 +1,10 @@
 #include "scenario/load.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <fstream>
 #include <optional>
@@ -23,7 +25,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kMostBytes = std::size_t{1} << 20;
+// A saved scenario carries the texts of all included files, so it may be far larger than one of them.
+constexpr std::size_t kMostMebibytesOfScenario = 256;
+constexpr std::size_t kMostMebibytesOfPart = 1;
 constexpr std::size_t kMostFiles = 8;
 
 /// The path that `extends` or `file` has, and where.
@@ -49,18 +53,23 @@ std::string unfit(const fs::path& path) {
   return fs::is_regular_file(status) ? "" : "is not a regular file";
 }
 
-std::string read_text_file(const fs::path& path, const std::optional<Extension>& from) {
+std::string read_text_file(const fs::path& path, const std::optional<Extension>& from,
+                           std::size_t most_mebibytes) {
   const std::string why = unfit(path);
   if (!why.empty()) refuse(path, from, why);
   std::ifstream in(path, std::ios::binary);
   if (!in) refuse(path, from, "cannot be read: " + std::generic_category().message(errno));
-  std::string text(kMostBytes + 1, '\0');
-  in.read(text.data(), static_cast<std::streamsize>(text.size()));
+  std::string text;
+  std::array<char, 65'536> piece;
+  while (in) {
+    in.read(piece.data(), piece.size());
+    text.append(piece.data(), static_cast<std::size_t>(in.gcount()));
+    if (text.starts_with("\177ELF"))
+      refuse(path, from, "is a program, not a scenario; `hearsay try` tests programs");
+    if (text.size() > most_mebibytes << 20)
+      refuse(path, from, fmt::format("larger than {} MiB", most_mebibytes));
+  }
   if (in.bad()) refuse(path, from, "cannot be read");
-  text.resize(static_cast<std::size_t>(in.gcount()));
-  if (text.starts_with("\177ELF"))
-    refuse(path, from, "is a program, not a scenario; `hearsay try` tests programs");
-  if (text.size() > kMostBytes) refuse(path, from, "larger than 1 MiB");
   std::optional<std::string> utf8 = decoded(std::move(text));
   if (!utf8) refuse(path, from, "is not a text file");
   return *std::move(utf8);
@@ -100,28 +109,68 @@ fs::path extended_by(const fs::path& file, const std::string& extends) {
   return fs::exists(real, error) ? real : named;
 }
 
-/// `chain` holds the files that led here.
-Table load(const fs::path& path, const Known& known, const std::optional<Extension>& from,
-           std::vector<fs::path>& chain, std::vector<fs::path>& included) {
-  if (chain.size() == kMostFiles) refuse(path, from, "files extend each other in a chain of more than 8");
-  const fs::path self = identity(path);
-  if (std::find(chain.begin(), chain.end(), self) != chain.end()) {
-    refuse(path, from, "the files extend each other in a circle");
-  }
-  chain.push_back(self);
-  Table tree = parse_toml(read_text_file(path, from), path.string());
-  include_files(tree, [&](const std::string& file, const Location& where) {
-    included.push_back(identity(extended_by(path, file)));
-    return read_text_file(included.back(), Extension{file, where, "include"});
-  });
-  const std::optional<Extension> extension = take_extension(tree);
-  if (!extension) return tree;
-  Table base = load(extended_by(path, extension->text), known, extension, chain, included);
-  base.erase("name");
-  drop_overruled(base, tree, known);
-  merge(base, std::move(tree));
-  return base;
+bool has_own_command(const Table& tree) {
+  const Member* const nodes = tree.find("nodes");
+  const Table* const table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
+  return table != nullptr && table->find("command") != nullptr;
 }
+
+/// Loads one file with all that it extends and includes.
+class ChainLoader {
+ public:
+  explicit ChainLoader(const Known& known) : known_(known) {}
+
+  Table load(const fs::path& path, const std::optional<Extension>& from) {
+    if (chain_.size() == kMostFiles) refuse(path, from, "files extend each other in a chain of more than 8");
+    const fs::path self = identity(path);
+    if (std::ranges::count(chain_, self) > 0) refuse(path, from, "the files extend each other in a circle");
+    chain_.push_back(self);
+    Table tree = parse_toml(read_text_file(path, from, kMostMebibytesOfScenario), path.string());
+    include_files(tree, [&](const std::string& file, const Location& where) {
+      included_.push_back(identity(extended_by(path, file)));
+      return read_text_file(included_.back(), Extension{file, where, "include"}, kMostMebibytesOfPart);
+    });
+    has_command_ |= has_own_command(tree);
+    const std::optional<Extension> extension = take_extension(tree);
+    if (!extension) return tree;
+    Table base = base_at(extended_by(path, extension->text), *extension);
+    base.erase("name");
+    drop_overruled(base, tree, known_);
+    merge(base, std::move(tree));
+    return base;
+  }
+
+  /// All files that were read. The included ones come last.
+  std::vector<fs::path> files() const {
+    std::vector<fs::path> all = chain_;
+    all.insert(all.end(), included_.begin(), included_.end());
+    return all;
+  }
+
+ private:
+  /// A file wins over a known server, unless it is a program. A path may name the program of a known server.
+  Table base_at(const fs::path& path, const Extension& extension) {
+    std::error_code error;
+    if (known_.describe_server == nullptr || (fs::is_regular_file(path, error) && !is_program(path)))
+      return load(path, extension);
+    const bool is_name = extension.text.find('/') == std::string::npos;
+    if (is_name || is_program(path)) {
+      const fs::path program = is_name                  ? fs::path(extension.text)
+                               : path.has_parent_path() ? path
+                                                        : "." / path;
+      if (const std::optional<std::string> text = known_.describe_server(program.string(), !has_command_))
+        return parse_toml(*text, "the known server " + program.filename().string());
+    }
+    if (extension.text.find_first_of("./") == std::string::npos && !fs::exists(path, error) && !error)
+      refuse(path, extension, "no such file or known server" + suggestion(extension.text, known_.servers));
+    return load(path, extension);
+  }
+
+  const Known& known_;
+  std::vector<fs::path> chain_;  // Each of these files extends the next one.
+  std::vector<fs::path> included_;
+  bool has_command_ = false;  // One of them replaces the command of a known server.
+};
 
 }  // namespace
 
@@ -135,16 +184,19 @@ void refuse_yaml(const fs::path& path) {
 
 Loaded load(const fs::path& path, const Known& known) {
   refuse_yaml(path);
-  Loaded loaded;
-  std::vector<fs::path> included;
-  loaded.tree = load(path, known, {}, loaded.files, included);
-  loaded.files.insert(loaded.files.end(), included.begin(), included.end());
-  return loaded;
+  ChainLoader loader(known);
+  Table tree = loader.load(path, {});
+  return {std::move(tree), loader.files()};
+}
+
+bool is_program(const fs::path& path) {
+  std::error_code error;
+  return fs::is_regular_file(path, error) && access(path.c_str(), X_OK) == 0 && !is_scenario(path);
 }
 
 bool is_scenario(const fs::path& path) {
   try {
-    return !parse_toml(read_text_file(path, {}), "").members.empty();
+    return !parse_toml(read_text_file(path, {}, kMostMebibytesOfPart), "").members.empty();
   } catch (const InputError&) {
     return false;
   }

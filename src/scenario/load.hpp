@@ -18,12 +18,15 @@ struct Loaded {
 
 /// The tree of the file at `path`, merged over that of the file that it extends, and so on. The `name` of an
 /// extended file is ignored, as are its parameters of another protocol. Throws InputError for a file that
-/// cannot be read, is not a regular file, is larger than 1 MiB or is not TOML. Also throws for a chain of
+/// cannot be read, is not a regular file, is larger than 256 MiB or is not TOML. Also throws for a chain of
 /// more than 8 files, or a circle of them.
 Loaded load(const std::filesystem::path& path, const Known& known = {});
 
-/// Whether the file could be a scenario or a part of one: it is TOML, and has a key.
+/// Whether the file could be a scenario or a part of one: it is TOML of at most 1 MiB, and has a key.
 bool is_scenario(const std::filesystem::path& path);
+
+/// Whether the file can be executed, and is no scenario.
+bool is_program(const std::filesystem::path& path);
 
 /// Throws InputError for a file of YAML, which says what Hearsay needs in its place.
 void refuse_yaml(const std::filesystem::path& path);

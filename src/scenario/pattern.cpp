@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/unicode.hpp"
+#include "scenario/decode.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -18,15 +18,6 @@ std::shared_ptr<const re2::RE2> compile(const std::string& text, bool is_utf8, b
   options.set_log_errors(false);
   options.set_never_nl(!has_line_ends);
   return std::make_shared<const re2::RE2>(text, options);
-}
-
-bool is_utf8(std::string_view text) {
-  while (!text.empty()) {
-    const std::optional<Character> first = first_character(text);
-    if (!first) return false;
-    text.remove_prefix(first->bytes);
-  }
-  return true;
 }
 
 /// A pattern that names a byte, as \xff does, is about bytes.

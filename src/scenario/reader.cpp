@@ -13,6 +13,7 @@
 #include "scenario/fields.hpp"
 #include "scenario/gossip_reader.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/included.hpp"
 #include "scenario/load.hpp"
 #include "scenario/network_reader.hpp"
 #include "scenario/phase.hpp"
@@ -218,6 +219,19 @@ void apply(const std::vector<std::string>& settings, Table& tree, const Known& k
            std::vector<Problem>& problems) {
   for (const std::string& setting : settings) apply(setting, tree, problems);
   drop_overruled(tree, known);
+  decode_latin1(tree, problems);
+}
+
+/// Removes the inherited values and knobs that no text uses. In a single text, they would be errors.
+void drop_unused_values(Table& tree, const std::string& file, const Known& known) {
+  Member* const nodes = tree.find("nodes");
+  if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return;
+  Table read = tree;
+  std::vector<Problem> ignored;
+  ScenarioReader(read, file, known, ignored).read();
+  for (const char* const key : {"knobs", "values"})
+    if (const Member* const used = std::get<Table>(read.find("nodes")->node.value).find(key))
+      std::get<Table>(nodes->node.value).put(*used);
 }
 
 Scenario read_tree(Table tree, const std::string& file, const Known& known,
@@ -249,6 +263,7 @@ std::string text_in_force(const std::filesystem::path& path, const Known& known,
   std::vector<Problem> problems;
   apply(settings, tree, known, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
+  drop_unused_values(tree, path.string(), known);
   const Member* world = tree.find("world");
   if (world != nullptr && is_setting(world->node.where) && tree.find("nodes") != nullptr)
     tree.erase("world");  // programs run in their own

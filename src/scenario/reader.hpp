@@ -3,6 +3,7 @@
 // From a TOML file to a Scenario.
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,13 +34,20 @@ struct Known {
   /// The figures of programs that must be 0, unless the scenario expects something else of them.
   std::vector<const Figure*> (*zero_figures)(const Scenario& scenario) = nullptr;
   std::vector<const Figure*> figures = {};  ///< of all checks
+
+  /// The servers that `extends` may name.
+  std::vector<std::string_view> servers = {};
+
+  /// Returns the description of the server with this name or path as TOML, or nothing if it is no known one.
+  /// With `needs_program`, throws CannotRun if the server is not installed.
+  std::optional<std::string> (*describe_server)(const std::string& program, bool needs_program) = nullptr;
 };
 
 /// Reads the file at `path`, merged over the file that it `extends`, and applies `settings` on top
 /// ("gossip.fanout=4", "fault.bad wifi.probability=0.5", as --set takes them). The path in `extends` is
-/// relative to the file that names it, and an extended file may extend another. A key of the file replaces
-/// that of the extended file. Tables are merged key by key. An array of tables replaces the whole array. The
-/// `name` of an extended file is ignored.
+/// relative to the file that names it, and an extended file may extend another, or a known server. A key of
+/// the file replaces that of the extended file. Tables are merged key by key. An array of tables replaces the
+/// whole array. The `name` of an extended file is ignored.
 ///
 /// `beneath` is a TOML text with defaults for keys that the file lacks. Its problems are placed at the file
 /// `the environment`.

@@ -39,6 +39,9 @@ struct Table {
 struct Text {
   std::string text;
   Location first;  ///< of its first character, after the quotes
+
+  /// The text is not UTF-8, so it is written as { latin1 = "…" }. Only a file or a value of [nodes] may be.
+  bool is_latin1 = false;
 };
 
 /// A date, a time of day, or both.

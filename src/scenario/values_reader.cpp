@@ -8,12 +8,14 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/settings.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -117,6 +119,46 @@ constexpr std::array kTablesOfValues = {
     TableOfValues{"knobs", "knob", "lists, such as { timeout = [15000, 500] }", text_of_knob},
     TableOfValues{"values", "value", "strings and numbers, such as { timeout = \"60s\" }", text_of_value}};
 
+/// Whether a setting has changed this key, or one within it.
+bool has_setting(const Member& member) {
+  const Table* const table = member.node.as<Table>();
+  return is_setting(member.where) || (table != nullptr && std::ranges::any_of(table->members, has_setting));
+}
+
+/// Whether a setting has changed a key of [nodes] that may have used a value.
+bool has_texts_from_settings(Fields& nodes) {
+  return std::ranges::any_of(nodes.known(), [&](std::string_view key) {
+    const Member* const member = nodes.find(key);
+    return member != nullptr && key != "values" && key != "knobs" && has_setting(*member);
+  });
+}
+
+/// Removes the unused values and knobs that are inherited, and reports the other unused ones. A file inherits
+/// from the files that it extends, and settings inherit from `file`. A knob also counts as inherited if the
+/// command is from another file.
+void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, const std::string& file,
+                  std::vector<Problem>& problems) {
+  const bool is_overridden = has_texts_from_settings(nodes);
+  const Member* const command = nodes.find("command");
+  for (const TableOfValues& kind : kTablesOfValues) {
+    Member* const member = nodes.find(kind.key);
+    Table* const table = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
+    if (table == nullptr) continue;
+    const auto is_inherited = [&](const Location& where) {
+      return (!is_setting(where) && (where.file != file || is_overridden)) ||
+             (kind.key == "knobs" && command != nullptr && where.file != command->node.where.file);
+    };
+    std::erase_if(table->members,
+                  [&](const Member& each) { return !check.is_used(each.key) && is_inherited(each.where); });
+    for (const Member& each : table->members)
+      if (values.contains(each.key) && !check.is_used(each.key))
+        problems.push_back(
+            {each.where, fmt::format("no text in [nodes] uses the {} {}; write {{{}}} where it belongs",
+                                     kind.noun, quote(each.key), each.key)});
+  }
+  std::erase_if(values, [&](const auto& each) { return !check.is_used(each.first); });
+}
+
 }  // namespace
 
 Values read_values(Fields& nodes, std::vector<Problem>& problems) {
@@ -140,8 +182,7 @@ Values read_values(Fields& nodes, std::vector<Problem>& problems) {
   return values;
 }
 
-void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
-                        std::vector<Problem>& problems) {
+void check_placeholders(Programs& programs, Fields& nodes, Fields& top, std::vector<Problem>& problems) {
   const auto place = [&](std::string_view key) {
     const Member* member = nodes.find(key);
     return member == nullptr ? nodes.where() : member->node.where;
@@ -175,18 +216,7 @@ void check_placeholders(const Programs& programs, Fields& nodes, Fields& top,
     if (server->write && !check.is_used("version") && problems.empty())
       problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
   }
-  // A file that gives its own command need not use the knobs of the file that it extends.
-  if (Member* knobs = nodes.find("knobs"); knobs != nullptr && knobs->node.as<Table>() != nullptr)
-    std::erase_if(std::get<Table>(knobs->node.value).members, [&](const Member& knob) {
-      return !check.is_used(knob.key) && knob.where.file != place("command").file;
-    });
-  for (const TableOfValues& kind : kTablesOfValues)
-    if (const Member* table = nodes.find(kind.key); table != nullptr && table->node.as<Table>() != nullptr)
-      for (const Member& each : table->node.as<Table>()->members)
-        if (programs.values.contains(each.key) && !check.is_used(each.key))
-          problems.push_back(
-              {each.where, fmt::format("no text in [nodes] uses the {} {}; write {{{}}} where it belongs",
-                                       kind.noun, quote(each.key), each.key)});
+  check_unused(check, programs.values, nodes, top.where().file, problems);
 }
 
 }  // namespace hearsay::scenario

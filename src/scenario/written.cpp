@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/unicode.hpp"
+#include "scenario/decode.hpp"
 
 namespace hearsay::scenario {
 std::string toml_string(std::string_view text) {
@@ -53,6 +54,7 @@ struct Write {
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(const Text& value) const {
     const std::string& text = value.text;
+    if (value.is_latin1) return fmt::format("{{ latin1 = {} }}", (*this)(Text{from_latin1(text), {}}));
     const bool is_script = keeps_lines && text.ends_with('\n') && std::ranges::count(text, '\n') > 1 &&
                            text.find("'''") == std::string::npos && printable(text, "\n\t") == text;
     return is_script ? "'''\n" + text + "'''" : toml_string(text);

@@ -114,7 +114,7 @@ TEST(BadScenario, IsRefused) {
                         "ELF\x00\x01\xff\xfe",
                         8),
             "it.toml"},
-           {std::string(10'000'000, 'a'), "larger than 1 MiB"},
+           {std::string(2'000'000, 'a'), "not valid TOML"},
            {std::string(1'000'000, '['), "it.toml"},
            {quick("[[fault]]\nname = \"a\"\nkind = \"drop\"\nprobability = nan\n"), "it.toml:7:"},
            {quick("[[fault]]\nname = \"a\"\nkind = \"drop\"\nprobabilty = 1\n"),

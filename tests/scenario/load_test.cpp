@@ -122,15 +122,16 @@ TEST_F(Files, WithoutPermissionSayWhy) {
   EXPECT_EQ(errors_of("secret.toml"), "secret.toml: cannot be read: Permission denied");
 }
 
-TEST_F(Files, OverOneMebibyteAreRefused) {
-  const std::string start = "cluster.nodes = 3\n#";
+TEST_F(Files, ThatAreTooLargeAreRefused) {
   const std::size_t mebibyte = std::size_t{1} << 20;
-  write("most.toml", start + std::string(mebibyte - start.size(), 'x'));
-  write("more.toml", start + std::string(mebibyte - start.size() + 1, 'x'));
-  write("ten.toml", std::string(10 * mebibyte, 'x'));
-  EXPECT_EQ(errors_of("most.toml"), "");
-  EXPECT_EQ(errors_of("more.toml"), "more.toml: larger than 1 MiB");
-  EXPECT_EQ(errors_of("ten.toml"), "ten.toml: larger than 1 MiB");
+  write("two.toml", "cluster.nodes = 3\n#" + std::string(2 * mebibyte, 'x'));
+  write("huge.toml", "");
+  fs::resize_file(folder_ / "huge.toml", 256 * mebibyte + 1);
+  write("part", std::string(mebibyte + 1, 'x'));
+  write("includes.toml", "nodes.files.a = { file = 'part' }");
+  EXPECT_EQ(errors_of("two.toml"), "");
+  EXPECT_EQ(errors_of("huge.toml"), "huge.toml: larger than 256 MiB");
+  EXPECT_EQ(errors_of("includes.toml"), "includes.toml:1:17: cannot include \"part\": larger than 1 MiB");
 }
 
 TEST_F(Files, WithNothingOrJunkInThemSayWhere) {

@@ -17,6 +17,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/known_servers.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/variants.hpp"
@@ -75,8 +76,9 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
   std::map<std::string, std::string> files;
   for (Scenario& scenario : load(paths, overrides)) {
     const bool simulated = runner::world_named(scenario.world).deterministic;
-    questions::Keys keys = scenario.files.empty() ? scenario::keys_of(*scenario.written)
-                                                  : scenario::keys_of(scenario.file, overrides.settings());
+    questions::Keys keys = scenario.files.empty()
+                               ? scenario::keys_of(*scenario.written)
+                               : scenario::keys_of(scenario.file, known_with_servers(), overrides.settings());
     for (const auto& [key, usual] : scenario::keys_of(*scenario.written))  // "KILL" is "kill"
       if (keys.contains(key)) keys[key] = usual;
     if (overrides.loss) keys[kLossKey] = *overrides.loss;

@@ -18,6 +18,7 @@
 #include "base/errors.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
@@ -32,7 +33,6 @@
 #include "results/store/part.hpp"
 #include "results/store/store.hpp"
 #include "runner/interrupt.hpp"
-#include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/progress.hpp"
 #include "runner/rows.hpp"
@@ -50,7 +50,7 @@ struct SweepOptions : GridMeasuring {
 };
 
 std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
-  return scenario::text_in_force(path, runner::known(), overrides.settings(), text_behind(path));
+  return scenario::text_in_force(path, known_with_servers(), overrides.settings(), text_behind(path));
 }
 
 /// The command that continues this sweep, from any folder.

@@ -17,6 +17,7 @@
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/known_servers.hpp"
 #include "cli/print.hpp"
 #include "models/control/guard.hpp"
 #include "models/live/cluster.hpp"
@@ -229,7 +230,7 @@ std::vector<Problem> as_typed(std::vector<Problem> problems, const std::vector<F
 
 /// What a scenario may name if it publishes for ever.
 scenario::Known endless() {
-  scenario::Known known = runner::known();
+  scenario::Known known = known_with_servers();
   known.endless = true;
   return known;
 }

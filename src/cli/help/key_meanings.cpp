@@ -32,7 +32,8 @@ std::vector<Explained> explained_keys() {
       {"", "world", "live: HTTP servers on real sockets, in real time; sim: simulated, in virtual time",
        plain.world},
       {"", "extends", "another scenario, whose keys hold unless this one sets them", "none",
-       "the path of a file, relative to this one, such as \"base.toml\""},
+       "the path of a file, relative to this one, such as \"base.toml\"; or a known server, such as "
+       "\"serf\""},
 
       {"cluster", "nodes",
        "how many nodes the cluster has; their ids begin at 0; servers have 5 unless you say otherwise", ""},
@@ -92,7 +93,7 @@ std::vector<Explained> explained_keys() {
       {"nodes", "logs", "the folder that keeps the log of each node", "none"},
       {"nodes", "values", "named values for placeholders; --set nodes.values.NAME=VALUE changes one", "none",
        "a table of strings and numbers, such as { timeout = \"60s\" } for {timeout}; { file = \"look.lua\" } "
-       "stands for the text of that file"},
+       "stands for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8"},
       {"nodes", "knobs",
        "placeholders that try varies; the first choice is the default, and a value of the same name pins one",
        "none", "a table of lists, such as { timeout = [15000, 500] } for {timeout}"},
@@ -143,7 +144,7 @@ std::vector<Explained> explained_keys() {
       {"nodes", "files",
        "files that each server finds in its folder or below a private path, with placeholders", "none",
        "a table of texts, such as { \"node.conf\" = \"port {port}\" }; { file = \"node.conf\" } stands for "
-       "the text of that file"},
+       "the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8"},
       {"nodes", "start_within", "how long a node may take to answer \"init\", or servers to form a cluster",
        format_duration(programs.start_within) + "; 1m for servers"},
       {"nodes", "hangs_after", "the processor time after which a node that does not rest hangs",

@@ -12,8 +12,10 @@
 #include "base/unicode.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_version.hpp"
+#include "runner/load.hpp"
 #include "scenario/included.hpp"
 #include "scenario/toml.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -84,14 +86,15 @@ std::vector<std::string_view> known_servers() {
 bool is_common_name(std::string_view word) { return kCommonNames.contains(word); }
 
 /// The user's path takes the place of the program's name, also where the program is its own client.
-std::optional<std::string> known_description(const std::string& command) {
+std::optional<std::string> known_description(const std::string& command, bool needs_program) {
   const ProgramInCommand written = program_in(command);
   std::filesystem::path program =
       is_common_name(written.program) ? kCommonNames.at(written.program) : written.program;
   const auto* const known =
       std::ranges::find(kKnownServers, program.filename().string(), &KnownServer::program);
   if (known == kKnownServers.end()) return {};
-  if (installed_file(program.replace_filename(known->runs)).empty())
+  program.replace_filename(known->runs);
+  if (needs_program && installed_file(program).empty())
     throw CannotRun(
         program == known->runs
             ? fmt::format("{} is not installed, or not on PATH; {}; or give its path, such as ./{}",
@@ -107,6 +110,18 @@ std::optional<std::string> known_description(const std::string& command) {
   command_in(tree) =
       fmt::format("{}{}{}{}", written.before, command_in(tree), arguments.empty() ? "" : " ", arguments);
   return fmt::format("name = \"{}\"\n{}", known->program, scenario::to_toml(tree));
+}
+
+const scenario::Known& known_with_servers() {
+  static const scenario::Known all = [] {
+    scenario::Known known = runner::known();
+    known.servers = known_servers();
+    known.describe_server = [](const std::string& program, bool needs_program) {
+      return known_description(shell_word(program), needs_program);
+    };
+    return known;
+  }();
+  return all;
 }
 
 std::string plain_description(const std::string& command) {

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "scenario/reader.hpp"
+
 namespace hearsay::cli {
 
 /// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
@@ -19,9 +21,12 @@ std::vector<std::string_view> known_servers();
 bool is_common_name(std::string_view word);
 
 /// The description of the known server that a command for the shell names, as TOML. It has the command's path
-/// of the program, and its further words. Nothing if the command names none. Throws CannotRun if the server
-/// is not installed.
-std::optional<std::string> known_description(const std::string& command);
+/// of the program, and its further words. Nothing if the command names none. With `needs_program`, throws
+/// CannotRun if the server is not installed.
+std::optional<std::string> known_description(const std::string& command, bool needs_program = true);
+
+/// All that a scenario file may name. Its `extends` may name a known server.
+const scenario::Known& known_with_servers();
 
 /// The description of a plain HTTP node with this command.
 std::string plain_description(const std::string& command);

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <unistd.h>
 #include <algorithm>
 #include <filesystem>
 #include <utility>
@@ -58,9 +57,8 @@ void collect(std::vector<Problem>& problems, Work work) {
 std::optional<std::string> text_behind(const std::string& name) {
   if (std::optional<std::string> of_search = read_scenario_in_search(name)) return of_search;
   std::error_code error;
-  const bool is_program =
-      fs::is_regular_file(name, error) && access(name.c_str(), X_OK) == 0 && !scenario::is_scenario(name);
-  return fs::exists(name, error) && !is_program ? std::nullopt : known_description(shell_command(name));
+  if (fs::exists(name, error) && !scenario::is_program(name)) return {};
+  return known_description(shell_command(name));
 }
 
 std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
@@ -70,7 +68,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
   const auto load_one = [&](const fs::path& file) {
     const std::optional<std::string> text = text_behind(file);
     scenarios.push_back(text ? runner::load_text(*text, file, settings)
-                             : scenario::read(file, runner::known(), settings));
+                             : scenario::read(file, known_with_servers(), settings));
     runner::validate(scenarios.back());
     tell_of_other_environment(file);
     for (std::string* command : scenario::commands_in(scenarios.back()))
