@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/cli/process.hpp"
@@ -273,6 +274,22 @@ TEST_F(OnSlurm, NoMachineIsBlamedForAnEditOrForARowThatCannotRun) {
   EXPECT_EQ(edited.exit_code, 69);
   EXPECT_THAT(edited.err, HasSubstr("it.toml has changed while tasks waited"));
   EXPECT_THAT(text("submitted"), ::testing::Not(HasSubstr("--exclude")));
+}
+
+TEST_F(OnSlurm, NoMachineIsBlamedIfAFileOfASearchIsEdited) {
+  folder_.write("base.toml",
+                "[nodes]\ncommand = 'sh {dir}/start'\nport = 1\nfiles.start = { file = 'start.sh' }\n");
+  folder_.write("new.toml", "extends = 'base.toml'\n");
+  folder_.write("old.toml", "extends = 'base.toml'\n");
+  folder_.write("start.sh", "sleep infinity\n");
+  for (const auto& [file, line] :
+       {std::pair("start.sh", "true"), {"base.toml", "forbid = 'x'"}, {"old.toml", "nodes.env.A = '1'"}}) {
+    folder_.write("hook", fmt::format("echo \"{}\" >>{}", line, file));
+    const Ended edited = here({"try", "--on", "slurm", "--tasks", "1", "--from", "old.toml", "new.toml"});
+    EXPECT_EQ(edited.exit_code, 69);
+    EXPECT_THAT(edited.err, HasSubstr(std::string(file) + " has changed while tasks waited"));
+  }
+  EXPECT_THAT(text("submitted"), Not(HasSubstr("--exclude")));
 }
 
 TEST_F(OnSlurm, ATaskThatAlwaysFailsIsGivenUp) {

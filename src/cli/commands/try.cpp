@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "cli/commands/commands.hpp"
@@ -71,10 +73,10 @@ int try_shard(questions::TryPlan plan, const TryOptions& options, const report::
   return try_here(plan, options, search, std::move(earlier), &part);
 }
 
-int try_on_slurm(const TryOptions& options, report::Search search) {
+int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inputs, report::Search search) {
   int exit_code = kPass;
   try {
-    search_on_slurm(search, options.command, options.shards);
+    search_on_slurm(search, options.command, inputs, options.shards);
   } catch (const CannotRun& error) {
     if (search.parts.empty()) throw;
     complain(fmt::format("cannot run here: {}\n", error.what()));
@@ -102,15 +104,20 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const questions::TryPlan plan = {
       subject, options.seed,   options.time, options.runs, options.keeps_going, shards.shard,
       0,       options.warning};
+  const std::vector commands = {command, subject.command, subject.from};
+  const std::string description =
+      subject.file.written ? scenario::to_toml(*subject.file.written) + subject.from : "";
   report::Search search = {command, options_of(options), options.seed,
-                           maker_of(hearsay, {command, subject.command, subject.from}, "",
-                                    subject.file.written ? scenario::to_toml(*subject.file.written) : ""),
+                           maker_of(hearsay, commands, "", description),
                            shards.shard ? shards.shard->count : shards.tasks.value_or(kUsualTasksOfSearch)};
   if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
     return try_here(plan, options, search, {}, nullptr);
 
   if (!options.store.empty()) open_search(search, options.store);
-  return shards.shard ? try_shard(plan, options, search) : try_on_slurm(options, std::move(search));
+  if (shards.shard) return try_shard(plan, options, search);
+  std::vector<std::string> inputs = probed->files;
+  for (const std::filesystem::path& file : program_files(commands)) inputs.push_back(file);
+  return try_on_slurm(options, inputs, std::move(search));
 }
 
 }  // namespace

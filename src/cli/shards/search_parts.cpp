@@ -200,7 +200,7 @@ std::string text_of_search(const report::Search& search, const report::Tried& me
 }
 
 void search_on_slurm(report::Search& search, const std::vector<std::string>& words,
-                     const ShardOptions& options) {
+                     const std::vector<std::string>& inputs, const ShardOptions& options) {
   std::string program;
   for (const std::string& word : words) program += (program.empty() ? "" : " ") + shell_word(word);
   SearchTasks tasks(search);
@@ -209,7 +209,7 @@ void search_on_slurm(report::Search& search, const std::vector<std::string>& wor
                         .command = "try" + search.options,
                         .last_words = program,
                         .options = options.sbatch,
-                        .inputs = {program_file(search.program, "")}},
+                        .inputs = inputs},
                        tasks, progress_line());
 }
 

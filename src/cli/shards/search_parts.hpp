@@ -86,9 +86,9 @@ report::Tried merged_in(const report::Search& search, const std::string& path);
 std::string text_of_search(const report::Search& search, const report::Tried& merged,
                            const report::TextStyle& style);
 
-/// Lets Slurm do the shards that `search` lacks. `words` are the program and its arguments. Throws as
-/// runner::run_on_slurm does.
+/// Lets Slurm do the shards that `search` lacks. `words` are the program and its arguments. `inputs`
+/// are the files that must not change meanwhile. Throws as runner::run_on_slurm does.
 void search_on_slurm(report::Search& search, const std::vector<std::string>& words,
-                     const ShardOptions& options);
+                     const std::vector<std::string>& inputs, const ShardOptions& options);
 
 }  // namespace hearsay::cli

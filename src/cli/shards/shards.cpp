@@ -117,14 +117,19 @@ std::filesystem::path program_file(const std::string& command, const std::string
   return found;
 }
 
-std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
-                     const std::string& folder, const std::string& description) {
+std::set<std::filesystem::path> program_files(const std::vector<std::string>& commands,
+                                              const std::string& folder) {
   std::set<std::filesystem::path> files;
   for (const std::string& command : std::set(commands.begin(), commands.end()))
     files.insert({program_file(command, folder), found_on_path(program_in(command).program)});
   files.erase("");
+  return files;
+}
+
+std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
+                     const std::string& folder, const std::string& description) {
   std::set<std::string> sums;  // paths may differ from machine to machine
-  for (const std::filesystem::path& file : files) {
+  for (const std::filesystem::path& file : program_files(commands, folder)) {
     std::ostringstream bytes;
     bytes << std::ifstream(file, std::ios::binary).rdbuf();
     sums.insert(short_checksum(bytes.str()));

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,10 @@ struct ShardOptions {
 /// The program of a command: the first file that it names, except an interpreter before another file. Empty
 /// if it names none. `folder` is where the command starts.
 std::filesystem::path program_file(const std::string& command, const std::string& folder);
+
+/// The files of the programs of these commands, also those that the shell finds on PATH.
+std::set<std::filesystem::path> program_files(const std::vector<std::string>& commands,
+                                              const std::string& folder = "");
 
 /// Who makes results: `hearsay`, which is its version, and checksums of the programs of `commands` and of
 /// their description. Parts belong together only if they have the same maker. In a task of Slurm, throws

@@ -163,7 +163,8 @@ void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& rows,
   scenario::Scenario first = rows.front().scenario;
   std::vector<std::string> inputs = first.files;
   for (const std::string* command : scenario::commands_in(first))
-    inputs.push_back(program_file(*command, first.programs.folder));
+    for (const std::filesystem::path& file : program_files({*command}, first.programs.folder))
+      inputs.push_back(file);
   runner::run_on_slurm(
       {.name = options.job_name({sweep.command, sweep.path, sweep.maker, store.plan().scenario}),
        .maker = sweep.maker,

@@ -13,7 +13,9 @@
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/print.hpp"
 #include "cli/try/described.hpp"
+#include "cli/try/old_description.hpp"
 #include "programs/host/guard.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "programs/workload/kinds.hpp"
@@ -100,37 +102,6 @@ std::optional<Probed> probe_unknown(const std::string& command, const SubjectOpt
   return Probed{{command, found.workloads.front()}, {found.workloads.begin() + 1, found.workloads.end()}};
 }
 
-/// The command of a description of the old release, with those of its values that differ. Throws if the two
-/// descriptions differ in more, since all nodes get the new one.
-std::string old_command(const questions::Subject& old, const questions::Subject& subject) {
-  const auto refuse = [](std::string_view what) {
-    throw InputError(fmt::format(
-        "--from: the two descriptions differ in {}, but all nodes get the new one. They may differ "
-        "only in \"command\", and in values that only the command uses",
-        what));
-  };
-  const auto text_of = [](const scenario::Table& keys, const std::string& key) {
-    const scenario::Member* const member = keys.find(key);
-    return member == nullptr ? "" : scenario::toml_lines({{*member}});
-  };
-  std::string others;
-  for (const scenario::Table* keys : {&old.keys, &subject.keys})
-    for (const scenario::Member& member : keys->members) {
-      if (member.key == "values" || member.key == "knobs") continue;
-      if (text_of(old.keys, member.key) != text_of(subject.keys, member.key))
-        refuse(quote(member.key) + " of [nodes]");
-      others += text_of(old.keys, member.key);
-    }
-  scenario::Values own = old.file.programs.values;
-  std::erase_if(own, [&](const auto& each) {
-    const auto same = subject.file.programs.values.find(each.first);
-    return same != subject.file.programs.values.end() && same->second == each.second;
-  });
-  for (const std::string_view word : scenario::words_in_braces(others, false))
-    if (own.contains(word)) refuse("the value " + quote(word));
-  return scenario::filled_command(old.command, {own});
-}
-
 /// Throws unless the key of a setting belongs to a description. All other keys would have no effect.
 void check_setting(const std::string& setting) {
   constexpr std::array kOfDescription = {"nodes",         "search",         "known",       "expect",
@@ -155,7 +126,8 @@ questions::Subject with_settings(const questions::Subject& probed, const std::ve
 
 /// The old release has the description of the new one. Only its command differs. Returns false if
 /// interrupted.
-bool add_old_release(questions::Subject& subject, bool is_described, const SubjectOptions& options) {
+bool add_old_release(Probed& probed, bool is_described, const SubjectOptions& options) {
+  questions::Subject& subject = probed.subject;
   if (subject.keys.find("group") != nullptr)
     throw InputError("--from cannot be combined with [[nodes.group]]: it chooses the old nodes itself");
   if (subject.has_one_process())
@@ -164,9 +136,16 @@ bool add_old_release(questions::Subject& subject, bool is_described, const Subje
   const std::optional<questions::Subject> old = described_subject(command, options.set);
   if (old && &old->profile() != &subject.profile())
     throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
-  if (old) {
-    subject.from = lower_case(program_in(command).program).ends_with(".toml") ? old_command(*old, subject)
-                                                                              : old->command;
+  if (old && lower_case(program_in(command).program).ends_with(".toml")) {
+    subject.from = command_of_old_description(*old, subject);
+    if (const std::vector<std::string_view> keys = keys_that_do_not_count(*old, subject); !keys.empty())
+      tell(
+          fmt::format("--from: the old description differs in {}. That does not count: the new description "
+                      "says how all nodes are asked and judged\n",
+                      listed(keys, "and")));
+    probed.files.insert(probed.files.end(), old->file.files.begin(), old->file.files.end());
+  } else if (old) {
+    subject.from = command_of_old_server(*old, subject);
   } else if (is_described && trimmed(program_in(command).after).empty()) {  // only the program differs
     const ProgramInCommand now = program_in(subject.command);
     subject.from = now.before + command + now.after;
@@ -185,7 +164,8 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
   runner::catch_interrupts();
   for (const std::string& setting : options.set) check_setting(setting);
   const std::optional<questions::Subject> described = described_subject(command, options.set);
-  std::optional<Probed> probed = described ? Probed{*described, {}} : probe_unknown(command, options);
+  std::optional<Probed> probed =
+      described ? Probed{*described, {}, described->file.files} : probe_unknown(command, options);
   if (!probed) return {};
   questions::Subject& subject = probed->subject;
   if (!described && !options.set.empty()) subject = with_settings(subject, options.set);
@@ -196,7 +176,7 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
   if (!options.workload.empty()) subject.workload = options.workload;
   if (options.nodes) subject.nodes = options.nodes;
   subject.crash |= options.crash;
-  if (!options.from.empty() && !add_old_release(subject, described.has_value(), options)) return {};
+  if (!options.from.empty() && !add_old_release(*probed, described.has_value(), options)) return {};
   return probed;
 }
 

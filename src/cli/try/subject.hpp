@@ -32,6 +32,7 @@ struct SubjectOptions {
 struct Probed {
   questions::Subject subject;
   std::vector<std::string> other_workloads;  ///< that it solves, too
+  std::vector<std::string> files = {};       ///< The descriptions of both releases were read from these.
 };
 
 /// The error for a server that has no description.

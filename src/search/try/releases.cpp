@@ -84,7 +84,9 @@ std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, 
   constexpr std::uint64_t kWorkToWaitAlone = 20'000;
   const auto does = [&](const std::string& command) -> std::string {
     Row alone = failed;
-    alone.test.set_text("nodes", "command", command).erase("nodes", "group");
+    // The command of [nodes] stays, since values that only it uses would be errors without it.
+    alone.test.erase("nodes", "group");
+    if (command != subject.command) begin_old(alone.test, alone.test.nodes, subject);
     for (search::Step& step : alone.test.steps)
       if (installs(step)) step.set("command", command);
     std::optional<TestResult> result = run_row(runner, subject, alone);

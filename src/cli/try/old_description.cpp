@@ -1,0 +1,115 @@
+#include "cli/try/old_description.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "scenario/placeholders.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// The old command carries these keys of [nodes].
+constexpr std::array<std::string_view, 4> kKeysInOldCommand = {"command", "env", "knobs", "values"};
+
+/// These keys of [nodes] decide how a node starts, and no command can carry them.
+constexpr std::array<std::string_view, 15> kKeysOfStart = {
+    "absent",   "after",       "date", "dir",     "files",   "group",  "hostname", "names",
+    "one_host", "one_process", "port", "private", "restart", "subnet", "time"};
+
+/// A search takes these parts of a description, besides [nodes].
+constexpr std::array<std::string_view, 3> kPartsThatJudge = {"expect", "known", "search"};
+
+const scenario::Table& written_description(const questions::Subject& subject) {
+  static const scenario::Table none;
+  return subject.file.written ? *subject.file.written : none;
+}
+
+const scenario::Table& written_nodes(const questions::Subject& subject) {
+  const scenario::Member* const nodes = written_description(subject).find("nodes");
+  return nodes != nullptr ? std::get<scenario::Table>(nodes->node.value) : subject.keys;
+}
+
+/// Returns all that a key says, with the values of its description filled in.
+std::string meaning_of_key(const scenario::Table& table, std::string_view key,
+                           const questions::Subject& subject) {
+  const scenario::Member* const member = table.find(key);
+  return member == nullptr
+             ? ""
+             : scenario::filled(scenario::toml_lines({{*member}}), {subject.file.programs.values});
+}
+
+std::set<std::string_view> differing_keys_of_nodes(const questions::Subject& old,
+                                                   const questions::Subject& subject) {
+  std::set<std::string_view> keys;
+  for (const questions::Subject* each : {&old, &subject})
+    for (const scenario::Member& member : written_nodes(*each).members)
+      if (meaning_of_key(written_nodes(old), member.key, old) !=
+          meaning_of_key(written_nodes(subject), member.key, subject))
+        keys.insert(member.key);
+  return keys;
+}
+
+/// Returns the old command behind words that turn the variables of the new description into the old ones.
+/// `own` are the values that differ.
+std::string with_old_variables(const questions::Subject& old, const questions::Subject& subject,
+                               const scenario::Values& own) {
+  const std::vector<std::string>& before = old.file.programs.environment;
+  const std::vector<std::string>& now = subject.file.programs.environment;
+  const auto name_of = [](const std::string& variable) { return variable.substr(0, variable.find('=')); };
+  // `env` would reach only the first part of a compound command.
+  const bool is_simple = old.command.find_first_of(";&|<>()\n") == std::string::npos;
+  std::string words;
+  for (const std::string& variable : now)
+    if (std::ranges::count(before, name_of(variable), name_of) == 0)
+      words += fmt::format(fmt::runtime(is_simple ? "-u {} " : "unset {}; "), shell_word(name_of(variable)));
+  for (const std::string& variable : before)
+    if (std::ranges::count(now, variable) == 0 || scenario::filled(variable, {own}) != variable)
+      words += fmt::format(fmt::runtime(is_simple ? "{} " : "export {}; "), shell_word(variable));
+  return (is_simple && !words.empty() ? "env " : "") + words + old.command;
+}
+
+}  // namespace
+
+std::string command_of_old_description(const questions::Subject& old, const questions::Subject& subject) {
+  for (const std::string_view key : differing_keys_of_nodes(old, subject))
+    if (std::ranges::count(kKeysOfStart, key) > 0)
+      throw InputError(fmt::format(
+          "--from: the two descriptions differ in {} of [nodes], or in a value that it uses. That changes "
+          "how "
+          "a node starts, and old nodes can have only their own \"command\" and \"env\". Make that key the "
+          "same in both, and put the difference into one of these",
+          quote(key)));
+  scenario::Values own = old.file.programs.values;
+  std::erase_if(own, [&](const auto& each) {
+    const auto same = subject.file.programs.values.find(each.first);
+    return same != subject.file.programs.values.end() && same->second == each.second;
+  });
+  return scenario::filled_command(with_old_variables(old, subject, own), {own});
+}
+
+std::string command_of_old_server(const questions::Subject& old, const questions::Subject& subject) {
+  scenario::Values own = old.file.programs.values;
+  std::erase_if(own, [&](const auto& each) { return subject.file.programs.values.contains(each.first); });
+  return scenario::filled_command(old.command, {own});
+}
+
+std::vector<std::string_view> keys_that_do_not_count(const questions::Subject& old,
+                                                     const questions::Subject& subject) {
+  std::vector<std::string_view> keys;
+  for (const std::string_view key : differing_keys_of_nodes(old, subject))
+    if (std::ranges::count(kKeysInOldCommand, key) + std::ranges::count(kKeysOfStart, key) == 0)
+      keys.push_back(key);
+  for (const std::string_view key : kPartsThatJudge)
+    if (meaning_of_key(written_description(old), key, old) !=
+        meaning_of_key(written_description(subject), key, subject))
+      keys.push_back(key);
+  return keys;
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,25 @@
+#pragma once
+
+// What `--from` takes from the description of the old release. All nodes get the new description, and an old
+// node differs only in its command. So that command must carry all that is different about its start.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "search/try/subject.hpp"
+
+namespace hearsay::cli {
+
+/// The command of the old description, with those of its values and variables that differ. Throws InputError
+/// if another key that decides how a node starts differs.
+std::string command_of_old_description(const questions::Subject& old, const questions::Subject& subject);
+
+/// The command of a known server, with those of its values that the new description lacks.
+std::string command_of_old_server(const questions::Subject& old, const questions::Subject& subject);
+
+/// The keys that differ, but only say how nodes are asked and judged. The names point into the two subjects.
+std::vector<std::string_view> keys_that_do_not_count(const questions::Subject& old,
+                                                     const questions::Subject& subject);
+
+}  // namespace hearsay::cli
