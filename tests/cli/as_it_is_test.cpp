@@ -1,9 +1,11 @@
 // Programs as they are: on one host, with standard input, with partial views; and the errors that name a
 // cause.
 
+#include <fmt/chrono.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <ctime>
 #include <string>
 
 #include "tests/cli/servers.hpp"
@@ -151,10 +153,12 @@ TEST_F(AsItIs, ARepeatSaysIfTheEnvironmentDiffers) {
 }
 
 TEST_F(AsItIs, InitWritesWhatItSees) {
+  const auto today = [] { return fmt::format("\ndate = {:%F}", fmt::gmtime(std::time(nullptr))); };
+  const std::string before = today();
   const std::string text = hearsay({"init", "--node", std::string(kCourse) + "7000 7001 7002", "-"}).out;
   EXPECT_THAT(text, AllOf(HasSubstr("course.py {port} {peers( ):{port}}\""), HasSubstr("\none_host = true"),
                           HasSubstr("three nodes talked"), HasSubstr("\nwrite = { stdin = "),
-                          ContainsRegex("\ndate = 20..-..-.."), HasSubstr("#   view: [")));
+                          ::testing::AnyOf(HasSubstr(before), HasSubstr(today())), HasSubstr("#   view: [")));
   EXPECT_THAT(refusal_of("publish.versions = 1\n" + text), HasSubstr("fits no line"))
       << "only its words are left to edit";
   EXPECT_THAT(hearsay({"init", "--node",

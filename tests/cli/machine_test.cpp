@@ -14,18 +14,20 @@ namespace {
 
 using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
+using ::testing::Not;
 
 class OneMachine : public WithServers {
  protected:
-  /// Runs one node, whose shell has this script. `more` continues [nodes].
+  /// Describes one node, whose shell has this script. `more` continues [nodes].
+  static std::string description(const std::string& script, const std::string& more) {
+    return "cluster.nodes = 1\nclients.quiet = '2s'\nrun.length = '10s'\n[nodes]\nport = 1\nlogs = 'logs'\n"
+           "ready = { run = 'true' }\ninvariants.up = { run = 'true' }\ncommand = 'sh "
+           "{dir}/script'\nfiles.'script' = '''mkdir -p {dir}/own; cd {dir}/own; " +
+           script + "\nsleep infinity'''\n" + more;
+  }
+
   Ended run(const std::string& script, const std::string& more = "") const {
-    return command(
-        "run",
-        "cluster.nodes = 1\nclients.quiet = '2s'\nrun.length = '10s'\n[nodes]\nport = 1\nlogs = 'logs'\n"
-        "ready = { run = 'true' }\ninvariants.up = { run = 'true' }\ncommand = 'sh "
-        "{dir}/script'\nfiles.'script' = '''mkdir -p {dir}/own; cd {dir}/own; " +
-            script + "\nsleep infinity'''\n" + more,
-        {"--repeat=1"});
+    return command("run", description(script, more), {"--repeat=1"});
   }
 
   std::string log_of(const std::string& script, const std::string& more = "") const {
@@ -48,7 +50,140 @@ class OneMachine : public WithServers {
 TEST_F(OneMachine, LacksTheFilesThatAreAbsent) {
   const std::string log = log_of("cat /proc/self/stat /proc/self/comm", "absent = '/proc/self/stat'\n");
   EXPECT_THAT(log, ::testing::AllOf(HasSubstr("/proc/self/stat: No such file"), ContainsRegex(" cat\n")));
+  EXPECT_THAT(log_of("cat /proc/self/./stat", "absent = '/proc/self/stat'\n"), HasSubstr("(cat)"));
   EXPECT_THAT(run("", "absent = ['stat']\n").err, HasSubstr("an absolute path"));
+}
+
+TEST_F(OneMachine, InheritsVariablesAndGetsItsOwn) {
+  const std::string scenario = description("env; test $NODE_DIR = {dir} && echo its folder", "");
+  hearsay({"run", folder_.write("it.toml", scenario), "--repeat=1"},
+          {.environment = {"INHERITED=yes", "UBSAN_OPTIONS=verbosity=0"}, .folder = folder_.path("")});
+  for (const char* line : {" INHERITED=yes\n", " its folder\n", " no_proxy=*\n", " NO_PROXY=*\n",
+                           " PYTHONUNBUFFERED=1\n", " UBSAN_OPTIONS=print_stacktrace=1:verbosity=0\n"})
+    EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr(line));
+}
+
+TEST_F(OneMachine, StartsAtTheBeginningOf2026ByDefault) {
+  EXPECT_THAT(log_of("date -u '+%F %R'"), HasSubstr(" 2026-01-01 00:00\n"));
+}
+
+TEST_F(OneMachine, TheResultNamesSixteenOutsideAddresses) {
+  const Ended ended =
+      run(python("for port in range(101, 121): socket.socket().connect_ex(('127.0.1.77', port))"));
+  EXPECT_THAT(ended.out, HasSubstr("127.0.1.77:116"));
+  EXPECT_THAT(ended.out, Not(HasSubstr("127.0.1.77:117")));
+}
+
+TEST_F(OneMachine, NamesWhatItLacksIfAProgramFails) {
+  const Ended ended = run(python(R"(import fcntl
+from socket import *
+def attempt(name, call):
+    try:
+        call()
+        print(name, "works")
+    except OSError:
+        print(name, "fails")
+door = create_server(("127.0.0.1", 80))
+stream = create_connection(("127.0.0.1", 80))
+attempt("raw", lambda: socket(AF_INET, SOCK_RAW, IPPROTO_ICMP))
+attempt("SCTP", lambda: socket(AF_INET, SOCK_STREAM, IPPROTO_SCTP))
+attempt("DCCP", lambda: socket(AF_INET, 6))
+attempt("TUN", lambda: os.open("/dev/net/tun", os.O_RDWR))
+attempt("netlink", lambda: socket(AF_NETLINK, SOCK_RAW, 16))
+attempt("IPv6", lambda: getaddrinfo("n0", 80, AF_INET6))
+attempt("urgent", lambda: stream.send(b"!", MSG_OOB) and door.accept()[0].recv(1, MSG_OOB))
+attempt("errors", lambda: stream.recv(1, MSG_ERRQUEUE))
+attempt("MTU", lambda: fcntl.ioctl(stream, 0x8922, struct.pack("16si20x", b"none0", 1400)))
+print("ERROR"))"),
+                          "forbid = '^ERROR'\n");
+  EXPECT_EQ(ended.exit_code, 1);
+  for (const std::string name : {"raw", "SCTP", "DCCP", "TUN", "netlink", "IPv6", "urgent", "errors", "MTU"})
+    EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr(name + " fails"));
+  for (const char* words : {"raw sockets", "protocols other than UDP and TCP", "SCTP or DCCP", "TUN and TAP",
+                            "netlink for anything but routes", "urgent data",
+                            "the queue of a socket's errors", "changes of interfaces, addresses or routes"})
+    EXPECT_THAT(ended.out, HasSubstr(words));
+}
+
+TEST_F(OneMachine, NamesOptionsWithoutAnEffectOnlyIfAProgramFails) {
+  const std::string script = python(R"(from socket import *
+it = socket(AF_INET, SOCK_DGRAM)
+it.bind(("127.0.0.1", 9))
+drops_all = ctypes.create_string_buffer(struct.pack("HBBI", 6, 0, 0, 0))
+it.setsockopt(SOL_SOCKET, 26, struct.pack("HP", 1, ctypes.addressof(drops_all)))
+for level, option, value in (SOL_SOCKET, SO_RCVLOWAT, 9), (SOL_SOCKET, 37, 24), (SOL_IP, 13, 1), (SOL_IP, 20, 1):
+    it.setsockopt(level, option, value)
+it.setsockopt(SOL_IP, 39, inet_aton("232.1.1.1") + bytes(4) + inet_aton("127.0.1.9"))
+it.sendto(b"x", ("127.0.0.1", 9))
+print("got", *it.recvmsg(9, 999)[:2]))");
+  EXPECT_THAT(run(script).out, Not(HasSubstr("machines lack")));
+  const Ended ended = run(script, "forbid = '^got'\n");
+  for (const char* words : {"got b'x' []", "SO_RCVLOWAT", "SO_TIMESTAMPING", "IP_RECVTOS",
+                            "IP_RECVORIGDSTADDR", "filters on sockets", "multicast from chosen sources"})
+    EXPECT_THAT(ended.out, HasSubstr(words));
+}
+
+TEST_F(OneMachine, ALineHasAtMostSixteenMebibytes) {
+  EXPECT_EQ(run(python("print('x' * (15 << 20))")).exit_code, 0);
+  EXPECT_THAT(run(python("print('x' * (17 << 20), end='')")).out, HasSubstr("a line of more than 16 MiB"));
+}
+
+TEST_F(OneMachine, KeepsSixtyFourMebibytesOfALog) {
+  const std::string log = log_of(python("for _ in range(130): print('x' * (1 << 19)), time.sleep(0.01)"));
+  EXPECT_NEAR(static_cast<double>(log.size()), 64 << 20, 1 << 20);
+  EXPECT_TRUE(log.ends_with("(Hearsay keeps only 64 MiB of a log)\n"));
+}
+
+/// Node 0 of two sends datagrams, and node 1 prints those that it gets.
+class MachinesThatSend : public OneMachine {
+ protected:
+  Ended sending(const std::string& code, const std::string& faults = "") const {
+    return command("run",
+                   description(python(R"(from socket import *
+it = socket(AF_INET, SOCK_DGRAM)
+it.setsockopt(SOL_SOCKET, SO_BROADCAST, 1)
+it.setsockopt(SOL_IP, IP_ADD_MEMBERSHIP, inet_aton("239.1.2.3") + bytes(4))
+it.bind(("", 9))
+while {id} == 1: print("got", it.recv(9).decode())
+time.sleep(2)
+)" + code),
+                               faults),
+                   {"--repeat=1", "--set", "cluster.nodes=2"});
+  }
+
+  static std::string slow_link() { return "[network]\nlatency = '5s'\n"; }
+};
+
+TEST_F(MachinesThatSend, FaultsHitBroadcastAndMulticast) {
+  sending(R"(for when in "early", "late":
+    for kind, to in ("all", "127.0.255.255"), ("group", "239.1.2.3"): it.sendto(f"{when} {kind[0]}".encode(), (to, 9))
+    time.sleep(4))",
+          fault("loss", "drop", "probability = 1\nfor = '4s'"));
+  const std::string log = text_of(folder_.path("logs/n1.log"));
+  EXPECT_THAT(log,
+              ::testing::AllOf(HasSubstr("got late a"), HasSubstr("got late g"), Not(HasSubstr("early"))));
+}
+
+TEST_F(MachinesThatSend, TooManyBytesWithoutAPauseEndARun) {
+  const Ended ended = sending("for _ in range(1100): it.sendto(bytes(65000), ('127.0.1.2', 8))");
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("64 MiB without a pause"));
+}
+
+TEST_F(MachinesThatSend, TooManyBytesOnTheirWayEndARun) {
+  const Ended ended = sending(
+      "for _ in range(9000): it.sendto(bytes(65000), ('127.0.1.2', 8)), time.sleep(0.0001)", slow_link());
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("more than 512 MiB"));
+}
+
+TEST_F(MachinesThatSend, TooManyPacketsOnTheirWayEndARun) {
+  const Ended ended = sending(R"(it.connect(("127.0.1.2", 8))
+messages = ctypes.create_string_buffer(64 * 1000)  # These are a thousand empty ones.
+for _ in range(210): ctypes.CDLL(None).sendmmsg(it.fileno(), messages, 1000, 0), time.sleep(0.001))",
+                              slow_link());
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, ContainsRegex("20.,?... packets"));
 }
 
 TEST_F(OneMachine, ANodeCannotChangeTheRealMachine) {
