@@ -16,12 +16,14 @@ namespace hearsay::scenario {
 struct Lesson {
   enum class Of : std::uint8_t {
     failure,
-    excuse,  ///< a second run has upheld it for this signature, so it needs no further test
-    ending,  ///< a full ending has had this finding, so no run need wait for it again
+    excuse,    ///< a second run has upheld it for this signature, so it needs no further test
+    ending,    ///< a full ending has had this finding, so no run need wait for it again
+    slowness,  ///< A run has needed more time than `beyond` to become right.
   };
 
   Of of;
   std::string signature;
+  Duration beyond = 0;
 
   friend auto operator<=>(const Lesson&, const Lesson&) = default;
 };
@@ -44,8 +46,9 @@ struct Haste {
   /// of work.
   std::optional<std::uint64_t> patience = {};
 
-  /// Nothing if the search has not learned this. Else how long such a failure must last to count again. The
-  /// answer stays the same during the run. Empty: the run is no part of a search.
+  /// Returns nothing if the search has not learned this. Else it returns how long such a failure must last to
+  /// count again, or how long the slow run needed. The answer stays the same during the run. The function is
+  /// empty if the run is no part of a search.
   std::function<std::optional<Duration>(const Lesson&)> recall = {};
 
   bool knows(const Lesson& lesson) const { return recall && recall(lesson); }

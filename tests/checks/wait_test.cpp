@@ -40,8 +40,9 @@ std::pair<Duration, measure::Waits> waited(const Haste& haste,
 std::uint64_t for_ever(Duration) { return 5; }
 
 Haste patient(bool has_seen_it = false) {
-  return {.ends_at_failure = true, .patience = 80'000, .recall = [has_seen_it](const Lesson&) {
-            return has_seen_it ? std::optional(20 * kSecond) : std::nullopt;
+  return {.ends_at_failure = true, .patience = 80'000, .recall = [has_seen_it](const Lesson& lesson) {
+            return has_seen_it && lesson.of == Lesson::Of::failure ? std::optional(20 * kSecond)
+                                                                   : std::nullopt;
           }};
 }
 
@@ -50,6 +51,16 @@ TEST(Wait, GivesANewFailureFiveMinutes) {
   EXPECT_EQ(time, 5 * kMinute);
   EXPECT_EQ(waits.outlasted.value().quiet, 5 * kMinute);
   EXPECT_FALSE(waits.outlasted->is_progressing);
+}
+
+TEST(Wait, GivesAProgramThatWasSlowThreeTimesAsLongAsItNeeded) {
+  Haste haste = patient();
+  haste.recall = [](const Lesson& lesson) -> std::optional<Duration> {
+    if (lesson.of != Lesson::Of::slowness || lesson.beyond > 2 * kMinute) return {};
+    return lesson.beyond == 0 ? 2 * kMinute : 14 * kMinute;
+  };
+  EXPECT_FALSE(waited(haste, [](Duration time) { return time < 15 * kMinute ? 1U : 0U; }).second.outlasted);
+  EXPECT_EQ(waited(haste, for_ever).second.outlasted.value().quiet, 42 * kMinute);
 }
 
 TEST(Wait, EndsWithTheQuietTimeWithoutPatienceOrForAKnownFailure) {

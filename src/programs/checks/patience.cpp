@@ -13,12 +13,27 @@ constexpr std::uint64_t kCheapWork = 8'000;
 
 }  // namespace
 
-Patience::Patience(Duration busy, const State& first, std::uint64_t budget)
+/// A lesson never changes, so each longer wait is a new lesson that leads on from the one before.
+Duration longest_wait_in(const scenario::Haste& haste) {
+  Duration longest = 0;
+  while (haste.recall) {
+    const Duration next = haste.recall({scenario::Lesson::Of::slowness, "", longest}).value_or(0);
+    if (next <= longest) break;
+    longest = next;
+  }
+  return longest;
+}
+
+Patience::Patience(Duration busy, const State& first, std::uint64_t budget, Duration needed)
     : busy_(busy),
       first_(first.quiet),
+      least_(std::min(3 * needed, kMostWait)),
       budget_(budget + 2 * first.work),
       last_(first),
-      overtime_{first_, first_} {}
+      overtime_{first_, first_} {
+  const auto times = static_cast<std::uint64_t>((busy_ + least_) / std::max(busy_ + first_, kSecond));
+  if (least_ > first_) budget_ = std::max(budget_, 2 * (times + 1) * first.work);
+}
 
 /// The quiet time that `work` steps pay for, at the pace so far.
 Duration Patience::paid_by(std::uint64_t work) const {
@@ -36,9 +51,9 @@ std::optional<Duration> Patience::next() const {
   const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
   const Duration wanted =
       std::max({full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});
-  Duration quiet = std::min(wanted, paid_by(budget_ * 9 / 10));
+  Duration quiet = std::max(least_, std::min(wanted, paid_by(budget_ * 9 / 10)));
   if (now == first_) quiet = std::max({quiet, kLeastWait, 2 * now});
-  const bool completes = now < full && quiet >= full;
+  const bool completes = now < least_ || (now < full && quiet >= full);
   const Duration unit = (quiet > 120 * kSecond ? 60 : 15) * kSecond;
   quiet = (quiet + unit - 1) / unit * unit;
   return quiet >= 2 * now || completes ? std::optional(quiet) : std::nullopt;

@@ -8,10 +8,15 @@
 
 #include "base/time.hpp"
 #include "results/measure/outcome.hpp"
+#include "scenario/haste.hpp"
 
 namespace hearsay::checks {
 
-/// Waits five minutes where its budget allows, and longer while that shows progress or costs little.
+/// Returns the longest wait after which an earlier run of the search became right, or 0.
+Duration longest_wait_in(const scenario::Haste& haste);
+
+/// Waits five minutes where its budget allows, and longer while that shows progress or costs little. A
+/// program that was slow before gets three times as long as it needed then, whatever that costs.
 class Patience {
  public:
   /// A cluster after some time without faults.
@@ -22,7 +27,8 @@ class Patience {
   };
 
   /// `busy`: how long the faults lasted. `budget`: the steps of work that waiting may add.
-  Patience(Duration busy, const State& first, std::uint64_t budget);
+  /// `needed` is the longest wait that the program has needed before.
+  Patience(Duration busy, const State& first, std::uint64_t budget, Duration needed);
 
   /// The most work of the faults and the whole wait together.
   std::uint64_t budget() const { return budget_; }
@@ -40,6 +46,7 @@ class Patience {
 
   Duration busy_;
   Duration first_;  // quiet time
+  Duration least_;  // No failure counts before this quiet time.
   std::uint64_t budget_;
   State last_;
   measure::Overtime overtime_;

@@ -56,7 +56,7 @@ void Wait::extend(const Open& open, std::uint64_t work) {
   if (patience_)
     patience_->note(state);
   else if (state.mistakes > 0 && !open.has_lasting_failure)
-    patience_.emplace(busy_, state, haste_.patience.value());
+    patience_.emplace(busy_, state, haste_.patience.value(), longest_wait_in(haste_));
   else
     return;
   const std::optional<Duration> longer = patience_->next();

@@ -40,9 +40,15 @@ void Tester::learn(const TestResult& result) {
   const measure::Waits& waits = result.found().waits;
   for (const auto& [stem, after] : waits.mended_after)
     mended_after[stem] = std::max(mended_after[stem], after);
-  if (waits.needed) quiet = std::max(quiet, waits.needed->quiet);
+  if (waits.needed) learn_slowness(waits.needed->quiet);
   for (const std::string& each : result.found().upheld) memory.add({scenario::Lesson::Of::excuse, each});
   for (const std::string& each : result.found().concluded) memory.add({scenario::Lesson::Of::ending, each});
+}
+
+void Tester::learn_slowness(Duration needed) {
+  quiet = std::max(quiet, needed);
+  if (needed > longest_wait)
+    memory.add({scenario::Lesson::Of::slowness, "", std::exchange(longest_wait, needed)}, needed);
 }
 
 Duration Tester::to_show(const std::string& stem) const {
@@ -127,7 +133,7 @@ Waited Tester::wait_for(const Row& row, const TestResult& failed) {
                   must_stop() && quiet == kUsualQuiet ? kWorkToWaitAgain : kWorkToWait, of_reruns);
   learn(waited.result);
 
-  if (waited.end == Waited::End::agrees) quiet = std::max(quiet, waited.overtime.value().quiet);
+  if (waited.end == Waited::End::agrees) learn_slowness(waited.overtime.value().quiet);
   return waited;
 }
 

@@ -30,6 +30,7 @@ struct Tester {
 
   Trial trial = {};
   Duration quiet = kUsualQuiet;             ///< the longest that the program has needed
+  Duration longest_wait = 0;                ///< This is the last lesson of slowness in `memory`.
   std::uint64_t calm_work = 0;              ///< of the run without faults
   std::uint64_t work_of_second = 0;         ///< in that run
   search::Traffic traffic = {};             ///< in that run
@@ -54,6 +55,9 @@ struct Tester {
 
   /// Notes what a run has shown of waits and of excuses.
   void learn(const TestResult& result);
+
+  /// Notes that a run became right only after this quiet time. Later runs then wait longer before they fail.
+  void learn_slowness(Duration needed);
 
   /// How long a failure with this stem of a signature must last to count again.
   Duration to_show(const std::string& stem) const;

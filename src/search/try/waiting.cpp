@@ -30,7 +30,8 @@ Waited wait_longer(runner::Runner& runner, const Subject& subject, Row row, Test
   Waited waited = Waited::in(std::move(failed));
   if (waited.overtime || waited.result.lacking() == 0) return waited;
   checks::Patience patience(row.busy_until(),
-                            {row.quiet(), waited.result.found().work, waited.result.lacking()}, budget);
+                            {row.quiet(), waited.result.found().work, waited.result.lacking()}, budget,
+                            checks::longest_wait_in(haste));
   if (!subject.server()) row.test.is_timed = false;
   row.test.budget = patience.budget();
   const auto run_with = [&](Duration quiet) {
