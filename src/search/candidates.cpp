@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "search/deaths.hpp"
+
 namespace hearsay::search {
 
 std::vector<Oracle::Result> Candidates::take_first(const std::vector<TestCase>& smaller) {
@@ -10,7 +12,9 @@ std::vector<Oracle::Result> Candidates::take_first(const std::vector<TestCase>& 
   std::vector<TestCase> fresh;
   std::vector<std::string> files = {test_.toml()};  // and then those of `fresh`
   std::vector<std::size_t> places;
+  const std::optional<std::string> lost_before = lost_group(program_, test_);
   for (std::size_t i = 0; i < smaller.size(); ++i) {
+    if (!lost_before && lost_group(program_, smaller[i])) continue;
     std::string file = smaller[i].toml();
     if (const auto known = known_.find(file); known != known_.end()) {
       results[i] = known->second;

@@ -20,8 +20,9 @@ class Candidates {
   using Result = Oracle::Result;
   using Change = std::function<void(TestCase&)>;
 
-  /// The oracle must outlive this object.
-  Candidates(TestCase failing, Oracle& oracle) : test_(std::move(failing)), oracle_(oracle) {}
+  /// The oracle and the program must outlive this object.
+  Candidates(TestCase failing, Oracle& oracle, const scenario::Programs& program)
+      : test_(std::move(failing)), oracle_(oracle), program_(program) {}
 
   const TestCase& test() const { return test_; }
   const Oracle& oracle() const { return oracle_; }
@@ -29,7 +30,8 @@ class Candidates {
   /// Goes back to a test case that has failed.
   void restore(TestCase failing) { test_ = std::move(failing); }
 
-  /// Goes on with the first of these that fails. No test case runs twice.
+  /// Goes on with the first of these that fails. No test case runs twice. One that newly loses a group which
+  /// other nodes need does not run, since any program would fail it.
   std::vector<Result> take_first(const std::vector<TestCase>& smaller);
   Result take(const TestCase& smaller) { return take_first({smaller}).front(); }
 
@@ -41,6 +43,7 @@ class Candidates {
  private:
   TestCase test_;
   Oracle& oracle_;
+  const scenario::Programs& program_;
   std::map<std::string, Result> known_;  // by their files
 };
 

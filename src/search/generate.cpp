@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <set>
 #include <span>
 #include <utility>
 
 #include "base/units.hpp"
+#include "search/deaths.hpp"
 #include "search/deep_burst.hpp"
 #include "search/sketch.hpp"
 
@@ -219,17 +222,31 @@ class Generator {
       const Draw own = draw.of(fmt::format("ending {}", i));
       const Way& lead =
           i == 0 && shape_.steps == Steps::chains ? *all[turn_.count % all.size()] : *any_of(all, own, "way");
-      const auto focus =
+      const auto drawn =
           i == 0 && victim >= first
               ? *victim
               : static_cast<NodeId>(own.number(
                     "focus", first, odds().ending_on_first.comes(own, "first") ? first : members_ - 1));
+      const bool is_for_good = lead.drawing->place == Place::destruction && !lead.drawing->has_length;
+      const std::optional<NodeId> focus = is_for_good ? next_mortal(drawn, first) : drawn;
+      if (!focus) continue;
       const Duration at =
-          draw_chain(own, lead, focus, begin, is_death && odds().death_alone.comes(own, "alone"));
-      draw_companion(own.of("companion"), lead, focus, at);
-      if (lead.drawing->place == Place::destruction && !lead.drawing->has_length)
-        draw_aftermath(own, focus, at);
+          draw_chain(own, lead, *focus, begin, is_death && odds().death_alone.comes(own, "alone"));
+      draw_companion(own.of("companion"), lead, *focus, at);
+      if (is_for_good) draw_aftermath(own, *focus, at);
     }
+  }
+
+  /// Returns the node `drawn`, or the next member that may die in its place. The nodes before `first` may
+  /// not.
+  std::optional<NodeId> next_mortal(NodeId drawn, NodeId first) const {
+    for (NodeId i = 0; first + i < members_; ++i) {
+      const NodeId node = first + (drawn - first + i) % (members_ - first);
+      std::set<NodeId> dead = deaths_in(test_);
+      dead.insert(node);
+      if (!lost_group(menu_.program.programs, test_.nodes, dead)) return node;
+    }
+    return {};
   }
 
   /// May add a step about a node that has died at `at`. After chains, it waits until all have missed that

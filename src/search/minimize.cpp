@@ -84,7 +84,7 @@ std::vector<NodeId> single_nodes(const Step& step, NodeId all) {
 class Minimizer {
  public:
   Minimizer(TestCase failing, Oracle& oracle, const Limits& limits)
-      : candidates_(std::move(failing), oracle), oracle_(oracle), limits_(limits) {}
+      : candidates_(std::move(failing), oracle, limits.program), oracle_(oracle), limits_(limits) {}
 
   Minimal run() {
     keep_last_rounds();

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "runner/load.hpp"
+#include "search/deaths.hpp"
 #include "search/generate.hpp"
 #include "search/try/suite.hpp"
 #include "tests/support/build.hpp"
@@ -63,6 +64,28 @@ TEST(DrawnRows, OfAMaelstromProgramAreValidAndHeal) {
       EXPECT_EQ(row.test.nodes, subject.nodes.value_or(std::max<NodeId>(row.test.nodes, 2)));
       expect_that_it_heals(scenario_of(row_named(kMixed, subject, row.test.seed), subject), subject.crash);
     }
+  }
+}
+
+TEST(Rows, LeaveOneNodeOfAGroupThatOthersWaitFor) {
+  for (const auto& [written, brokers] :
+       {std::pair("0", std::set<NodeId>{0}), {"4", {4}}, {"[0, 1]", {0, 1}}}) {
+    const Subject subject =
+        described(std::string("after = 'broker'\n[[nodes.group]]\nname = 'broker'\nnodes = ") + written +
+                  "\n[cluster]\nnodes = 5\n");
+    std::vector<Row> rows = drawn_rows(subject, 100);
+    for (std::uint64_t seed = 1; seed <= 10; ++seed)
+      for (const Row& row : fixed_rows(subject, seed)) {
+        if (row.why_not.empty()) rows.push_back(row);
+        EXPECT_TRUE(row.why_not.empty() || row.name == "lost name") << row.name << ": " << row.why_not;
+      }
+    std::set<NodeId> victims;
+    for (const Row& row : rows) {
+      const std::set<NodeId> dead = search::deaths_in(row.test);
+      EXPECT_FALSE(std::ranges::includes(dead, brokers)) << row.name << row.test.toml();
+      victims.insert(dead.begin(), dead.end());
+    }
+    EXPECT_EQ(victims.contains(*brokers.begin()), brokers.size() > 1);
   }
 }
 

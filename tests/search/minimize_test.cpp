@@ -12,6 +12,7 @@
 #include <set>
 
 #include "runner/load.hpp"
+#include "search/deaths.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -65,6 +66,20 @@ RC_GTEST_PROP(Minimize, ReachesTheThreeStepsThatMatterAmongFortyInFortyRuns, ())
     step.kind = kinds.at(*rc::gen::resize(100, rc::gen::inRange<std::size_t>(0, variety)));
   RC_ASSERT(minimize(test, oracle, {.is_expensive = true, .only_thresholds = true}).test.steps.size() == 3U);
   RC_ASSERT(oracle.runs_until.at(3) <= 40U);
+}
+
+TEST(Minimize, NeverMovesADeathToTheOnlyBroker) {
+  const scenario::Scenario file = runner::load_text(
+      "cluster.nodes = 3\n[nodes]\ncommand = 'it'\nport = 80\nafter = 'broker'\ninvariants.up = { run = "
+      "'true' }\n"
+      "[[nodes.group]]\nname = 'broker'\nnodes = 0\n",
+      "file", {});
+  TestCase test = {.nodes = 3, .steps = {step_of("death", "kill", "nodes = { count = 1 }", kSecond)}};
+  while (deaths_in(test).contains(0)) ++test.seed;
+  FailsIf oracle([](const TestCase& smaller) { return !smaller.steps.empty(); });
+  const Minimal found =
+      minimize(test, oracle, {.is_expensive = true, .needs_all_nodes = true, .program = file.programs});
+  EXPECT_THAT(deaths_in(found.test), ::testing::ElementsAre(1));
 }
 
 TEST(Minimize, CutsToTheFailingRoundWithItsFirstRun) {

@@ -10,6 +10,7 @@
 #include "faults/drawing.hpp"
 #include "programs/checks/kinds.hpp"
 #include "scenario/groups.hpp"
+#include "search/deaths.hpp"
 #include "search/try/profile.hpp"
 #include "search/try/try.hpp"
 
@@ -91,6 +92,10 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
       R"(a greater "destroys" in [search])");
   add(has_machines && scenario::has_one_contact(subject.file.programs),
       "node 0 alone dies for good, is emptied or moves", "nodes that can join and write without it");
+  for (NodeId node = 0; has_machines && node < subject.file.cluster.nodes; ++node)
+    add(search::lost_group(subject.file.programs, subject.file.cluster.nodes, {node}).has_value(),
+        fmt::format("node {} dies for good", node),
+        R"(a second node in its group, which others name in "after")");
   add(has_machines && scenario::has_one_host(subject.file), "a new address", R"(no "one_host")");
   add(trial.has_virtual_time && !trial.had_marathon, "a partition of 20 minutes", kMoreRuns);
   if (trial.has_virtual_time) add_unused(trial, subject, gaps);

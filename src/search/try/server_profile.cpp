@@ -9,6 +9,7 @@
 #include "programs/checks/kinds.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
+#include "search/deaths.hpp"
 #include "search/try/profile.hpp"
 
 namespace hearsay::questions {
@@ -101,6 +102,16 @@ class ServerRows {
     return rows_.back();
   }
 
+  /// Returns those of these nodes that may die for good. If none may, it returns all, and the test does not
+  /// apply.
+  std::vector<NodeId> mortal(const std::vector<NodeId>& nodes) const {
+    std::vector<NodeId> some = nodes;
+    std::erase_if(some, [this](NodeId node) {
+      return search::lost_group(subject_.file.programs, blank_.nodes, {node}).has_value();
+    });
+    return some.empty() ? nodes : some;
+  }
+
   /// One process has no senders, so it cannot be split.
   std::vector<Step> cut(std::string_view way, Duration at, Duration length) const {
     if (blank_.nodes == 1) return {};
@@ -110,8 +121,13 @@ class ServerRows {
   void add_faults_on_nodes() {
     const std::string keep = fmt::format("state = \"keep\"\n{}\n", any_node_);
     if (subject_.has_members() && blank_.nodes > 1) {
-      add("dead node", "One node is killed for good.", 2 * kSecond, {step_of("death", "kill", keep, kSecond)},
-          subject_.file.programs.owned ? 20 : 0);
+      const std::vector<NodeId> victims = mortal(members_);
+      const std::string death = victims == members_
+                                    ? keep
+                                    : fmt::format("state = \"keep\"\nnodes = {}",
+                                                  victims[draw_.number("victim", 0, victims.size() - 1)]);
+      add("dead node", "One node is killed for good.", 2 * kSecond,
+          {step_of("death", "kill", death, kSecond)}, subject_.file.programs.owned ? 20 : 0);
       add("restart", "One node is killed, and starts again with its folder.", kHalfMinute,
           {step_of("outage", "kill", keep, kSecond, kHalfMinute)}, 0);
     }
@@ -175,10 +191,11 @@ class ServerRows {
 
   void add_changes() {
     const std::string last = fmt::format("nodes = {}", members_.back());
+    const std::vector<NodeId> victims = mortal(members_);
     const bool spares_first =
-        scenario::has_one_contact(subject_.file.programs) && members_.front() == 0 && members_.size() > 1;
-    const NodeId victim = members_[faults::Draw(Key(blank_.seed, "changes"))
-                                       .number("victim", spares_first ? 1 : 0, members_.size() - 1)];
+        scenario::has_one_contact(subject_.file.programs) && victims.front() == 0 && victims.size() > 1;
+    const NodeId victim = victims[faults::Draw(Key(blank_.seed, "changes"))
+                                      .number("victim", spares_first ? 1 : 0, victims.size() - 1)];
     change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kAt)).why_not =
         can_join() ? ""
                    : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
@@ -188,7 +205,7 @@ class ServerRows {
            drawn_step("rolling restart", blank_, subject_, kAt, 0),
            kAt + 7 * kSecond * blank_.nodes + 20 * kSecond);
     change("dead machine", "The last machine loses power for good, and falls silent.",
-           step_of("dead machine", "power-off", last, kAt));
+           step_of("dead machine", "power-off", fmt::format("nodes = {}", victims.back()), kAt));
     change("seed restart", "The first node is stopped, and starts again with its folder.",
            step_of("restart", "stop", "nodes = 0", kAt, 10 * kSecond));
     if (const std::vector<NodeId>& seeds = subject_.seeds;

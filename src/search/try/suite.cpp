@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "runner/load.hpp"
+#include "search/deaths.hpp"
 #include "search/generate.hpp"
 #include "search/try/profile.hpp"
 #include "search/try/releases.hpp"
@@ -14,8 +16,12 @@
 namespace hearsay::questions {
 namespace {
 
-/// Why [search] leaves a fixed row out; empty: it does not.
-std::string why_left_out(const Row& row, const scenario::Search& search) {
+/// Returns why the description leaves a fixed row out, or an empty text if it does not.
+std::string why_left_out(const Row& row, const scenario::Scenario& file) {
+  if (const std::optional<std::string> group = search::lost_group(file.programs, row.test))
+    return fmt::format("the last node of {} would die, and others name that group in \"after\"",
+                       quote(*group));
+  const scenario::Search& search = file.search;
   NodeId deaths = 0;
   for (const search::Step& step : row.test.steps) {
     if (std::ranges::count(search.without, step.kind) > 0)
@@ -34,7 +40,7 @@ std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
   std::vector<Row> rows = subject.profile().fixed_rows(subject, seed);
   if (!subject.from.empty()) add_both_releases(rows, subject);
   for (Row& row : rows)
-    if (row.why_not.empty()) row.why_not = why_left_out(row, subject.file.search);
+    if (row.why_not.empty()) row.why_not = why_left_out(row, subject.file);
   return rows;
 }
 
