@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <array>
 #include <string_view>
 #include <variant>
@@ -14,6 +15,17 @@ using Fields = nlohmann::ordered_json;
 
 std::string timed_line(Tick at, std::string_view object) {
   return fmt::format("{{\"t_us\":{},{}\n", at, object.substr(1));
+}
+
+/// Logs may be long, so a line that needs no escapes is quoted without the library.
+std::string object_of(const LogLine& line) {
+  const auto is_plain = [](char letter) {
+    return letter >= ' ' && letter <= '~' && letter != '"' && letter != '\\';
+  };
+  if (std::ranges::all_of(line.text, is_plain))
+    return fmt::format(R"({{"type":"log","node":{},"text":"{}"}})", line.node, line.text);
+  return fmt::format(R"({{"type":"log","node":{},"text":{}}})", line.node,
+                     Fields(line.text).dump(-1, ' ', false, Fields::error_handler_t::replace));
 }
 
 std::string_view event_of(const NodeChange& change) {
@@ -38,7 +50,10 @@ JsonLines::JsonLines(const scenario::Scenario& scenario) : scenario_(scenario) {
 }
 
 void JsonLines::add(Tick at, const Fields& fields) {
-  std::string object = fields.dump(-1, ' ', false, Fields::error_handler_t::replace);
+  add_object(at, fields.dump(-1, ' ', false, Fields::error_handler_t::replace));
+}
+
+void JsonLines::add_object(Tick at, std::string object) {
   bytes_ += object.size();
   if (!is_whole()) return;
   if (phase_ < Phase::load)
@@ -58,8 +73,7 @@ void JsonLines::observe(const Record& record) {
         {{"type", "belief"}, {"node", belief->node}, {"about", belief->about}, {"alive", belief->is_alive}});
   if (const auto* said = std::get_if<Statement>(&record))
     add(said->at, {{"type", "agree"}, {"node", said->node}, {"matches", said->matches}});
-  if (const auto* line = std::get_if<LogLine>(&record))
-    add(line->at, {{"type", "log"}, {"node", line->node}, {"text", line->text}});
+  if (const auto* line = std::get_if<LogLine>(&record)) add_object(line->at, object_of(*line));
   if (const auto* step = std::get_if<Step>(&record); step != nullptr && phase_ < Phase::load)
     began_ = step->at;
 }

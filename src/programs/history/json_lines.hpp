@@ -31,6 +31,7 @@ class JsonLines final : public Observer {
 
  private:
   void add(Tick at, const nlohmann::ordered_json& fields);
+  void add_object(Tick at, std::string object);
   void take(const Operation& operation);
   void take(const Sample& sample);
   void take(const NodeChange& change);

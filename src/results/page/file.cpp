@@ -13,7 +13,8 @@ namespace {
 
 std::string deflated(const std::string& text) {
   constexpr std::size_t kLong = 4'000'000;  // the best compression would take seconds
-  const int level = text.size() > kLong ? Z_DEFAULT_COMPRESSION : Z_BEST_COMPRESSION;
+  constexpr int kQuickLevel = 3;
+  const int level = text.size() > kLong ? kQuickLevel : Z_BEST_COMPRESSION;
   uLongf size = compressBound(text.size());
   std::string packed(size, '\0');
   const int result = compress2(reinterpret_cast<Bytef*>(packed.data()), &size,
