@@ -7,8 +7,10 @@
 #include <algorithm>
 #include <cstdio>
 #include <utility>
+#include <variant>
 
 #include "base/shown.hpp"
+#include "programs/workload/generator.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -23,10 +25,12 @@ bool user_goes_on() {
 
 }  // namespace
 
-Inspector::Inspector(const scenario::Programs& wanted, std::function<std::vector<host::Node*>()> programs)
+Inspector::Inspector(const scenario::Scenario& scenario, std::function<std::vector<host::Node*>()> programs)
     : programs_(std::move(programs)),
-      stop_(wanted.stop),
-      journal_(wanted.keeps_journal || stop_ ? std::make_shared<measure::Journal>() : nullptr) {}
+      stop_(scenario.programs.stop),
+      journal_(scenario.programs.keeps_journal || stop_ ? std::make_shared<measure::Journal>() : nullptr) {
+  if (is_on()) journal_->schedule.is_aimed = workload::aims_at_writes(scenario);
+}
 
 void Inspector::begin(Tick now) {
   has_begun_ = true;
@@ -37,6 +41,9 @@ void Inspector::begin(Tick now) {
   }
   for (measure::Journal::Line& line : journal_->lines) line.at -= now;
   for (measure::Journal::Request& request : journal_->requests) request.at -= now;
+  for (measure::Journal::Life& life : journal_->lives)
+    for (Tick* const time : {&life.starts, &life.ready, &life.ends})
+      if (*time != kNever) *time -= now;
 }
 
 bool Inspector::has_room(std::size_t& used, std::size_t more) {
@@ -88,6 +95,31 @@ void Inspector::add(measure::Journal::Start start) {
 
 void Inspector::add(const measure::Usage& usage) {
   if (has_room(bytes_of_lines_, sizeof usage)) journal_->usage.push_back(usage);
+}
+
+void Inspector::follow(const history::Record& record) {
+  if (!is_on()) return;
+  if (const auto* change = std::get_if<history::NodeChange>(&record)) follow_life(*change);
+  if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
+    journal_->schedule.rounds.push_back(round->at);
+  if (const auto* write = std::get_if<history::Operation>(&record);
+      write != nullptr && write->writes() && write->result == history::Operation::Result::open &&
+      write->purpose == history::Purpose::load)
+    journal_->schedule.writes.push_back({write->invoked, write->node});
+}
+
+void Inspector::follow_life(const history::NodeChange& change) {
+  using What = history::NodeChange::What;
+  std::vector<measure::Journal::Life>& lives = journal_->lives;
+  const auto last =
+      std::ranges::find(lives.rbegin(), lives.rend(), change.node, &measure::Journal::Life::node);
+  if (last == lives.rend() || last->ends != kNever) {
+    if (change.what == What::starts) lives.push_back({change.node, change.at});
+  } else if (change.goes_down()) {
+    last->ends = change.at;
+  } else if (change.what == What::ready) {
+    last->ready = std::min(last->ready, change.at);
+  }
 }
 
 void Inspector::add_to_pcap(const std::string& bytes) {

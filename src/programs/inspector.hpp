@@ -14,6 +14,7 @@
 #include "base/batch.hpp"
 #include "base/time.hpp"
 #include "programs/history/json_lines.hpp"
+#include "programs/history/record.hpp"
 #include "programs/host/node.hpp"
 #include "results/measure/journal.hpp"
 #include "scenario/scenario.hpp"
@@ -25,7 +26,7 @@ class Inspector {
   using Message = measure::Journal::Message;
 
   /// `programs` returns the program of each node; null: the node is down.
-  Inspector(const scenario::Programs& wanted, std::function<std::vector<host::Node*>()> programs);
+  Inspector(const scenario::Scenario& scenario, std::function<std::vector<host::Node*>()> programs);
 
   /// If not, no other function does anything, and callers need not prepare arguments.
   bool is_on() const { return journal_ != nullptr; }
@@ -43,6 +44,10 @@ class Inspector {
   void add(measure::Journal::Step step);
   void add(measure::Journal::Start start);
   void add(const measure::Usage& usage);
+
+  /// Notes the record if it begins or ends a life of a node, or belongs to the schedule.
+  void follow(const history::Record& record);
+
   void add_stacks(NodeId node, std::vector<std::string> lines) { journal_->stacks[node] = std::move(lines); }
 
   /// The journal is then one of packets.
@@ -60,6 +65,7 @@ class Inspector {
 
  private:
   bool has_room(std::size_t& used, std::size_t more);
+  void follow_life(const history::NodeChange& change);
 
   std::function<std::vector<host::Node*>()> programs_;
   std::optional<scenario::Stop> stop_;

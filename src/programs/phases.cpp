@@ -161,6 +161,7 @@ class Phases : private Stepper {
         return std::min(end, last_);
       });
     };
+    std::size_t rounds = 0;
     for (play_round(); goes_on() && world_.is_settling(); play_round()) {
       const Tick ended = now();
       world_.end_round();
@@ -170,12 +171,20 @@ class Phases : private Stepper {
         if (haste_.ends_at_failure) end_early();
         return;
       }
+      keep_to_schedule(rounds++);
       const Duration pause = world_.begin_round();
       round_began_ = now();
       work_before_round_ = world_.found().work;
       for (Tick* time : {&last_, &writes_end_, &lasts_until_, &calm_since_})
         if (*time > ended && *time != kNever) *time += pause;
     }
+  }
+
+  /// Waits until the next round begins in the schedule that this run follows.
+  void keep_to_schedule(std::size_t round) {
+    const std::optional<Schedule>& schedule = scenario_.programs.follows;
+    if (schedule && round < schedule->rounds.size() && now() < schedule->rounds[round])
+      step_until(schedule->rounds[round]);
   }
 
   /// Waits between two rounds, at most for the quiet time. What is still wrong then counts as a failure.

@@ -40,6 +40,7 @@ Scenario without_faults(const Scenario& scenario) {
   calm.faults.clear();
   calm.expectations.clear();
   calm.run = {};
+  calm.programs.follows.reset();
   calm.programs.haste = {.has_short_hangs = calm.programs.haste.has_short_hangs};
   calm.programs.checks.parameters.erase("check");
   return calm;

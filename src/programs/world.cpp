@@ -47,7 +47,7 @@ World::World(const scenario::Scenario& scenario, engine::Observer& observer, Tra
       ledger_(engine::make_ledger(scenario)),
       cluster_(scenario.programs, scenario.cluster.nodes,
                options_of(scenario, observer, transcript != nullptr)),
-      inspector_(scenario.programs, [this] { return cluster_.programs(); }),
+      inspector_(scenario, [this] { return cluster_.programs(); }),
       history_(scenario, cluster_.is_virtual()),
       checks_(scenario, history_, found_),
       generator_(scenario, history_),

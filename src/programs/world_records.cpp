@@ -97,6 +97,7 @@ void World::observe(const history::Record& record) {
   using Kind = measure::Event::Kind;
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && inspector_.is_on())
     inspector_.add(measure::Journal::Line{line->at, line->node, std::string(line->text)});
+  inspector_.follow(record);
   if (const auto* usage = std::get_if<measure::Usage>(&record)) inspector_.add(*usage);
   const auto* change = std::get_if<NodeChange>(&record);
   if (change != nullptr && change->what == NodeChange::What::starts && inspector_.is_on())

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/ids.hpp"
+#include "base/schedule.hpp"
 #include "base/subnet.hpp"
 #include "base/time.hpp"
 #include "scenario/haste.hpp"
@@ -87,7 +88,8 @@ struct Programs {
   bool keeps_journal = false;
   std::optional<Stop> stop = {};
   bool meters_usage = false;
-  bool is_second_run = false;  ///< it only answers a question about another run
+  bool is_second_run = false;            ///< it only answers a question about another run
+  std::optional<Schedule> follows = {};  ///< No write and no round begins sooner than in this schedule.
 
   Haste haste = {};
 

@@ -81,6 +81,20 @@ test('beliefs are held against the truth, and those of a node that comes up are 
   assert.deepEqual(wrongAt(spells, 6000), ['n0 believes n2 dead, though it is up.']);
 });
 
+test('nobody is wrong about a node that runs, but is not yet ready', () => {
+  const shown = run({
+    nodes: 3,
+    node_events: [
+      [1000, 2, 'down'],
+      [5000, 2, 'up'],
+    ],
+  });
+  shown.traffic = /** @type {Traffic} */ (/** @type {unknown} */ ({ starts: [[2, 5000, 9000, 1]] }));
+  const spells = spellsOf(shown, [[2000, 0, 2, 0]]);
+  assert.deepEqual(wrongAt(spells, 6000), []);
+  assert.deepEqual(wrongAt(spells, 9000), ['n0 believes n2 dead, though it is up.']);
+});
+
 test('one sentence has all whom the same nodes are wrong about', () => {
   const spells = spellsOf(run({ nodes: 3 }), [
     [1000, 0, 1, 0],

@@ -259,6 +259,19 @@ TEST(Feed, HasNoNewsOfWhatItForgot) {
   EXPECT_EQ(Json::parse(feed.recording({}))["versions"].size(), 100U);
 }
 
+TEST(Recording, ShowsANodeAsDownOnlyWhileItsProgramDoesNotRun) {
+  Shown shown("cluster.nodes = 4\n");
+  shown.outcome.programs.emplace().journal = std::make_shared<measure::Journal>(measure::Journal{
+      .lives = {{0, -9, -5}, {1, -9, -5, 10}, {2, -9, -5, 20}, {2, 20, 20}, {1, 30, 70}, {3, 40, 40}}});
+  engine::Observer nobody;
+  const Json recording =
+      Json::parse(recording_of({shown.scenario, shown.outcome, {}}, shown.outcome, Recorder(nobody, 4), {}));
+  EXPECT_EQ(recording["node_events"],
+            Json::parse(R"([[0, 3, "down"], [10, 1, "down"], [20, 2, "down"], [20, 2, "up"],
+                                                      [30, 1, "up"], [40, 3, "up"]])"));
+  EXPECT_EQ(recording["traffic"]["starts"], Json::parse("[[1, 30, 70, 1]]"));
+}
+
 /// The traffic of a simulated run, as if programs had written this journal in it.
 Json traffic_with(const std::string& scenario, measure::Journal journal) {
   Shown shown(scenario);

@@ -187,6 +187,7 @@ interface Traffic {
   lines: [at: number, node: number, text: string][];
   changes: [at: number, node: number, words: string, fault: number, leaves: number][]; // "is asked to leave"
   usage: number[][]; // time, node, packets, the largest one, sockets, files, threads, memory
+  starts?: [node: number, from: number, to: number, isReady: number][]; // A node ran, but was not yet ready.
   late: number[]; // the nodes that are no part of the cluster at first
   findings: Finding[];
   connections?: [message: number, verb: string, words: string][]; // without those of short exchanges

@@ -13,16 +13,19 @@ constexpr std::uint64_t kUsualReads = 1'000;  // a read of a set costs as much a
 constexpr Duration kLatestRead =
     2 * kSecond;  // a later one is dropped: unanswered reads must not hold up writes
 
-/// A fault with times of its own may aim at one write, so writes then keep theirs.
 bool has_jitter(const scenario::Scenario& scenario) {
-  const auto may_aim = [](const scenario::Fault& fault) {
-    return fault.window.at != 0 || fault.window.length != kNever || fault.window.every != 0 ||
-           fault.effect == scenario::Effect::stops;
-  };
-  return is_timed(kind_of(scenario), scenario) && std::ranges::none_of(scenario.faults, may_aim);
+  return is_timed(kind_of(scenario), scenario) && !aims_at_writes(scenario);
 }
 
 }  // namespace
+
+bool aims_at_writes(const scenario::Scenario& scenario) {
+  if (scenario.programs.follows) return scenario.programs.follows->is_aimed;
+  return std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
+    return fault.window.at != 0 || fault.window.length != kNever || fault.window.every != 0 ||
+           fault.effect == scenario::Effect::stops;
+  });
+}
 
 Duration idle_time(const scenario::Scenario& scenario) {
   constexpr Duration kUnit = 5 * kSecond;  // the periods of most timers divide it
@@ -72,14 +75,22 @@ double Generator::place_of_write() const {
 
 bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < place_of_write(); }
 
+/// Returns the next operation as the schedule has it, if the run follows one and that is a write.
+const Schedule::Write* Generator::scheduled() const {
+  const std::optional<Schedule>& schedule = scenario_.programs.follows;
+  return schedule && written_ < schedule->writes.size() && !reads_next() ? &schedule->writes[written_]
+                                                                         : nullptr;
+}
+
 Tick Generator::due() const {
   if (!history_.has_begun() || is_stopped_ || is_paused_ || written_ == scenario_.publish.versions)
     return kNever;
   constexpr std::uint32_t kMostLag = 10 * kMillisecond;
   const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMostLag : 0;
-  return static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
-                           static_cast<double>(scenario_.publish.interval)) +
-         std::min(lag, scenario_.publish.interval) + delay_;
+  const Tick own = static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
+                                     static_cast<double>(scenario_.publish.interval)) +
+                   std::min(lag, scenario_.publish.interval) + delay_;
+  return scheduled() == nullptr ? own : std::max(own, scheduled()->at);
 }
 
 /// The first place in `asked_` from `first` on whose node is up and has a free client.
@@ -113,7 +124,10 @@ std::optional<Operation> Generator::take(Tick now) {
                             : key_.block(written_ + 1, 0, 0, 0);
   const auto others = static_cast<NodeId>(std::max<std::size_t>(asked_.size(), 2) - 1);
   const std::optional<NodeId> place =
-      free_place(races_next() ? last_place_ + 1 + drawn[0] % others : drawn[0]);
+      free_place(scheduled() != nullptr
+                     ? static_cast<NodeId>(std::ranges::find(asked_, scheduled()->node) - asked_.begin())
+                 : races_next() ? last_place_ + 1 + drawn[0] % others
+                                : drawn[0]);
   if (!place) return {};
   const NodeId node = asked_[*place];
   Operation operation = {.function = reads ? Operation::Function::read : Operation::Function::write,

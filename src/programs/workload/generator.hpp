@@ -52,6 +52,7 @@ class Generator final : public history::Observer {
   bool races_next() const;
   double place_of_write() const;
   bool reads_next() const;
+  const Schedule::Write* scheduled() const;
   Tick due() const;
   std::optional<NodeId> free_place(NodeId first) const;
   void give_up(Tick now);
@@ -75,6 +76,9 @@ class Generator final : public history::Observer {
 /// How long clients wait after the cluster has formed. Else their writes would fall in step with the timers
 /// of a program. Consecutive seeds spread evenly over the range, and seed 1 does not wait.
 Duration idle_time(const scenario::Scenario& scenario);
+
+/// Whether a fault has times of its own, and so may aim at one write. Writes then have no jitter.
+bool aims_at_writes(const scenario::Scenario& scenario);
 
 /// The nodes to which clients write.
 std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario);

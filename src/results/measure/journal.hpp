@@ -10,6 +10,7 @@
 
 #include "base/batch.hpp"
 #include "base/ids.hpp"
+#include "base/schedule.hpp"
 #include "base/time.hpp"
 #include "results/measure/connection.hpp"
 
@@ -73,6 +74,14 @@ struct Journal {
     bool is_leave;  ///< from now on, others may believe the node gone
   };
 
+  /// The program of a node runs from `starts` until `ends`.
+  struct Life {
+    NodeId node;
+    Tick starts;
+    Tick ready = kNever;
+    Tick ends = kNever;
+  };
+
   /// A fault has opened, or a round has planned it.
   struct Step {
     Fate fault;
@@ -97,7 +106,9 @@ struct Journal {
   std::vector<Line> lines = {};        ///< in order of time
   std::vector<Request> requests = {};  ///< in the order in which they ended
   std::vector<Change> changes = {};
+  std::vector<Life> lives = {};  ///< These are in the order of their starts.
   std::vector<Step> steps = {};
+  Schedule schedule = {};
   std::vector<Start> starts = {};  ///< each different one once
   std::vector<Usage> usage = {};
   std::map<NodeId, std::vector<std::string>> stacks =

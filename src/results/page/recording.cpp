@@ -24,6 +24,25 @@ std::string_view to_string(NodeEvent::What what) {
 
 Json node_event_row(const NodeEvent& event) { return {event.at, event.node, to_string(event.what)}; }
 
+/// Returns when the programs of nodes ended and started. A node is up while its program runs, also before it
+/// is ready.
+std::vector<NodeEvent> node_events_in(const measure::Journal& journal, NodeId nodes) {
+  std::vector<NodeEvent> events;
+  std::vector<bool> runs_at_first(nodes);
+  for (const measure::Journal::Life& life : journal.lives) {
+    if (life.ends < 0) continue;
+    if (life.starts <= 0 && !runs_at_first[life.node])
+      runs_at_first[life.node] = true;
+    else
+      events.push_back({NodeEvent::What::up, life.starts, life.node});
+    if (life.ends != kNever) events.push_back({NodeEvent::What::down, life.ends, life.node});
+  }
+  for (NodeId node = 0; node < nodes; ++node)
+    if (!runs_at_first[node]) events.insert(events.begin(), {NodeEvent::What::down, 0, node});
+  std::ranges::stable_sort(events, {}, &NodeEvent::at);
+  return events;
+}
+
 /// With many nodes, the longest spread of a version is 1,000 ticks. And then a version shows, on average, at
 /// most half as many dropped messages as there are nodes.
 Scale scale_of(const Outcome& run, const Recorder& recorder) {
@@ -95,13 +114,17 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["reasons"] = judged.judgement.reasons;
   recording["messages"] = account(run.messages);
   recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
-  recording["node_events"] = report::array_of(recorder.node_events(), node_event_row);
+  const measure::Journal* const journal = run.programs ? run.programs->journal.get() : nullptr;
+  recording["node_events"] = report::array_of(
+      journal != nullptr ? node_events_in(*journal, run.nodes) : recorder.node_events(), node_event_row);
   recording["remedies"] = report::array_of(remedies, remedy_object);
   recording["controls"] = false;
   recording["virtual"] = run.programs && !run.lag;
-  recording["traffic"] = traffic_of(scenario, run, recorder);
-  if (run.programs && run.programs->journal) add_steps(recording, judged, run);
+  recording["traffic"] = nullptr;
+  if (journal != nullptr) add_steps(recording, judged, run);
   recording["versions"] = version_objects(run, recorder, scale);
+  // This is large, so it comes last: an object copies its values when it grows.
+  recording["traffic"] = traffic_of(scenario, run, recorder);
   return text_of(recording);
 }
 

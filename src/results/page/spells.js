@@ -16,7 +16,7 @@ export const BELIEFS = /** @type {const} */ ({
  * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @returns {Spell[][][]}
  */
 export function spellsOf(run, beliefs) {
-  const { nodes, outages, traffic } = run;
+  const { nodes, traffic } = run;
   const all = [...Array(nodes).keys()];
   const up = all.map(() => true);
   const late = new Set(traffic?.late);
@@ -25,11 +25,12 @@ export function spellsOf(run, beliefs) {
   /** @param {number} from @param {number} about @param {number} node */
   const note = (from, about, node) => {
     const believed = alive[about][node];
-    const isUp = up[about] && (believed === true || !isLeaving(run, about, from));
+    const mayBeGone = () => isLeaving(run, about, from) || isStarting(run, about, from);
+    const isUp = up[about] && (believed === true || !mayBeGone());
     const state = up[node] && believed !== null ? stateOfBelief(believed, isUp) : null;
     if (spells[about][node].at(-1)?.state !== state) spells[about][node].push({ from, state });
   };
-  for (const [at, node, about, yes] of eventsOf(outages, beliefs)) {
+  for (const [at, node, about, yes] of eventsOf(run, beliefs)) {
     if (about < 0) up[node] = yes > 0;
     for (const other of about < 0 ? all : [about]) {
       if (about >= 0 || !yes)
@@ -42,14 +43,15 @@ export function spellsOf(run, beliefs) {
 }
 
 /**
- * The beliefs, and with -1 for "about" when nodes go down and come up, in order.
- * @param {Outage[]} outages @param {NonNullable<Traffic['beliefs']>} beliefs
+ * The beliefs, and with -1 for "about" when nodes go down, start and get ready, in order.
+ * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs
  */
-function eventsOf(outages, beliefs) {
+function eventsOf({ outages, traffic }, beliefs) {
   const turns = outages.flatMap(({ node, from, to }) =>
     [from, to].map((at, isUp) => [Math.round(at * 1000), node, -1, isUp]),
   );
-  return [...turns.filter(([time]) => time < Infinity), ...beliefs].sort((a, b) => a[0] - b[0]);
+  const ready = (traffic?.starts ?? []).filter((start) => start[3]).map(([node, , at]) => [at, node, -1, 1]);
+  return [...ready, ...turns.filter(([time]) => time < Infinity), ...beliefs].sort((a, b) => a[0] - b[0]);
 }
 
 /** @param {boolean} believedAlive @param {boolean} isUp @returns {Spell['state']} */
@@ -74,6 +76,14 @@ export function wrongAt(spells, time) {
     ({ who, what, about }) =>
       `${who} ${someNodes(about)} ${about.length === 1 ? what : what.replace('it is', 'they are')}.`,
   );
+}
+
+/**
+ * Nobody is wrong who believes a node gone that is not yet ready.
+ * @param {Run} run @param {number} node @param {number} now
+ */
+function isStarting({ traffic }, node, now) {
+  return (traffic?.starts ?? []).some(([starter, from, to]) => starter === node && from <= now && now < to);
 }
 
 /**

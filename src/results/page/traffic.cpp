@@ -96,8 +96,13 @@ void add_messages(Json& traffic, const Journal& journal, NodeId nodes) {
 Json line_rows(const std::vector<Journal::Line>& lines) {
   const std::size_t most = length_that_fits(lines, &Journal::Line::text);
   Json rows = Json::array();
-  for (const auto& [at, node, text] : lines)
-    rows.push_back({at, node, text.size() > most ? text.substr(0, most) + "…" : text});
+  for (const auto& [at, node, text] : lines) {
+    auto& row = rows.emplace_back(Json::array()).get_ref<Json::array_t&>();
+    row.reserve(3);
+    row.emplace_back(at);
+    row.emplace_back(node);
+    row.emplace_back(text.size() > most ? text.substr(0, most) + "…" : text);
+  }
   return rows;
 }
 
@@ -177,14 +182,19 @@ Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run,
                   {"whole", journal.is_whole},
                   {"findings", finding_objects(*run.programs, run.duration)},
                   {"holds", hold_rows(scenario, run)},
-                  {"lines", line_rows(journal.lines)},
+                  {"lines", nullptr},
                   {"changes", Json::array()},
                   {"connections", Json::array()},
+                  {"starts", Json::array()},
                   {"late", Json::array()},
                   {"usage", Json::array()},
                   {"beliefs", has_members ? Json::array() : Json()}};
   for (const auto& [at, node, words, by, is_leave] : journal.changes)
     traffic["changes"].push_back({at, node, words, by - 1, is_leave ? 1 : 0});
+  for (const auto& [node, starts, ready, ends] : journal.lives)
+    if (starts >= 0 && ready > starts)
+      traffic["starts"].push_back(
+          {node, starts, std::min({ready, ends, run.duration}), ready == kNever ? 0 : 1});
   for (const measure::Usage& own : journal.usage)
     traffic["usage"].push_back(
         {own.at, own.node, own.packets, own.largest, own.sockets, own.files, own.threads, own.memory});
@@ -193,6 +203,8 @@ Json traffic_of(const scenario::Scenario& scenario, const measure::Outcome& run,
     for (const auto& [at, node, about, is_alive] : recorder.beliefs())
       traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});
   add_messages(traffic, journal, run.nodes);
+  traffic["lines"] =
+      line_rows(journal.lines);  // This comes last, since an object copies its values when it grows.
   return traffic;
 }
 

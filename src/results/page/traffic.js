@@ -93,14 +93,17 @@ function bandsOf(run, { holds }) {
 
 /** @type {Record<string, [string, string]>} */
 const EDGE_WORDS = {
-  down: ['goes down', 'comes up'],
+  down: ['goes down', 'starts again'],
   pause: ['is paused', 'goes on'],
   slow: ['becomes slow', 'is quick again'],
   skew: ['gets a wrong clock', 'gets the right clock'],
 };
 
+/** A node that takes so many µs to get ready gets a note when it is. */
+const SLOW_START = 1_000_000;
+
 /** A change says more than that its node goes down. @param {Run} run @param {Traffic} traffic @param {Band[]} bands */
-function notesOf(run, { changes, late }, bands) {
+function notesOf(run, { changes, late, starts = [] }, bands) {
   const fault = lookOf(run, -1);
   const told = new Set([...changes, ...late.map((node) => [0, node])].map(([at, node]) => `${at} ${node}`));
   return [
@@ -110,6 +113,9 @@ function notesOf(run, { changes, late }, bands) {
     ...bands.flatMap((band) =>
       edgesOf(run, band).filter(({ at }) => band.what !== 'down' || !told.has(`${at} ${band.node}`)),
     ),
+    ...starts
+      .filter(([, from, to, isReady]) => isReady && to - from >= SLOW_START)
+      .map(([node, , at]) => entryOf({ at, from: node, to: node, fault, body: `n${node} is ready` })),
   ];
 }
 
