@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "questions/contrast.hpp"
+#include "questions/passing_run.hpp"
 #include "results/report/report.hpp"
 #include "results/verdict/failure.hpp"
 

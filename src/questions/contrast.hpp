@@ -1,44 +1,49 @@
 #pragma once
 
-// Holds a run that fails against the nearest one that passes, to find the lines that matter.
+// Finds the lines that matter in a run that fails: the last ones, and those that a run that passes lacks.
 
-#include <memory>
-#include <optional>
+#include <cstddef>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "questions/line_kinds.hpp"
+#include "questions/passing_run.hpp"
 #include "results/measure/journal.hpp"
-#include "runner/runner.hpp"
-#include "search/minimize.hpp"
 
 namespace hearsay::questions {
 
-struct PassingRun {
-  std::string change;  ///< how it differs: "without any fault"
-  std::shared_ptr<const measure::Journal> journal;
-  Tick end;
-};
-
-/// Runs the scenario with a step as short as a threshold allows, then without its last step, and then without
-/// any. Returns the first run that lacks the signature; nothing if all have it.
-std::optional<PassingRun> nearest_passing(runner::Runner& runner, const scenario::Scenario& failing,
-                                          const std::string& signature,
-                                          const std::vector<search::Threshold>& thresholds);
-
-/// A line of a log, or an event of a connection.
+/// A line of a log, an event of a connection, or the end or the start of a node.
 struct Happened {
   Tick at;
   std::string text;
-  bool is_of_connection = false;
   char sign = ' ';  ///< '+': only the run that fails has it. '-': only the one that passes
 };
 
-/// What a node did from `since` on, in order. It leaves out what every start prints.
-std::vector<Happened> happenings_of(const measure::Journal& journal, NodeId node, Tick since);
+/// Both results are in the order in which things happened, also within one instant.
+class Contrast {
+ public:
+  /// It looks at the time from `since` until `until`. The journal must outlive this object.
+  Contrast(const measure::Journal& failing, Tick since, Tick until);
 
-/// Those that only one of the two runs has, in order. A kind of line comes at most three times. Of the
-/// events of connections, only the first twelve come: a restart makes so many that they would bury the log.
-std::vector<Happened> differences_of(const measure::Journal& failing, const PassingRun& passing, NodeId node,
-                                     Tick since);
+  /// Returns what only one of the two runs has, except what every start prints. A kind of line comes at most
+  /// three times. Of the events of connections, only the first twelve come: a restart makes so many that they
+  /// would bury the log.
+  std::vector<Happened> differences(const PassingRun& passing, NodeId node);
+
+  /// Returns the last lines of a node, with at most three of a kind. If the node started in this time, they
+  /// include its last start and the first lines after that.
+  std::vector<Happened> last_lines(NodeId node);
+
+  /// Whether the node started in this time, after the cluster had formed.
+  bool has_started(NodeId node) const;
+
+ private:
+  const measure::Journal& failing_;
+  Tick since_;
+  Tick until_;
+  LineKinds kinds_;
+  std::set<std::size_t> banner_;  // Every start prints these messages.
+};
 
 }  // namespace hearsay::questions

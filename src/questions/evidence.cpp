@@ -9,7 +9,7 @@
 #include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
-#include "programs/checks/signature.hpp"
+#include "questions/contrast.hpp"
 #include "results/report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
@@ -104,17 +104,6 @@ std::string block_of(const std::vector<Happened>& all, bool has_signs) {
   return text.empty() ? "" : as_block(text);
 }
 
-/// The last lines of a node until a moment. Of each kind, only the last three stand.
-std::vector<Happened> last_happenings(const Journal& journal, NodeId node, Tick since, Tick until) {
-  constexpr std::size_t kMost = 20;
-  std::map<std::string, int> times;
-  const std::vector<Happened> all = happenings_of(journal, node, since);
-  std::vector<Happened> last;
-  for (auto each = all.rbegin(); each != all.rend() && last.size() < kMost; ++each)
-    if (each->at <= until && ++times[checks::masked(each->text)] <= 3) last.insert(last.begin(), *each);
-  return last;
-}
-
 }  // namespace
 
 std::string as_block(const std::string& text) {
@@ -195,31 +184,39 @@ std::string Evidence::lines() const {
     if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
   };
   for (const Journal::Change& change : journal.changes) add(change.node);
+  for (const Journal::Life& life : journal.lives)
+    if (life.starts > 0) add(life.node);
   for (NodeId node = 0; node < scenario.cluster.nodes; ++node) add(node);
 
-  const Tick since = first_step == kNever ? -kNever : first_step;
-  const Tick until = finding.ending ? shows - 1 : shows;
-  const auto blocks_of = [&](std::size_t most, bool differs) {
+  Contrast contrast(journal, first_step == kNever ? -kNever : first_step, finding.ending ? shows - 1 : shows);
+  const auto blocks_of = [&](bool has_signs, const auto& lines_of_node) {
     std::string blocks;
-    for (auto node = nodes.begin(); node != nodes.end() && most > 0; ++node) {
-      std::vector<Happened> all = differs ? differences_of(journal, *passing, *node, since)
-                                          : last_happenings(journal, *node, since, until);
-      std::erase_if(all, [&](const Happened& each) { return each.at > until; });
+    std::size_t left = kMostNodes;
+    for (auto node = nodes.begin(); node != nodes.end() && left > 0; ++node) {
+      const std::vector<Happened> all = lines_of_node(*node, blocks.empty());
       if (all.empty()) continue;
-      blocks += fmt::format("\nNode {}:\n{}", *node, block_of(all, differs));
-      --most;
+      blocks += fmt::format("\nNode {}:\n{}", *node, block_of(all, has_signs));
+      --left;
     }
     return blocks;
   };
-  std::string text = passing ? blocks_of(kMostNodes, true) : "";
-  const std::string context = blocks_of(text.empty() ? kMostNodes : 1, false);
+  std::string text =
+      passing ? blocks_of(true, [&](NodeId node, bool) { return contrast.differences(*passing, node); }) : "";
+  // Beside differences, only the first node and those that have started again show their last lines.
+  const std::string context = blocks_of(false, [&](NodeId node, bool is_first) {
+    return is_first || text.empty() || contrast.has_started(node) ? contrast.last_lines(node)
+                                                                  : std::vector<Happened>();
+  });
   if (passing)
     text.insert(0, fmt::format("\nThe same run {} passes. {}\n", report::markdown_text(passing->change),
                                text.empty() ? "It has the same kinds of line."
                                             : "Only the run that fails has the lines with `+`, and only the "
                                               "one that passes has those with `-`."));
   if (!context.empty())
-    text += "\nThese are the last lines of the run that fails, with at most three of a kind.\n" + context;
+    text +=
+        "\nThese are the last lines of the run that fails, and the first after a restart, with at most three "
+        "of a kind.\n" +
+        context;
   std::string last;
   for (std::size_t count = 0; const Journal::Line& line : journal.lines)
     if (finding.ending && line.node == finding.node && line.at == shows && ++count <= kMostLast)

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "questions/contrast.hpp"
+#include "questions/passing_run.hpp"
 #include "results/measure/finding.hpp"
 #include "scenario/scenario.hpp"
 

@@ -37,9 +37,60 @@ TEST_F(EvidenceOfAFailure, HasTheRequestTheAnswersAndTheLinesThatDiffer) {
                             HasSubstr("before the first step"), HasSubstr("127.0.1.2:8000 alive"),
                             HasSubstr(", in the end, at "), HasSubstr("node 1, greet\nSAY hello")));
   const std::string lines = report.substr(report.find("## The lines that matter"));
-  EXPECT_THAT(lines, AllOf(HasSubstr("The same run without any fault passes"),
+  EXPECT_THAT(lines, AllOf(HasSubstr(R"(The same run without the step "old news" passes)"),
                            ::testing::ContainsRegex("\\+ +[0-9.]+  127.0.1.[123] is dead"),
                            Not(HasSubstr("listening"))));
+}
+
+TEST_F(EvidenceOfAFailure, ComparesWithARunThatHasNoFailureAndLacksFewSteps) {
+  const auto says = [](const std::string& line, const std::string& at) {
+    return fault(line, "action", "do = '" + line + "'\nnodes = 1\nat = '" + at + "'");
+  };
+  command(
+      "run",
+      "publish.versions = 0\nrun.length = '1s'\nknown = [{ signature = 'forbidden-line: bad old', why = "
+      "'old' }]\n" +
+          server("",
+                 kMembers +
+                     std::string(
+                         "forbid = '^bad'\nactions.old = { send = 'SAY bad old' }\n"
+                         "actions.good = { send = 'SAY good' }\nactions.new = { send = 'SAY bad new' }\n")) +
+          says("old", "1s") + says("good", "2s") + says("new", "3s"),
+      {"--repeat=1", "--keep=kept"});
+  EXPECT_THAT(kept("report.md"), HasSubstr(R"(The same run without the steps "old" and "new" passes)"));
+}
+
+/// Without the partition, the first round would end sooner, and the later writes would come sooner.
+TEST_F(EvidenceOfAFailure, ComparesWithARunThatWritesAtTheSameTimes) {
+  command("run",
+          "publish = { versions = 8, interval = '1s' }\n" +
+              server("", kFromLog +
+                             std::string(
+                                 "write = { send = 'SET {version}', match = 'OK' }\nforbid = 'is dead'\n")) +
+              fault("cut", "partition", "between = [0, '*']\nat = '500ms'\nfor = '5s'") +
+              fault("round", "settle", "at = '5500ms'"),
+          {"--repeat=1", "--keep=kept"});
+  EXPECT_THAT(kept("report.md"), HasSubstr("The same run without any fault passes"));
+}
+
+/// The server takes 5 s to get ready.
+TEST_F(EvidenceOfAFailure, ShowsARestartAndNamesEachProgram) {
+  folder_.write("late.py",
+                "import runpy, time\nprint('warms up')\ntime.sleep(5)\nrunpy.run_path('" HEARSAY_SOURCE_DIR
+                "/tests/programs/server.py')\n");
+  command("run",
+          "publish.versions = 0\nrun.length = '1s'\n" + server("resents", kMembers) +
+              "values.release = '3'\n[[nodes.group]]\nnodes = 1\ncommand = 'env A=1 python{release} -S "
+              "late.py {address} {peers} resents'\n" +
+              fault("outage", "kill", "nodes = 1\nat = '1s'\nrestart_after = '2s'"),
+          {"--repeat=1", "--keep=kept"});
+  EXPECT_THAT(
+      kept("report.md"),
+      AllOf(HasSubstr("- Program: python3 (Python 3."), HasSubstr("server.py ("),
+            HasSubstr(" with late.py (" +
+                      std::to_string(std::filesystem::file_size(folder_.path("late.py"))) + " bytes, XXH3 "),
+            HasSubstr(
+                "1.000  (the node goes down)\n    3.000  (the node starts again)\n    3.000  warms up\n")));
 }
 
 TEST_F(EvidenceOfAFailure, HasTheEventsOfConnections) {

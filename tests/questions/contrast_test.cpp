@@ -24,7 +24,7 @@ Journal with_lines(const std::vector<Journal::Line>& lines) {
 std::vector<std::string> differing(const Journal& failing, const Journal& passing) {
   std::vector<std::string> all;
   for (const Happened& each :
-       differences_of(failing, {"", std::make_shared<Journal>(passing), kMinute}, 0, 0))
+       Contrast(failing, 0, kNever).differences({"", std::make_shared<Journal>(passing), kMinute}, 0))
     all.push_back(each.sign + each.text);
   return all;
 }
@@ -46,6 +46,34 @@ TEST(Contrast, LeavesOutNumbersOtherNodesAndWhatEveryStartPrints) {
 TEST(Contrast, TellsLinesApartByTheNodesThatTheyName) {
   EXPECT_THAT(differing(with_lines({{kSecond, 0, "suspects n1"}}), with_lines({{kSecond, 0, "suspects n2"}})),
               ElementsAre("+suspects n1", "-suspects n2"));
+}
+
+TEST(Contrast, TellsLinesApartByTheAddressesThatTheyName) {
+  EXPECT_THAT(differing(with_lines({{kSecond, 0, "lost 10.0.0.2:80"}, {kSecond, 0, "met 10.0.0.3:4711"}}),
+                        with_lines({{kSecond, 0, "lost 10.0.0.3:80"}, {kSecond, 0, "met 10.0.0.3:4712"}})),
+              ElementsAre("+lost 10.0.0.2:80", "-lost 10.0.0.3:80"));
+}
+
+TEST(Contrast, KeepsTheOrderOfOneInstant) {
+  EXPECT_THAT(differing(with_lines({{kSecond, 0, "silence"},
+                                    {kSecond, 0, "marks it"},
+                                    {kSecond, 0, "silence"},
+                                    {kSecond, 0, "done"}}),
+                        with_lines({})),
+              ElementsAre("+silence", "+marks it", "+silence", "+done"));
+}
+
+TEST(Contrast, TheLastLinesIncludeARestartThatIsLongAgo) {
+  Journal journal = with_lines({{3 * kSecond, 0, "Ring starts with pid 9"}});
+  journal.lives = {{0, -kSecond, -kSecond, 2 * kSecond}, {0, 3 * kSecond}};
+  for (char letter = 'a'; letter <= 'z'; ++letter)
+    journal.lines.push_back({kMinute, 0, fmt::format("step {}", letter)});
+  std::vector<std::string> lines;
+  for (const Happened& each : Contrast(journal, -kNever, kNever).last_lines(0)) lines.push_back(each.text);
+  ASSERT_EQ(lines.size(), 22U);
+  EXPECT_EQ(lines[0], "(the node starts again)");
+  EXPECT_EQ(lines[1], "Ring starts with pid 9");
+  EXPECT_EQ(lines.back(), "step z");
 }
 
 TEST(Contrast, FoldsALineThatRepeats) {

@@ -43,7 +43,7 @@ struct ShellWord {
 };
 
 /// The words of the first simple command in `command`, after those that set variables. Expands nothing.
-std::vector<ShellWord> words_of_command(std::string_view command) {
+std::vector<ShellWord> words_of_command(std::string_view command, bool keeps_variables = false) {
   std::vector<ShellWord> words;
   constexpr std::string_view kEnds = " \t;&|<>()\n";
   for (std::size_t at = command.find_first_not_of(" \t"); at < command.size();
@@ -58,7 +58,8 @@ std::vector<ShellWord> words_of_command(std::string_view command) {
     }
     if (at == word.begin) break;
     word.end = at;
-    if (!words.empty() || !sets_variable(command.substr(word.begin))) words.push_back(word);
+    if (keeps_variables || !words.empty() || !sets_variable(command.substr(word.begin)))
+      words.push_back(word);
   }
   return words;
 }
@@ -142,6 +143,18 @@ ProgramInCommand program_in(const std::string& command) {
   const std::vector<ShellWord> words = words_of_command(command);
   if (words.empty()) return {command, "", ""};
   return {command.substr(0, words[0].begin), words[0].text, command.substr(words[0].end)};
+}
+
+std::vector<SimpleCommand> simple_commands_in(std::string_view command) {
+  std::vector<SimpleCommand> all;
+  for (std::size_t begin = 0;
+       (begin = command.find_first_not_of(" \t;&|<>()\n")) != std::string_view::npos;) {
+    const std::vector<ShellWord> words = words_of_command(command.substr(begin), true);
+    all.push_back({std::string(command.substr(0, begin)), {}});
+    for (const ShellWord& word : words) all.back().words.push_back(word.text);
+    command.remove_prefix(begin + words.back().end);
+  }
+  return all;
 }
 
 /// A word that is no file may be a command itself, as after `sh -c`.

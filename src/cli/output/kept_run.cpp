@@ -70,13 +70,12 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
   runner::LocalRunner local;
   const questions::Examined examined = {
       told.thresholds, told.story,
-      run.lag ? std::nullopt : questions::nearest_passing(local, scenario, bug->signature(), thresholds)};
-  const report::Result result = {
-      .scenario = scenario,
-      .outcome = run,
-      .judgement = {},
-      .command = judged.command,
-      .program = program_with_version(scenario.programs.command, scenario.programs.folder)};
+      run.lag ? std::nullopt : questions::nearest_passing(local, scenario, run, *bug, thresholds)};
+  const report::Result result = {.scenario = scenario,
+                                 .outcome = run,
+                                 .judgement = {},
+                                 .command = judged.command,
+                                 .program = programs_in_words(scenario, bug->finding.node)};
   return questions::report_on(result, *bug, examined, own_release());
 }
 

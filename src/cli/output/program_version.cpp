@@ -1,30 +1,29 @@
 #include "cli/output/program_version.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 #include <xxhash.h>
 
-#include <cstdlib>
+#include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <map>
-#include <sstream>
+#include <memory>
+#include <system_error>
+#include <vector>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/input/shell_command.hpp"
+#include "cli/output/program_file.hpp"
 #include "programs/servers/first_look.hpp"
 #include "runner/interrupt.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-std::filesystem::path file_of_program(const std::string& command, const std::string& folder) {
-  const std::string program = program_in(command).program;
-  return installed_file(
-      program.find('/') == std::string::npos ? program : (std::filesystem::path(folder) / program).string());
-}
-
+/// A script is not asked, since it might take that word for something else.
 std::string ask_for_version(const std::filesystem::path& file) {
   constexpr std::size_t kMostBytes = 120;
   static const scenario::Pattern number(R"(\d\.\d)");
@@ -36,42 +35,91 @@ std::string ask_for_version(const std::filesystem::path& file) {
   return "";
 }
 
-}  // namespace
-
-std::filesystem::path installed_file(const std::string& program) {
-  const auto runs = [](const std::filesystem::path& path) {
-    std::error_code error;
-    return std::filesystem::is_regular_file(path, error) && access(path.c_str(), X_OK) == 0;
-  };
-  if (program.find('/') != std::string::npos) return runs(program) ? program : "";
-  const char* const path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
-  for (std::string folder; std::getline(folders, folder, ':');)
-    if (runs(std::filesystem::path(folder) / program)) return std::filesystem::path(folder) / program;
-  return {};
-}
-
-std::string version_of(const std::string& command, const std::string& folder) {
+std::string version_in(const std::filesystem::path& file) {
   static std::map<std::filesystem::path, std::string> known;
-  const std::filesystem::path file = file_of_program(command, folder);
   if (!known.contains(file)) known[file] = ask_for_version(file);
   return known[file];
 }
 
-/// A digest tells two builds apart where they have no version. That is also true of the script of an
-/// interpreter.
-std::string program_with_version(const std::string& command, const std::string& folder) {
-  const ProgramInCommand written = program_in(command);
-  const std::string version = version_of(command, folder);
-  const std::vector<std::filesystem::path> arguments = files_in(written.after, folder);
-  const std::filesystem::path file = version.empty()     ? file_of_program(command, folder)
-                                     : arguments.empty() ? ""
-                                                         : arguments.front();
-  std::string text = written.program + (version.empty() ? "" : fmt::format(" ({})", version));
-  if (std::ostringstream bytes; !file.empty() && bytes << std::ifstream(file, std::ios::binary).rdbuf())
-    text += fmt::format("{} ({} bytes, XXH3 {:016x})", version.empty() ? "" : " with " + file.string(),
-                        bytes.view().size(), XXH3_64bits(bytes.view().data(), bytes.view().size()));
-  return text;
+/// The hash tells two builds apart that have the same version, or none.
+std::string size_and_hash(const std::filesystem::path& file) {
+  std::ifstream in(file, std::ios::binary);
+  const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state(XXH3_createState(), XXH3_freeState);
+  if (!in || !state) return "it cannot be read";
+  XXH3_64bits_reset(state.get());
+  std::string block(std::size_t{1} << 16, '\0');
+  std::streamsize size = 0;
+  for (; in.read(block.data(), std::ssize(block)).gcount() > 0; size += in.gcount())
+    XXH3_64bits_update(state.get(), block.data(), static_cast<std::size_t>(in.gcount()));
+  return fmt::format("{} bytes, XXH3 {:016x}", size, XXH3_64bits_digest(state.get()));
+}
+
+/// A link keeps its name, since one file may hold several programs that differ by it.
+std::string file_in_words(const NamedFile& file, const std::string& version = "") {
+  if (file.path.empty()) return file.name;
+  std::error_code error;
+  const std::filesystem::path target = std::filesystem::canonical(file.path, error).filename();
+  return fmt::format(
+      "{} ({}{}{})", file.name, version.empty() ? "" : version + "; ",
+      error || target == file.path.filename() ? "" : fmt::format("a link to {}, ", target.string()),
+      size_and_hash(file.path));
+}
+
+/// Fills in the placeholders of a node. Its folder and its address name no file that outlasts the run.
+StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command) {
+  const scenario::Programs& programs = scenario.programs;
+  const scenario::Group* const group = scenario::group_of(programs, node);
+  const scenario::Filling with = {.values = scenario::values_of(programs, node),
+                                  .server = programs.server ? &scenario::server_of(programs, node) : nullptr,
+                                  .nodes = scenario.cluster.nodes,
+                                  .node = node,
+                                  .dir = scenario::name_of_node,
+                                  .address = scenario::name_of_node,
+                                  .programs = &programs};
+  std::vector<std::string> variables = group != nullptr ? group->environment : programs.environment;
+  for (std::string& variable : variables) variable = scenario::filled(variable, with);
+  return program_started_by(scenario::filled_command(command, with),
+                            scenario::filled(group != nullptr ? group->folder : programs.folder, with),
+                            variables);
+}
+
+/// Returns the commands that a node may run: its first one, those of groups with random nodes, and those of
+/// upgrades.
+std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, NodeId node) {
+  const std::vector<scenario::Group>& groups = scenario.programs.groups;
+  const auto own = std::ranges::find_if(
+      groups, [node](const scenario::Group& each) { return scenario::selects(each.nodes, node); });
+  std::vector all = {own == groups.end() ? scenario.programs.command : own->command};
+  for (auto group = groups.begin(); group != own; ++group)
+    if (group->nodes.ranges.empty()) all.push_back(group->command);
+  for (const scenario::Fault& fault : scenario.faults)
+    if (fault.has("command")) all.push_back(fault.get<std::string>("command"));
+  return all;
+}
+
+}  // namespace
+
+std::string name_and_version(const scenario::Scenario& scenario, const std::string& command) {
+  const NamedFile program = started_on(scenario, 0, command).program;
+  const std::string version = version_in(program.path);
+  return version.empty() ? "" : fmt::format("{} ({})", program.name, version);
+}
+
+std::string programs_in_words(const scenario::Scenario& scenario, NodeId first) {
+  const NodeId nodes = scenario.cluster.nodes;
+  std::vector<StartedProgram> seen;
+  std::vector<std::string> texts;
+  for (NodeId i = 0; i < nodes; ++i) {
+    const NodeId node = ((first < nodes ? first : 0) + i) % nodes;
+    for (const std::string& command : commands_of_node(scenario, node)) {
+      const StartedProgram started = started_on(scenario, node, command);
+      if (std::ranges::count(seen, started) > 0) continue;
+      seen.push_back(started);
+      texts.push_back(file_in_words(started.program, version_in(started.program.path)));
+      if (!started.script.name.empty()) texts.back() += " with " + file_in_words(started.script);
+    }
+  }
+  return fmt::format("{}", fmt::join(texts, ", and "));
 }
 
 }  // namespace hearsay::cli

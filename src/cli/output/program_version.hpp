@@ -1,20 +1,19 @@
 #pragma once
 
-// Names the program of the nodes, for reports.
+// Names the programs of the nodes, for reports.
 
-#include <filesystem>
 #include <string>
+
+#include "scenario/scenario.hpp"
 
 namespace hearsay::cli {
 
-/// The file of a program, as the shell finds it. Empty if there is none.
-std::filesystem::path installed_file(const std::string& program);
+/// Returns the program that this command of [nodes] starts, and what it prints for --version on a virtual
+/// machine: "redis-server (Redis server v=7.2.4)". The result is empty if the program prints no version.
+std::string name_and_version(const scenario::Scenario& scenario, const std::string& command);
 
-/// What the first word of a command prints for --version, on a virtual machine. Empty if it prints no
-/// version, or is a script, which might take that word for something else.
-std::string version_of(const std::string& command, const std::string& folder = "");
-
-/// "redis-server (Redis server v=7.2.4)", or "./node.py (4711 bytes, XXH3 0123456789abcdef)".
-std::string program_with_version(const std::string& command, const std::string& folder = "");
+/// Returns each different program that the nodes run, and begins with that of the node `first`:
+/// "python3 (Python 3.11.2; 6831736 bytes, XXH3 0123456789abcdef) with node.py (4711 bytes, XXH3 …)".
+std::string programs_in_words(const scenario::Scenario& scenario, NodeId first = 0);
 
 }  // namespace hearsay::cli

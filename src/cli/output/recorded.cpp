@@ -59,8 +59,7 @@ measure::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Obser
 std::string page_of(const report::Result& result, const Recorded& recorded) {
   const std::vector<page::Remedy> remedies = remedies_for(result.scenario, *recorded.outcome);
   report::Result named = result;
-  if (const scenario::Programs& programs = result.scenario.programs; !programs.command.empty())
-    named.program = program_with_version(programs.command, programs.folder);
+  if (!result.scenario.programs.command.empty()) named.program = programs_in_words(result.scenario);
   return page::file_with(page::recording_of(named, *recorded.outcome, *recorded.recorder, remedies));
 }
 

@@ -116,8 +116,7 @@ class Suite {
           {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
       if (const auto& found = all_.results.back().outcome.programs;
           found && scenario.programs.server && !checks::mistakes_in(*found).empty())
-        all_.results.back().program =
-            program_with_version(scenario.programs.command, scenario.programs.folder);
+        all_.results.back().program = programs_in_words(scenario);
       conclude(all_.results.back());
       if (!options_.keep.empty() && recorded_.outcome && !recorded_.outcome->interrupted)
         keep(all_.results.back());

@@ -13,7 +13,7 @@
 #include "base/errors.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
-#include "cli/output/program_version.hpp"
+#include "cli/output/program_file.hpp"
 #include "results/store/checksum.hpp"
 #include "runner/slurm.hpp"
 

@@ -12,7 +12,7 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/shell_command.hpp"
-#include "cli/output/program_version.hpp"
+#include "cli/output/program_file.hpp"
 #include "runner/load.hpp"
 #include "scenario/load.hpp"
 #include "scenario/written.hpp"

@@ -116,13 +116,9 @@ void tell_heading(const std::string& command, const Probed& probed, const TryOpt
     heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
   if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
   options.outputs.say(report::wrapped(heading, 2, columns_of(1)) + '\n');
-  if (const std::string version =
-          subject.server() ? version_of(subject.command, subject.file.programs.folder) : "";
-      !version.empty())
-    options.outputs.say(
-        report::wrapped(fmt::format("program: {} ({})", program_in(subject.command).program, version), 2,
-                        columns_of(1)) +
-        '\n');
+  if (const std::string program = subject.server() ? name_and_version(subject.file, subject.command) : "";
+      !program.empty())
+    options.outputs.say(report::wrapped("program: " + program, 2, columns_of(1)) + '\n');
   if (!subject.left_out.empty())
     options.outputs.say(report::wrapped(fmt::format("These expectations hold for the file's own faults, so "
                                                     "the tests with other faults leave them out: {}.",

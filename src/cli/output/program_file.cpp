@@ -1,0 +1,174 @@
+#include "cli/output/program_file.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <map>
+
+#include <span>
+#include <sstream>
+#include <system_error>
+
+#include "cli/input/shell_command.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using scenario::Pattern;
+
+constexpr const char* kUsualPath = "/usr/bin:/bin";
+
+bool is_plain_file(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::is_regular_file(path, error);
+}
+
+std::filesystem::path executable_file(const std::string& program, const std::filesystem::path& folder,
+                                      const std::string& path) {
+  const auto runs = [](const std::filesystem::path& file) {
+    return is_plain_file(file) && access(file.c_str(), X_OK) == 0;
+  };
+  if (program.find('/') != std::string::npos) return runs(folder / program) ? folder / program : "";
+  std::istringstream folders(path);
+  for (std::string each; std::getline(folders, each, ':');)
+    if (runs(folder / each / program)) return folder / each / program;
+  return {};
+}
+
+/// Reads a command as a shell would run it, and keeps the program that fits best.
+class ProgramFinder {
+ public:
+  explicit ProgramFinder(const std::string& folder) : folder_(folder) {}
+
+  const StartedProgram& found() const { return found_; }
+
+  /// Returns whether the word has the form NAME=value, and then sets that variable.
+  bool assign(const std::string& word) {
+    static const Pattern assignment(R"(^[A-Za-z_]\w*=)");
+    if (!assignment.is_in(word)) return false;
+    variables_[word.substr(0, word.find('='))] = word.substr(word.find('=') + 1);
+    return true;
+  }
+
+  /// Leaves out the files of redirections, and the filters behind a pipe.
+  void read(const std::string& command) {
+    static const Pattern is_beside(R"([<>]&?\s*\(?\s*$|(?:^|[^|])\|&?\s*$)");
+    for (const SimpleCommand& each : simple_commands_in(command))
+      if (!is_beside.is_in(each.before)) read_words(each.words);
+  }
+
+ private:
+  using Words = std::span<const std::string>;
+
+  /// A program takes the place of one that has no higher rank.
+  enum class Rank : std::uint8_t { tool, missing, installed, replaces_shell };
+
+  std::string value_of(const std::string& name) const {
+    if (variables_.contains(name)) return variables_.at(name);
+    const char* const value = std::getenv(name.c_str());
+    return value != nullptr ? value : name == "PATH" ? kUsualPath : "";
+  }
+
+  std::string expanded(const std::string& word) const {
+    static const Pattern variable(R"((\$\{\w+\}|\$\w+|^~))");
+    std::string text;
+    const char* done = word.data();
+    for (const std::string_view match : variable.all_in(word)) {
+      std::string name(match == "~" ? "HOME" : match.substr(1));
+      std::erase_if(name, [](char letter) { return letter == '{' || letter == '}'; });
+      text.append(done, match.data())
+          .append(name == "PWD" ? std::filesystem::absolute(folder_ / ".").string() : value_of(name));
+      done = match.data() + match.size();
+    }
+    return text.append(done, word.data() + word.size());
+  }
+
+  std::filesystem::path file_of(const std::string& program) const {
+    return executable_file(program, folder_, value_of("PATH"));
+  }
+
+  /// After a wrapper, the next word that is a program counts. The words before that are options.
+  void read_words(Words words) {
+    static const Pattern keyword(R"(^(?:if|then|elif|else|while|until|do|export|[{!])$)");
+    static const Pattern wrapper(
+        R"(^(?:env|exec|command|time|timeout|nice|ionice|chrt|taskset|prlimit|nohup|setsid|stdbuf|tini|dumb-init|valgrind)$)");
+    static const Pattern shell(R"(^(?:[bd]?a|z|k)?sh$)");
+    static const Pattern takes_command(R"(^-[a-z]*c$)");
+    bool is_wrapped = false;
+    bool replaces_shell = false;
+    for (; !words.empty(); words = words.subspan(1)) {
+      const std::string word = expanded(words.front());
+      const std::string name = std::filesystem::path(word).filename();
+      const Words rest = words.subspan(1);
+      if (assign(word) || keyword.is_in(word)) continue;
+      if (!rest.empty() && (word == "cd" || (is_wrapped && word == "-C"))) {
+        folder_ /= expanded(rest.front());
+        words = rest;
+      } else if (wrapper.is_in(name) && !word.starts_with('.')) {
+        is_wrapped = true;
+        replaces_shell |= name == "exec";
+      } else if (!is_wrapped || !file_of(word).empty()) {
+        const auto option =
+            std::ranges::find_if(rest, [](const std::string& each) { return takes_command.is_in(each); });
+        const bool has_command =
+            shell.is_in(name) && rest.end() - option > 1 && script_in({rest.begin(), option}).name.empty();
+        return has_command ? read(option[1]) : offer(word, rest, replaces_shell);
+      }
+    }
+  }
+
+  void offer(const std::string& word, Words arguments, bool replaces_shell) {
+    static const Pattern tool(
+        R"(^(?:[\[}:.]|true|false|test|for|fi|done|wait|trap|set|ulimit|umask|source|exit|kill|sleep|echo|printf|cat|tee|tail|sed|grep|mkdir|rm|cp|mv|ln|touch|chmod|hostname|date|dirname|pwd|expr|seq)$)");
+    static const Pattern interpreter(
+        R"(^(?:python|pypy|node|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
+    StartedProgram started = {{word, file_of(word)}};
+    const Rank rank = tool.is_in(word)               ? Rank::tool
+                      : started.program.path.empty() ? Rank::missing
+                      : replaces_shell               ? Rank::replaces_shell
+                                                     : Rank::installed;
+    if (rank < rank_) return;
+    if (interpreter.is_in(started.program.path.filename().string())) started.script = script_in(arguments);
+    found_ = std::move(started);
+    rank_ = rank;
+  }
+
+  /// Returns the first file among the arguments of an interpreter, or the module of Python's -m.
+  NamedFile script_in(Words arguments) const {
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+      std::string name = expanded(arguments[i]);
+      if (is_plain_file(folder_ / name)) return {name, folder_ / name};
+      if (i == 0 || arguments[i - 1] != "-m") continue;
+      std::ranges::replace(name, '.', '/');
+      for (const std::string& file : {name + ".py", name + "/__main__.py"})
+        if (is_plain_file(folder_ / file)) return {file, folder_ / file};
+      return {"the module " + arguments[i]};
+    }
+    return {};
+  }
+
+  std::filesystem::path folder_;
+  std::map<std::string, std::string> variables_;
+  StartedProgram found_;
+  Rank rank_ = Rank::tool;
+};
+
+}  // namespace
+
+std::filesystem::path installed_file(const std::string& program) {
+  const char* const path = std::getenv("PATH");
+  return executable_file(program, "", path == nullptr ? kUsualPath : path);
+}
+
+StartedProgram program_started_by(const std::string& command, const std::string& folder,
+                                  const std::vector<std::string>& variables) {
+  ProgramFinder finder(folder);
+  for (const std::string& variable : variables) finder.assign(variable);
+  finder.read(command);
+  return finder.found().program.name.empty() ? StartedProgram{{command}} : finder.found();
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,34 @@
+#pragma once
+
+// Finds the program that a command starts, behind the shell and other wrappers.
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace hearsay::cli {
+
+/// The file of a program, as the shell finds it. Empty if there is none.
+std::filesystem::path installed_file(const std::string& program);
+
+struct NamedFile {
+  std::string name = {};            ///< The command calls it so.
+  std::filesystem::path path = {};  ///< This is empty if there is no such file.
+
+  friend bool operator==(const NamedFile&, const NamedFile&) = default;
+};
+
+struct StartedProgram {
+  NamedFile program = {};
+  NamedFile script = {};  ///< Only an interpreter has one.
+
+  friend bool operator==(const StartedProgram&, const StartedProgram&) = default;
+};
+
+/// Returns what a command without placeholders starts. It begins in `folder`, and `variables` have the form
+/// NAME=value. Of several programs in one command, the one after `exec` counts, or else the last that is no
+/// common tool.
+StartedProgram program_started_by(const std::string& command, const std::string& folder,
+                                  const std::vector<std::string>& variables);
+
+}  // namespace hearsay::cli

@@ -1,0 +1,36 @@
+// Which program a report names.
+
+#include "cli/output/program_file.hpp"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "tests/cli/process.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+TEST(ProgramOfACommand, IsFoundBehindWrappers) {
+  const Folder folder;
+  std::filesystem::create_directory(folder.path("bin"));
+  for (const char* file : {"server", "bin/other", "bin/python3", "app.py", "app.conf"})
+    std::filesystem::permissions(folder.write(file, ""), std::filesystem::perms::owner_all);
+  for (const auto& [command, file] : {std::pair("./server app.conf", "server"),
+                                      {"A=1 env -u B C=2 ./server", "server"},
+                                      {"exec nice -n 5 timeout 100 ./server", "server"},
+                                      {"sh -c 'mkdir -p x && ./server 2>&1 | awk 1 > log'", "server"},
+                                      {"bin/other init; exec ./server; bin/other", "server"},
+                                      {"while true; do ./server; sleep 1; done", "server"},
+                                      {"cd bin && ./other", "bin/other"},
+                                      {"env PATH=bin:$PATH other", "bin/other"},
+                                      {"$OWN/other", "bin/other"},
+                                      {"bin/python3 -S app.py app.conf", "app.py"},
+                                      {"bin/python3 -m app app.conf", "app.py"}}) {
+    const auto [program, script] = program_started_by(command, folder.path(""), {"OWN=bin"});
+    EXPECT_EQ((script.name.empty() ? program : script).path.lexically_normal(), folder.path(file)) << command;
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::cli
