@@ -13,6 +13,20 @@ std::string Frame::text() const {
                      source.empty() ? "" : " at ", source, file.substr(file.rfind('/') + 1));
 }
 
+std::vector<std::string_view> LastOutput::lines() const {
+  std::vector<std::string_view> all;
+  for (const std::vector<std::string>& thread : threads) all.insert(all.end(), thread.begin(), thread.end());
+  return all;
+}
+
+std::string_view LastOutput::last_line() const {
+  if (!ending_thread) return "";
+  const std::vector<std::string>& own = threads[*ending_thread];
+  const auto last =
+      std::find_if(own.rbegin(), own.rend(), [](const std::string& each) { return !each.empty(); });
+  return last == own.rend() ? "" : std::string_view(*last);
+}
+
 Ending Ending::of_wait(int status) {
   if (!WIFSIGNALED(status))
     return {By::status, fmt::format("exited with status {}", WEXITSTATUS(status)), WEXITSTATUS(status)};

@@ -5,8 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace hearsay {
@@ -26,6 +30,36 @@ struct Frame {
   std::string text() const;
 };
 
+/// The stack of one thread of a program that rests.
+struct ThreadStack {
+  std::vector<Frame> frames = {};  ///< The innermost comes first.
+  bool has_no_timeout = false;     ///< Its wait does not end by itself.
+
+  /// If it waits for a mutex: the thread that holds it, by its place among the stacks.
+  std::optional<std::size_t> waits_for = {};
+};
+
+/// The stacks of all threads of a program.
+struct Stacks {
+  std::vector<std::string> lines = {};    ///< An empty line ends each stack.
+  std::vector<ThreadStack> threads = {};  ///< Empty if the program's runtime has printed the lines.
+};
+
+/// What one process wrote in its last second, before any wrapper could change it.
+struct LastOutput {
+  /// The lines of each thread. The thread that wrote last comes last.
+  std::vector<std::vector<std::string>> threads = {};
+
+  /// The place of the thread that ended the process, if it wrote something right before.
+  std::optional<std::size_t> ending_thread = {};
+
+  /// The lines of all threads, one thread after the other.
+  std::vector<std::string_view> lines() const;
+
+  /// The last line of the ending thread that is not empty. Empty if there is none.
+  std::string_view last_line() const;
+};
+
 struct Ending {
   enum class By : std::uint8_t {
     status,
@@ -40,6 +74,13 @@ struct Ending {
 
   bool is_panic = false;          ///< a panic or an uncaught exception has caused its status
   std::vector<Frame> stack = {};  ///< the innermost frame first; only if the process was traced
+
+  std::shared_ptr<LastOutput> output = {};  ///< Null if it is not known which process wrote which line.
+  std::string program = {};                 ///< The path of the program, if it has exited with 1.
+  bool is_deliberate = false;               ///< The program has asked its runtime for this exit.
+
+  /// The status of the script that has run this process, if the script ended with it.
+  std::optional<int> status_of_script = {};
 
   /// From the status that `wait` gives.
   static Ending of_wait(int status);

@@ -8,6 +8,7 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "programs/checks/printed.hpp"
 #include "programs/host/own_files.hpp"
 #include "programs/host/virtual_clock.hpp"
 
@@ -173,7 +174,8 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .hangs_after = programs_.bound_of_hang(),
       .private_paths = machine.private_paths,
       .absent = programs_.absent,
-      .stalls = is_client ? std::vector<Stall>() : machine.stalls};
+      .stalls = is_client ? std::vector<Stall>() : machine.stalls,
+      .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr};
   for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;

@@ -70,6 +70,9 @@ class Cluster {
     virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
     virtual void logged(NodeId /*node*/, std::string_view /*line*/, bool /*is_about_reads*/) {}
 
+    /// One of its threads has written a line that may belong to a trace. Only servers tell this.
+    virtual void printed(NodeId /*node*/, const host::TraceLine& /*line*/) {}
+
     /// A line of its file of assertions; or the limit because of which some are not read.
     virtual void asserted(NodeId /*node*/, std::string_view /*line*/) {}
     virtual void asserted_too_much(NodeId /*node*/, const std::string& /*limit*/) {}
@@ -182,9 +185,9 @@ class Cluster {
   /// The program of each machine; null: it is down.
   std::vector<host::Node*> programs() const;
 
-  /// Ends the program, and returns the stacks of its threads as lines of text. Its log gets them, too. Empty
-  /// if they cannot be taken.
-  std::vector<std::string> dump_stacks(NodeId node);
+  /// Returns the stacks of the program's threads, and adds them to its log. They are empty if they cannot be
+  /// taken. The program can then only be killed.
+  Stacks dump_stacks(NodeId node);
 
   /// Gives the node a line, which has no line end. `is_read`: it is the read of a client.
   void send(NodeId node, std::string_view line, bool is_read = false);
@@ -252,6 +255,8 @@ class Cluster {
   void wait_for_files(Duration most) const;
   std::string let_work(NodeId node);
   std::uint64_t run(NodeId node, Listener& listener);
+  void tell_end(NodeId node, const std::string& hang, const std::function<void(std::string_view)>& tell,
+                Listener& listener);
   void tell_assertions(NodeId node, bool is_over, Listener& listener);
   void tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 

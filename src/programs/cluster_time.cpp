@@ -22,6 +22,15 @@
 #include "programs/host/errors.hpp"
 
 namespace hearsay::programs {
+namespace {
+
+/// Removes the colours of a line, and the carriage return at its end.
+void make_plain(std::string& line) {
+  if (line.ends_with('\r')) line.pop_back();
+  if (line.find('\x1b') != std::string::npos) line = without_colours(line);
+}
+
+}  // namespace
 
 // ---- Time passes.
 
@@ -144,32 +153,57 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
     options_.has_network ? tell(*line) : listener.wrote(node, *std::move(line));
   }
   if (!machine.runs) return steps;  // the listener has killed it
+  for (host::TraceLine& each : program.take_trace_lines()) {
+    make_plain(each.text);
+    listener.printed(node, each);
+  }
+  tell_end(node, hang, tell, listener);
+  return steps;
+}
+
+/// Tells the listener if the program has ended, or if one of its processes has crashed. `tell` takes the last
+/// lines of its log.
+void Cluster::tell_end(NodeId node, const std::string& hang,
+                       const std::function<void(std::string_view)>& tell, Listener& listener) {
+  Machine& machine = all_[node];
+  host::Node& program = *machine.program;
   const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()
                                                                                 : "");
-  std::optional<Ending> crash;
-  for (Ending& failure : program.take_failures()) {
-    failure.is_panic = listener.is_panic(node, failure, true);
-    if (!crash && failure.is_crash()) crash = failure;
-  }
+  std::vector<Ending> ends = program.take_ends();
+  const auto find_crash = [&](bool is_inside) {
+    for (Ending& end : ends) {
+      if (end.output)
+        for (std::vector<std::string>& lines : end.output->threads) std::ranges::for_each(lines, make_plain);
+      end.is_panic = listener.is_panic(node, end, is_inside);
+    }
+    return std::ranges::find_if(ends, &Ending::is_crash);
+  };
   std::optional<Ending> ending = hang.empty() ? program.ending() : Ending{Ending::By::hang, hang};
-  if (!ending && !crash) return steps;
-  const std::vector<Frame> stack = program.take_stack(!hang.empty());
   if (!ending) {
-    crash->stack = stack;
-    listener.crashed_inside(node, *crash);
-    return steps;
+    if (const auto crash = find_crash(true); crash != ends.end()) {
+      crash->stack = program.take_stack(false);
+      listener.crashed_inside(node, *crash);
+    }
+    return;
   }
+  const std::vector<Frame> stack = program.take_stack(!hang.empty());
   if (!rest.empty()) tell(rest);
   kill(node, false);
   machine.log->follow(true, tell);
   tell_assertions(node, true, listener);
-  ending->is_panic = listener.is_panic(node, *ending, false);
-  if (crash && !ending->is_crash()) ending = crash;  // a script only passes on a status
+  if (const auto crash = find_crash(false); crash != ends.end() && !ending->is_crash()) {
+    if (ending->by == Ending::By::status) crash->status_of_script = ending->code;
+    ending = *crash;  // a script only passes on a status
+  } else {
+    for (const Ending& end : ends) {
+      if (end.words == ending->words) ending->output = end.output;
+      ending->is_deliberate |= end.is_deliberate;
+    }
+    ending->is_panic = listener.is_panic(node, *ending, false);
+  }
   ending->stack = stack;
   machine.log->remark(now(), fmt::format("(the server {})", ending->words));
   listener.ended(node, *ending);
-
-  return steps;
 }
 
 std::uint64_t Cluster::run(Listener& listener) {
@@ -179,17 +213,13 @@ std::uint64_t Cluster::run(Listener& listener) {
   return steps;
 }
 
-std::vector<std::string> Cluster::dump_stacks(NodeId node) {
-  std::vector<std::string> lines;
-  try {
-    lines = program(node).dump_stacks(clock_of(node));
-  } catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
-    lines.clear();
-  }
-  kill(node, false);
+Stacks Cluster::dump_stacks(NodeId node) try {
+  Stacks stacks = program(node).dump_stacks(clock_of(node));
   log(node).remark(now(), "(the server no longer answers, so Hearsay takes its stacks)");
-  for (const std::string& line : lines) log(node).remark(now(), line);
-  return lines;
+  for (const std::string& line : stacks.lines) log(node).remark(now(), line);
+  return stacks;
+} catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
+  return {};
 }
 
 void Cluster::flush_logs(Listener& listener) {

@@ -10,7 +10,7 @@
 #include "base/errors.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
-#include "programs/checks/crash_report.hpp"
+#include "programs/checks/crashes.hpp"
 #include "programs/checks/signature.hpp"
 #include "programs/checks/verify.hpp"
 #include "programs/phases.hpp"
@@ -214,8 +214,7 @@ void SecondRuns::add_stacks(std::vector<Finding>& findings) {
     });
     if (needs_stack(finding) && other != others.end()) {
       finding.ending->stack = std::exchange(other->ending, {})->stack;
-      if (std::string frame = checks::own_frame_in(finding.ending->stack); !finding.frame && !frame.empty())
-        finding.frame = std::move(frame);
+      checks::name_by_stack(finding);
     }
     if (!finding.ending || finding.counts_as.empty() ||
         seen.insert(finding.counts_as + checks::signature_of(finding)).second)

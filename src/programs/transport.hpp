@@ -41,6 +41,12 @@ struct Parts {
 
 /// It hears all records, so it knows when the run begins and when nodes change. All times are those of the
 /// run.
+/// What is known of a node that has fallen silent.
+struct Muteness {
+  Tick since;          ///< When it last sent something to a peer.
+  bool ignores_input;  ///< Connections or datagrams wait for it, or a request got no answer.
+};
+
 class Transport : public history::Observer {
  public:
   virtual workload::Client& client() = 0;
@@ -72,8 +78,8 @@ class Transport : public history::Observer {
   /// Who floods whom, if more is on its way than any machine could carry for long.
   virtual std::optional<measure::Finding> flood() const = 0;
 
-  /// Whether a node that runs no longer answers clients, or has long sent its peers nothing.
-  virtual bool is_mute(NodeId /*node*/) const { return false; }
+  /// Returns nothing unless a node no longer answers clients, or has long sent its peers nothing.
+  virtual std::optional<Muteness> muteness(NodeId /*node*/) const { return {}; }
 
   /// After the checks: adds what only the transport and its client know.
   virtual void conclude(measure::Programs& /*found*/) const {}

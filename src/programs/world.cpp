@@ -207,7 +207,10 @@ void World::end_round() {
   replace_faults({});
 }
 
-void World::give_up_round() { checks_.keep_open_failures(); }
+void World::give_up_round() {
+  checks_.keep_open_failures();
+  note_silent_nodes();
+}
 
 Duration World::begin_round() {
   const Duration pause = now() - round_ended_;
@@ -265,15 +268,24 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
   return outcome;
 }
 
-/// Takes the stacks of the first few nodes that run but are mute, if the run has a failure.
-void World::dump_stacks() {
-  constexpr int kMostNodes = 3;
-  int left = checks::mistakes_in(found_).empty() ? 0 : kMostNodes;
-  for (NodeId node = 0; node < cluster_.nodes() && left > 0; ++node)
-    if (cluster_.runs(node) && history_.duties(node).is_member && transport_->is_mute(node)) {
-      inspector_.add_stacks(node, cluster_.dump_stacks(node));
-      --left;
-    }
+void World::note_silent_nodes() {
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const std::optional<Muteness> mute = transport_->muteness(node);
+        mute && cluster_.runs(node) && history_.duties(node).is_member)
+      suspects_.try_emplace(node, checks::SilentNode{node, history_.lives().of(node).started,
+                                                     std::max<Tick>(mute->since, 0), mute->ignores_input});
+}
+
+/// Does nothing unless the node is a suspect, and is still silent. Taking its stacks ends its program.
+void World::take_stacks(NodeId node) {
+  constexpr std::size_t kMostInReport = 3;
+  auto suspect = suspects_.extract(node);
+  if (!suspect || !cluster_.runs(node) || !transport_->muteness(node) || scenario_.programs.stop) return;
+  suspect.mapped().stacks = cluster_.dump_stacks(node);
+  if (inspector_.is_on() && silent_.size() < kMostInReport)
+    inspector_.add_stacks(node, suspect.mapped().stacks.lines);
+  silent_.push_back(std::move(suspect.mapped()));
+  cluster_.kill(node, false);
 }
 
 void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
@@ -282,10 +294,13 @@ void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
   checks::apply_excuses(
       scenario_, history_.excuses().all(), [&](auto excuses) { return second_runs.without(excuses); },
       found_);
+  if (!checks::mistakes_in(found_).empty()) {
+    if (why_broken_off.empty()) note_silent_nodes();
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
+    checks::name_deadlocks(scenario_, silent_, found_);
+  }
   checks_.count();
   transport_->conclude(found_);
-
-  if (scenario_.programs.keeps_journal && !scenario_.programs.stop && why_broken_off.empty()) dump_stacks();
   found_.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
   if (!checks::mistakes_in(found_).empty()) cluster_.check_room();
   if (why_broken_off.empty()) transport_->stop_programs(found_);

@@ -9,10 +9,12 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "engine/observer.hpp"
 #include "faults/cuts.hpp"
 #include "programs/checks/checks.hpp"
+#include "programs/checks/deadlock.hpp"
 #include "programs/control.hpp"
 #include "programs/cues.hpp"
 #include "programs/history/json_lines.hpp"
@@ -119,7 +121,8 @@ class World final : private Cluster::Listener, private history::Observer {
   bool misses_a_node() const;
   bool is_right() const;
   void note_build(NodeId node);
-  void dump_stacks();
+  void note_silent_nodes();
+  void take_stacks(NodeId node);
 
   void look();
 
@@ -129,6 +132,9 @@ class World final : private Cluster::Listener, private history::Observer {
   // What programs do.
   void wrote(NodeId node, std::string&& line) override { transport_->wrote(node, std::move(line)); }
   void logged(NodeId node, std::string_view line, bool is_about_reads) override;
+  void printed(NodeId node, const host::TraceLine& line) override {
+    history_.add(history::Printed{now(), node, line.text, line.thread, line.is_relayed});
+  }
   void asserted(NodeId node, std::string_view line) override {
     history_.add(history::Assertion{now(), node, line});
   }
@@ -171,6 +177,8 @@ class World final : private Cluster::Listener, private history::Observer {
   std::set<std::string> programs_;        // the paths of those that got ready
   bool has_lost_a_node_ = false;          // by a crash
   Tick fell_at_ = kNever;
+  std::map<NodeId, checks::SilentNode> suspects_;  // Their stacks are taken when they go down, or in the end.
+  std::vector<checks::SilentNode> silent_;         // These have their stacks.
 };
 
 }  // namespace hearsay::programs

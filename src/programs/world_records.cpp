@@ -7,6 +7,7 @@
 #include "programs/checks/crash_report.hpp"
 #include "programs/checks/crashes.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/frames.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/host/build.hpp"
 #include "programs/world.hpp"
@@ -68,10 +69,10 @@ void World::crashed_inside(NodeId node, const Ending& ending) {
 
 /// While a node starts, its script may run tools that fail until a peer is up.
 bool World::is_panic(NodeId node, const Ending& ending, bool is_inside) const {
-  if (ending.by != Ending::By::status ||
+  if (ending.by != Ending::By::status || ending.code == 0 ||
       !(is_inside ? history_.is_up(node) : history_.lives().of(node).has_been_ready))
     return false;
-  const auto report = checks::crash_report_in(history_.last_lines(node).before(now()), ending);
+  const auto report = checks::crash_report_of(ending, history_.last_lines(node).before(now()));
   return report && report->is_panic;
 }
 
@@ -103,6 +104,7 @@ void World::observe(const history::Record& record) {
   if (change != nullptr && change->what == NodeChange::What::starts && inspector_.is_on())
     inspector_.add(cluster_.start_of(change->node));
   if (change != nullptr && change->what == NodeChange::What::ready) note_build(change->node);
+  if (change != nullptr && change->goes_down()) take_stacks(change->node);
   if (!history_.has_begun()) return;
   if (const auto* line = std::get_if<history::LogLine>(&record)) cues_.hear(*line);
   if (const auto* belief = std::get_if<history::Belief>(&record))

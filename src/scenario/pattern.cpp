@@ -88,6 +88,22 @@ std::vector<std::vector<std::string_view>> Pattern::groups_in(std::string_view l
   return all;
 }
 
+std::string_view Pattern::first_in(std::string_view line) const {
+  const std::vector<std::string_view> all = all_in(line);
+  return all.empty() ? "" : all.front();
+}
+
+std::size_t Pattern::first_line_in(std::span<const std::string_view> lines) const {
+  const auto first = std::ranges::find_if(lines, [this](std::string_view line) { return is_in(line); });
+  return static_cast<std::size_t>(first - lines.begin());
+}
+
+std::size_t Pattern::last_line_in(std::span<const std::string_view> lines) const {
+  for (std::size_t i = lines.size(); i-- > 0;)
+    if (is_in(lines[i])) return i;
+  return lines.size();
+}
+
 std::string Pattern::replaced(std::string_view text, std::string_view by) const {
   std::string result;
   const char* done = text.data();

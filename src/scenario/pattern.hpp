@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +30,13 @@ class Pattern {
 
   /// For each match in the line: the first group that took part, or the whole match if there is no group.
   std::vector<std::string_view> all_in(std::string_view line) const;
+
+  /// The first of those. Empty if the pattern does not match.
+  std::string_view first_in(std::string_view line) const;
+
+  /// The place of the first or the last line that matches. `lines.size()` if none does.
+  std::size_t first_line_in(std::span<const std::string_view> lines) const;
+  std::size_t last_line_in(std::span<const std::string_view> lines) const;
 
   /// For each match in the line: all groups, or the whole match if there is no group.
   std::vector<std::vector<std::string_view>> groups_in(std::string_view line) const;

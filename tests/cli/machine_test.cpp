@@ -57,9 +57,11 @@ TEST_F(OneMachine, LacksTheFilesThatAreAbsent) {
 TEST_F(OneMachine, InheritsVariablesAndGetsItsOwn) {
   const std::string scenario = description("env; test $NODE_DIR = {dir} && echo its folder", "");
   hearsay({"run", folder_.write("it.toml", scenario), "--repeat=1"},
-          {.environment = {"INHERITED=yes", "UBSAN_OPTIONS=verbosity=0"}, .folder = folder_.path("")});
+          {.environment = {"INHERITED=yes", "UBSAN_OPTIONS=verbosity=0", "LSAN_OPTIONS=", "RUST_BACKTRACE="},
+           .folder = folder_.path("")});
   for (const char* line : {" INHERITED=yes\n", " its folder\n", " no_proxy=*\n", " NO_PROXY=*\n",
-                           " PYTHONUNBUFFERED=1\n", " UBSAN_OPTIONS=print_stacktrace=1:verbosity=0\n"})
+                           " PYTHONUNBUFFERED=1\n", " LSAN_OPTIONS=:detect_leaks=0\n", " RUST_BACKTRACE=1\n",
+                           " RUST_LIB_BACKTRACE=0\n", " UBSAN_OPTIONS=print_stacktrace=1:verbosity=0\n"})
     EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr(line));
 }
 
@@ -94,13 +96,15 @@ attempt("IPv6", lambda: getaddrinfo("n0", 80, AF_INET6))
 attempt("urgent", lambda: stream.send(b"!", MSG_OOB) and door.accept()[0].recv(1, MSG_OOB))
 attempt("errors", lambda: stream.recv(1, MSG_ERRQUEUE))
 attempt("MTU", lambda: fcntl.ioctl(stream, 0x8922, struct.pack("16si20x", b"none0", 1400)))
+attempt("ptrace", lambda: os.close(min(ctypes.CDLL(None).ptrace(16, os.getppid(), 0, 0), 0)))
 print("ERROR"))"),
                           "forbid = '^ERROR'\n");
   EXPECT_EQ(ended.exit_code, 1);
-  for (const std::string name : {"raw", "SCTP", "DCCP", "TUN", "netlink", "IPv6", "urgent", "errors", "MTU"})
+  for (const std::string name :
+       {"raw", "SCTP", "DCCP", "TUN", "netlink", "IPv6", "urgent", "errors", "MTU", "ptrace"})
     EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr(name + " fails"));
-  for (const char* words : {"raw sockets", "protocols other than UDP and TCP", "SCTP or DCCP", "TUN and TAP",
-                            "netlink for anything but routes", "urgent data",
+  for (const char* words : {"raw sockets", "ptrace", "protocols other than UDP and TCP", "SCTP or DCCP",
+                            "TUN and TAP", "netlink for anything but routes", "urgent data",
                             "the queue of a socket's errors", "changes of interfaces, addresses or routes"})
     EXPECT_THAT(ended.out, HasSubstr(words));
 }

@@ -61,10 +61,29 @@ TEST_F(Threads, TheCheckForLeaksHoldsNoStopUp) {
   EXPECT_THAT(text_of(folder_.path("kept/history.jsonl")), HasSubstr("has left"));
 }
 
+TEST_F(Threads, TheCheckForLeaksHoldsNoStopUpIfAScriptTurnsItOn) {
+  const std::string scenario = built("-fsanitize=address") + fault("stop", "stop", "nodes = 1\nat = '1s'");
+  const Ended ran = command("run", scenario,
+                            {"--repeat", "1", "--set", "nodes.command=LSAN_OPTIONS=detect_leaks=1 ./locks"});
+  EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
+}
+
+TEST_F(Threads, AReportFailsBehindAnyWrapperAndInSpiteOfALogPath) {
+  const std::string scenario = built("-fsanitize=undefined", "env.UBSAN_OPTIONS = 'log_path=hidden'\n") +
+                               fault("one", "action", "do = 'overflow'\nnodes = 0\nat = '1s'");
+  for (const std::string wrapper : {"", " 2>&1 | sed -u 's/^/n0 | /'", " 2>&1 | sort", " 2>$NODE_DIR/log"}) {
+    const nlohmann::json findings = result_of(
+        scenario, {"--repeat", "1", "--set", "nodes.command=./locks" + wrapper})["programs"]["findings"];
+    ASSERT_EQ(findings.size(), 1U) << wrapper;
+    EXPECT_EQ(findings[0]["signature"], "undefined-behaviour: signed integer overflow in serve") << wrapper;
+  }
+}
+
 TEST_F(Threads, AStallShowsADeadlockAndTheReportHasTheStacks) {
   EXPECT_EQ(play(built("")).exit_code, 0);
   const Ended ran = play(built("") + fault("late", "stall", "nodes = 1\nprobability = '50%'\nfor = '10s'"));
   EXPECT_EQ(ran.exit_code, 1) << ran.out << ran.err;
+  EXPECT_THAT(report(), HasSubstr("Signature: deadlock in serve and tick"));
   EXPECT_THAT(report(), AllOf(HasSubstr("Node 1 runs, but no longer answers"), HasSubstr("serve("),
                               HasSubstr("tick("), Not(HasSubstr("Node 0 runs, but"))));
 }

@@ -13,8 +13,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::vector<std::string_view> views(lines.begin(), lines.end());
   for (const Ending& ending : {Ending{Ending::By::status, "", 1}, Ending{Ending::By::status, "", 2},
                                Ending{Ending::By::status, "", 101}, Ending{Ending::By::signal, "", SIGABRT}})
-    if (const auto report = hearsay::checks::crash_report_in(views, ending);
-        report && report->first_line >= lines.size())
+    if (const auto report = hearsay::checks::crash_report_of(ending, views); report && report->lines.empty())
       std::abort();
+  for (const hearsay::checks::Trace& trace : hearsay::checks::survived_traces_in(views))
+    if (trace.first_line >= lines.size()) std::abort();
   return 0;
 }

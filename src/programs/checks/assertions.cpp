@@ -73,7 +73,8 @@ class Assertions final : public Check {
   void take(const Json& assertion, const std::string& details, const history::Assertion& line) {
     constexpr std::size_t kMost = 10'000;
     constexpr std::size_t kKeptOfMessage = 400;
-    const std::string message = assertion.at("message").get<std::string>().substr(0, kKeptOfMessage);
+    const std::string whole = assertion.at("message").get<std::string>();
+    const std::string message = whole.substr(0, kKeptOfMessage);
     const std::string type = lower_case(assertion.value("assert_type", "always"));
     const bool is_hit = assertion.value("hit", true);
     const bool is_place = type == "reachability";
@@ -85,8 +86,12 @@ class Assertions final : public Check {
       if (sometimes_.size() == kMost && !sometimes_.contains(message))
         return doubt(line, "beyond the limit of 10,000 different ones");
       sometimes_[message] |= holds;
-    } else if (is_hit && holds == is_place && messages_.size() < kMost && messages_.insert(message).second) {
-      found_.add(kViolations, finding_of(assertion, details, message, is_place, line));
+    } else if (is_hit && holds == is_place && messages_.size() < kMost &&
+               messages_.insert(unmasked(whole)).second) {
+      measure::Finding finding = finding_of(assertion, details, message, is_place, line);
+      finding.old_signatures = {signature_of({.flaw = finding.flaw, .mark = masked(message)})};
+      finding.mark = unmasked(whole);
+      found_.add(kViolations, std::move(finding));
     }
   }
 
@@ -110,7 +115,6 @@ class Assertions final : public Check {
             .flaw = {"assertion", "a program should keep its own assertions"},
             .node = line.node,
             .at = history_.has_begun() ? line.at : 0,
-            .mark = masked(message),
             .old_mark = old_mark_of_line(message)};
   }
 

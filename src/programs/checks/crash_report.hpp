@@ -1,43 +1,40 @@
 #pragma once
 
-// Reads what a program prints as it crashes, and its stack. It knows C, C++, Go, Rust, Java, Python, Node.js
-// and Ruby.
+// Names a crash by the evidence of the process that crashed: what it printed last, and its stack.
 
-#include <cstddef>
 #include <optional>
-#include <span>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include "base/ending.hpp"
+#include "programs/checks/trace.hpp"
 
 namespace hearsay::checks {
 
 struct CrashReport {
-  std::size_t first_line;  ///< that announces the end
-  std::string reason;      ///< masked: "panic: close of closed channel"
+  std::string reason;  ///< It is masked: "panic: close of closed channel".
 
   /// The first frame of the program itself in the printed trace. Empty if the reason names the place. Nothing
   /// if only the stack can tell.
-  std::optional<std::string> frame = {};
+  std::optional<std::string> frame;
 
-  bool is_panic = false;  ///< it tells of a panic or an uncaught exception, and the exit status fits that
+  std::vector<std::string_view> lines;  ///< They begin with the line that announces the end.
+
+  bool is_panic = false;  ///< A panic or an uncaught exception has caused the exit status.
 };
 
-/// Nothing if none of the last lines of a program announces this ending.
-std::optional<CrashReport> crash_report_in(std::span<const std::string_view> lines, const Ending& ending);
+/// Returns nothing if no line announces this ending. It reads `log`, the last lines of all processes of the
+/// node, only if the ending has no output of its own. The report points into both.
+std::optional<CrashReport> crash_report_of(const Ending& ending, Lines log);
 
-/// Masks a message, and also what it quotes: that is data, such as a key that is missing.
-std::string without_data(std::string_view message);
+/// The same for a failed assertion, an uncaught exception of C++, or a program that says that it gives up.
+std::optional<CrashReport> report_without_trace(const Ending& ending, Lines lines);
 
-/// The function in a line of a trace of Go. Empty for other lines, and for the standard library.
-std::string_view own_function_of_go(std::string_view line);
+/// Whether a trace can be the cause of such an ending. A runtime ends a program by a status, or by SIGABRT.
+bool may_have_trace(const Ending& ending);
 
-/// Whether this program or library runs scripts, so that its frames say nothing about the user's code.
-bool is_interpreter(std::string_view path);
-
-/// The innermost frame of the program itself: the name of its function, or else its offset. Empty if the
-/// stack has none, or is that of an interpreter.
-std::string own_frame_in(std::span<const Frame> stack);
+/// Where the stack of an ending says that it happened; empty if it has no frame of the program itself. Many
+/// checks may abort in one helper, so this then also has their message or their caller.
+std::string place_of(const Ending& ending);
 
 }  // namespace hearsay::checks

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <span>
@@ -16,6 +17,7 @@
 #include "programs/checks/crash_report.hpp"
 #include "programs/checks/crashes.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/frames.hpp"
 #include "programs/checks/old_signature.hpp"
 #include "programs/checks/signature.hpp"
 
@@ -53,29 +55,43 @@ class Crashes final : public Check {
     context_.found.findings.push_back(std::move(finding));
   }
 
-  /// Names a crash by what the node has printed, or else by how it ended. A forbidden line of that report is
-  /// a part of the crash. An end right after a broken assertion is a part of that.
+  /// Names a crash by what its process has printed, or else by how it ended. A forbidden line of that report
+  /// is a part of the crash. An end that quotes a broken assertion is a part of that.
   void name(measure::Finding& crash, const Ending& ending) {
     const history::LastLines& last = history_.last_lines(crash.node);
-    const std::vector<std::string_view> lines = last.before(crash.at);
+    const std::vector<std::string_view> log = last.before(crash.at);
     crash.mark = ending.words;
-    if (const std::string old = old_mark_of_crash(last.last_burst(crash.at)); ending.by != Ending::By::hang)
-      crash.old_mark = old.empty() ? ending.words : old;
+    add_old_signatures(crash, log, last.last_burst(crash.at));
     std::set<std::string> reported;
-    if (const std::optional<CrashReport> report = crash_report_in(lines, ending)) {
+    if (const std::optional<CrashReport> report = crash_report_of(ending, log)) {
       crash.mark = report->reason;
       crash.frame = report->frame;
+      quote(*report, crash);
       if (context_.scenario.programs.checks.has("forbid"))
-        for (const std::string_view line : std::span(lines).subspan(report->first_line))
-          reported.insert(masked(line));
+        for (const std::string_view line : report->lines) reported.insert(masked(line));
+      reported.erase("");
     }
+    const std::vector<std::string_view> own = ending.output ? ending.output->lines() : log;
     for (measure::Finding& other : context_.found.findings) {
       if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
-      if (other.figure == kForbidden && reported.contains(other.mark)) other.part_of = kCrashes;
-      if (other.figure == kViolations && crash.at - other.at < crash_within_ &&
-          (ending.by == Ending::By::status || ending.has_signal(SIGABRT)))
-        crash.part_of = kViolations;
+      const auto ends_mark = [&](const std::string& line) { return other.mark.ends_with(line); };
+      const auto has_mark = [&](std::string_view line) { return line.find(other.mark) != line.npos; };
+      if (other.figure == kForbidden && std::ranges::any_of(reported, ends_mark))
+        other.part_of = {kCrashes, crash.node};
+      if (other.figure == kViolations && may_have_trace(ending) && std::ranges::any_of(own, has_mark))
+        crash.part_of = {kViolations, crash.node};
     }
+  }
+
+  /// A wrapper may have kept the report from the log.
+  static void quote(const CrashReport& report, measure::Finding& crash) {
+    constexpr std::size_t kMostLines = 20;
+    const auto has_heading = [&](const std::string& line) {
+      return line.find(report.lines.front()) != line.npos;
+    };
+    if (std::ranges::any_of(crash.log, has_heading) || report.lines.size() < 2) return;
+    const Lines first = Lines(report.lines).first(std::min(report.lines.size(), kMostLines));
+    crash.log.assign(first.begin(), first.end());
   }
 
   /// A command that exits before its node was ever ready is wrong. The client tells that.
@@ -137,6 +153,13 @@ measure::Finding finding_of_end(const history::History& history, std::string_vie
   if (!end.was_up || end.at < history.lives().of(end.node).started + kToRead)
     finding.scope.symptoms.push_back(measure::Symptom::failed_start);
   return finding;
+}
+
+void name_by_stack(measure::Finding& crash) {
+  const Ending& ending = crash.ending.value();
+  if (crash.frame) return;
+  add_old_frame(crash, own_frame_in(ending.stack));
+  if (std::string place = place_of(ending); !place.empty()) crash.frame = std::move(place);
 }
 
 Kind crashes() {

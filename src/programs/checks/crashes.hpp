@@ -10,4 +10,7 @@ namespace hearsay::checks {
 measure::Finding finding_of_end(const history::History& history, std::string_view who,
                                 const history::NodeChange& end);
 
+/// Completes the signature of a crash or a hang, once its ending has a stack.
+void name_by_stack(measure::Finding& crash);
+
 }  // namespace hearsay::checks

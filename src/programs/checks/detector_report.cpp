@@ -3,8 +3,9 @@
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "programs/checks/crash_report.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/frames.hpp"
+#include "programs/checks/signature.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
@@ -22,9 +23,13 @@ const Pattern& heading_of_sanitizer() {
   return heading;
 }
 
-/// The file, its line, and the kind of undefined behaviour.
+/// Finds the file, its line, and the kind of undefined behaviour. A time of day is no such place, and neither
+/// is a file of Go, which also speaks of runtime errors. Headers of C++ may have no extension. Without
+/// debug information, the place is an offset or unknown.
 const Pattern& heading_of_undefined() {
-  static const Pattern heading(R"(([^\s/:]+):(\d+):\d+: runtime error: ([^:]*))");
+  static const Pattern heading(
+      R"((?:([^\s/:]+\.(?:[chmy]|[ch](?:c|h|pp|xx|\+\+)|C|H|cppm|def|in[cl]|[it]pp|tcc|mm|cu|l|rl))[:(](\d+)(?:[:,]\d+)?\)?|)"
+      R"(/([a-z_]+):(\d+):\d+|<unknown>|\(\S+\+0x[[:xdigit:]]+\)(?: \(BuildId: \w+\))?): runtime error: ([^:]*))");
   return heading;
 }
 
@@ -34,7 +39,7 @@ std::string file_name_of(std::string_view path) { return std::string(path.substr
 /// (/bin/server+0x4f2)". The frames of a sanitizer itself get no file, as code that lies in none.
 std::optional<Frame> frame_in(std::string_view line) {
   static const Pattern whole(
-      R"(^\s*#\d+ (?:0x[[:xdigit:]]+ +)?(?:in )?(.*?)(?: (\S+?):(\d+)(?::\d+)?| <null>)? ?(?:\((\S+)\+0x([[:xdigit:]]{1,16})\))?(?: \(BuildId: \w+\))?$)");
+      R"(^\s*#\d+ (?:0x[[:xdigit:]]+ +)?(?:in )?(.*?)(?: (\S*[./]\S*?|[^\s:(]+)[:(](\d+)(?:[:,]\d+)?\)?| <null>)? ?(?:\((\S+)\+0x([[:xdigit:]]{1,16})\))?(?: \(BuildId: \w+\))?$)");
   static const Pattern of_sanitizer(
       R"(libsanitizer/|compiler-rt/|\blib\w+san\.so|^(?:__\w+san|operator (?:new|delete)))");
   for (const std::vector<std::string_view>& parts : whole.groups_in(line)) {
@@ -93,21 +98,39 @@ std::vector<Place> places_of_race(ReportLines lines) {
 DetectorReport report_of_undefined(const std::vector<std::string_view>& heading, ReportLines lines) {
   const Place place = place_in(lines);
   const bool has_stack = !place.function.empty();
-  return {&kUndefined,
-          "UndefinedBehaviorSanitizer",
-          without_data(heading[2]),
-          {{has_stack ? place.function : std::string(heading[0]),
-            std::string(heading[0]).append(":").append(heading[1])}},
-          has_stack ? lines.size() : 1};
+  const std::string file = std::string(heading[0]).append(heading[2]);
+  return {
+      &kUndefined,
+      "UndefinedBehaviorSanitizer",
+      without_data(heading[4]),
+      {{has_stack ? place.function : file,
+        file.empty() ? place.source : std::string(file).append(":").append(heading[1]).append(heading[3])}},
+      has_stack ? lines.size() : 1};
+}
+
+/// The user may choose any format for frames. A report also shows by its summary, or by the id of its
+/// process.
+bool is_more_than_a_remark(ReportLines lines) {
+  static const Pattern of_process(R"(==\d+==ERROR: | \(pid=\d+\))");
+  return of_process.is_in(lines.front()) || std::ranges::any_of(lines, [](const std::string& line) {
+           return line.starts_with("SUMMARY: ") || frame_in(line).has_value();
+         });
 }
 
 }  // namespace
 
-/// Each line of each log comes here, so a plain search comes before the patterns.
-bool begins_report(std::string_view line) {
+bool may_begin_report(std::string_view line) {
   const auto has = [line](std::string_view words) { return line.find(words) != std::string_view::npos; };
-  return line.ends_with(kRaceOfGo) || (has("Sanitizer: ") && heading_of_sanitizer().is_in(line)) ||
-         (has(": runtime error: ") && heading_of_undefined().is_in(line));
+  return has(kRaceOfGo) || has("Sanitizer: ") || has(" runtime error: ");
+}
+
+std::optional<std::string_view> prefix_of_report(std::string_view line) {
+  static const Pattern prefix(
+      R"(^(.*?)(?:(?:==\S*== ?)?(?:ERROR|WARNING): (?:\w+Sanitizer: |DATA RACE$)|\S+: runtime error: ))");
+  if (!may_begin_report(line) || !(line.ends_with(kRaceOfGo) || heading_of_sanitizer().is_in(line) ||
+                                   heading_of_undefined().is_in(line)))
+    return {};
+  return prefix.first_in(line);
 }
 
 bool is_whole_report(ReportLines lines) {
@@ -118,6 +141,7 @@ bool is_whole_report(ReportLines lines) {
 }
 
 std::optional<DetectorReport> read_report(ReportLines lines) {
+  static const Pattern summary(R"(^SUMMARY: .* in ([^\s(]+))");
   if (lines.front().ends_with(kRaceOfGo)) {
     std::vector<Place> places = places_of_race(lines);
     if (places.back().function.empty()) return {};
@@ -125,15 +149,15 @@ std::optional<DetectorReport> read_report(ReportLines lines) {
   }
   for (const std::vector<std::string_view>& heading : heading_of_undefined().groups_in(lines.front()))
     return report_of_undefined(heading, lines);
-  if (std::ranges::none_of(lines, [](const std::string& line) { return frame_in(line).has_value(); }))
-    return {};
+  if (!is_more_than_a_remark(lines)) return {};
   const std::vector<std::string_view> heading = heading_of_sanitizer().groups_in(lines.front()).front();
   const bool is_race = heading[1].starts_with("data race");
   const measure::Flaw& flaw = is_race                           ? kDataRace
                               : heading[0] == "ThreadSanitizer" ? kThreadError
                                                                 : kMemoryError;
-  return {{&flaw, std::string(heading[0]), without_data(heading[1]),
-           is_race ? places_of_race(lines) : std::vector{place_in(lines)}, lines.size()}};
+  std::vector<Place> places = is_race ? places_of_race(lines) : std::vector{place_in(lines)};
+  if (places.back().function.empty()) places.back().function = summary.first_in(lines.back());
+  return {{&flaw, std::string(heading[0]), without_data(heading[1]), std::move(places), lines.size()}};
 }
 
 }  // namespace hearsay::checks

@@ -28,13 +28,17 @@ struct DetectorReport {
   std::size_t lines;          ///< how many of the given lines belong to it
 };
 
-bool begins_report(std::string_view line);
+/// A quick test that each line passes which begins a report, also in colours.
+bool may_begin_report(std::string_view line);
+
+/// If the line begins a report, returns what a wrapper has put before it. Else returns nothing.
+std::optional<std::string_view> prefix_of_report(std::string_view line);
 
 /// Whether the last of these lines ends the report that the first one begins.
 bool is_whole_report(std::span<const std::string> lines);
 
 /// The first line must begin a report. Lines of the program may be among the others. Nothing if it is only a
-/// remark of a sanitizer, without a stack.
+/// remark of a sanitizer.
 std::optional<DetectorReport> read_report(std::span<const std::string> lines);
 
 }  // namespace hearsay::checks

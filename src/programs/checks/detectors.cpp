@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -11,6 +12,8 @@
 #include "programs/checks/detector_report.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/old_signature.hpp"
+#include "programs/checks/prefix.hpp"
+#include "programs/checks/printed.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -23,31 +26,38 @@ std::string words_of(const DetectorReport::Place& place) {
 
 class Detectors final : public Check {
  public:
-  explicit Detectors(const Context& context) : history_(context.history), found_(context.found) {}
+  explicit Detectors(const Context& context)
+      : scenario_(context.scenario), history_(context.history), found_(context.found) {}
 
   void observe(const history::Record& record) override {
-    if (const auto* line = std::get_if<history::LogLine>(&record)) take(*line);
+    if (const std::optional<history::Printed> line = printed_in(record, scenario_)) take(*line);
     if (const auto* step = std::get_if<history::Step>(&record))
       for (auto each = open_.begin(); each != open_.end();)
-        if (const auto& [node, open] = *each++; std::abs(step->at - open.last_at) >= kSecond) close(node);
+        if (const auto& [writer, open] = *each++; std::abs(step->at - open.last_at) >= kSecond) close(writer);
     if (const auto* change = history::going_down(record)) note_end(change->node, change->at);
     if (const auto* finding = std::get_if<measure::Finding>(&record); finding != nullptr && finding->ending)
       note_end(finding->node, finding->at);
   }
 
   void finish(measure::Programs& found) const override {
-    for (const auto& [node, open] : open_) add(node, open);
+    for (const auto& [writer, open] : open_) add(writer.first, open);
     if (!found.builds.contains(Build::with_detector))
       found.cannot_judge(kReports, "no node is known to be built with a detector");
   }
 
  private:
+  /// A node and one of its threads.
+  using Writer = std::pair<NodeId, int>;
+
   /// The lines of a report so far.
   struct Pending {
     Tick at;
     Tick last_at;
     bool is_early;  // clients had not begun
+    std::string prefix;
+    bool is_copy;
     std::vector<std::string> lines = {};
+    std::vector<std::string> with_prefix = {};  // Release 0.6 read these.
   };
 
   /// The report that a node has made last, as long as it may still end the node.
@@ -55,35 +65,57 @@ class Detectors final : public Check {
     std::string signature;
     Tick at;
     bool is_fatal;
+    int thread;
   };
 
-  void take(const history::LogLine& line) {
+  void take(const history::Printed& line) {
     constexpr std::size_t kMostLines = 200;
     constexpr std::size_t kMostBytes = 1'000;
-    if (begins_report(line.text.substr(0, kMostBytes))) {
-      close(line.node);
-      open_[line.node] = {line.at, line.at, !history_.has_begun()};
+    const Writer writer = {line.node, line.thread};
+    const std::string_view text = line.text.substr(0, kMostBytes);
+    if (const std::optional<std::string_view> prefix = prefix_of_report(text)) {
+      close(writer);
+      open_[writer] = {line.at, line.at, !history_.has_begun(), std::string(*prefix),
+                       is_copy(line, text.substr(prefix->size()))};
     }
-    const auto open = open_.find(line.node);
+    const auto open = open_.find(writer);
     if (open == open_.end()) {
-      const auto last = last_.find(line.node);
-      if (last != last_.end() && !last->second.is_fatal && !is_trailer(line.text)) last_.erase(last);
+      if (const auto last = last_.find(line.node); last != last_.end() &&
+                                                   last->second.thread == line.thread &&
+                                                   !last->second.is_fatal && !is_trailer(text))
+        last_.erase(last);
       return;
     }
     open->second.last_at = line.at;
-    open->second.lines.emplace_back(line.text.substr(0, kMostBytes));
-    if (open->second.lines.size() == kMostLines || is_whole_report(open->second.lines)) close(line.node);
+    if (!open->second.prefix.empty()) open->second.with_prefix.emplace_back(text);
+    open->second.lines.emplace_back(after_prefix(text, open->second.prefix).value_or(text));
+    if (open->second.lines.size() == kMostLines || is_whole_report(open->second.lines)) close(writer);
+  }
+
+  /// Whether a wrapper prints a report that another thread has given it. The wrapper may have changed it.
+  bool is_copy(const history::Printed& line, std::string_view heading) {
+    constexpr std::size_t kMostRelayed = 100;
+    std::vector<std::pair<int, std::string>>& relayed = relayed_[line.node];
+    const auto original = std::ranges::find_if(relayed, [&](const auto& each) {
+      return each.first != line.thread && line.text.find(each.second) != std::string_view::npos;
+    });
+    const bool is_found = original != relayed.end();
+    if (is_found) relayed.erase(original);
+    if (line.is_relayed && relayed.size() < kMostRelayed) relayed.emplace_back(line.thread, heading);
+    return is_found;
   }
 
   static bool is_trailer(std::string_view line) {
-    return line.empty() || line.starts_with("==") || line.find("Sanitizer") != std::string_view::npos;
+    return line.empty() || line.find("==") != std::string_view::npos ||
+           line.find("Sanitizer") != std::string_view::npos;
   }
 
-  void close(NodeId node) {
-    const auto open = open_.extract(node);
+  void close(Writer writer) {
+    const auto open = open_.extract(writer);
     if (!open) return;
-    if (const std::optional<measure::Finding> finding = add(node, open.mapped()))
-      last_[node] = {finding->counts_as, open.mapped().last_at, finding->flaw.kind == kMemoryError.kind};
+    if (const std::optional<measure::Finding> finding = add(writer.first, open.mapped()))
+      last_[writer.first] = {finding->counts_as, open.mapped().last_at,
+                             finding->flaw.kind == kMemoryError.kind, writer.second};
   }
 
   /// Adds the report unless this node has made one with its signature. Its forbidden lines become a part of
@@ -93,12 +125,21 @@ class Detectors final : public Check {
     const std::optional<DetectorReport> report = read_report(open.lines);
     if (!report) return {};
     measure::Finding finding = finding_of(*report, node, open);
+    if (const auto old = open.with_prefix.empty() ? std::nullopt : read_report(open.with_prefix))
+      finding.old_signatures = {signature_of(finding_of(*old, node, open))};
+    if (open.is_copy) {
+      if (measure::Finding* const original = report_with(signature_of(finding), node))
+        original->old_signatures.merge(finding.old_signatures);
+      return {};
+    }
     std::set<std::string> marks;
     for (measure::Finding& other : found_.findings) {
       if (other.figure != kForbidden || other.node != node) continue;
       if (marks.empty())
         for (const std::string& line : finding.log) marks.insert(masked(line));
-      if (marks.contains(other.mark)) adopt(finding, other);
+      if (std::ranges::any_of(
+              marks, [&](const std::string& mark) { return !mark.empty() && other.mark.ends_with(mark); }))
+        adopt(finding, other);
     }
     finding.counts_as = signature_of(finding);
     if (report_with(finding.counts_as, node) == nullptr && found_.count_of(kReports) < kMostReports)
@@ -138,16 +179,18 @@ class Detectors final : public Check {
     return found == found_.findings.end() ? nullptr : &*found;
   }
 
-  /// Release 0.5 saw only the part, so an entry for that accepts the report.
+  /// An older release may have seen only the part, so an entry for that accepts the report.
   static void adopt(measure::Finding& report, measure::Finding& part) {
-    part.part_of = kReports;
+    part.part_of = {kReports, part.node};
     report.old_signatures.insert(old_signature_of(part));
+    report.old_signatures.insert(part.old_signatures.begin(), part.old_signatures.end());
   }
 
   /// A detector ends its program by a status or by SIGABRT, right after its report. That end is a part of the
   /// report.
   void note_end(NodeId node, Tick at) {
-    close(node);
+    for (auto each = open_.lower_bound({node, 0}); each != open_.end() && each->first.first == node;)
+      close(each++->first);
     const auto last = last_.extract(node);
     measure::Finding* const report = last && std::abs(at - last.mapped().at) < kSecond
                                          ? report_with(last.mapped().signature, node)
@@ -162,9 +205,11 @@ class Detectors final : public Check {
       }
   }
 
+  const scenario::Scenario& scenario_;
   const history::History& history_;
   measure::Programs& found_;
-  std::map<NodeId, Pending> open_;
+  std::map<Writer, Pending> open_;
+  std::map<NodeId, std::vector<std::pair<int, std::string>>> relayed_;  // headings that a wrapper may copy
   std::map<NodeId, Last> last_;
 };
 

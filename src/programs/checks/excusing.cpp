@@ -35,6 +35,7 @@ std::pair<std::string_view, const measure::Flaw*> warning_of(const Excuse& excus
       return {kMisordered, &kTrustsClock};
     case Excuse::Cause::death:
     case Excuse::Cause::failure:
+    case Excuse::Cause::deadlock:
       break;
   }
   return {kFewerWriters, &kNeedsTheDead};
@@ -80,6 +81,7 @@ void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scen
   finding.counts_as.clear();
   finding.needs_a_fault.reset();
   finding.old_mark.reset();
+  finding.old_signatures.clear();
   finding.ending.reset();
   finding.frame.reset();
   finding.flaw = *flaw;

@@ -84,6 +84,7 @@ inline const measure::Flaw kReadOnly = {"read-only",
                                         "a node should take writes again once the faults are over"};
 inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
+inline const measure::Flaw kDeadlock = {"deadlock", "a thread should not wait for ever"};
 inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
 
 inline const measure::Flaw kObjected = {"objected", "the history of a run should pass \"check\""};

@@ -80,7 +80,7 @@ Tick find_consequences(const std::vector<Ruling*>& rulings, const scenario::Scen
   for (Ruling* ruling : rulings)
     if (const Finding& finding = ruling->finding;
         ruling->standing <= Standing::known &&
-        (causes.contains({finding.part_of, finding.node}) ||
+        ((finding.part_of && causes.contains(*finding.part_of)) ||
          (ruling->figure->may_mend && fell_at != kNever && fell_at <= finding.scope.until) ||
          (!finding.takes_out && !excuses_for(finding, absences).empty())))
       ruling->standing = Standing::follows;

@@ -24,7 +24,7 @@ const std::vector<Kind>& kinds() {
                                           ROW(progress),   ROW(invariants), ROW(lasting_invariants),
                                           ROW(bystanders), ROW(restarts),   ROW(detectors),
                                           ROW(owners),     ROW(actions),    ROW(warning_actions),
-                                          ROW(load)};
+                                          ROW(load),       ROW(panics)};
 #undef ROW
   return table;
 }

@@ -1,14 +1,50 @@
 #include "programs/checks/old_signature.hpp"
 
+#include <fmt/format.h>
+#include <sys/wait.h>
+
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "base/text.hpp"
+#include "programs/checks/crash_report.hpp"
 #include "programs/checks/signature.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
+namespace {
+
+/// Release 0.5 named a crash by the first line that looks like an error. This is empty if there is none.
+std::string old_mark_of_crash(std::span<const std::string_view> lines) {
+  static const std::array patterns = {
+      scenario::Pattern(
+          R"(is not true|Guru Meditation|[Aa]ssertion\b.*\S.*fail|[Aa]ssertion failed:|^panic: |^fatal error: |panicked at)"),
+      scenario::Pattern(R"(^(?:\S.*)?\b\w*(?:Error|Exception)\b)")};
+  for (const scenario::Pattern& pattern : patterns)
+    for (const std::string_view line : lines)
+      if (pattern.is_in(line)) return old_mark_of_line(line);
+  static const scenario::Pattern giving_up(R"((?i)\b(?:fatal|unrecoverable)\b)");
+  for (const std::string_view line : lines)
+    if (const std::string_view own = line.substr(0, line.find('"')); giving_up.is_in(own))
+      return old_mark_of_line(own);  // without the data that it quotes
+  return "";
+}
+
+/// Release 0.6 took any trace for the cause, also one that was caught. It saw none behind a prefix.
+std::string signature_in_06(const measure::Finding& crash, const Ending& ending, Lines lines) {
+  const auto named = [&](const std::string& mark, const std::optional<std::string>& frame) {
+    return signature_of({.flaw = crash.flaw, .mark = mark, .frame = frame});
+  };
+  if (may_have_trace(ending))
+    for (const Trace& trace : plain_traces_in(lines))
+      if (trace.old_frame) return named(trace.reason, trace.old_frame);
+  const std::optional<CrashReport> report = report_without_trace(ending, lines);
+  return named(report ? report->reason : ending.words, {});
+}
+
+}  // namespace
 
 std::string old_signature_of(const measure::Finding& finding) {
   return stem_of(
@@ -37,19 +73,21 @@ std::string old_mark_of_line(std::string_view line) {
   return std::string(trimmed(whole.substr(begin, kMostKept)));
 }
 
-std::string old_mark_of_crash(std::span<const std::string_view> lines) {
-  static const std::array patterns = {
-      scenario::Pattern(
-          R"(is not true|Guru Meditation|[Aa]ssertion\b.*\S.*fail|[Aa]ssertion failed:|^panic: |^fatal error: |panicked at)"),
-      scenario::Pattern(R"(^(?:\S.*)?\b\w*(?:Error|Exception)\b)")};
-  for (const scenario::Pattern& pattern : patterns)
-    for (const std::string_view line : lines)
-      if (pattern.is_in(line)) return old_mark_of_line(line);
-  static const scenario::Pattern giving_up(R"((?i)\b(?:fatal|unrecoverable)\b)");
-  for (const std::string_view line : lines)
-    if (const std::string_view own = line.substr(0, line.find('"')); giving_up.is_in(own))
-      return old_mark_of_line(own);  // without the data that it quotes
-  return "";
+/// An older release may have seen only the end of a script, and may have missed a trace that a stall cut.
+void add_old_signatures(measure::Finding& crash, Lines log, Lines burst) {
+  const Ending& ending = crash.ending.value();
+  const std::string mark = ending.by == Ending::By::hang ? ending.words : old_mark_of_crash(burst);
+  crash.old_mark = mark.empty() ? ending.words : mark;
+  crash.old_signatures = {signature_in_06(crash, ending, log)};
+  if (ending.output) crash.old_signatures.insert(signature_in_06(crash, ending, ending.output->lines()));
+  if (!ending.is_panic || !ending.status_of_script || !plain_traces_in(log).empty()) return;
+  const Ending script = Ending::of_wait(W_EXITCODE(*ending.status_of_script, 0));
+  crash.old_signatures.insert(signature_in_06(crash, script, log));
+}
+
+void add_old_frame(measure::Finding& crash, const std::string& frame) {
+  for (const std::string& stem : std::set(crash.old_signatures))
+    if (!frame.empty()) crash.old_signatures.insert(fmt::format("{} in {}", stem, frame));
 }
 
 }  // namespace hearsay::checks

@@ -1,7 +1,7 @@
 #pragma once
 
-// The signatures of release 0.5. They are broader than today's, and entries of [[known]] may still have them.
-// Nothing here may ever change.
+// The signatures of releases 0.5 and 0.6. They are broader than today's, and entries of [[known]] may still
+// have them. What these functions return may never change.
 
 #include <span>
 #include <string>
@@ -11,12 +11,18 @@
 
 namespace hearsay::checks {
 
+/// The signature that release 0.5 gave a finding.
 std::string old_signature_of(const measure::Finding& finding);
 
 /// The old mark of a line: it has # for each number, and only ASCII.
 std::string old_mark_of_line(std::string_view line);
 
-/// The old mark of a crash: the first of the lines that looks like an error. Empty if there is none.
-std::string old_mark_of_crash(std::span<const std::string_view> lines);
+/// Gives a crash the names of both releases. They read it from the log that all processes of its node share.
+/// `log` has the last second of that, and `burst` the last lines without a pause.
+void add_old_signatures(measure::Finding& crash, std::span<const std::string_view> log,
+                        std::span<const std::string_view> burst);
+
+/// Completes those names by the innermost frame of the program itself, as release 0.6 did.
+void add_old_frame(measure::Finding& crash, const std::string& frame);
 
 }  // namespace hearsay::checks

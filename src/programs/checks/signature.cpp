@@ -8,6 +8,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "scenario/pattern.hpp"
 
@@ -73,6 +74,19 @@ std::string_view without_stamp(std::string_view text) {
   return text.substr(begin);
 }
 
+std::string with_hash_of_rest(std::string text) {
+  constexpr std::size_t kMostKept = 120;
+  if (text.size() <= kMostKept) return text;
+  std::size_t end = kMostKept;
+  while (!starts_character(text[end])) --end;
+  return fmt::format("{}… {:08x}", text.substr(0, end), XXH32(text.data(), text.size(), 0));
+}
+
+std::string on_one_line(std::string_view text) {
+  static const Pattern blanks(R"([\x00-\x20\x7f]+)");
+  return printable(blanks.replaced(text, " "));
+}
+
 }  // namespace
 
 std::string stem_of(const measure::Finding& finding) {
@@ -99,27 +113,29 @@ std::optional<Duration> lesson_on(const measure::Finding& finding, const scenari
 }
 
 bool names_only_a_symptom(const measure::Finding& finding) {
-  return finding.needs_a_fault.has_value() || finding.lacks_frame();
+  return !finding.frame && finding.figure != kReports && finding.figure != kForbidden &&
+         finding.figure != kViolations;
 }
 
 std::string masked(std::string_view line) {
   constexpr std::size_t kMostRead = 2'000;
-  constexpr std::size_t kMostKept = 120;
-  static const Pattern blanks(R"([\x00-\x20\x7f]+)");
   static const Pattern folders(R"((?:/[^\s/"':]+)+/)");
   static const Pattern ids(R"(\b[[:xdigit:]]{8,}(?:-[[:xdigit:]]{4,})*\b|[\w+/]{16,}={1,2}(?:\B|$))");
   static const Pattern units(
       R"(# (?:[nuµm]?s|sec|(?:milli|micro|nano)?seconds?|min|minutes?|h|hours?|[kKMGT]?i?B|bytes?)\b)");
   static const Pattern lists(R"(#(?:[-+.,:@/ ]*#)+)");
-  std::string text = printable(blanks.replaced(message_of(line.substr(0, kMostRead)), " "));
+  std::string text = on_one_line(message_of(line.substr(0, kMostRead)));
   text = without_numbers(ids.replaced(folders.replaced(text, ""), "#"));
   text = lists.replaced(units.replaced(text, "#"), "#");
-  text = folded(without_stamp(trimmed(text)));
-  if (text.size() <= kMostKept) return text;
-  std::size_t end = kMostKept;
-  while (!starts_character(text[end])) --end;
-  return fmt::format("{}… {:08x}", text.substr(0, end), XXH32(text.data(), text.size(), 0));
+  return with_hash_of_rest(folded(without_stamp(trimmed(text))));
 }
+
+std::string without_data(std::string_view message) {
+  static const Pattern quoted(R"(\B(?:"[^"]*"|'[^']*')\B)");
+  return masked(quoted.replaced(message, "#"));
+}
+
+std::string unmasked(std::string_view text) { return with_hash_of_rest(on_one_line(trimmed(text))); }
 
 std::string_view phrase_of(std::string_view line) {
   constexpr std::size_t kLeast = 4;

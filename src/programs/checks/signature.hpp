@@ -34,6 +34,12 @@ bool names_only_a_symptom(const measure::Finding& finding);
 /// no time stamp, and no words that repeat. A long one ends in a hash of the rest.
 std::string masked(std::string_view line);
 
+/// Masks a message, and also what it quotes: that is data, such as a key that is missing.
+std::string without_data(std::string_view message);
+
+/// Makes a text a printable line, and masks nothing. A long one ends in a hash of the rest.
+std::string unmasked(std::string_view text);
+
 /// The longest run of plain words in a line, which tells it from other kinds of line. Empty if it has fewer
 /// than four letters.
 std::string_view phrase_of(std::string_view line);

@@ -37,6 +37,8 @@ bool Excuse::explains(measure::Symptom symptom) const {
       return symptom == order;
     case Cause::failure:
       return is_among({lack, order, refusal, silence});
+    case Cause::deadlock:
+      return is_among({lack, order, belief, refusal, silence});
     case Cause::no_quorum:
       return is_among({not_ready, refusal});
     case Cause::death:

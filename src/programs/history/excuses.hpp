@@ -25,6 +25,7 @@ struct Excuse {
     death,      ///< a node is down for good
     no_quorum,  ///< in the end, half of the nodes are outsiders or down for good
     failure,    ///< a failure has taken a node out of the cluster. Only the judge makes these
+    deadlock,   ///< A node is blocked. This only finds the symptoms of a deadlock, and excuses nothing.
   };
 
   Cause cause;

@@ -239,6 +239,16 @@ struct LogLine {
   bool is_about_reads = false;  ///< the node had got nothing but reads of clients when it wrote this
 };
 
+/// A line that may belong to a trace, as its thread wrote it. Its text is valid only while the record is
+/// told.
+struct Printed {
+  Tick at;
+  NodeId node;
+  std::string_view text;
+  int thread = 0;           ///< It is 0 if the writer is not known.
+  bool is_relayed = false;  ///< A wrapper may print a copy of the line.
+};
+
 /// What a transport saw that may explain a failure of a node.
 struct Hint {
   enum class About : std::uint8_t { versions, answers };
@@ -290,9 +300,10 @@ struct Step {
 };
 
 /// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
-using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
-                            LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
-                            measure::Usage, Calm, FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction>;
+using Record =
+    std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message, LogLine,
+                 Hint, PhaseChange, Step, measure::Finding, Statement, Assertion, measure::Usage, Calm,
+                 FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction, Printed>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const Record& record, Phase phase) {

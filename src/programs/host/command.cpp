@@ -48,13 +48,33 @@ void set_variable(std::vector<std::string>& environment, const std::string& assi
   environment.push_back(assignment);
 }
 
+std::string_view variable_in(const std::vector<std::string>& environment, const std::string& name) {
+  const auto own = std::ranges::find_if(
+      environment, [&](const std::string& each) { return each.starts_with(name + '='); });
+  return own == environment.end() ? "" : std::string_view(*own).substr(name.size() + 1);
+}
+
 /// Puts options before and after those that a sanitizer has in this variable. Later ones win.
 void add_options(std::vector<std::string>& environment, const std::string& name, std::string_view before,
                  std::string_view after) {
-  const auto own = std::ranges::find_if(
-      environment, [&](const std::string& each) { return each.starts_with(name + '='); });
-  const std::string options = own == environment.end() ? "" : own->substr(name.size() + 1);
+  const std::string options(variable_in(environment, name));
   set_variable(environment, (name + '=').append(before).append(options).append(after));
+}
+
+/// Hearsay would not see a report that a detector writes to a file.
+void keep_reports_in_log(std::vector<std::string>& environment) {
+  for (const std::string name :
+       {"ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "GORACE"})
+    if (variable_in(environment, name).find("log_path") != std::string_view::npos)
+      add_options(environment, name, "", " log_path=stderr");
+}
+
+/// Only a backtrace names the function of a panic. The second variable keeps ordinary errors cheap.
+void ask_rust_for_backtraces(std::vector<std::string>& environment) {
+  if (!variable_in(environment, "RUST_BACKTRACE").empty()) return;
+  set_variable(environment, "RUST_BACKTRACE=1");
+  if (variable_in(environment, "RUST_LIB_BACKTRACE").empty())
+    set_variable(environment, "RUST_LIB_BACKTRACE=0");
 }
 
 /// Where a shell would find the program. Empty if that is not clear.
@@ -97,6 +117,8 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
   // The check for leaks attaches to each thread, and would wait for ever for one in a trapped call.
   add_options(shell.environment, "LSAN_OPTIONS", "", ":detect_leaks=0");
   add_options(shell.environment, "UBSAN_OPTIONS", "print_stacktrace=1:", "");
+  keep_reports_in_log(shell.environment);
+  ask_rust_for_backtraces(shell.environment);
   const std::optional<std::vector<std::string>> words = plain_words(command.line);
   if (!words || is_assignment(words->front())) return {shell};
   const std::string path = find_program(words->front(), shell.environment);

@@ -65,17 +65,31 @@ void Supervisor::forget(const Thread& thread) {
   std::erase_if(machine_.threads, [&](const auto& each) { return each.get() == &thread; });
 }
 
-void Supervisor::note_crash(const Process& process) {
-  if (const int status = machine_.is_client ? 0 : wait_status_of(process.id()); status != 0)
-    machine_.failures.insert(status);
+/// A script may run thousands of tools that fail. So of many ends, only those with a new status are kept.
+void Supervisor::note_end(Process& process) {
+  constexpr std::size_t kMany = 32;
+  if (machine_.is_client || !process.has_ended() || std::exchange(process.is_end_noted, true)) return;
+  const auto parent = std::ranges::find(machine_.processes, process.parent(), &Process::id);
+  const bool has_parent = parent != machine_.processes.end();
+  if (has_parent) (*parent)->output.add_child(process.output, machine_.now);
+  Ending ending = Ending::of_wait(wait_status_of(process.id()));
+  const auto is_same = [&](const Ending& other) { return other.words == ending.words; };
+  if (has_parent && (ending.has_status(0) ||
+                     (machine_.ends.size() >= kMany && std::ranges::any_of(machine_.ends, is_same))))
+    return;
+  if (machine_.traces.begins != nullptr)
+    ending.output = std::make_shared<LastOutput>(process.output.lines(machine_.now, process.last_caller));
+  ending.program = process.exiting;
+  ending.is_deliberate = process.is_deliberate;
+  machine_.ends.push_back(std::move(ending));
 }
 
 void Supervisor::forget_ended() {
   auto& processes = machine_.processes;
   for (std::size_t i = processes.size(); i-- > 0;) {
-    const Process* process = processes[i].get();
+    Process* const process = processes[i].get();
     if (!process->has_ended()) continue;
-    note_crash(*process);
+    note_end(*process);
     machine_.ended.push_back(process->id());
     wake_vforked(*process);
     for (std::size_t each = machine_.threads.size(); each-- > 0;)

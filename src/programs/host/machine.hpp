@@ -14,12 +14,14 @@
 #include <string_view>
 #include <vector>
 
+#include "base/ending.hpp"
 #include "base/random.hpp"
 #include "base/stall.hpp"
 #include "programs/host/descriptor.hpp"
 #include "programs/host/end.hpp"
 #include "programs/host/process.hpp"
 #include "programs/host/thread.hpp"
+#include "programs/host/traces.hpp"
 
 namespace hearsay::host {
 
@@ -74,8 +76,11 @@ struct Machine {
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls
   std::vector<pid_t> ended = {};                      ///< processes
   std::vector<Timer> timers = {};
-  std::set<int> failures =
-      {};  ///< the statuses, other than 0, of the processes that ended since the node was last asked
+
+  /// How processes have ended since the node was last asked. A child that exits with 0 is not among them.
+  std::vector<Ending> ends = {};
+  Traces traces = {};
+
   std::set<std::string> own_sockets =
       {};  ///< the abstract names and the files of the sockets that the node bound
 

@@ -135,6 +135,7 @@ void Node::launch(Tick now) {
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->machine().stalls = setup_.stalls;
+  supervisor_->machine().traces.begins = setup_.begins_trace;
   supervisor_->run(now);
 }
 
@@ -240,12 +241,12 @@ std::optional<Ending> Node::ending() {
   return ending;
 }
 
-std::vector<Ending> Node::take_failures() {
-  std::vector<Ending> all;
-  if (supervisor_)
-    for (const int status : std::exchange(supervisor_->machine().failures, {}))
-      all.push_back(Ending::of_wait(status));
-  return all;
+std::vector<Ending> Node::take_ends() {
+  return supervisor_ ? std::exchange(supervisor_->machine().ends, {}) : std::vector<Ending>();
+}
+
+std::vector<TraceLine> Node::take_trace_lines() {
+  return supervisor_ ? std::exchange(supervisor_->machine().traces.lines, {}) : std::vector<TraceLine>();
 }
 
 void Node::trace() {

@@ -20,6 +20,7 @@
 #include "programs/host/command.hpp"
 #include "programs/host/end.hpp"
 #include "programs/host/errors.hpp"
+#include "programs/host/traces.hpp"
 
 namespace hearsay::host {
 
@@ -69,6 +70,9 @@ struct Setup {
   std::shared_ptr<const PrivatePaths> private_paths = {};
   std::vector<std::string> absent = {};  ///< in virtual time: the paths that it cannot open
   std::vector<Stall> stalls = {};        ///< in virtual time. Their delays add up
+
+  /// On a network: whether a line may begin a trace. With this, the host notes what each process writes.
+  bool (*begins_trace)(std::string_view line) = nullptr;
 };
 
 class Node {
@@ -101,9 +105,12 @@ class Node {
 
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;
 
-  /// In virtual time: how its processes have failed since the last call. A wrapper may have started the
-  /// program again.
-  std::vector<Ending> take_failures();
+  /// In virtual time: how its processes have ended since the last call, except for children that exit with 0.
+  /// A wrapper may have started the program again.
+  std::vector<Ending> take_ends();
+
+  /// The lines of traces since the last call. See Setup::begins_trace.
+  std::vector<TraceLine> take_trace_lines();
 
   /// In virtual time: from now on, or from its start, a tracer waits for the program to crash. That may
   /// change the order of its threads.
@@ -113,9 +120,9 @@ class Node {
   /// Empty if there is none.
   std::vector<Frame> take_stack(bool hangs);
 
-  /// In virtual time: returns the stacks of all threads or goroutines of the resting program, as lines of
-  /// text. The node can then only be killed.
-  std::vector<std::string> dump_stacks(Tick now);
+  /// In virtual time: returns the stacks of all threads or goroutines of the resting program. The node can
+  /// then only be killed.
+  Stacks dump_stacks(Tick now);
 
   /// Kills the program at once, with all its processes. Drops what waits in `standard()`.
   void kill();

@@ -54,6 +54,13 @@ int wait_status_of(pid_t process) {
   return static_cast<int>(std::strtol(text.c_str() + (text.rfind(' ') + 1), nullptr, 10));
 }
 
+/// The file ends with the stack pointer and the program counter.
+std::uint64_t stack_pointer_of(pid_t thread) {
+  std::ifstream file(fmt::format("/proc/{}/syscall", thread));
+  const std::vector<std::string> words(std::istream_iterator<std::string>(file), {});
+  return words.size() < 3 ? 0 : std::strtoull(words[words.size() - 2].c_str(), nullptr, 16);
+}
+
 std::vector<pid_t> children_of(pid_t process) {
   std::vector<pid_t> all;
   std::error_code error;

@@ -39,6 +39,9 @@ Status status_of(pid_t thread);
 /// The status that `wait` will give for a process which has ended, and which nobody has waited for yet.
 int wait_status_of(pid_t process);
 
+/// The stack pointer of a thread that is stopped, or whose call is trapped.
+std::uint64_t stack_pointer_of(pid_t thread);
+
 /// The children of a process, except those whose end it has already waited for.
 std::vector<pid_t> children_of(pid_t process);
 

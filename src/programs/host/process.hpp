@@ -10,6 +10,7 @@
 #include "base/random.hpp"
 #include "programs/host/descriptor.hpp"
 #include "programs/host/files.hpp"
+#include "programs/host/recent_output.hpp"
 #include "programs/host/virtual_clock.hpp"
 
 namespace hearsay::host {
@@ -87,6 +88,13 @@ class Process {
   bool keeps_place_for_epoll = false;
   bool is_go = false;         ///< it runs a program in Go. See go_runtime.hpp
   bool needs_sysmon = false;  ///< Go's monitor thread must not oversleep
+
+  // The evidence for its end.
+  RecentOutput output;
+  pid_t last_caller = 0;       ///< The thread whose call was handled last.
+  std::string exiting;         ///< The path of its program, once it exits with 1.
+  bool is_deliberate = false;  ///< The program has asked its runtime for that exit.
+  bool is_end_noted = false;
 
  private:
   void open_memory();

@@ -1,6 +1,7 @@
 // The stacks of all threads of a program that no longer answers.
 
 #include <fmt/format.h>
+#include <pthread.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -32,27 +33,39 @@ bool stop(const Supervisor& supervisor, const Thread& thread) {
   return false;
 }
 
+/// The thread that holds the mutex of glibc for which a thread waits. For another wait, this is any number.
+pid_t holder_of_mutex(const Thread& thread) {
+  return thread.wait.futex == 0 ? 0 : thread.process->at<pthread_mutex_t>(thread.wait.futex).__data.__owner;
+}
+
 /// A thread of our own traces them. The kernel detaches when it ends.
-std::vector<std::string> traced_stacks(const Supervisor& supervisor, pid_t process) {
-  std::vector<std::string> lines;
+Stacks traced_stacks(const Supervisor& supervisor, pid_t process) {
+  Stacks stacks;
+  std::vector<const Thread*> stopped;
   std::thread([&] {
-    int count = 0;
     for (const auto& thread : supervisor.machine().threads) {
       if (thread->process->id() != process || !stop(supervisor, *thread)) continue;
-      lines.push_back(fmt::format("thread {} ({}):", ++count, status_of(thread->id).name));
+      stopped.push_back(thread.get());
+      stacks.threads.push_back(
+          {frames_of(thread->id, backtrace_of(thread->id)), thread->wait.until == kForever});
+      stacks.lines.push_back(fmt::format("thread {} ({}):", stopped.size(), status_of(thread->id).name));
       int depth = 0;
-      for (const Frame& frame : frames_of(thread->id, backtrace_of(thread->id)))
-        lines.push_back(fmt::format("  #{} {}", depth++, frame.text()));
-      lines.emplace_back();
+      for (const Frame& frame : stacks.threads.back().frames)
+        stacks.lines.push_back(fmt::format("  #{} {}", depth++, frame.text()));
+      stacks.lines.emplace_back();
     }
+    for (std::size_t i = 0; i < stopped.size(); ++i)
+      if (const auto holder = std::ranges::find(stopped, holder_of_mutex(*stopped[i]), &Thread::id);
+          holder != stopped.end())
+        stacks.threads[i].waits_for = static_cast<std::size_t>(holder - stopped.begin());
   }).join();
-  return lines;
+  return stacks;
 }
 
 }  // namespace
 
 /// The runtimes of Go and Java print better stacks than a tracer sees, if they get a signal.
-std::vector<std::string> Node::dump_stacks(Tick now) {
+Stacks Node::dump_stacks(Tick now) {
   constexpr int kMostRuns = 1'000;
   if (!supervisor_) return {};
   Machine& machine = supervisor_->machine();
@@ -62,12 +75,13 @@ std::vector<std::string> Node::dump_stacks(Tick now) {
   if (!is_go && !program_of(process).ends_with("/java")) return traced_stacks(*supervisor_, process);
 
   machine.stalls.clear();
+  machine.traces.begins = [](std::string_view) { return true; };  // So no wrapper can change the stacks.
   ::kill(process, is_go ? SIGABRT : SIGQUIT);
   machine.signalled();
   for (int runs = 0; runs < kMostRuns && next() <= now + kSecond; ++runs) run(std::max(now, next()));
-  std::vector<std::string> lines;
-  while (std::optional<std::string> line = standard_.take_line()) lines.push_back(*std::move(line));
-  return lines;
+  Stacks stacks;
+  for (TraceLine& line : take_trace_lines()) stacks.lines.push_back(std::move(line.text));
+  return stacks;
 }
 
 }  // namespace hearsay::host

@@ -189,7 +189,9 @@ bool Supervisor::loses_turn(const Thread& thread) {
 Nanos Supervisor::stall_before(const TrappedCall& row) const {
   constexpr std::array kOthers = {SYS_read, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_connect};
   constexpr std::uint32_t kHalvings = 12;
-  if (machine_.stalls.empty() || (!row.is_write && std::ranges::count(kOthers, row.number) == 0)) return 0;
+  if (machine_.stalls.empty() || machine_.now < machine_.traces.until ||
+      (!row.is_write && std::ranges::count(kOthers, row.number) == 0))
+    return 0;
   const Key key = machine_.randomness.with("stalls").with(machine_.calls);
   Nanos sum = 0;
   for (std::uint32_t i = 0; i < machine_.stalls.size(); ++i)
@@ -201,12 +203,14 @@ Nanos Supervisor::stall_before(const TrappedCall& row) const {
 void Supervisor::handle(Thread& thread) {
   Call call(machine_, thread);
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
+  thread.process->last_caller = thread.id;
   note_synced_write(machine_);
   note_bound_socket(machine_);
   take_passed_files(machine_);
   signal_owners(machine_);
   if (const Nanos stall = std::exchange(thread.is_late, false) ? 0 : stall_before(row); stall > 0) {
     thread.is_late = true;
+    thread.process->output.add_stall(stall);
     return settle(thread, Answer::wait({.until = call.after(stall)}));
   }
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);

@@ -121,7 +121,7 @@ class Supervisor {
   void begin_program(Thread& thread);
   void await_exit(Thread& thread);
   void forget(const Thread& thread);
-  void note_crash(const Process& process);
+  void note_end(Process& process);
   void forget_ended();
   void wake_vforked(const Process& child);
   void notice_signals();

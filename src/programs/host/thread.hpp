@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "programs/host/traces.hpp"
 #include "programs/host/virtual_clock.hpp"
 
 namespace hearsay::host {
@@ -80,6 +81,7 @@ struct Thread {
   bool is_set_aside = false;      ///< see debugger.cpp
   bool is_sysmon = false;         ///< it is Go's monitor thread
   bool asks_for_sender = false;   ///< see calls/identity.cpp
+  Printing printing = {};
 };
 
 }  // namespace hearsay::host

@@ -6,9 +6,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <cstdlib>
-#include <fstream>
-#include <iterator>
 #include <utility>
 
 #include "programs/host/go_runtime.hpp"
@@ -18,13 +15,6 @@ namespace hearsay::host {
 namespace {
 
 constexpr useconds_t kPause = 200;
-
-/// Of a thread that is stopped. The file ends with that and the program counter.
-std::uint64_t stack_pointer_of(pid_t thread) {
-  std::ifstream file("/proc/" + std::to_string(thread) + "/syscall");
-  const std::vector<std::string> words(std::istream_iterator<std::string>(file), {});
-  return words.size() < 3 ? 0 : std::strtoull(words[words.size() - 2].c_str(), nullptr, 16);
-}
 
 /// Whether a thread has not yet left the place where it got a signal: it is there, or in the handler. A deep
 /// stack lacks its outer frames.

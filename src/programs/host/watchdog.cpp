@@ -175,7 +175,7 @@ void Supervisor::bear_silence() {
   for (const auto& thread : machine_.threads) {
     if (thread->state != Thread::State::running) continue;
     const Status status = status_of(thread->id);
-    if (status.has_ended()) note_crash(*thread->process);
+    if (status.has_ended()) note_end(*thread->process);
     if (status.has_ended()) return forget(*thread);
     (status.state == 'S' ? asleep : awake) = thread.get();
   }

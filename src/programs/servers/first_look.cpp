@@ -45,7 +45,7 @@ class Look final : Cluster::Listener {
     pass(100 * kMillisecond);
     const std::vector<std::string_view> lines(seen_.log.begin(), seen_.log.end());
     const std::optional<checks::CrashReport> trace =
-        ending_ ? checks::crash_report_in(lines, *ending_) : std::nullopt;
+        ending_ ? checks::crash_report_of(*ending_, lines) : std::nullopt;
     seen_.ends_unasked = ending_ && !ending_->could_not_start() && !(trace && trace->is_panic);
     cluster_.send(0, line_of("c1", name_of(0), init));
     pass(5 * kSecond);

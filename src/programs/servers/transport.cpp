@@ -84,9 +84,13 @@ class Packets final : public Transport {
     return {};
   }
 
-  bool is_mute(NodeId node) const override {
+  std::optional<Muteness> muteness(NodeId node) const override {
     const Tick lately = cluster_.now() - 30 * kSecond;
-    return client_.is_mute(node) || (spoke_[node] < lately && std::ranges::max(spoke_) >= lately);
+    const bool ignores_input = client_.is_mute(node) || cluster_.stack(node).has_unread_input();
+    if (client_.is_mute(node) ||
+        (spoke_[node] < lately && (ignores_input || std::ranges::max(spoke_) >= lately)))
+      return Muteness{spoke_[node] - cluster_.began(), ignores_input};
+    return {};
   }
 
   void conclude(measure::Programs& found) const override {

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/batch.hpp"
@@ -79,15 +80,22 @@ struct Finding {
   std::optional<Ending> ending = {};  ///< of the process that crashed or hung
 
   // The parts of its signature: see programs/checks/signature.hpp.
-  std::string mark = {};                      ///< what tells it from other bugs of its kind
-  std::optional<std::string> old_mark = {};   ///< that of release 0.5, if it may be another one
-  std::optional<std::string> frame = {};      ///< of an ending; empty: the mark names the place
-  std::set<std::string> old_signatures = {};  ///< those of release 0.5 of the findings that are a part of it
-  std::optional<bool> needs_a_fault = {};     ///< of a symptom
+  std::string mark = {};                     ///< what tells it from other bugs of its kind
+  std::optional<std::string> old_mark = {};  ///< that of release 0.5, if it may be another one
+
+  /// The function that crashed or is blocked. Empty if the mark already names the place.
+  std::optional<std::string> frame = {};
+
+  /// Other signatures whose entries accept it, since an earlier release named it or its parts so.
+  std::set<std::string> old_signatures = {};
+
+  std::optional<bool> needs_a_fault = {};  ///< of a symptom
 
   // What it causes, or what has caused it.
   std::optional<NodeId> takes_out = {};  ///< the cluster has lost this node by it
-  std::string_view part_of = {};  ///< a figure: it only accompanies a finding of that, on the same node
+
+  /// The figure and the node of the finding that this one only accompanies.
+  std::optional<std::pair<std::string_view, NodeId>> part_of = {};
 
   /// What the finding was before an excuse turned it into a warning.
   struct Excused {

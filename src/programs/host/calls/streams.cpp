@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <climits>
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -72,22 +73,56 @@ Answer on_read(Call& call) {
   return answer;
 }
 
-/// Without a network or a disk, only writes to the descriptors 1 and 2 are trapped.
-Answer on_write(Call& call) {
-  constexpr std::uint64_t kMost = 64 << 20;  // bytes in one call; the program writes the rest again
-  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::output) return wait_to_write(call);
-  Machine& machine = call.machine;
-  if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
+/// Returns nothing if the process has no such memory.
+std::optional<std::string> bytes_to_write(const Call& call, std::uint64_t most) {
   std::string bytes;
   bool fails = false;
   for_each_buffer(call, [&](const Buffer& buffer) {
     const std::size_t before = bytes.size();
-    bytes.resize(before + std::min(buffer.size, kMost - before));
+    bytes.resize(before + std::min(buffer.size, most - before));
     fails = !call.process.read(buffer.address, bytes.data() + before, bytes.size() - before);
     return !fails;
   });
-  if (fails) return Answer::give(-EFAULT);
+  return fails ? std::nullopt : std::optional(std::move(bytes));
+}
+
+void note_output(Call& call, std::string_view bytes, bool is_relayed) {
+  Machine& machine = call.machine;
+  call.process.output.add(call.thread.id, machine.now, bytes);
+  if (!machine.standard.is_full())
+    machine.traces.add(call.thread.id, call.thread.printing, machine.now, bytes, is_relayed);
+}
+
+/// Whether the call writes standard output or error to a wrapper or a file, or has opened them again by their
+/// names. What a user sends to /dev/null is no evidence.
+bool writes_output_elsewhere(Call& call) {
+  const int number = call.integer(0);
+  const std::shared_ptr<File> file = call.file(number);
+  if (!file) return false;
+  if (number != STDOUT_FILENO && number != STDERR_FILENO)
+    return file->is_reopened && file->kind == File::Kind::pollable;
+  std::error_code error;
+  return file->kind != File::Kind::plain ||
+         std::filesystem::read_symlink(path_of_file(call.process.id(), number), error) != "/dev/null";
+}
+
+/// Without a network or a disk, only writes to the descriptors 1 and 2 are trapped.
+Answer on_write(Call& call) {
+  constexpr std::uint64_t kMost = 64 << 20;  // bytes in one call; the program writes the rest again
+  constexpr std::uint64_t kMostRelayed = 1 << 20;
+  Machine& machine = call.machine;
+  const bool notes_output = machine.traces.begins != nullptr;
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || file->kind != File::Kind::output) {
+    if (notes_output && writes_output_elsewhere(call))
+      note_output(call, bytes_to_write(call, kMostRelayed).value_or(""), true);
+    return wait_to_write(call);
+  }
+  if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
+  const std::optional<std::string> written = bytes_to_write(call, kMost);
+  if (!written) return Answer::give(-EFAULT);
+  const std::string& bytes = *written;
+  if (notes_output) note_output(call, bytes, false);
   machine.standard.receive(bytes);
   machine.has_stopped = machine.stops_after && machine.stops_after(bytes);
   return machine.has_stopped ? Answer::wait({}) : Answer::give(static_cast<std::int64_t>(bytes.size()));

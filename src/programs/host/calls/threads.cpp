@@ -1,15 +1,20 @@
 // Calls that start and end threads and programs, or wait for a child.
 
 #include <linux/sched.h>
+#include <sys/ptrace.h>
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <vector>
 
+#include "programs/host/build.hpp"
 #include "programs/host/calls/table.hpp"
 #include "programs/host/filter.hpp"
 #include "programs/host/go_runtime.hpp"
+#include "programs/host/net/stack.hpp"
 #include "programs/host/proc.hpp"
+#include "programs/host/python_runtime.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -31,7 +36,19 @@ Answer on_execve(Call& call) {
 
 Answer on_thread_exit(Call& call) {
   call.now();
+  if (call.number() == SYS_exit_group && call.integer(0) == 1 && !call.machine.is_client) {
+    call.process.exiting = program_of(call.process.id());
+    call.process.is_deliberate = is_in_sys_exit(call.thread, call.process.exiting);
+  }
   return {.kind = call.number() == SYS_exit ? Answer::Kind::exit : Answer::Kind::exit_all};
+}
+
+/// A thread whose call is trapped cannot stop for a tracer, which would then wait for ever. The check for
+/// leaks of the sanitizers is such a tracer. Containers refuse the call in the same way.
+Answer on_ptrace(Call& call) {
+  if (call.machine.network != nullptr)
+    call.machine.network->lacks("ptrace, as the sanitizers' check for leaks needs it");
+  return Answer::give(-EPERM);
 }
 
 /// The child that the call waits for; not positive: any.
@@ -85,6 +102,7 @@ Family thread_calls() {
           {HEARSAY_CALL(exit_group), on_thread_exit, unless_launching},
           {HEARSAY_CALL(wait4), on_wait},
           {HEARSAY_CALL(waitid), on_wait},
+          {HEARSAY_CALL(ptrace), on_ptrace, {0, {PTRACE_ATTACH, PTRACE_SEIZE}}},
           {HEARSAY_CALL(sched_getaffinity), on_sched_getaffinity},
           // A new thread or program makes one of these calls first, so it stops before it does anything.
           {HEARSAY_CALL(first_of_program), on_first_call},

@@ -61,6 +61,12 @@ std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
   return ports;
 }
 
+bool Stack::has_unread_input() const {
+  return std::ranges::any_of(bound_, [](const auto& each) {
+    return each.second->has_waiting() || (each.second->chose_port_ && !each.second->datagrams_.empty());
+  });
+}
+
 void Stack::note_outside(std::string what) {
   if (outside_.size() < kMostOutside && !what.empty()) outside_.insert(std::move(what));
 }

@@ -90,6 +90,9 @@ class Stack {
   /// An address at which a client on this machine reaches the TCP listener of a port; nothing: none listens.
   std::optional<Address> listener_at(std::uint16_t port) const;
 
+  /// Whether a connection or a datagram waits for a program to take it.
+  bool has_unread_input() const;
+
   /// The ports that have a TCP listener, or a UDP socket that was bound to them; ascending.
   std::vector<std::uint16_t> ports(Protocol protocol) const;
 

@@ -1,0 +1,156 @@
+#include "programs/checks/deadlock.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/shown.hpp"
+#include "base/unicode.hpp"
+#include "programs/checks/excusing.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/frames.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/checks/trace.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using scenario::Pattern;
+using Functions = std::set<std::string>;
+
+/// Many programs take all their locks in one function of their own, which would name all deadlocks alike.
+bool only_takes_a_lock(std::string_view function) {
+  static const Pattern wrapper(
+      R"((?:^|[_:.])(?i:[rw]?lock|acquire)(?:_shared|_slow|_contended|_exclusive)?$|[a-z]Lock$|)"
+      R"((?i:mutex|guard|locker)[\w<>]*::|^<?(?:std|core|parking_lot\w*|lock_api)::|^syscall$)");
+  return wrapper.is_in(function);
+}
+
+std::string locking_function_in(std::span<const Frame> stack) {
+  while (only_takes_a_lock(own_frame_in(stack))) stack = callers_of_own_frame(stack);
+  return own_frame_in(stack);
+}
+
+bool waits_for_a_lock(const ThreadStack& thread) {
+  static const Pattern lock(
+      R"(pthread_(?:mutex|rwlock)_(?:rd|wr)?lock|lll_lock_wait|(?:lock|read|write)_contended|lock_(?:shared_|exclusive_)?slow)");
+  return thread.has_no_timeout &&
+         std::ranges::any_of(thread.frames, [](const Frame& frame) { return lock.is_in(frame.function); });
+}
+
+/// Other threads queue up behind a deadlock by chance. So only those in a cycle name it, if there is one.
+Functions locking_threads_of(const std::vector<ThreadStack>& threads) {
+  Functions all;
+  Functions cycle;
+  for (std::size_t first = 0; first < threads.size(); ++first) {
+    if (!waits_for_a_lock(threads[first])) continue;
+    const std::string function = locking_function_in(threads[first].frames);
+    all.insert(function);
+    std::optional<std::size_t> next = threads[first].waits_for;
+    for (std::size_t steps = 0; next && next != first && steps < threads.size(); ++steps)
+      next = waits_for_a_lock(threads[*next]) ? threads[*next].waits_for : std::nullopt;
+    if (next == first) cycle.insert(function);
+  }
+  return cycle.empty() ? all : cycle;
+}
+
+/// Reads the stacks that Go or Java has printed. An empty line ends each, and so does the name of a thread of
+/// Java. Returns the functions of those in which some line matches `waits`.
+Functions printed_threads_in(Lines lines, const Pattern& waits) {
+  Functions functions;
+  while (!lines.empty()) {
+    const auto end = std::find_if(lines.begin() + 1, lines.end(), [](std::string_view line) {
+      return line.empty() || line.starts_with('"');
+    });
+    const Lines stack(lines.begin(), end);
+    lines = {end, lines.end()};
+    if (waits.first_line_in(stack) == stack.size()) continue;
+    for (const std::string_view line : stack)
+      if (const std::string_view own =
+              line.starts_with('\t') ? own_function_of_java(line) : own_function_of_go(line);
+          !own.empty() && !only_takes_a_lock(own)) {
+        functions.emplace(own);
+        break;
+      }
+  }
+  return functions;
+}
+
+/// Java finds a cycle by itself, and prints its threads last.
+Functions printed_threads_of(const SilentNode& silent) {
+  static const Pattern cycle(R"(^Java stack information for the threads listed above)");
+  static const Pattern lock(
+      R"(^sync\.\(\*(?:RW)?Mutex\)\.R?Lock\(|^\t- waiting to lock |^\tat java\.util\.concurrent\.locks\.\S+\.lock\()");
+  static const Pattern channel(R"(^goroutine .*\[chan send)");
+  const std::vector<std::string_view> all(silent.stacks.lines.begin(), silent.stacks.lines.end());
+  const std::size_t first = cycle.first_line_in(all);
+  const Functions locking = printed_threads_in(Lines(all).subspan(first < all.size() ? first : 0), lock);
+  return locking.empty() && silent.ignores_input ? printed_threads_in(all, channel) : locking;
+}
+
+/// Releases before 0.7 named a deadlock by its symptoms. Whether those needed a fault is not tested any more.
+std::string entry_for_symptom(measure::Finding symptom, const scenario::Search& search) {
+  std::string entry = entry_for(symptom, search);
+  if (!entry.empty() || !symptom.needs_a_fault) return entry;
+  symptom.needs_a_fault = !*symptom.needs_a_fault;
+  return entry_for(symptom, search);
+}
+
+measure::Finding finding_of_deadlock(const SilentNode& silent, const std::string& functions) {
+  return {.text = fmt::format("node {} is blocked in {}, and has sent nothing since {}", silent.node,
+                              functions, shown_time(silent.since)),
+          .flaw = kDeadlock,
+          .node = silent.node,
+          .at = silent.since,
+          .scope = {{measure::Symptom::crash}},
+          .frame = functions};
+}
+
+}  // namespace
+
+/// A program with one thread is blocked wherever it waits, if it leaves its input unread.
+std::string blocked_in(const SilentNode& silent) {
+  constexpr std::size_t kMostFunctions = 4;
+  const std::vector<ThreadStack>& threads = silent.stacks.threads;
+  Functions functions = threads.empty() ? printed_threads_of(silent) : locking_threads_of(threads);
+  if (functions.empty() && threads.size() == 1 && threads.front().has_no_timeout && silent.ignores_input)
+    functions = {own_frame_in(threads.front().frames)};
+  functions.erase("");
+  while (functions.size() > kMostFunctions) functions.erase(std::prev(functions.end()));
+  return printable(fmt::format("{}", fmt::join(functions, " and ")));
+}
+
+void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,
+                    measure::Programs& found) {
+  std::vector<history::Excuse> blocked;
+  std::vector<measure::Finding> deadlocks;
+  for (const SilentNode& each : silent)
+    if (const std::string functions = blocked_in(each); !functions.empty()) {
+      blocked.push_back({history::Excuse::Cause::deadlock, {}, each.node, "", each.started});
+      deadlocks.push_back(finding_of_deadlock(each, functions));
+    }
+  if (blocked.empty()) return;
+
+  std::set<std::string_view> failing;
+  for (const Ruling& ruling : judge(scenario, found.findings).all)
+    if (ruling.standing <= Standing::follows) failing.insert(ruling.figure->name);
+  std::map<std::size_t, std::set<std::string>> entries;  // For each deadlock, those that accept its symptoms.
+  for (measure::Finding& symptom : found.findings) {
+    if (!failing.contains(symptom.figure) || symptom.ending) continue;
+    for (const history::Excuse* cause : excuses_for(symptom, blocked)) {
+      symptom.part_of = {kCrashes, cause->node.value()};
+      entries[static_cast<std::size_t>(cause - blocked.data())].insert(
+          entry_for_symptom(symptom, scenario.search));
+    }
+  }
+  for (auto& [place, own] : entries) {
+    if (!own.contains("")) deadlocks[place].old_signatures = std::move(own);
+    found.add(kCrashes, std::move(deadlocks[place]));
+  }
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,44 @@
+#pragma once
+
+// Reads the traces that Go, Rust, Java, Python, Node.js and Ruby print for a panic or an exception.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hearsay::checks {
+
+using Lines = std::span<const std::string_view>;
+
+struct Trace {
+  std::size_t first_line;
+  std::string reason;  ///< It is masked: "panic: close of closed channel".
+  std::string frame;   ///< The first frame of the program itself. Empty if the trace has none.
+
+  /// The runtime exits with this status if the trace ends the program.
+  int status;
+
+  /// The program has printed the trace itself, or the runtime always goes on after such a trace.
+  bool is_caught = false;
+
+  /// The frame that release 0.6 took from this trace. Nothing if it did not see the trace.
+  std::optional<std::string> old_frame = frame;
+};
+
+/// The trace of each runtime that is most likely to have ended the program. The lines have no prefix.
+std::vector<Trace> plain_traces_in(Lines lines);
+
+/// The traces that may have ended the program. The lines may have a prefix, and other lines may be between.
+std::vector<Trace> uncaught_traces_in(Lines lines);
+
+/// Whether a line may be the first of a panic, or of an exception that ends only a thread or a request.
+bool begins_panic(std::string_view line);
+
+/// All such traces in the lines of a program that has gone on.
+std::vector<Trace> survived_traces_in(Lines lines);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,246 @@
+// The files in crashes/ and reports/ are what small programs have really printed.
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "programs/checks/crash_report.hpp"
+#include "programs/checks/crashes.hpp"
+#include "programs/checks/signature.hpp"
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+using Output = std::vector<std::string>;
+
+constexpr int kStatus = 1 << 8;  // `wait` gives an exit status as a multiple of this.
+
+Output printed(const std::string& name) {
+  std::ifstream file(std::string(HEARSAY_SOURCE_DIR) + "/tests/checks/" + name + ".txt");
+  Output lines;
+  for (std::string line; std::getline(file, line);) lines.push_back(line);
+  EXPECT_FALSE(lines.empty()) << name;
+  return lines;
+}
+
+/// The output as it is, behind two kinds of prefix, and among the lines of another thread. Rust prints its
+/// message in the same write as its heading, so no line comes between those.
+std::vector<Output> forms_of(const Output& plain) {
+  std::vector<Output> forms = {plain, {}, {}, {"INFO a peer has joined"}};
+  for (std::size_t i = 0; i < plain.size(); ++i) {
+    forms[1].push_back("gossip_1  |" + (plain[i].empty() ? "" : ' ' + plain[i]));
+    forms[2].push_back(fmt::format("[12:00:{:02}.{:3}] n1: {}", i, 7 * i, plain[i]));
+    forms[3].push_back(plain[i]);
+    if (i % 4 == 3) forms[3].push_back(fmt::format("INFO: sent {} bytes", i));
+  }
+  return forms;
+}
+
+measure::Finding crash_after(const Output& lines, Ending ending) {
+  Written run(written_server());
+  run.add(history::LogLine{0, 1, "an old ValueError"});
+  for (const std::string& line : lines) run.add(history::LogLine{9 * kSecond, 1, line});
+  run.add(history::NodeChange{
+      .at = 9 * kSecond, .node = 1, .what = history::NodeChange::What::crashed, .ending = std::move(ending)});
+  return mistakes_in(run.end()).at(0);
+}
+measure::Finding crash_after(const Output& lines, int status) {
+  return crash_after(lines, Ending::of_wait(status));
+}
+
+bool is_panic_after(const Output& lines, const Ending& ending) {
+  const auto report = crash_report_of(ending, std::vector<std::string_view>(lines.begin(), lines.end()));
+  return report && report->is_panic;
+}
+
+/// The signatures of a figure in a run whose node prints these lines, and goes on.
+std::vector<std::string> signatures_after(const Output& lines, std::string_view figure) {
+  Written run;
+  for (const std::string& line : lines) run.add(history::LogLine{kSecond, 0, line});
+  std::vector<std::string> signatures;
+  for (const measure::Finding& finding : run.end().findings)
+    if (finding.figure == figure) signatures.push_back(signature_of(finding));
+  return signatures;
+}
+
+const std::string kUnwrap = "panic: called `Option::unwrap()` on a `None` value in ";
+const std::string kIndex =
+    "java.lang.IndexOutOfBoundsException: Index # out of bounds for length # in Ring.merge";
+const std::string kNil =
+    "panic: runtime error: invalid memory address or nil pointer dereference in main.(*Ring).merge";
+
+TEST(Traces, NameACrashByItsKindAndTheFirstFrameOfTheProgram) {
+  for (const auto& [name, status, mark] : std::vector<std::tuple<std::string, int, std::string>>{
+           {"go-nil", 2, kNil},
+           {"go-library", 2, "panic: sync: negative WaitGroup counter in main.(*Ring).leave"},
+           {"go-closure", 2,
+            "panic: runtime error: index out of range [#] with length # in main.(*Ring).pick.func1"},
+           {"go-deadlock", 2, "fatal error: all goroutines are asleep - deadlock! in main.main"},
+           {"rust-debug", 101, kUnwrap + "ring::owner_of"},
+           {"rust-backtrace", 101, kUnwrap + "main::swim::pick at swim/mod.rs"},
+           {"rust-unwrap", 101, kUnwrap + "swim/mod.rs:1"},
+           {"rust-thread", 101, kUnwrap + "swim/mod.rs:1"},
+           {"java-index", 1, kIndex},
+           {"java-cause", 1, kIndex},
+           {"python-key", 1, "KeyError: # in ring.py:merge"},
+           {"python-group", 1, "KeyError: # in ring.py:merge"},
+           {"python-chained", 1,
+            "json.decoder.JSONDecodeError: Expecting property name enclosed in double quotes: line # column "
+            "# (char #) in ring.py:parse"},
+           {"node-type", 1, "TypeError: Cannot read properties of undefined (reading #) in merge"},
+           {"node-promise", 1, "SyntaxError: Expected property name or # in JSON at position # in gossip"},
+           {"ruby-key", 1, "KeyError: key not found: :leader in ring.rb:fetch"}})
+    for (const Output& lines : forms_of(printed("crashes/" + name))) {
+      SCOPED_TRACE(fmt::format("{}", fmt::join(lines, "\n")));
+      EXPECT_EQ(signature_of(crash_after(lines, status * kStatus)), "crash: " + mark);
+      EXPECT_TRUE(is_panic_after(lines, Ending::of_wait(status * kStatus)));
+      EXPECT_FALSE(is_panic_after(lines, Ending::of_wait(3 * kStatus)));
+    }
+}
+
+TEST(Traces, OfCAndCppNameAnAbort) {
+  EXPECT_EQ(signature_of(crash_after(printed("crashes/c-assertion"), SIGABRT)),
+            "crash: ring.c:#: merge_state: Assertion `epoch > #' failed.");
+  for (const Output& lines : forms_of(printed("crashes/cpp-exception")))
+    EXPECT_EQ(
+        signature_of(crash_after(lines, SIGABRT)),
+        "crash: std::out_of_range: vector::_M_range_check: __n (which is #) >= this->size() (which is #)");
+}
+
+TEST(Traces, ThatWereCaughtAreNoPanic) {
+  for (const auto& [name, status] : std::vector<std::pair<std::string, int>>{{"go-caught", 2},
+                                                                             {"go-handler", 2},
+                                                                             {"rust-caught", 1},
+                                                                             {"java-caught", 1},
+                                                                             {"python-caught", 1},
+                                                                             {"python-thread", 1},
+                                                                             {"node-caught", 1},
+                                                                             {"ruby-caught", 1}})
+    for (const Output& lines : forms_of(printed("crashes/" + name))) {
+      EXPECT_FALSE(is_panic_after(lines, Ending::of_wait(status * kStatus))) << name;
+      EXPECT_THAT(signatures_after(lines, kReports), IsEmpty()) << name;
+      EXPECT_THAT(signatures_after(lines, kCrashes), IsEmpty()) << name;
+    }
+}
+
+TEST(Traces, InASharedLogAreNotThoseOfATool) {
+  Ending ending = Ending::of_wait(kStatus);
+  ending.program = "/usr/bin/grep";
+  EXPECT_FALSE(is_panic_after(printed("crashes/python-key"), ending));
+  ending.program = "/usr/bin/python3.11";
+  EXPECT_TRUE(is_panic_after(printed("crashes/python-key"), ending));
+}
+
+TEST(Traces, OfAPanicThatTheProgramSurvivesWarn) {
+  for (const auto& [name, mark] : std::vector<std::pair<std::string, std::string>>{
+           {"go-handler", kNil},
+           {"go-caught", kNil},
+           {"rust-caught", kUnwrap + "ring::owner_of"},
+           {"java-thread", kIndex},
+           {"python-thread", "KeyError: # in ring.py:merge"},
+           {"ruby-thread", "KeyError: key not found: :leader in ring.rb:fetch"}})
+    for (const Output& lines : forms_of(printed("crashes/" + name)))
+      EXPECT_THAT(signatures_after(lines, "panics"), ElementsAre("survived-panic: " + mark))
+          << fmt::format("{}", fmt::join(lines, "\n"));
+  for (const std::string name : {"java-caught", "python-caught", "node-caught", "ruby-caught"})
+    EXPECT_THAT(signatures_after(printed("crashes/" + name), "panics"), IsEmpty()) << name;
+}
+
+TEST(Traces, OfDetectorsFailInEachStyle) {
+  const std::string overflow = "undefined-behaviour: signed integer overflow in tick";
+  for (const auto& [name, signature] : std::vector<std::pair<std::string, std::string>>{
+           {"go-race", "data-race: main.count and main.report"},
+           {"tsan", "data-race: count and report"},
+           {"tsan-format", "data-race: report"},
+           {"asan", "memory-error: heap-use-after-free in merge"},
+           {"asan-options", "memory-error: heap-use-after-free in merge"},
+           {"ubsan", overflow},
+           {"ubsan-vs-style", overflow}})
+    for (const Output& lines : forms_of(printed("reports/" + name)))
+      EXPECT_THAT(signatures_after(lines, kReports), ElementsAre(signature))
+          << fmt::format("{}", fmt::join(lines, "\n"));
+  EXPECT_THAT(signatures_after(printed("reports/asan-remark"), kReports), IsEmpty());
+  EXPECT_THAT(
+      signatures_after({"12:00:01: runtime error: index out of range",
+                        "2026-01-01T12:00:01: runtime error: none", "ring.go:12:3: runtime error: none"},
+                       kReports),
+      IsEmpty());
+}
+
+TEST(Traces, NameACrashOnlyIfTheyAnnounceItsEnd) {
+  const std::string segfault = "crash: was ended by signal 11 (Segmentation fault)";
+  EXPECT_EQ(signature_of(crash_after({"Error sending to a peer"}, SIGSEGV)), segfault);
+  EXPECT_EQ(signature_of(crash_after(printed("crashes/python-key"), SIGSEGV)), segfault);
+  EXPECT_EQ(signature_of(crash_after(
+                {"7:M 01 Jan 2026 00:00:01.123 # === ASSERTION FAILED ===",
+                 "7:M 01 Jan 2026 00:00:01.123 # ==> cluster.c:5120 'myself->numslots == 0' is not true"},
+                SIGSEGV)),
+            "crash: cluster.c:# 'myself->numslots == #' is not true");
+  EXPECT_EQ(signature_of(crash_after({"12:00:01 Unrecoverable error: bad line \"n3 primary\""}, kStatus)),
+            "crash: Unrecoverable error: bad line #");
+}
+
+/// An abort with these functions on its stack, right after the line.
+measure::Finding abort_in(const std::vector<std::string>& functions, const std::string& line) {
+  Ending ending = Ending::of_wait(SIGABRT);
+  ending.output = std::make_shared<LastOutput>(LastOutput{{{line}}, 0});
+  measure::Finding crash = crash_after({line}, ending);
+  crash.ending->stack = {{"abort", "", "/usr/lib/libc.so.6"}};
+  for (const std::string& function : functions) crash.ending->stack.push_back({function, "", "/srv/ring"});
+  name_by_stack(crash);
+  return crash;
+}
+
+TEST(Traces, OfAnAbortInAHelperHaveItsMessageOrItsCaller) {
+  const std::string in = "crash: was ended by signal 6 (Aborted) in ";
+  EXPECT_EQ(signature_of(abort_in({"must", "merge", "main"}, "check failed: 3 peers")),
+            in + "must, called by merge: check failed: # peers");
+  EXPECT_EQ(signature_of(abort_in({"oops", "merge", "main"}, "a peer is back")),
+            in + "oops, called by merge");
+  EXPECT_EQ(signature_of(abort_in({"merge", "tick", "main"}, "error: no ring")),
+            in + "merge: error: no ring");
+  const std::string old = in + "must";
+  EXPECT_EQ(entry_for(abort_in({"must", "merge"}, "check failed"), {.known = {{old, "reported"}}}), old);
+}
+
+TEST(Traces, AreAcceptedByTheEntriesOfEarlierReleases) {
+  for (const auto& [name, status, entry] : std::vector<std::tuple<std::string, int, std::string>>{
+           {"go-closure", 2 * kStatus, "crash: panic: runtime error: index out of range [#] with length #"},
+           {"python-key", kStatus, "crash: KeyError: 'node-c'"},
+           {"python-key", SIGSEGV, "crash: KeyError: 'node-c'"},
+           {"cpp-exception", SIGABRT, "crash: was ended by signal 6 (Aborted)"},
+           {"rust-backtrace", 101 * kStatus, "crash: " + kUnwrap + "swim/mod.rs"},
+           {"rust-thread", 101 * kStatus, "crash: " + kUnwrap + "swim/mod.rs"},
+           {"python-caught", kStatus, "crash: KeyError: # in ring.py:merge"},
+           {"python-group", kStatus, "crash: exited with status 1"}})
+    EXPECT_EQ(entry_for(crash_after(printed("crashes/" + name), status), {.known = {{entry, "reported"}}}),
+              entry);
+  EXPECT_EQ(entry_for(crash_after(printed("crashes/python-key"), kStatus),
+                      {.known = {{"crash: exited with status 1", "another bug"}}}),
+            "");
+}
+
+TEST(Traces, OfAssertionsKeepTheirDigits) {
+  Written run;
+  for (const int level : {0, 13})
+    run.add(history::Assertion{
+        kSecond, 0,
+        fmt::format(R"({{"antithesis_assert": {{"message": "level {} is sorted", "condition": false}}}})",
+                    level)});
+  const std::vector<measure::Finding> found = mistakes_in(run.end());
+  ASSERT_EQ(found.size(), 2U);
+  EXPECT_EQ(signature_of(found[1]), "assertion: level 13 is sorted");
+  const std::string old = "assertion: level # is sorted";
+  EXPECT_EQ(entry_for(found[1], {.known = {{old, "reported"}}}), old);
+}
+
+}  // namespace
+}  // namespace hearsay::checks
