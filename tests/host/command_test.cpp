@@ -24,6 +24,7 @@ TEST(Command, HasTheWordsThatAShellSees) {
             "<a 'b'c>");
   EXPECT_EQ(first_line_of("echo  one\t'$two' \"\" three"), "one $two  three");
   EXPECT_EQ(first_line_of("A=b printenv A"), "b");
+  EXPECT_EQ(first_line_of("exec echo one"), "one");
   EXPECT_EQ(first_line_of("echo $((1 + 1)) # a comment"), "2");
 }
 

@@ -95,6 +95,7 @@ std::string script_of(const std::string& line) {
   if (line.find_first_of(";&|<>()\n") != std::string::npos) return line;
   const std::optional<std::vector<std::string>> words = plain_words(line);
   const std::string first = words ? words->front() : line.substr(0, line.find(' '));
+  if (first == "exec") return line;
   return (first.find_first_of("= ") != std::string::npos && !is_assignment(line) ? "exec " : "exec env ") +
          line;
 }
