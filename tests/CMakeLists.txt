@@ -63,7 +63,8 @@ set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/Pus
          Programs.AreHeldToOlderOnes Operations.TheReportOfACrashOrAHang* MaelstromCommand.FailsANodeThatNeverRetries*
          MaelstromCommand.GivesUpOnNodes* Threads.TrySaysHowToBuild* TryWithServers.AnUnknownServer*
          TryCommand.KeepsAFailureThatItHasTold* ForbiddenLines.AreKeptInAStore* With256MiB.ACostThatDoesNotGrow*
-         With256MiB.AFaultOnMillions* TooLarge.IsToldByOther* UserInput.APathOfAProgram*)
+         With256MiB.AFaultOnMillions* TooLarge.IsToldByOther* UserInput.APathOfAProgram*
+         OneMachine.KeepsSixtyFour* MachinesThatSend.TooManyPackets*)
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
 if(NOT HEARSAY_SANITIZE)
