@@ -76,7 +76,7 @@ struct Ending {
   std::vector<Frame> stack = {};  ///< the innermost frame first; only if the process was traced
 
   std::shared_ptr<LastOutput> output = {};  ///< Null if it is not known which process wrote which line.
-  std::string program = {};                 ///< The path of the program, if it has exited with 1.
+  std::string program = {};                 ///< The path of the program, if it has exited.
   bool is_deliberate = false;               ///< The program has asked its runtime for this exit.
 
   /// The status of the script that has run this process, if the script ended with it.

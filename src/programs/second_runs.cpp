@@ -11,6 +11,7 @@
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "programs/checks/crashes.hpp"
+#include "programs/checks/old_signature.hpp"
 #include "programs/checks/signature.hpp"
 #include "programs/checks/verify.hpp"
 #include "programs/phases.hpp"
@@ -194,7 +195,9 @@ void SecondRuns::verify_causes(std::vector<Finding>& findings) {
 /// Crashes inside a wrapper may turn out to be the same. Only the first of those stays.
 void SecondRuns::add_stacks(std::vector<Finding>& findings) {
   const auto needs_stack = [this](const Finding& each) {
-    return each.lacks_frame() || (each.ending && scenario_.programs.keeps_journal);
+    return each.lacks_frame() || (each.ending && scenario_.programs.keeps_journal) ||
+           std::ranges::any_of(scenario_.search.known,
+                               [&](const auto& entry) { return checks::may_have_had(each, entry.first); });
   };
   Scenario traced = again(scenario_);
   traced.programs.haste = scenario_.programs.haste;

@@ -250,6 +250,7 @@ void World::ask_checker(bool& interrupted) try {
 
 measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_since) {
   const Tick end = history_.has_begun() ? now() : 0;
+  has_waited_ = history_.phase().phase >= Phase::read;
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{.at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
@@ -295,7 +296,7 @@ void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
       scenario_, history_.excuses().all(), [&](auto excuses) { return second_runs.without(excuses); },
       found_);
   if (!checks::mistakes_in(found_).empty()) {
-    if (why_broken_off.empty()) note_silent_nodes();
+    if (why_broken_off.empty() || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
     checks::name_deadlocks(scenario_, silent_, found_);
   }

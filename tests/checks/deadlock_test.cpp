@@ -51,6 +51,9 @@ TEST(Deadlocks, AreNotSeenInAProgramThatWaitsForInput) {
   EXPECT_EQ(blocked_in(silent_with({waiting_in("poll", {"main"})}, false)), "");
   EXPECT_EQ(
       blocked_in(silent_with({waiting_in("poll", {"main"}), waiting_in("pthread_cond_wait", {"work"})})), "");
+  EXPECT_EQ(blocked_in(silent_with(
+                {waiting_in("pthread_mutex_lock", {"work"}, 1), waiting_in("recv", {"work"})}, false)),
+            "");
   EXPECT_EQ(blocked_in(silent_with({waiting_in("recv", {"ask_peer", "main"})})), "ask_peer");
 }
 

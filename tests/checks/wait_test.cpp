@@ -41,8 +41,8 @@ std::uint64_t for_ever(Duration) { return 5; }
 
 Haste patient(bool has_seen_it = false) {
   return {.ends_at_failure = true, .patience = 80'000, .recall = [has_seen_it](const Lesson& lesson) {
-            return has_seen_it && lesson.of == Lesson::Of::failure ? std::optional(20 * kSecond)
-                                                                   : std::nullopt;
+            return has_seen_it && lesson.of != Lesson::Of::slowness ? std::optional(20 * kSecond)
+                                                                    : std::nullopt;
           }};
 }
 

@@ -47,6 +47,10 @@ TEST_F(Endings, AnUncaughtExceptionHasOneSignatureBehindAnyWrapper) {
     EXPECT_THAT(crashes_in(lone("raises" + wrapper)), ElementsAre(kCrash)) << wrapper;
 }
 
+TEST_F(Endings, AnExceptionOfAThreadIsACrashIfThatThreadEndsTheProgram) {
+  EXPECT_THAT(crashes_in(lone("has-a-hook")), ElementsAre(kCrash));
+}
+
 TEST_F(Endings, NoStallCutsATrace) {
   const std::string stalls =
       fault("late", "stall", "nodes = 0\nprobability = '20%'\ndelay = '2s'\nfor = '20s'");

@@ -28,6 +28,9 @@ if deed == "raises":
     merge()
 if deed == "loses-a-thread":
     threading.Thread(target=merge).start()
+if deed == "has-a-hook":
+    threading.excepthook = lambda about: (threading.__excepthook__(about), os._exit(1))
+    threading.Thread(target=merge).start()
 if deed in ("gives-up", "runs-a-tool"):
     try:
         merge()

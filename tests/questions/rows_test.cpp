@@ -67,7 +67,7 @@ TEST(DrawnRows, OfAMaelstromProgramAreValidAndHeal) {
   }
 }
 
-TEST(Rows, LeaveOneNodeOfAGroupThatOthersWaitFor) {
+TEST(AllRows, LeaveOneNodeOfAGroupThatOthersWaitFor) {
   for (const auto& [written, brokers] :
        {std::pair("0", std::set<NodeId>{0}), {"4", {4}}, {"[0, 1]", {0, 1}}}) {
     const Subject subject =

@@ -301,7 +301,11 @@ TEST_F(TryServers, ARowThatOnlyWarnsAlsoWaitsForASlowServer) {
 
 std::set<std::string> releases_in(Scenario scenario) {
   std::set<std::string> all;
-  for (const std::string* command : scenario::commands_in(scenario)) all.insert(*command);
+  const auto& groups = scenario.programs.groups;
+  const bool has_only_the_group =
+      !groups.empty() && groups.front().nodes.ranges.at(0).last + 1 == scenario.cluster.nodes;
+  for (const std::string* command : scenario::commands_in(scenario))
+    if (!has_only_the_group || command != &scenario.programs.command) all.insert(*command);
   return all;
 }
 

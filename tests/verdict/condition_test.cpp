@@ -118,7 +118,7 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
        R"("misordered", "disagreements", )"
        R"("violations", "objections", "traffic", "restless", "leaks", "bloat", "duplicates", "stalled", )"
        R"("broken", "breaches", "bystanders", "reports", "orphans", "late_actions", "slow_actions", )"
-       R"("packets", "bytes" or "connections")"},
+       R"("packets", "bytes", "connections" or "panics")"},
       {"recovery <= 5", "x.toml:31:21: " + durations + " after \"recovery <=\""},
       {"recovery.max <= 5s", "x.toml:31:17: " + signs + " after \"recovery\""},
       {"comit_rate >= 1%", R"(x.toml:31:9: unknown metric "comit_rate"; did you mean "commit_rate"?)"},

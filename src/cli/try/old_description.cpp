@@ -62,8 +62,9 @@ std::string with_old_variables(const questions::Subject& old, const questions::S
   const std::vector<std::string>& before = old.file.programs.environment;
   const std::vector<std::string>& now = subject.file.programs.environment;
   const auto name_of = [](const std::string& variable) { return variable.substr(0, variable.find('=')); };
-  // `env` would reach only the first part of a compound command.
-  const bool is_simple = old.command.find_first_of(";&|<>()\n") == std::string::npos;
+  // `env` would reach only the first part of a compound command, and nothing that the shell does itself.
+  const bool is_simple =
+      old.command.find_first_of(";&|<>()$\n") == std::string::npos && !old.command.starts_with("exec ");
   std::string words;
   for (const std::string& variable : now)
     if (std::ranges::count(before, name_of(variable), name_of) == 0)

@@ -68,6 +68,7 @@ bool may_have_printed_exception(const Ending& ending) {
 /// on to exit, as a panic hook of Rust may.
 Report of_trace(const Ending& ending, Lines lines, bool is_of_ending_thread) {
   for (const Trace& trace : uncaught_traces_in(lines)) {
+    if (trace.is_of_a_thread && !is_of_ending_thread) continue;
     const bool is_panic =
         ending.by == Ending::By::status && ending.code != 0 &&
         (trace.status == 1 ? ending.code == 1 && may_have_printed_exception(ending)
@@ -121,18 +122,20 @@ std::optional<CrashReport> crash_report_of(const Ending& ending, Lines log) {
 std::string place_of(const Ending& ending) {
   static const Pattern helper(R"((?i)(?:^|[_:.])(?:die|must|bug|ensure|require|verify|expect)(?:$|[_:])|)"
                               R"(abort|assert|panic|fatal|crash|(?:^|[_:.])(?:check|fail(?:ed|ure)?)$)");
+  // Such a helper always prints its reason. It may also end the program by a write to null.
+  static const Pattern crasher(R"((?i)(?:^|[_:.])(?:die|bug)(?:$|[_:])|abort|assert|panic|fatal|crash)");
   static const Pattern complaint(
       R"((?i)fail|fatal|error|panic|abort|assert|\bbug\b|invalid|unexpected|corrupt)");
   std::string place = own_frame_in(ending.stack);
   if (place.empty() || ending.by != Ending::By::signal) return place;
-  const bool is_helper = helper.is_in(place);
+  const bool is_helper = ending.has_signal(SIGSEGV) ? crasher.is_in(place) : helper.is_in(place);
   if (!is_helper && !(ending.has_signal(SIGABRT) && aborts_by_itself(ending.stack))) return place;
   const std::string_view line = ending.output ? ending.output->last_line() : "";
-  const bool has_message = complaint.is_in(line);
   std::span<const Frame> callers = callers_of_own_frame(ending.stack);
   while (helper.is_in(own_frame_in(callers))) callers = callers_of_own_frame(callers);
-  if (const std::string caller = own_frame_in(callers); !caller.empty() && (is_helper || !has_message))
-    place += ", called by " + caller;
+  if (const std::string caller = own_frame_in(callers); !caller.empty()) place += ", called by " + caller;
+  const bool has_message =
+      complaint.is_in(line) || (!line.empty() && crasher.is_in(own_frame_in(ending.stack)));
   return has_message ? fmt::format("{}: {}", place, without_data(line)) : place;
 }
 

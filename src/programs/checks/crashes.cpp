@@ -157,8 +157,8 @@ measure::Finding finding_of_end(const history::History& history, std::string_vie
 
 void name_by_stack(measure::Finding& crash) {
   const Ending& ending = crash.ending.value();
-  if (crash.frame) return;
   add_old_frame(crash, own_frame_in(ending.stack));
+  if (crash.frame) return;
   if (std::string place = place_of(ending); !place.empty()) crash.frame = std::move(place);
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 
@@ -13,6 +14,7 @@
 #include "programs/checks/frames.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
 #include "programs/checks/trace.hpp"
 #include "scenario/pattern.hpp"
 
@@ -43,7 +45,9 @@ bool waits_for_a_lock(const ThreadStack& thread) {
 }
 
 /// Other threads queue up behind a deadlock by chance. So only those in a cycle name it, if there is one.
-Functions locking_threads_of(const std::vector<ThreadStack>& threads) {
+/// Idle workers may wait for a lock, too. So without a cycle, the node must also leave its input unread.
+Functions locking_threads_of(const SilentNode& silent) {
+  const std::vector<ThreadStack>& threads = silent.stacks.threads;
   Functions all;
   Functions cycle;
   for (std::size_t first = 0; first < threads.size(); ++first) {
@@ -55,12 +59,13 @@ Functions locking_threads_of(const std::vector<ThreadStack>& threads) {
       next = waits_for_a_lock(threads[*next]) ? threads[*next].waits_for : std::nullopt;
     if (next == first) cycle.insert(function);
   }
-  return cycle.empty() ? all : cycle;
+  return cycle.empty() && silent.ignores_input ? all : cycle;
 }
 
 /// Reads the stacks that Go or Java has printed. An empty line ends each, and so does the name of a thread of
-/// Java. Returns the functions of those in which some line matches `waits`.
-Functions printed_threads_in(Lines lines, const Pattern& waits) {
+/// Java. Returns the functions of those in which some line matches `waits`, and that
+/// `is_meant` accepts.
+Functions printed_threads_in(Lines lines, const Pattern& waits, const std::function<bool(Lines)>& is_meant) {
   Functions functions;
   while (!lines.empty()) {
     const auto end = std::find_if(lines.begin() + 1, lines.end(), [](std::string_view line) {
@@ -68,7 +73,7 @@ Functions printed_threads_in(Lines lines, const Pattern& waits) {
     });
     const Lines stack(lines.begin(), end);
     lines = {end, lines.end()};
-    if (waits.first_line_in(stack) == stack.size()) continue;
+    if (waits.first_line_in(stack) == stack.size() || !is_meant(stack)) continue;
     for (const std::string_view line : stack)
       if (const std::string_view own =
               line.starts_with('\t') ? own_function_of_java(line) : own_function_of_go(line);
@@ -80,16 +85,24 @@ Functions printed_threads_in(Lines lines, const Pattern& waits) {
   return functions;
 }
 
-/// Java finds a cycle by itself, and prints its threads last.
+/// Java finds a cycle by itself, names the threads that hold its locks, and prints those last.
 Functions printed_threads_of(const SilentNode& silent) {
   static const Pattern cycle(R"(^Java stack information for the threads listed above)");
   static const Pattern lock(
       R"(^sync\.\(\*(?:RW)?Mutex\)\.R?Lock\(|^\t- waiting to lock |^\tat java\.util\.concurrent\.locks\.\S+\.lock\()");
   static const Pattern channel(R"(^goroutine .*\[chan send)");
   const std::vector<std::string_view> all(silent.stacks.lines.begin(), silent.stacks.lines.end());
-  const std::size_t first = cycle.first_line_in(all);
-  const Functions locking = printed_threads_in(Lines(all).subspan(first < all.size() ? first : 0), lock);
-  return locking.empty() && silent.ignores_input ? printed_threads_in(all, channel) : locking;
+  static const Pattern holder(R"(^  which is held by (".*"))");
+  if (const std::size_t first = cycle.first_line_in(all); first < all.size())
+    return printed_threads_in(Lines(all).subspan(first), lock, [&](Lines stack) {
+      return std::ranges::any_of(all, [&](std::string_view line) {
+        const std::string_view name = holder.first_in(line);
+        return !name.empty() && stack.front().starts_with(name);
+      });
+    });
+  const auto any = [](Lines) { return true; };
+  const Functions locking = printed_threads_in(all, lock, any);
+  return locking.empty() && silent.ignores_input ? printed_threads_in(all, channel, any) : locking;
 }
 
 /// Releases before 0.7 named a deadlock by its symptoms. Whether those needed a fault is not tested any more.
@@ -100,12 +113,32 @@ std::string entry_for_symptom(measure::Finding symptom, const scenario::Search& 
   return entry_for(symptom, search);
 }
 
+/// More or fewer threads may queue up behind the same deadlock. So an entry accepts it if the functions of
+/// one are among those of the other, and are at least two.
+std::set<std::string> entries_like(const measure::Finding& deadlock, const scenario::Search& search) {
+  static const Pattern function(R"((?:^deadlock in | and )(\S+))");
+  const auto functions_in = [](const std::string& signature) {
+    const std::vector<std::string_view> all = function.all_in(signature);
+    return signature.starts_with("deadlock in ") ? Functions(all.begin(), all.end()) : Functions();
+  };
+  const Functions own = functions_in(signature_of(deadlock));
+  std::set<std::string> entries;
+  for (const auto& [entry, why] : search.known)
+    if (const Functions other = functions_in(entry);
+        std::min(own.size(), other.size()) >= 2 &&
+        (std::ranges::includes(own, other) || std::ranges::includes(other, own)))
+      entries.insert(entry);
+  return entries;
+}
+
 measure::Finding finding_of_deadlock(const SilentNode& silent, const std::string& functions) {
-  return {.text = fmt::format("node {} is blocked in {}, and has sent nothing since {}", silent.node,
-                              functions, shown_time(silent.since)),
+  return {.text = fmt::format("node {} is blocked in {}, and {}", silent.node, functions,
+                              silent.since > 0
+                                  ? "has sent no other node anything since " + shown_time(silent.since)
+                                  : "no longer answers"),
           .flaw = kDeadlock,
           .node = silent.node,
-          .at = silent.since,
+          .at = silent.since > 0 ? silent.since : kNever,
           .scope = {{measure::Symptom::crash}},
           .frame = functions};
 }
@@ -114,9 +147,9 @@ measure::Finding finding_of_deadlock(const SilentNode& silent, const std::string
 
 /// A program with one thread is blocked wherever it waits, if it leaves its input unread.
 std::string blocked_in(const SilentNode& silent) {
-  constexpr std::size_t kMostFunctions = 4;
+  constexpr std::size_t kMostFunctions = 6;
   const std::vector<ThreadStack>& threads = silent.stacks.threads;
-  Functions functions = threads.empty() ? printed_threads_of(silent) : locking_threads_of(threads);
+  Functions functions = threads.empty() ? printed_threads_of(silent) : locking_threads_of(silent);
   if (functions.empty() && threads.size() == 1 && threads.front().has_no_timeout && silent.ignores_input)
     functions = {own_frame_in(threads.front().frames)};
   functions.erase("");
@@ -149,7 +182,11 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
   }
   for (auto& [place, own] : entries) {
     if (!own.contains("")) deadlocks[place].old_signatures = std::move(own);
+    deadlocks[place].old_signatures.merge(entries_like(deadlocks[place], scenario.search));
     found.add(kCrashes, std::move(deadlocks[place]));
+    const auto part = std::ranges::find_if(
+        found.findings, [](const measure::Finding& each) { return each.part_of.has_value(); });
+    std::rotate(part, found.findings.end() - 1, found.findings.end());  // A cause comes before its parts.
   }
 }
 

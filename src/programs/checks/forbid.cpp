@@ -28,7 +28,9 @@ class Forbid final : public Check {
     const auto* line = std::get_if<history::LogLine>(&record);
     if (std::holds_alternative<history::FoundRight>(record) && !history_.excuses().may_end())
       have_logged_.clear();  // the earlier lines may be excused
-    if (line == nullptr || !pattern_.is_in(windows_[line->node].add(pattern_, line->text))) return;
+    if (line == nullptr || is_of_backtrace(*line) ||
+        !pattern_.is_in(windows_[line->node].add(pattern_, line->text)))
+      return;
     constexpr std::size_t kMostMessages = 100;  // of one node
     std::set<std::string>& marks = have_logged_[line->node];
     const std::string mark = masked(line->text);
@@ -45,6 +47,16 @@ class Forbid final : public Check {
   }
 
  private:
+  /// Hearsay asks Rust for backtraces, so their lines are not the program's own.
+  bool is_of_backtrace(const history::LogLine& line) {
+    static const scenario::Pattern goes_on(R"(\s\d+: \S|\sat \S+:\d+|note: Some details are omitted)");
+    if (line.text.ends_with("stack backtrace:")) return in_backtrace_.insert(line.node), true;
+    if (in_backtrace_.contains(line.node) && goes_on.is_in(line.text)) return true;
+    in_backtrace_.erase(line.node);
+    return false;
+  }
+
+  std::set<NodeId> in_backtrace_;
   const history::History& history_;
   measure::Programs& found_;
   scenario::Pattern pattern_;

@@ -137,7 +137,7 @@ std::string entry_for(const Finding& finding, const scenario::Search& search) {
     if (search.known.contains(own)) return own;
   for (const auto& [signature, why] : search.known)
     if ((finding.lacks_frame() && is_named_by(finding, signature)) ||
-        finding.old_signatures.contains(signature))
+        finding.old_signatures.contains(signature) || may_have_had(finding, signature))
       return signature;
   return "";
 }

@@ -40,7 +40,11 @@ std::string signature_in_06(const measure::Finding& crash, const Ending& ending,
   if (may_have_trace(ending))
     for (const Trace& trace : plain_traces_in(lines))
       if (trace.old_frame) return named(trace.reason, trace.old_frame);
-  const std::optional<CrashReport> report = report_without_trace(ending, lines);
+  std::vector<std::string_view> seen(lines.begin(), lines.end());
+  std::erase_if(seen, [](std::string_view line) {
+    return !line.starts_with("terminate") && line.find("terminate called after") != std::string_view::npos;
+  });
+  const std::optional<CrashReport> report = report_without_trace(ending, seen);
   return named(report ? report->reason : ending.words, {});
 }
 
@@ -83,6 +87,12 @@ void add_old_signatures(measure::Finding& crash, Lines log, Lines burst) {
   if (!ending.is_panic || !ending.status_of_script || !plain_traces_in(log).empty()) return;
   const Ending script = Ending::of_wait(W_EXITCODE(*ending.status_of_script, 0));
   crash.old_signatures.insert(signature_in_06(crash, script, log));
+}
+
+bool may_have_had(const measure::Finding& crash, const std::string& signature) {
+  return crash.ending && crash.ending->by == Ending::By::signal && crash.ending->stack.empty() &&
+         std::ranges::any_of(crash.old_signatures,
+                             [&](const std::string& stem) { return signature.starts_with(stem + " in "); });
 }
 
 void add_old_frame(measure::Finding& crash, const std::string& frame) {

@@ -22,6 +22,10 @@ std::string old_mark_of_line(std::string_view line);
 void add_old_signatures(measure::Finding& crash, std::span<const std::string_view> log,
                         std::span<const std::string_view> burst);
 
+/// Whether release 0.6 may have given a crash this signature. Only its stack, which is not known yet, can
+/// tell.
+bool may_have_had(const measure::Finding& crash, const std::string& signature);
+
 /// Completes those names by the innermost frame of the program itself, as release 0.6 did.
 void add_old_frame(measure::Finding& crash, const std::string& frame);
 

@@ -138,8 +138,10 @@ MaybeTrace single_trace_of_python(Lines lines) {
   const Lines rest = lines.subspan(last);
   last += (exception.first_line_in(rest) < rest.size() ? exception : unindented).first_line_in(rest);
   if (last == lines.size() || on_purpose.is_in(lines[last])) return {};
-  return {{first, without_data(lines[last]), own, 1, !begins_at_top_of_python(lines.subspan(first)),
-           last + 1 + kMostAfterIn06 < lines.size() ? std::nullopt : std::optional(own)}};
+  const bool is_of_thread = first + 1 < lines.size() && lines[first + 1].ends_with(", in _bootstrap_inner");
+  return {{first, without_data(lines[last]), own, 1,
+           !is_of_thread && !begins_at_top_of_python(lines.subspan(first)),
+           last + 1 + kMostAfterIn06 < lines.size() ? std::nullopt : std::optional(own), is_of_thread}};
 }
 
 /// A group of exceptions, such as that of a TaskGroup, is named by its first member.
@@ -257,10 +259,11 @@ std::vector<Trace> uncaught_traces_in(Lines lines) {
   });
 }
 
-/// Each line of each log comes here, so this uses no pattern.
+/// Each line of each log comes here, so a pattern sees only few. A counter such as "panics=0" begins nothing.
 bool begins_panic(std::string_view line) {
   const auto has = [line](std::string_view words) { return line.find(words) != std::string_view::npos; };
-  if (has("panic") || has("Panic") || has("PANIC")) return true;
+  static const Pattern word(R"((?i)(?:^|[^_a-z])panic(?:ked)?(?:$|[^_=a-z]))");
+  if ((has("panic") || has("Panic") || has("PANIC")) && word.is_in(line)) return true;
   return has("xception") && (has("Exception in thread ") || has("Task exception was never retrieved") ||
                              has("Exception occurred during processing of request") || has(kThreadOfRuby));
 }

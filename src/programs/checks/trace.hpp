@@ -27,6 +27,9 @@ struct Trace {
 
   /// The frame that release 0.6 took from this trace. Nothing if it did not see the trace.
   std::optional<std::string> old_frame = frame;
+
+  /// The trace ends only its thread, unless that thread then ends the program.
+  bool is_of_a_thread = false;
 };
 
 /// The trace of each runtime that is most likely to have ended the program. The lines have no prefix.

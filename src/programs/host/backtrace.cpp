@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <sys/ptrace.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
@@ -19,7 +20,31 @@
 namespace hearsay::host {
 namespace {
 
+/// Returns the names within a symbol of Rust's scheme v0. Its first name is the crate.
+std::string path_of_rust(std::string_view symbol) {
+  constexpr const char* kDigits = "0123456789";
+  std::string path;
+  for (std::size_t at = 2; at < symbol.size() && symbol[at] != '.';) {
+    const char tag = symbol[at];
+    if (tag < '0' || tag > '9') {
+      // A namespace has one more letter. A hash, a reference, a lifetime and a constant end with '_'.
+      const bool has_number = std::string_view("sBLK").find(tag) != std::string_view::npos;
+      at = tag == 'N' ? at + 2 : (has_number ? std::min(symbol.find('_', at), symbol.size()) : at) + 1;
+      continue;
+    }
+    const std::size_t length = tag == '0' ? 0 : std::strtoul(symbol.data() + at, nullptr, 10);
+    at = tag == '0' ? at + 1 : std::min(symbol.find_first_not_of(kDigits, at), symbol.size());
+    if (symbol.substr(at).starts_with('_')) ++at;
+    if (length > symbol.size() - at) break;
+    if (length > 0) path.append(path.empty() ? "" : "::").append(symbol.substr(at, length));
+    at += length;
+  }
+  return path;
+}
+
 std::string demangled(const char* name) {
+  if (const std::string_view symbol = name; symbol.starts_with("_RN") || symbol.starts_with("_RIN"))
+    return path_of_rust(symbol);
   const std::unique_ptr<char, void (*)(void*)> plain(abi::__cxa_demangle(name, nullptr, nullptr, nullptr),
                                                      std::free);
   return plain && std::string_view(name).starts_with("_Z") ? plain.get() : name;

@@ -12,6 +12,7 @@
 #include "programs/host/calls/futex.hpp"
 #include "programs/host/calls/identity.hpp"
 #include "programs/host/errors.hpp"
+#include "programs/host/python_runtime.hpp"
 #include "programs/host/supervisor.hpp"
 
 namespace hearsay::host {
@@ -72,6 +73,8 @@ void Supervisor::note_end(Process& process) {
   const auto parent = std::ranges::find(machine_.processes, process.parent(), &Process::id);
   const bool has_parent = parent != machine_.processes.end();
   if (has_parent) (*parent)->output.add_child(process.output, machine_.now);
+  if (has_parent && (process.is_deliberate || is_python(process.exiting)))
+    (*parent)->is_deliberate = process.is_deliberate;
   Ending ending = Ending::of_wait(wait_status_of(process.id()));
   const auto is_same = [&](const Ending& other) { return other.words == ending.words; };
   if (has_parent && (ending.has_status(0) ||

@@ -91,9 +91,10 @@ class Process {
 
   // The evidence for its end.
   RecentOutput output;
-  pid_t last_caller = 0;       ///< The thread whose call was handled last.
-  std::string exiting;         ///< The path of its program, once it exits with 1.
-  bool is_deliberate = false;  ///< The program has asked its runtime for that exit.
+  pid_t last_caller = 0;  ///< The thread whose call was handled last.
+  std::string exiting;    ///< The path of its program, once it exits.
+  bool is_deliberate =
+      false;  ///< The program, or the last Python that it ran, has asked its runtime to exit.
   bool is_end_noted = false;
 
  private:

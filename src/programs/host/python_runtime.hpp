@@ -6,8 +6,10 @@
 
 namespace hearsay::host {
 
-/// Whether a thread that is about to end the program at this path has come from Python's `sys.exit`. Python
-/// exits with 1 after that and after an uncaught exception, and both may have printed the same trace.
-bool is_in_sys_exit(const Thread& thread, std::string_view program);
+bool is_python(std::string_view program);
+
+/// Whether a thread that is about to end Python with the status 1 has come from `sys.exit`. Python exits with
+/// 1 after that and after an uncaught exception, and both may have printed the same trace.
+bool is_in_sys_exit(const Thread& thread, Nanos now);
 
 }  // namespace hearsay::host

@@ -38,13 +38,16 @@ pid_t holder_of_mutex(const Thread& thread) {
   return thread.wait.futex == 0 ? 0 : thread.process->at<pthread_mutex_t>(thread.wait.futex).__data.__owner;
 }
 
-/// A thread of our own traces them. The kernel detaches when it ends.
+/// Takes the stacks of a process, and of all others that have sockets. A thread of our own traces them. The
+/// kernel detaches when it ends.
 Stacks traced_stacks(const Supervisor& supervisor, pid_t process) {
   Stacks stacks;
   std::vector<const Thread*> stopped;
   std::thread([&] {
     for (const auto& thread : supervisor.machine().threads) {
-      if (thread->process->id() != process || !stop(supervisor, *thread)) continue;
+      if ((thread->process->id() != process && thread->process->files.sockets() == 0) ||
+          !stop(supervisor, *thread))
+        continue;
       stopped.push_back(thread.get());
       stacks.threads.push_back(
           {frames_of(thread->id, backtrace_of(thread->id)), thread->wait.until == kForever});

@@ -36,9 +36,10 @@ Answer on_execve(Call& call) {
 
 Answer on_thread_exit(Call& call) {
   call.now();
-  if (call.number() == SYS_exit_group && call.integer(0) == 1 && !call.machine.is_client) {
+  if (call.number() == SYS_exit_group && !call.machine.is_client) {
     call.process.exiting = program_of(call.process.id());
-    call.process.is_deliberate = is_in_sys_exit(call.thread, call.process.exiting);
+    if (is_python(call.process.exiting))
+      call.process.is_deliberate = call.integer(0) != 1 || is_in_sys_exit(call.thread, call.machine.now);
   }
   return {.kind = call.number() == SYS_exit ? Answer::Kind::exit : Answer::Kind::exit_all};
 }
