@@ -13,8 +13,8 @@
 #include "faults/fault.hpp"
 #include "faults/message_rule.hpp"
 #include "faults/window.hpp"
-#include "results/measure/event.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/event.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::faults {
 

@@ -11,7 +11,7 @@
 #include "faults/fault.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::faults {
 

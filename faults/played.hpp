@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/journal.hpp"
+#include "measure/journal.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::faults {

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "models/protocol/protocols.hpp"
+#include "engine/protocol/protocols.hpp"
 
 namespace hearsay::engine {
 

@@ -26,13 +26,13 @@
 #include "engine/nodes.hpp"
 #include "engine/observer.hpp"
 #include "engine/peers.hpp"
+#include "engine/protocol/protocol.hpp"
 #include "engine/queue.hpp"
 #include "engine/sayings.hpp"
 #include "engine/timers.hpp"
 #include "faults/node_control.hpp"
-#include "models/protocol/protocol.hpp"
-#include "results/measure/lateness.hpp"
-#include "results/measure/ledger.hpp"
+#include "measure/lateness.hpp"
+#include "measure/ledger.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::engine {

@@ -4,8 +4,8 @@
 
 #include "engine/network.hpp"
 #include "engine/observer.hpp"
-#include "results/measure/ledger.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/ledger.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::engine {

@@ -6,8 +6,8 @@
 
 #include "base/ids.hpp"
 #include "base/versions.hpp"
-#include "models/protocol/protocol.hpp"
-#include "results/measure/ledger.hpp"
+#include "engine/protocol/protocol.hpp"
+#include "measure/ledger.hpp"
 
 namespace hearsay::engine {
 

@@ -14,7 +14,7 @@
 #include "base/check.hpp"
 #include "base/digest.hpp"
 #include "engine/engine.hpp"
-#include "models/wire/body.hpp"
+#include "engine/wire/body.hpp"
 
 namespace hearsay::engine {
 

@@ -9,8 +9,8 @@
 #include "base/random_duration.hpp"
 #include "faults/layer.hpp"
 #include "faults/selection.hpp"
-#include "results/measure/lag_meter.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/lag_meter.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::engine {

@@ -7,7 +7,7 @@
 
 #include "base/ids.hpp"
 #include "base/kept.hpp"
-#include "models/protocol/protocol.hpp"
+#include "engine/protocol/protocol.hpp"
 
 namespace hearsay::engine {
 

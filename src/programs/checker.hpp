@@ -5,8 +5,8 @@
 #include <functional>
 #include <optional>
 
+#include "measure/outcome.hpp"
 #include "programs/history/json_lines.hpp"
-#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

@@ -16,6 +16,7 @@
 
 #include "base/random.hpp"
 #include "engine/nodes.hpp"
+#include "measure/journal.hpp"
 #include "programs/assertion_file.hpp"
 #include "programs/colours.hpp"
 #include "programs/host/disk.hpp"
@@ -26,7 +27,6 @@
 #include "programs/host/node.hpp"
 #include "programs/host/node_folder.hpp"
 #include "programs/log.hpp"
-#include "results/measure/journal.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/scenario.hpp"

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "faults/selection.hpp"
+#include "measure/journal.hpp"
 #include "programs/history/record.hpp"
 #include "programs/workload/client.hpp"
-#include "results/measure/journal.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/scenario.hpp"
 

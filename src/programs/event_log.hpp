@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "faults/layer.hpp"
-#include "results/measure/event.hpp"
+#include "measure/event.hpp"
 
 namespace hearsay::programs {
 

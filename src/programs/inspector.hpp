@@ -13,10 +13,10 @@
 
 #include "base/batch.hpp"
 #include "base/time.hpp"
+#include "measure/journal.hpp"
 #include "programs/history/json_lines.hpp"
 #include "programs/history/record.hpp"
 #include "programs/host/node.hpp"
-#include "results/measure/journal.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

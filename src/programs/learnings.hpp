@@ -6,10 +6,10 @@
 #include "base/time.hpp"
 #include "engine/network.hpp"
 #include "engine/observer.hpp"
+#include "measure/ledger.hpp"
+#include "measure/outcome.hpp"
 #include "programs/event_log.hpp"
 #include "programs/timeline.hpp"
-#include "results/measure/ledger.hpp"
-#include "results/measure/outcome.hpp"
 
 namespace hearsay::programs {
 

@@ -4,7 +4,7 @@
 // the figures, and a run without those reads must pass, too. The first failure in virtual time is repeated.
 
 #include "engine/observer.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "engine/observer.hpp"
+#include "measure/outcome.hpp"
 #include "programs/history/record.hpp"
 #include "programs/transcript.hpp"
-#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

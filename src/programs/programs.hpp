@@ -4,7 +4,7 @@
 // real port opens. Time is virtual where that is possible (programs/host/supervisor.hpp says how), else real.
 
 #include "engine/observer.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "engine/observer.hpp"
+#include "measure/outcome.hpp"
 #include "programs/history/excuses.hpp"
 #include "programs/history/record.hpp"
-#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

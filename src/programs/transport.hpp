@@ -13,6 +13,7 @@
 
 #include "engine/network.hpp"
 #include "faults/node_control.hpp"
+#include "measure/ledger.hpp"
 #include "programs/cluster.hpp"
 #include "programs/event_log.hpp"
 #include "programs/history/history.hpp"
@@ -20,7 +21,6 @@
 #include "programs/transcript.hpp"
 #include "programs/workload/client.hpp"
 #include "programs/workload/generator.hpp"
-#include "results/measure/ledger.hpp"
 
 namespace hearsay::programs {
 

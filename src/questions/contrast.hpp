@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "measure/journal.hpp"
 #include "questions/line_kinds.hpp"
 #include "questions/passing_run.hpp"
-#include "results/measure/journal.hpp"
 
 namespace hearsay::questions {
 

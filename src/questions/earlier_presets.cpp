@@ -6,7 +6,7 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "models/protocol/protocols.hpp"
+#include "engine/protocol/protocols.hpp"
 #include "scenario/keys.hpp"
 
 namespace hearsay::questions {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "measure/finding.hpp"
 #include "questions/passing_run.hpp"
-#include "results/measure/finding.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {

@@ -6,8 +6,8 @@
 
 #include "programs/checks/judge.hpp"
 #include "questions/remedies.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "questions/story.hpp"
-#include "search/shrink/shrink.hpp"
 
 namespace hearsay::questions {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/event.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/event.hpp"
+#include "measure/outcome.hpp"
 #include "results/page/recording.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/runner.hpp"

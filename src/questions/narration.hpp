@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/event.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/event.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/event.hpp"
+#include "measure/event.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {

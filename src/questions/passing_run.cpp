@@ -10,7 +10,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/signature.hpp"
-#include "search/shrink/shrink.hpp"
+#include "questions/shrink/shrink.hpp"
 
 namespace hearsay::questions {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/journal.hpp"
+#include "measure/journal.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/runner.hpp"
 #include "search/minimize.hpp"

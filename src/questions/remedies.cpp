@@ -11,7 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "models/protocol/protocols.hpp"
+#include "engine/protocol/protocols.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/workload/kinds.hpp"
 #include "runner/load.hpp"

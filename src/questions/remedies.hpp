@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/page/recording.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"

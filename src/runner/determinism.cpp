@@ -12,8 +12,8 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "results/measure/event_digest.hpp"
-#include "results/measure/journal.hpp"
+#include "measure/event_digest.hpp"
+#include "measure/journal.hpp"
 #include "results/report/trace.hpp"
 #include "runner/listening.hpp"
 

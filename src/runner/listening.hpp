@@ -6,7 +6,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "engine/observer.hpp"
-#include "results/measure/event.hpp"
+#include "measure/event.hpp"
 
 namespace hearsay::runner {
 

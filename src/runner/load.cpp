@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "engine/protocol/protocols.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
-#include "models/protocol/protocols.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/workload/kinds.hpp"
 #include "results/verdict/during.hpp"

@@ -8,7 +8,7 @@
 #include <functional>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "runner/repeat.hpp"
 #include "scenario/scenario.hpp"
 

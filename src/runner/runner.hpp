@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/event.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/event.hpp"
+#include "measure/outcome.hpp"
 #include "runner/progress.hpp"
 #include "runner/repeat.hpp"
 #include "runner/rows.hpp"

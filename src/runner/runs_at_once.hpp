@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "engine/observer.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::runner {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "results/measure/event.hpp"
+#include "measure/event.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::runner {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/observer.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "runner/fit.hpp"
 #include "scenario/scenario.hpp"
 

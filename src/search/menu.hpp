@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "faults/kinds.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "search/shapes.hpp"
 #include "search/test_case.hpp"
 

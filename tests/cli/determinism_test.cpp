@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/check.hpp"
-#include "results/measure/event_digest.hpp"
+#include "measure/event_digest.hpp"
 #include "runner/worlds.hpp"
 #include "tests/cli/process.hpp"
 

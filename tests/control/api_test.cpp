@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
-#include "models/protocol/protocols.hpp"
 #include "tests/control/fake_cluster.hpp"
 
 namespace hearsay::control {

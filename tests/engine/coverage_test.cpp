@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "measure/outcome.hpp"
 #include "models/sim/simulation.hpp"
-#include "results/measure/outcome.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "engine/engine.hpp"
-#include "models/protocol/protocols.hpp"
+#include "engine/protocol/protocols.hpp"
 #include "models/sim/simulation.hpp"
 #include "tests/support/bad_faults.hpp"
 #include "tests/support/build.hpp"

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "results/measure/ledger.hpp"
+#include "measure/ledger.hpp"
 
 namespace hearsay::engine {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/engine.hpp"
-#include "results/measure/event.hpp"
+#include "measure/event.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {

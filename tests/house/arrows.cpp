@@ -164,9 +164,8 @@ const Arrows& designed_arrows() {
 
 std::string room_of(const std::string& path) {
   static const std::regex folders(
-      R"(^(?:src/(?:models/|results/|programs/(?=host/|history/|workload/|checks/))?|)"
+      R"(^(?:src/(?:models/|results/|engine/(?=protocol/|wire/)|programs/(?=host/|history/|workload/|checks/))?|)"
       R"(tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
-  if (path.starts_with("src/search/try/") || path.starts_with("src/search/shrink/")) return "questions";
   std::smatch match;
   return std::regex_match(path, match, folders) ? match[1].str() : "";
 }

@@ -26,7 +26,7 @@ const Arrows& designed_arrows();
 std::string room_of(const std::string& path);
 
 /// Every include that breaks the arrows, uses a library that another room owns, or brings Boost into a header
-/// or a second file: "src/models/protocol/push.cpp:3: protocol may not include run/engine.hpp". `sources`
+/// or a second file: "src/engine/protocol/push.cpp:3: protocol may not include run/engine.hpp". `sources`
 /// must hold all files that could be included: any other include counts as one of a library. Also every file
 /// of `questions` that could print, or start a run without its runner.
 std::vector<std::string> violations(const std::vector<Source>& sources);

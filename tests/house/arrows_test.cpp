@@ -38,9 +38,9 @@ const std::vector<Source>& tree() {
 /// A small source tree without violations.
 const std::vector<Source> kHouse = {
     {"src/base/ids.hpp", ""},
-    {"src/models/protocol/push.hpp", "#pragma once\n#include \"base/ids.hpp\"\n"},
-    {"src/results/measure/ledger.hpp", "#include <base/ids.hpp>\n"},
-    {"faults/drop.hpp", "#include \"results/measure/ledger.hpp\"\n"},
+    {"src/engine/protocol/push.hpp", "#pragma once\n#include \"base/ids.hpp\"\n"},
+    {"src/measure/ledger.hpp", "#include <base/ids.hpp>\n"},
+    {"faults/drop.hpp", "#include \"measure/ledger.hpp\"\n"},
     {"src/engine/engine.hpp", "#include \"faults/drop.hpp\"\n"},
     {"src/models/live/server.hpp", "#include \"engine/engine.hpp\"\n#include \"base/ids.hpp\"\n"},
     {"src/models/live/server.cpp",
@@ -91,20 +91,19 @@ TEST(Arrows, RoomsOfFiles) {
 
 TEST(Arrows, AnArrowBackIsReported) {
   EXPECT_THAT(violations_with(
-                  {"src/models/protocol/bad.cpp", "\n#include <vector>\n#include \"engine/engine.hpp\"\n"}),
-              ElementsAre("src/models/protocol/bad.cpp:3: protocol may not include engine/engine.hpp"));
+                  {"src/engine/protocol/bad.cpp", "\n#include <vector>\n#include \"engine/engine.hpp\"\n"}),
+              ElementsAre("src/engine/protocol/bad.cpp:3: protocol may not include engine/engine.hpp"));
 }
 
 TEST(Arrows, EveryWayToWriteAnIncludeIsReported) {
   for (const char* text :
        {"#include \"engine/engine.hpp\"", "  #  include <engine/engine.hpp>",
         "#include\"../../engine/engine.hpp\"", "#include \"src/engine/engine.hpp\" // why"})
-    EXPECT_THAT(violations_with({"src/results/measure/bad.hpp", text}), SizeIs(1)) << text;
+    EXPECT_THAT(violations_with({"src/measure/bad.hpp", text}), SizeIs(1)) << text;
 }
 
 TEST(Arrows, NeighboursMayNotMeet) {
-  EXPECT_THAT(violations_with({"src/results/measure/bad.hpp", "#include \"models/protocol/push.hpp\""}),
-              SizeIs(1));
+  EXPECT_THAT(violations_with({"src/measure/bad.hpp", "#include \"engine/protocol/push.hpp\""}), SizeIs(1));
   EXPECT_THAT(violations_with({"src/results/verdict/bad.hpp", "#include \"faults/drop.hpp\""}), SizeIs(1));
   EXPECT_THAT(violations_with({"src/cli/bad.hpp", "#include \"tools/bench/bare.cpp\""}), SizeIs(1));
 }

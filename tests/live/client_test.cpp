@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
+#include "engine/wire/body.hpp"
 #include "models/live/client.hpp"
 #include "models/live/listener.hpp"
-#include "models/wire/body.hpp"
 
 namespace hearsay::live {
 namespace {

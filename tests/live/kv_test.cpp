@@ -15,7 +15,7 @@
 #include <thread>
 #include <vector>
 
-#include "models/wire/body.hpp"
+#include "engine/wire/body.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/socket.hpp"

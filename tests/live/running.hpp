@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "engine/observer.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::live {

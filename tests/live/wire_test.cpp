@@ -1,4 +1,4 @@
-#include "models/wire/body.hpp"
+#include "engine/wire/body.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/check.hpp"
-#include "results/measure/ledger.hpp"
+#include "measure/ledger.hpp"
 #include "tests/support/batches.hpp"
 
 namespace hearsay::measure {

@@ -1,4 +1,4 @@
-#include "results/measure/event_digest.hpp"
+#include "measure/event_digest.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "results/measure/lag_meter.hpp"
+#include "measure/lag_meter.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "results/measure/ledger.hpp"
+#include "measure/ledger.hpp"
 
 namespace hearsay::measure {
 namespace {

@@ -1,6 +1,6 @@
 // The commit counter.
 
-#include "results/measure/ledger.hpp"
+#include "measure/ledger.hpp"
 
 #include <gtest/gtest.h>
 

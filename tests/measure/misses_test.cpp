@@ -1,4 +1,4 @@
-#include "results/measure/misses.hpp"
+#include "measure/misses.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

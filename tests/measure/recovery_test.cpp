@@ -1,11 +1,11 @@
 // Recovery: from when the faults healed until all nodes that are up hold the versions that faults may have
 // delayed.
 
-#include "results/measure/recovery.hpp"
+#include "measure/recovery.hpp"
 
 #include <gtest/gtest.h>
 
-#include "results/measure/ledger.hpp"
+#include "measure/ledger.hpp"
 
 namespace hearsay::measure {
 namespace {

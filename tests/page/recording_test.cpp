@@ -12,10 +12,10 @@
 #include <set>
 #include <string>
 
+#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
-#include "models/protocol/protocols.hpp"
+#include "measure/journal.hpp"
 #include "models/sim/simulation.hpp"
-#include "results/measure/journal.hpp"
 #include "results/page/feed.hpp"
 #include "results/page/file.hpp"
 #include "results/page/traffic.hpp"

@@ -11,8 +11,8 @@
 #include "questions/check.hpp"
 #include "questions/explain.hpp"
 #include "questions/limit.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "runner/load.hpp"
-#include "search/shrink/shrink.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {

@@ -7,10 +7,10 @@
 #include <set>
 #include <string>
 
+#include "questions/try/suite.hpp"
 #include "runner/load.hpp"
 #include "search/deaths.hpp"
 #include "search/generate.hpp"
-#include "search/try/suite.hpp"
 #include "tests/support/build.hpp"
 
 namespace hearsay::questions {

@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "questions/try/coverage.hpp"
+#include "questions/try/suite.hpp"
+#include "questions/try/try.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
-#include "search/try/coverage.hpp"
-#include "search/try/suite.hpp"
-#include "search/try/try.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {

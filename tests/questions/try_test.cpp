@@ -1,6 +1,6 @@
 // `hearsay try` on programs that a script stands for.
 
-#include "search/try/try.hpp"
+#include "questions/try/try.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -12,9 +12,9 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
+#include "questions/try/suite.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
-#include "search/try/suite.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {

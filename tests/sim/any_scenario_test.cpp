@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "tests/sim/told.hpp"
 
 namespace hearsay::sim {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "engine/observer.hpp"
+#include "measure/event.hpp"
 #include "models/sim/simulation.hpp"
-#include "results/measure/event.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::sim {

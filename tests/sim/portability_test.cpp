@@ -9,8 +9,8 @@
 
 #include "base/digest.hpp"
 #include "base/random_duration.hpp"
+#include "measure/event_digest.hpp"
 #include "models/sim/simulation.hpp"
-#include "results/measure/event_digest.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {

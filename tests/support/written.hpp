@@ -4,8 +4,8 @@
 
 #include <string_view>
 
+#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
-#include "models/protocol/protocols.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::testing {

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "measure/outcome.hpp"
 #include "programs/checks/kinds.hpp"
-#include "results/measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 #include "scenario/scenario.hpp"
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "measure/outcome.hpp"
 #include "models/live/cluster.hpp"
-#include "results/measure/outcome.hpp"
 #include "runner/load.hpp"
 
 namespace hearsay::bench {

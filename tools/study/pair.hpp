@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::study {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/print.hpp"
-#include "models/protocol/protocols.hpp"
+#include "engine/protocol/protocols.hpp"
 #include "results/report/table.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"

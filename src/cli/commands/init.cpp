@@ -19,9 +19,9 @@
 #include "cli/try/described.hpp"
 #include "cli/try/draft.hpp"
 #include "cli/try/subject.hpp"
-#include "models/protocol/protocols.hpp"
+#include "engine/protocol/protocols.hpp"
+#include "questions/try/suite.hpp"
 #include "runner/interrupt.hpp"
-#include "search/try/suite.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -13,9 +13,9 @@
 #include "cli/input/load.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
-#include "search/shrink/shrink.hpp"
 
 namespace hearsay::cli {
 namespace {

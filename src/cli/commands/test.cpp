@@ -30,11 +30,11 @@
 #include "programs/maelstrom/probe.hpp"
 #include "programs/workload/kinds.hpp"
 #include "questions/maelstrom.hpp"
+#include "questions/shrink/shrink.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
-#include "search/shrink/shrink.hpp"
 
 namespace hearsay::cli {
 namespace {

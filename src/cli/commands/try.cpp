@@ -20,11 +20,11 @@
 #include "cli/shards/shards.hpp"
 #include "cli/try/subject.hpp"
 #include "cli/try/try_printer.hpp"
+#include "questions/try/profile.hpp"
+#include "questions/try/try.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/written.hpp"
-#include "search/try/profile.hpp"
-#include "search/try/try.hpp"
 
 namespace hearsay::cli {
 namespace {

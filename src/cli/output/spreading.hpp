@@ -7,7 +7,7 @@
 #include <map>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::cli {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "programs/servers/first_look.hpp"
-#include "search/try/subject.hpp"
+#include "questions/try/subject.hpp"
 
 namespace hearsay::cli {
 

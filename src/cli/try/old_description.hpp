@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "search/try/subject.hpp"
+#include "questions/try/subject.hpp"
 
 namespace hearsay::cli {
 

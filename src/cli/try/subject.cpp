@@ -19,11 +19,11 @@
 #include "programs/host/guard.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "programs/workload/kinds.hpp"
+#include "questions/try/profile.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
-#include "search/try/profile.hpp"
 
 namespace hearsay::cli {
 

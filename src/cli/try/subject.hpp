@@ -11,7 +11,7 @@
 #include "base/errors.hpp"
 #include "base/ids.hpp"
 #include "programs/servers/first_look.hpp"
-#include "search/try/row.hpp"
+#include "questions/try/row.hpp"
 
 namespace hearsay::cli {
 

@@ -18,13 +18,13 @@
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "faults/kinds.hpp"
+#include "questions/try/coverage.hpp"
+#include "questions/try/profile.hpp"
+#include "questions/try/suite.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/written.hpp"
 #include "search/generate.hpp"
-#include "search/try/coverage.hpp"
-#include "search/try/profile.hpp"
-#include "search/try/suite.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -8,8 +8,8 @@
 #include "cli/shards/search_parts.hpp"
 #include "cli/try/subject.hpp"
 #include "cli/try/try_options.hpp"
+#include "questions/try/try.hpp"
 #include "results/report/tried.hpp"
-#include "search/try/try.hpp"
 
 namespace hearsay::cli {
 

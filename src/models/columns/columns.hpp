@@ -7,7 +7,7 @@
 
 #include "engine/network.hpp"
 #include "engine/observer.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::columns {

@@ -10,12 +10,12 @@
 #include <vector>
 
 #include "engine/engine.hpp"
+#include "measure/lag_meter.hpp"
 #include "models/live/client.hpp"
 #include "models/live/control.hpp"
 #include "models/live/http.hpp"
 #include "models/live/loop.hpp"
 #include "models/live/node_server.hpp"
-#include "results/measure/lag_meter.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::live {

@@ -11,8 +11,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "measure/state.hpp"
 #include "models/live/client.hpp"
-#include "results/measure/state.hpp"
 
 namespace hearsay::live {
 namespace {

@@ -13,10 +13,10 @@
 
 #include "base/ids.hpp"
 #include "base/write.hpp"
+#include "engine/wire/body.hpp"
 #include "models/live/http.hpp"
 #include "models/live/listener.hpp"
 #include "models/live/loop.hpp"
-#include "models/wire/body.hpp"
 
 struct evhttp_request;
 

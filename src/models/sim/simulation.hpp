@@ -3,7 +3,7 @@
 // The simulated world: virtual time, one thread, and the same events for the same scenario on every machine.
 
 #include "engine/observer.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::sim {

@@ -12,8 +12,8 @@
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "measure/outcome.hpp"
 #include "programs/history/outages.hpp"
-#include "results/measure/outcome.hpp"
 
 namespace hearsay::checks {
 

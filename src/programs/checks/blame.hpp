@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "measure/outcome.hpp"
 #include "programs/checks/check.hpp"
-#include "results/measure/outcome.hpp"
 
 namespace hearsay::checks {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/ending.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/measure/finding.hpp"
+#include "measure/finding.hpp"
 
 namespace hearsay::checks {
 

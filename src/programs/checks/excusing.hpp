@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
+#include "measure/outcome.hpp"
 #include "programs/history/excuses.hpp"
-#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {

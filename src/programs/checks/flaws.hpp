@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::checks {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "measure/outcome.hpp"
 #include "programs/history/excuses.hpp"
-#include "results/measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {

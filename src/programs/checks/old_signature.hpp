@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::checks {
 

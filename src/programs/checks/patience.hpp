@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "base/time.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/haste.hpp"
 
 namespace hearsay::checks {

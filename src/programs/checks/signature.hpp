@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "scenario/haste.hpp"
 
 namespace hearsay::checks {

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "results/measure/finding.hpp"
+#include "measure/finding.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {

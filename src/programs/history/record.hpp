@@ -16,8 +16,8 @@
 #include "base/batch.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
-#include "results/measure/journal.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/journal.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::history {
 

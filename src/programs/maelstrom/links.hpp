@@ -16,12 +16,12 @@
 #include "engine/inbox.hpp"
 #include "engine/network.hpp"
 #include "engine/queue.hpp"
+#include "measure/lag_meter.hpp"
+#include "measure/ledger.hpp"
 #include "programs/cluster.hpp"
 #include "programs/event_log.hpp"
 #include "programs/inspector.hpp"
 #include "programs/transport.hpp"
-#include "results/measure/lag_meter.hpp"
-#include "results/measure/ledger.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

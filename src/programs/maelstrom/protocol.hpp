@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "base/ids.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::programs {
 

@@ -21,7 +21,7 @@
 
 #include "base/ids.hpp"
 #include "base/random.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::programs {
 

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "measure/connection.hpp"
 #include "programs/host/net/packet.hpp"
-#include "results/measure/connection.hpp"
 
 namespace hearsay::programs {
 

@@ -21,11 +21,11 @@
 #include "engine/inbox.hpp"
 #include "engine/network.hpp"
 #include "faults/node_control.hpp"
+#include "measure/ledger.hpp"
 #include "programs/event_log.hpp"
 #include "programs/host/net/stack.hpp"
 #include "programs/servers/packet_journal.hpp"
 #include "programs/servers/streams.hpp"
-#include "results/measure/ledger.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {

@@ -23,7 +23,7 @@
 // A file has schema 5 only if it has programs. Only that has `figures`, and allows 0 versions. Schemas 3 and
 // 4 measured programs by an earlier method, and schema 4 called that key `members`.
 //
-// Schema 2 has the same keys, but an earlier method measured them (results/measure/method.hpp).
+// Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp).
 // first_schema.hpp describes schema 1. A block of an earlier schema stays as it is until it is measured
 // again. In a file of the present schema, such a block has a `schema` of its own.
 
@@ -33,7 +33,7 @@
 #include <string>
 #include <string_view>
 
-#include "results/measure/method.hpp"
+#include "measure/method.hpp"
 #include "results/verdict/change.hpp"
 
 namespace hearsay::baseline {

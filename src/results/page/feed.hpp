@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/page/recorder.hpp"
 #include "results/page/shown_fault.hpp"
 #include "scenario/scenario.hpp"

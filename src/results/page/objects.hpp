@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/page/recorder.hpp"
 #include "results/page/shown_fault.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/page/recorder.hpp"
 #include "results/report/report.hpp"
 #include "scenario/scenario.hpp"

@@ -17,9 +17,9 @@
 #include "faults/played.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
+#include "measure/journal.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
-#include "results/measure/journal.hpp"
 
 namespace hearsay::page {
 namespace {

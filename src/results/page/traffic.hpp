@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <nlohmann/json_fwd.hpp>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/page/recorder.hpp"
 #include "scenario/scenario.hpp"
 

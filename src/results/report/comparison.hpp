@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/setting.hpp"
-#include "results/measure/method.hpp"
+#include "measure/method.hpp"
 #include "results/report/report.hpp"
 #include "results/verdict/change.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/intervals.hpp"
 
 namespace hearsay::report {

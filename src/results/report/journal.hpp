@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/ids.hpp"
-#include "results/measure/journal.hpp"
+#include "measure/journal.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::report {

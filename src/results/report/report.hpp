@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/parameter.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 #include "scenario/scenario.hpp"
 

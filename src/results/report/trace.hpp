@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/measure/event.hpp"
+#include "measure/event.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::report {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/report/report.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/verdict/verdict.hpp"

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "results/measure/method.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/method.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::store {
 

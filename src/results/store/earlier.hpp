@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/store/columns.hpp"
 
 namespace hearsay::store {

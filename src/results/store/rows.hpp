@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/store/columns.hpp"
 #include "results/store/sqlite.hpp"
 

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/intervals.hpp"
 #include "scenario/scenario.hpp"
 

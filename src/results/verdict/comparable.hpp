@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/method.hpp"
+#include "measure/method.hpp"
 #include "results/verdict/change.hpp"
 
 namespace hearsay::verdict {

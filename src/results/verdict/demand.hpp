@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/rates.hpp"
 #include "results/verdict/verdict.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 
 namespace hearsay::verdict {
 

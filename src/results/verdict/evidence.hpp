@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 #include "scenario/scenario.hpp"
 

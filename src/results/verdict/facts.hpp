@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/check.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::verdict {

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string>
 
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/verdict.hpp"
 #include "scenario/scenario.hpp"
 

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "base/time.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/betting.hpp"
 #include "results/verdict/intervals.hpp"
 

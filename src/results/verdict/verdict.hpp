@@ -10,7 +10,7 @@
 
 #include "base/errors.hpp"
 #include "base/time.hpp"
-#include "results/measure/outcome.hpp"
+#include "measure/outcome.hpp"
 #include "results/verdict/intervals.hpp"
 #include "scenario/scenario.hpp"
 

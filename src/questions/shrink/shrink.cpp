@@ -1,0 +1,239 @@
+#include "questions/shrink/shrink.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/signature.hpp"
+#include "questions/shrink/target.hpp"
+#include "questions/story.hpp"
+#include "runner/load.hpp"
+#include "runner/progress.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+bool is_hang(const verdict::Failure& failure) { return failure.finding.flaw.kind == checks::kHang.kind; }
+
+/// For scenario::Haste::recall.
+std::optional<Duration> recall_nothing(const scenario::Lesson&) { return {}; }
+
+/// Runs the test cases of the minimizer, several at the same time.
+class Runs final : public search::Oracle {
+ public:
+  /// All arguments but `target` must outlive it.
+  Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
+       verdict::Failure target, const ShrinkPlan& plan)
+      : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {}
+
+  /// Gives the candidates a short ending, unless the failure of this test case comes only after one.
+  void shorten_endings(const search::TestCase& test, bool may_come_late) {
+    haste_.ends_once_settled = true;
+    if (may_come_late) haste_.ends_once_settled = run({test}).front() == Result::fails;
+  }
+
+  /// Takes back each pass of a threshold that a run with a full ending does not confirm.
+  void confirm(std::vector<search::Threshold>& thresholds) {
+    if (!std::exchange(haste_.ends_once_settled, false)) return;
+    std::vector<scenario::Scenario> scenarios;
+    std::vector<std::pair<search::Threshold*, std::int64_t>> passes;
+    for (search::Threshold& each : thresholds)
+      if (each.passes) {
+        scenarios.push_back(variant_of(original_, each.passing.value()).value());
+        scenarios.back().programs.haste = haste_;
+        passes.emplace_back(&each, *std::exchange(each.passes, {}));
+      }
+    const auto take = [&](std::size_t i, const runner::Runs& run) {
+      ++count_;
+      if (const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
+          outcome != nullptr && passes_in(scenarios[i], *outcome))
+        passes[i].first->passes = passes[i].second;
+      return true;
+    };
+    runner::Watch watch;
+    runner_.run_each(scenarios, take, watch);
+  }
+
+  std::uint32_t count() const { return count_; }
+  bool is_spent() const override { return runner_.interrupted() || (plan_.most && work_ >= *plan_.most); }
+  Version version() const override { return target_.finding.version; }
+
+  /// The failure of a run, if it is the same bug.
+  std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
+                                          const measure::Outcome& outcome) const {
+    for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
+      if (each.signature() == haste_.wanted ||
+          (each.is_loss && target_.is_loss && (plan_.only_thresholds || target_.figure == nullptr)))
+        return each;
+
+    return {};
+  }
+
+  std::vector<Result> run(const std::vector<search::TestCase>& tests) override {
+    constexpr std::uint64_t kWorkOfStart = 300;  // of a node
+    constexpr std::uint64_t kWorkOfHang = 15'000;
+    std::vector<scenario::Scenario> scenarios;
+    std::vector<std::size_t> places;
+    for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
+      if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
+        scenarios.emplace_back(*std::move(valid)).programs.haste = haste_;
+        places.push_back(i);
+      }
+    std::vector<Result> results(tests.size(), Result::unknown);
+    const auto take = [&](std::size_t i, const runner::Runs& run) {
+      progress_.say(fmt::format("run {}: {}, {} and {}", ++count_,
+                                shown_count(scenarios[i].cluster.nodes, "node"),
+                                shown_count(scenarios[i].publish.versions, "version"),
+                                shown_count(scenarios[i].faults.size(), "step")));
+      const measure::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
+      if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
+      work_ += kWorkOfStart * scenarios[i].cluster.nodes +
+               (outcome != nullptr && outcome->programs ? outcome->programs->work : 0);
+      if (haste_.has_short_hangs && results[places[i]] == Result::fails) work_ += kWorkOfHang;
+      return results[places[i]] != Result::fails && !is_spent();
+    };
+    runner::Watch watch;
+    runner_.run_each(scenarios, take, watch);
+    return results;
+  }
+
+ private:
+  /// Whether versions are lost in another way than before. All losses share one signature, but not one
+  /// advice.
+  bool has_another_cause(const verdict::Failure& same) const {
+    return same.is_loss && target_.is_loss && !plan_.only_thresholds && target_.figure != nullptr &&
+           same.finding.flaw.kind != target_.finding.flaw.kind;
+  }
+
+  Result judge(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
+    if (const std::optional<verdict::Failure> same = same_in(scenario, outcome)) {
+      if (has_another_cause(*same)) return Result::unknown;
+      target_ = *same;
+      return Result::fails;
+    }
+    return passes_in(scenario, outcome) ? Result::passes : Result::unknown;
+  }
+
+  /// Whether a run has judged the expectation of the target, and shows neither that bug nor a new one.
+  bool passes_in(const scenario::Scenario& scenario, const measure::Outcome& outcome) const {
+    const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+    const std::vector<verdict::Failure> bugs =
+        verdict::bugs_among(verdict::failures_in(judgement, scenario, outcome), scenario, outcome);
+    const auto own =
+        std::ranges::find(judgement.expectations, target_.expectation.that, &verdict::Judged::that);
+    const bool is_judged = own != judgement.expectations.end() &&
+                           own->verdict != verdict::Verdict::inconclusive &&
+                           (!outcome.programs || outcome.programs->unjudged_steps == 0);
+    return is_judged && std::ranges::none_of(bugs, &verdict::Failure::is_new) && !same_in(scenario, outcome);
+  }
+
+  runner::Runner& runner_;
+  const scenario::Scenario& original_;
+  verdict::Failure target_;
+  const ShrinkPlan& plan_;
+  scenario::Haste haste_ = {.trusts_causes = true,
+                            .has_short_hangs = is_hang(target_),
+                            .ends_at_failure = true,
+                            .wanted = target_.signature(),
+                            .recall = [this](const scenario::Lesson& lesson) {
+                              return lesson.signature == haste_.wanted ? std::optional(plan_.to_show)
+                                                                       : std::nullopt;
+                            }};
+  runner::ProgressLine progress_;
+  std::uint32_t count_ = 1;  // with the one that showed the failure
+  std::uint64_t work_ = 0;
+};
+
+/// The failing test case without the steps that hit nothing, or that follow the failure, if it still fails
+/// so.
+search::TestCase without_idle_steps(const search::TestCase& test, const measure::Outcome& outcome,
+                                    Runs& runs) {
+  search::TestCase busy = test;
+  std::erase_if(busy.steps, [&](const search::Step& step) {
+    return std::ranges::find(outcome.faults, step.name, &measure::Evidence::name)->eligible == 0;
+  });
+  return busy != test && runs.run({busy}).front() == search::Oracle::Result::fails ? busy : test;
+}
+
+/// How long candidates must show the target, now that time has mended the result of the minimizer. kNever:
+/// for their whole quiet time.
+Duration longer_to_show(Duration before, const verdict::Failure& target, const measure::Waits& waits) {
+  const auto mended = waits.mended_after.find(checks::stem_of(target.finding));
+  return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
+}
+
+}  // namespace
+
+std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
+                                             const search::TestCase& test) try {
+  scenario::Scenario loaded = runner::load_text(test.toml(), original.file, {});
+  loaded.programs.command = original.programs.command;
+  loaded.programs.logs.clear();  // they belong to the run that the user made
+  return loaded;
+} catch (const InputError&) {
+  return {};
+}
+
+std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
+                               runner::Listener& listener, const ShrinkPlan& plan) {
+  search::TestCase test = search::TestCase::of(scenario);
+  scenario::Scenario first = variant_of(scenario, test).value();
+  first.programs.haste = {.trusts_causes = plan.only_thresholds, .recall = recall_nothing};
+  const measure::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
+  if (runner.interrupted()) return {};
+  const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
+  if (!target || (!plan.signature.empty() && target->signature() != plan.signature)) return {};
+  if (target->finding.needs_a_fault == false) {
+    if (scenario.programs.server && !test.steps.empty())
+      test.length = std::max(test.length.value_or(0), test.steps_end());
+    test.steps.clear();
+  }
+  test.expectations = expectations_for(*target, first);
+  Runs runs(runner, listener, scenario, *target, plan);
+  if (scenario.programs.server) runs.shorten_endings(test, outcome.programs.value().waits.has_settled);
+  search::Minimal minimal =
+      search::minimize(without_idle_steps(test, outcome, runs), runs,
+                       {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
+                        plan.only_thresholds, first.programs.groups_differ, first.programs});
+  runs.confirm(minimal.thresholds);
+  Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
+  if (plan.only_thresholds) return found;
+
+  const auto be_patient = [&](search::TestCase patient) {
+    if (plan.patience) patient.quiet = plan.patience;
+    if (plan.patience) patient.budget.reset();
+    return patient;
+  };
+  minimal.test = be_patient(minimal.test);
+  scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
+  smallest.programs.haste.recall = recall_nothing;
+  Story story;
+  runner::WithSink watch(&story);
+  const runner::Runs played =
+      runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
+  if (runner.interrupted()) return {};
+  if (played.thrown) std::rethrow_exception(played.thrown);
+  const std::optional<verdict::Failure> failure = runs.same_in(smallest, played.outcome.value());
+  if (!failure && (plan.patience || scenario.programs.server) &&
+      plan.to_show != kNever) {  // what is left is only slow
+    ShrinkPlan patient = plan;
+    patient.failed = &outcome;
+    patient.signature = target->signature();
+    patient.to_show = longer_to_show(plan.to_show, *target, played.outcome->programs.value().waits);
+    return shrink(runner, variant_of(scenario, be_patient(search::TestCase::of(scenario))).value(), listener,
+                  patient);
+  }
+  if (!failure) return {};
+  found.toml = minimal.test.toml();
+  found.story = story.of(smallest, *failure);
+  if (runs.is_spent())
+    found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
+  found.runs = runs.count() + 1;
+  return found;
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,302 @@
+#include "questions/try/fixed_rows.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <exception>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "base/units.hpp"
+#include "programs/checks/beliefs.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/signature.hpp"
+#include "questions/try/profile.hpp"
+#include "questions/try/releases.hpp"
+#include "questions/try/row_text.hpp"
+#include "questions/try/suite.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using Kind = TryLine::Kind;
+
+/// In real time: how long a version may take. A program that gossips rarely needs longer under loss.
+Duration deadline_for(const measure::Outcome& calm) {
+  const auto slowest = measure::latency(measure::summarize(calm), 1);
+  return std::clamp<Duration>(4 * slowest.value_or(0) / kSecond * kSecond, kUsualDeadline,
+                              4 * kUsualDeadline);
+}
+
+/// Whether the nodes sent messages, but the faults hit none. The extra rows are long, and their faults may
+/// repeat: they cannot be aimed.
+bool misses(const Row& row, const TestResult& result) {
+  const std::vector<measure::Evidence>& faults = result.outcome.faults;
+  return !row.is_extra && !row.test.steps.empty() && result.is_judged() && result.outcome.messages.sent > 0 &&
+         std::ranges::none_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
+}
+
+/// Whether the row shows nothing, only because the server takes longer to miss a node than the fault lasts.
+bool is_too_short(const Row& row, const TestResult& result) {
+  return !row.is_extra && row.test.steps.size() == 1 && row.test.steps[0].length() && result.is_judged() &&
+         result.outcome.versions.empty() && goes_unnoticed(row, result);
+}
+
+/// That of the first version that a run has lost, though that is no failure.
+std::string signature_of_loss(const TestResult& result) {
+  return checks::signature_of(
+      *std::ranges::find_if(result.found().findings, [](const measure::Finding& each) {
+        const checks::Figure* const figure = checks::figure_named(each.figure);
+        return figure != nullptr && figure->is_loss;
+      }));
+}
+
+bool needs_aim(const Row& row, const TestResult& result) {
+  const bool has_other_traffic =
+      !row.if_idle.empty() &&
+      result.outcome.messages.sent >= static_cast<std::uint64_t>(result.outcome.duration / kSecond);
+  return (misses(row, result) && !has_other_traffic) || is_too_short(row, result);
+}
+
+}  // namespace
+
+std::optional<std::vector<Row>> FixedRows::begin() {
+  const runner::Stopwatch stopwatch;
+  constexpr std::uint64_t kWorkOfNode = 100'000;
+  std::vector<Row> rows = fixed_rows(subject_, tester_.plan.seed);
+  const std::uint64_t budget = kWorkOfNode * rows.front().test.nodes;
+  rows.front().test.budget = budget;
+
+  const std::optional<measure::Outcome> calm = run_calm(rows.front());
+  if (!calm) return {};
+  const Duration calm_time = stopwatch.passed();
+  const std::uint64_t calm_size = rows.front().size();
+
+  Subject seen = subject_;
+  seen.most_named = tester_.traffic.most_named;
+  seen.seeds = tester_.traffic.seeds;
+  rows = fixed_rows(seen, tester_.plan.seed);
+  rows.erase(rows.begin());
+  if (trial_.has_virtual_time && trial_.warnings.contains(checks::kSlow.kind))
+    tester_.quiet = 2 * kUsualDeadline;
+  for (Row& row : rows) {
+    row.test.budget = subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work;
+    if (!trial_.has_virtual_time) {
+      row.test.deadline = deadline_for(*calm);
+      if (row.test.has(scenario::Effect::settles)) row.why_not = "its rounds take too long in real time";
+    } else if (!subject_.server()) {
+      row.test.quiet = tester_.quiet;
+      if (row.test.latency == search::kFastLinks) row.test.is_timed = false;  // timing takes a second run
+    }
+  }
+  for (const Row& row : rows)
+    if (!row.why_not.empty()) tester_.tell({Kind::untested, row.name, "does not apply: " + row.why_not});
+  std::erase_if(rows, [](const Row& row) { return !row.why_not.empty(); });
+
+  tell_time(calm_time, calm_size, rows);
+  return rows;
+}
+
+/// Returns nothing if the other rows are not worth a run.
+std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
+  runner::ProgressLine line(tester_.listener);
+  line.say("trying " + row.name);
+  scenario::Scenario scenario = scenario_of(row, subject_);
+  scenario.programs.haste.patience = tester_.haste().patience;
+  tester_.memory.lend_to(scenario.programs.haste);
+  measure::Outcome outcome = runner::run_once(tester_.runner, scenario);
+  if (outcome.interrupted) return {};
+  trial_.has_virtual_time = !outcome.lag;
+  if (tester_.plan.shard && !trial_.has_virtual_time)
+    throw CannotRun("the program has no virtual time on this machine, and a search needs it");
+  const TestResult calm(row, subject_, outcome);
+  tester_.calm_work = calm.found().work;
+  tester_.calm_phrases = calm.found().phrases;
+  tester_.traffic = calm.found().traffic;
+  trial_.builds = calm.found().builds;
+  tester_.work_of_second = tester_.calm_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
+  if (calm.found().cut_short && !calm.fails()) {
+    give_up(row, outcome);
+    return {};
+  }
+  judge(row, calm);
+  if (tester_.must_stop()) return {};
+  if (const std::string waste = waste_in(row, outcome); !waste.empty() && !subject_.server())
+    tester_.warn("many-messages", "", waste, &row);
+  return outcome;
+}
+
+/// Nodes that work without end even without faults would use up the budget of every run.
+void FixedRows::give_up(const Row& calm, const measure::Outcome& outcome) {
+  tester_.tell(
+      {Kind::untested, calm.name,
+       fmt::format("not tested: the nodes do not come to rest, and sent {} messages in {} without faults; "
+                   "does a node answer each answer?",
+                   outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond))});
+  tester_.undecided.push_back(calm);
+}
+
+/// In virtual time the first row of a Maelstrom program had two runs. A run takes less than its size says
+/// if the start is dear.
+void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Row>& rows) {
+  constexpr double kLong = 40;
+  constexpr double kOfSearch = 6;
+  double runs = 0;
+  for (const Row& row : rows)
+    runs += subject_.server() ? static_cast<double>(row.size()) / static_cast<double>(calm_size) : 1;
+  if (trial_.has_virtual_time && !subject_.server()) runs += kOfSearch;
+  const double one = static_cast<double>(calm) / kSecond;
+  if (one * runs > kLong)
+    tester_.listener.takes_long(
+        fmt::format("this program is slow: a run without faults took {}, so the next {} may take up to {} "
+                    "on one processor",
+                    runner::in_words(one), shown_count(rows.size(), "row"), runner::in_words(one * runs)));
+}
+
+void FixedRows::take(const Row& row, runner::Runs run) {
+  if (!run.thrown)
+    judge(row, TestResult(row, subject_, std::move(run.outcome).value()));
+  else if (row.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr)
+    tester_.tell(
+        {Kind::untested, row.name, "does not apply: the other nodes form no cluster without the late one"});
+  else if (trial_.first_new() == nullptr)
+    judge_refused(row, run.thrown);
+}
+
+/// A program with a fixed list of peers is correct, though no stranger can join it.
+bool FixedRows::passes_if_listed(const Row& row) {
+  if (!row.has_late_nodes() || !scenario::knows_only_listed_peers(subject_.file.programs)) return false;
+  Row listed = row;
+  listed.test.steps.front().set("peers", "all");
+  const std::optional<TestResult> result = tester_.run(listed);
+  if (!result || result->outcome.duration == 0) return true;  // it does not even start without all of them
+  return !result->fails() || !tester_.wait_for(listed, *result).result.fails();
+}
+
+/// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
+void FixedRows::judge_refused(const Row& row, const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const CannotRun& error) {
+    if (row.name != kOldAndNew) throw;
+    const std::string alone = how_each_does_alone(tester_.runner, subject_, row);
+    if (alone != kEachPasses) throw;
+    const std::string_view why = error.what();
+    trial_.failures.push_back({.row = row,
+                               .signature = "no-cluster",
+                               .kind = "no-cluster",
+                               .text = fmt::format("{}; {}", why.substr(0, why.find('\n')), alone),
+                               .can_shrink = false,
+                               .has_run = false});
+    tester_.listener.failed(trial_);
+    tester_.tell({Kind::failed, row.name, trial_.failures.back().text, "no-cluster"});
+  }
+}
+
+/// A program that rarely talks needs faults that last until it does, and one with long timeouts until they
+/// expire. If the run has no result, it returns nothing and leaves the row as it was.
+std::optional<TestResult> FixedRows::run_aimed(Row& original, const TestResult& missed) {
+  Row row = original;
+  runner::ProgressLine line(tester_.listener);
+  line.say(row.name + ": aiming at the traffic");
+  Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
+  if (is_too_short(row, missed)) {
+    constexpr Duration kLongTimeout = 3 * kMinute;
+    length = std::max(length, kLongTimeout);
+    row.remark +=
+        fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
+                    format_duration(row.test.steps[0].length().value_or(0)));
+  }
+  row.test.budget = 4 * std::max(row.test.budget.value_or(0), missed.found().work);
+  row.test.quiet = std::max(row.quiet(), tester_.quiet);
+  for (search::Step& step : row.test.steps) step.set_length(std::max(step.length().value_or(0), length));
+  std::optional<TestResult> result = tester_.run(row);
+  if (result) original = std::move(row);
+  return result;
+}
+
+void FixedRows::judge(Row row, const TestResult& result) {
+  ++trial_.runs;
+  work_ += result.found().work;
+  Waited waited = tester_.wait_for(row, result);
+  if (trial_.has_virtual_time && !waited.result.fails() && needs_aim(row, waited.result))
+    if (const std::optional<TestResult> aimed = run_aimed(row, waited.result))
+      waited = tester_.wait_for(row, *aimed);
+  if (tester_.runner.interrupted()) return;  // more time might have mended it
+  const TestResult& last = waited.result;
+  tester_.note_rare_lines(row, last);
+  const bool has_only_state = std::ranges::none_of(
+      last.bugs, [](const verdict::Failure& bug) { return bug.is_new() && !may_mend(bug); });
+  if (!last.fails()) {
+    judge_held(row, waited);
+  } else if (has_only_state && waited.end == Waited::End::unknown && waited.overtime &&
+             waited.overtime->has_progress) {
+    tester_.tell({Kind::untested, row.name,
+                  fmt::format("not tested: after {} without faults, nodes were still catching up",
+                              format_duration(waited.overtime->quiet))});
+    if (!row.only_warns) tester_.undecided.push_back(row);
+  } else if (row.only_warns && !last.is_grave()) {
+    tester_.warn(
+        last.bugs.front().signature(), row.name,
+        fmt::format("with {} nodes in all, {}", row.test.nodes, what_failed(last.bugs.front(), last)), &row,
+        true);
+  } else if (!last.is_grave() && passes_if_listed(row)) {
+    tester_.warn(last.bugs.front().signature(), row.name,
+                 "the nodes take in only peers that they were started with: " + last.bugs.front().text(),
+                 &row, true);
+    return;
+  } else {
+    if (has_only_state) waited.end = Waited::End::fails;  // a wait that was too dear has shown no progress
+    tester_.note_bugs(row, waited);
+  }
+  tester_.warn(row, last);
+}
+
+/// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
+void FixedRows::judge_held(Row row, const Waited& waited) {
+  const TestResult& result = waited.result;
+  const bool is_late = waited.overtime.has_value();
+  const std::vector<measure::Evidence>& faults = result.outcome.faults;
+  const bool has_hit =
+      std::ranges::any_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
+  if (is_late) row.test.quiet = waited.overtime->quiet;
+  tester_.note_bugs(row, waited);
+  if (!result.is_judged() || result.found().busy) {
+    tester_.tell(
+        {Kind::untested, row.name, "not tested: " + why_untested(result.judgement) + refusals_in(result)});
+    if (!row.only_warns && (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply)))
+      tester_.undecided.push_back(row);
+  } else if (!result.bugs.empty()) {
+    tester_.note_pass(row, result);
+  } else if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
+    const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
+    tester_.tell({Kind::untested, row.name,
+                  result.outcome.messages.sent == 0 ? "nothing to break: nodes sent each other no messages"
+                  : lacks_traffic                   ? "nothing to break: nodes sent each other " + row.if_idle
+                                                    : "no node noticed the fault: it hit no message"});
+  } else {
+    const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(row, result);
+    const std::string text = (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark;
+    if (result.loses_versions())
+      tester_.warn(signature_of_loss(result), row.name, text, &row, true);
+    else
+      tester_.tell({is_idle ? Kind::untested : Kind::passed, row.name, text, "",
+                    in_brief(row, result, waited.overtime)});
+    if (is_late || result.loses_versions()) tester_.note_pass(row, result);
+  }
+}
+
+std::string FixedRows::how_it_held_late(const Row& row, const Waited& waited) const {
+  if (subject_.has_members() || subject_.has_agree() || subject_.is_map() || waited.result.loses_versions())
+    return what_held(row, waited.result) + "; all was well only " + how_late(waited.overtime.value());
+  return "all versions on all nodes, but only " + how_late(waited.overtime.value()) +
+         refusals_in(waited.result);
+}
+
+}  // namespace hearsay::questions

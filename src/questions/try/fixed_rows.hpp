@@ -1,0 +1,46 @@
+#pragma once
+
+// Judges the fixed rows of `hearsay try`, and gives each its line.
+
+#include <exception>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "questions/try/tester.hpp"
+#include "runner/progress.hpp"
+
+namespace hearsay::questions {
+
+class FixedRows {
+ public:
+  explicit FixedRows(Tester& tester) : tester_(tester), trial_(tester.trial), subject_(tester.subject) {}
+
+  /// Runs the row without faults. Returns the others that apply; nothing if they are not worth a run.
+  std::optional<std::vector<Row>> begin();
+
+  /// Judges the run of a row. If it could not run, throws what it threw, unless the program has failed
+  /// already.
+  void take(const Row& row, runner::Runs run);
+
+  /// The steps of the rows so far.
+  std::uint64_t work() const { return work_; }
+
+ private:
+  std::optional<measure::Outcome> run_calm(const Row& row);
+  void give_up(const Row& calm, const measure::Outcome& outcome);
+  void tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Row>& rows);
+  bool passes_if_listed(const Row& row);
+  void judge_refused(const Row& row, const std::exception_ptr& thrown);
+  std::optional<TestResult> run_aimed(Row& original, const TestResult& missed);
+  void judge(Row row, const TestResult& result);
+  void judge_held(Row row, const Waited& waited);
+  std::string how_it_held_late(const Row& row, const Waited& waited) const;
+
+  Tester& tester_;
+  Trial& trial_;
+  const Subject& subject_;
+  std::uint64_t work_ = 0;
+};
+
+}  // namespace hearsay::questions

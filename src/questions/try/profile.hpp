@@ -1,0 +1,36 @@
+#pragma once
+
+// What `hearsay try` does for a kind of program, as data: its fixed rows, and the scale of its search.
+
+#include <string>
+#include <vector>
+
+#include "questions/try/row.hpp"
+#include "search/menu.hpp"
+
+namespace hearsay::questions {
+
+struct Profile {
+  std::string (*title)(const Subject& subject);
+
+  /// The first has no fault. Then come the cheap ones that find most, and the extra ones last.
+  std::vector<Row> (*fixed_rows)(const Subject& subject, std::uint64_t seed);
+
+  Duration quiet;  ///< between the faults and the last read, at least
+  const search::Scale& (*scale)();
+  std::uint64_t work;        ///< the steps of the usual search, at least
+  std::uint64_t least_runs;  ///< no run counts for more than this part of that work
+  std::uint64_t work_of_run =
+      0;  ///< each counts for at least this, since starting its processes takes no steps
+  std::uint64_t work_with_rows =
+      0;  ///< if the fixed rows are cheap, the search goes on until both have done this
+  std::size_t runs_before_row = 0;  ///< of the search. 0: the rows are so cheap that all come first
+
+  /// What failing steps do that the users' usual tool does not, as a sentence. Null: there is no such tool.
+  std::string (*beyond)(const std::vector<search::Step>& steps) = nullptr;
+};
+
+Profile maelstrom_profile();
+Profile server_profile();
+
+}  // namespace hearsay::questions

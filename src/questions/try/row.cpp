@@ -1,0 +1,137 @@
+#include "questions/try/row.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/text.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
+#include "questions/try/profile.hpp"
+#include "runner/load.hpp"
+#include "scenario/fault_writer.hpp"
+
+namespace hearsay::questions {
+
+Duration Row::busy_until() const {
+  const bool is_endless =
+      std::ranges::any_of(test.steps, [](const search::Step& step) { return !step.length(); });
+  return std::max(
+      {test.steps_end(), test.length.value_or(0), test.writes_end() + (is_endless ? kUsualDeadline : 0)});
+}
+
+std::uint64_t Row::size() const {
+  constexpr Duration kToSettle = 30 * kSecond;
+  return static_cast<std::uint64_t>((busy_until() + kToSettle) / kSecond) * test.nodes + test.versions;
+}
+
+search::TestCase blank_test(const Subject& subject, std::uint64_t seed) {
+  search::TestCase test = {.seed = seed,
+                           .nodes = subject.nodes.value_or(kUsualNodes),
+                           .latency = search::kFastLinks,
+                           .deadline = kUsualDeadline};
+  test.set("", "nodes", subject.keys)
+      .set_text("nodes", "command", subject.command)
+      .set_text("cluster", "commit", "alive");
+  if (subject.server())
+    test.quiet = subject.profile().quiet;
+  else
+    test.set_text("nodes", "speaks", "maelstrom").set_text("nodes", "workload", subject.workload);
+
+  const search::TestCase file = {.rest = subject.file.written ? *subject.file.written : scenario::Table()};
+  for (const auto& [section, key] : {std::pair("cluster", "groups"), {"publish", "keys"}})
+    if (const scenario::Node* const written = file.find(section, key)) test.set(section, key, written->value);
+  if (const scenario::Node* const written = file.find("", "search")) test.set("", "search", written->value);
+  scenario::Array known;
+  for (const auto& [signature, why] : subject.file.search.known)
+    known.push_back({{},
+                     scenario::Table{{{"signature", {}, scenario::node_of(signature)},
+                                      {"why", {}, scenario::node_of(why)}}}});
+  if (!known.empty()) test.set("", "known", std::move(known));
+
+  test.is_durable = subject.crash || !scenario::has_restart_policy(subject.file.programs);
+  return test;
+}
+
+search::Step drawn_step(std::string_view way, const search::TestCase& test, const Subject& subject,
+                        Duration at, Duration length) {
+  const faults::Draw draw = faults::Draw(Key(test.seed, "ladder")).of(way);
+  return search::Way::named(way).step(
+      draw, {subject.file.programs, test.nodes, draw.shuffled(test.nodes).front(), length, subject.crash},
+      at);
+}
+
+std::string noun_of(const search::Step& step) {
+  return step.drawing == nullptr ? step.kind : std::string(step.drawing->noun);
+}
+
+bool may_mend(const verdict::Failure& bug) { return bug.figure != nullptr && bug.figure->may_mend; }
+
+std::string toml_of(const Row& row, const Subject& subject) {
+  search::TestCase test = row.test;
+  test.expectations = expectations_of(subject, !test.steps.empty(), test.versions > 0);
+  for (const scenario::Expectation& own : row.test.expectations)
+    if (std::ranges::none_of(test.expectations,
+                             [&](const auto& each) { return each.condition.figure == own.condition.figure; }))
+      test.expectations.push_back(own);
+
+  if (!subject.server())
+    test.deadline =
+        std::max(test.deadline.value_or(0), ((test.steps_end() - test.writes_end()) / kSecond + 2) * kSecond);
+  return fmt::format("# {}\n{}", row.about, test.set_text("", "name", row.name).toml());
+}
+
+scenario::Scenario scenario_of(const Row& row, const Subject& subject) {
+  return runner::load_text(toml_of(row, subject), row.name, {});
+}
+
+TestResult::TestResult(const Row& row, const Subject& subject, measure::Outcome of_run)
+    : scenario(scenario_of(row, subject)), outcome(std::move(of_run)) {
+  judgement = verdict::judge(scenario, outcome);
+  failures = verdict::failures_in(judgement, scenario, outcome);
+  bugs = verdict::bugs_among(failures, scenario, outcome);
+}
+
+bool TestResult::is_grave() const {
+  return std::ranges::any_of(bugs, [](const verdict::Failure& each) {
+    const measure::Symptom symptom = each.finding.scope.symptoms.front();
+    return each.is_new() && each.figure != nullptr && !may_mend(each) &&
+           (symptom == measure::Symptom::crash || symptom == measure::Symptom::other);
+  });
+}
+
+bool TestResult::lacks_verdict() const {
+  return found().cut_short || found().unjudged_steps > 0 ||
+         std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
+           return figure->state == checks::Figure::State::asked && found().unjudged.contains(figure->name);
+         });
+}
+
+bool TestResult::is_judged() const {
+  return !lacks_verdict() && std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
+    return figure->state != checks::Figure::State::none && found().tally_of(figure->name);
+  });
+}
+
+bool TestResult::has_judged_versions() const {
+  return found().tally_of(checks::kMissing) || found().tally_of(checks::kDiverged);
+}
+
+bool TestResult::loses_versions() const { return checks::losses_in(found()) > 0; }
+
+std::uint64_t TestResult::lacking() const {
+  std::uint64_t versions = 0;
+  std::set<const checks::Figure*> others;
+  for (const verdict::Failure& bug : bugs) {
+    if (!bug.is_new() || !may_mend(bug)) continue;
+    if (bug.is_loss)
+      versions = std::max<std::uint64_t>(found().lacking, 1);
+    else
+      others.insert(bug.figure);
+  }
+  for (const checks::Figure* figure : others) versions += found().findings_of(figure->name).size();
+  return versions;
+}
+
+}  // namespace hearsay::questions

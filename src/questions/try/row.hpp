@@ -1,0 +1,102 @@
+#pragma once
+
+// One run of `hearsay try`: a test case, what its result means, and the scenario file that users can run.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "measure/outcome.hpp"
+#include "questions/try/subject.hpp"
+#include "results/report/tried.hpp"
+#include "results/verdict/failure.hpp"
+#include "search/test_case.hpp"
+
+namespace hearsay::questions {
+
+inline constexpr NodeId kUsualNodes = 5;
+inline constexpr Duration kUsualDeadline = 10 * kSecond;
+inline constexpr Duration kUsualQuiet = 10 * kSecond;  ///< as in Maelstrom
+inline constexpr DurationModel kSlowLinks = {.low = 100 * kMillisecond, .high = 100 * kMillisecond};
+inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
+inline constexpr std::string_view kHalfAttached =
+    "half attached";  ///< a fixed row in which no node need be missed
+inline constexpr std::string_view kSearch = report::kRowOfSearch;
+
+struct Row {
+  std::string name;
+  std::string about;  ///< a comment for the scenario file
+  search::TestCase test;
+
+  std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
+  std::string remark = {};   ///< for the end of its text
+  std::string why_not = {};  ///< it does not apply to this description; empty: it may
+  bool is_early = false;     ///< it comes first, and the search learns rare lines of the log from it
+  bool is_extra = false;     ///< it costs as much as many others, so it comes last
+  bool has_two_releases = false;
+  bool only_warns = false;     ///< its cluster may be larger than the program allows
+  bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing
+
+  Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
+
+  bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
+
+  /// About when the writes are over, and all faults have healed.
+  Duration busy_until() const;
+
+  /// About how many seconds of a node it simulates.
+  std::uint64_t size() const;
+};
+
+/// The program on fast links, without steps and writes.
+search::TestCase blank_test(const Subject& subject, std::uint64_t seed);
+
+/// A step of this way for a fixed row. The seed chooses its nodes.
+search::Step drawn_step(std::string_view way, const search::TestCase& test, const Subject& subject,
+                        Duration at, Duration length);
+
+/// For sentences: "a one-way partition".
+std::string noun_of(const search::Step& step);
+
+/// Whether more time might mend a bug.
+bool may_mend(const verdict::Failure& bug);
+
+/// The text of its scenario file, with the expectations and a deadline that its faults need.
+std::string toml_of(const Row& row, const Subject& subject);
+
+scenario::Scenario scenario_of(const Row& row, const Subject& subject);
+
+/// A run of a row, and what the judge says of it.
+struct TestResult {
+  TestResult(const Row& row, const Subject& subject, measure::Outcome of_run);
+
+  const measure::Programs& found() const { return outcome.programs.value(); }
+  /// Whether it shows a bug that [[known]] does not accept.
+  bool fails() const { return std::ranges::any_of(bugs, &verdict::Failure::is_new); }
+
+  /// Whether it fails by what no correct program does in any cluster, such as a fatal signal.
+  bool is_grave() const;
+
+  /// Whether the run has judged the state of the cluster, and all that the description asks for.
+  bool is_judged() const;
+  bool has_judged_versions() const;
+
+  /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
+  bool lacks_verdict() const;
+
+  /// Whether an acknowledged version did not reach all nodes. For some programs that is no failure.
+  bool loses_versions() const;
+
+  /// How many of the mistakes that make the run fail more time might mend.
+  std::uint64_t lacking() const;
+
+  hearsay::scenario::Scenario scenario;
+  measure::Outcome outcome;
+
+  verdict::Judgement judgement;
+  std::vector<verdict::Failure> failures;  ///< one for each expectation that is broken
+  std::vector<verdict::Failure> bugs;
+};
+
+}  // namespace hearsay::questions

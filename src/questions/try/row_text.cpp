@@ -1,0 +1,233 @@
+#include "questions/try/row_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "base/units.hpp"
+#include "faults/kinds.hpp"
+#include "programs/checks/beliefs.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
+
+namespace hearsay::questions {
+
+namespace {
+
+std::string rounded_up(Duration time) {
+  const Duration unit = time < kSecond ? kMillisecond : time < 10 * kSecond ? 100 * kMillisecond : kSecond;
+  return format_duration(std::max((time + unit - 1) / unit, Duration{1}) * unit);
+}
+
+std::string of_versions(const Row& row, const measure::Outcome& outcome) {
+  const measure::Programs& programs = outcome.programs.value();
+  const measure::Summary summary = measure::summarize(outcome);
+  if (checks::losses_in(programs) > 0)
+    return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
+                       checks::losses_in(programs), summary.published,
+                       rounded_up(kUsualDeadline + row.quiet()),
+                       row.test.steps.empty() ? "last write" : "faults");
+  if (programs.count_of(checks::kDiverged) + programs.count_of(checks::kUndone) +
+          programs.count_of(checks::kMisordered) >
+      0)
+    return fmt::format("some keys are wrong after {} writes", summary.published);
+  const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
+                               programs.count_of(checks::kUnsynced) + programs.count_of(checks::kDamaged) >
+                           0;
+  if (!row.test.is_durable || has_excuses) return "all nodes have the later versions";
+  std::string text = programs.tally_of(checks::kDiverged)
+                         ? fmt::format("all nodes serve the same after {} writes", summary.published)
+                         : fmt::format("all {} versions on all nodes", summary.published);
+  const auto median = measure::latency(summary, 0.5);
+  if (!row.test.is_timed || !median) return text;
+  const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
+  return text + ", half of them within " + (row.test.length ? rounded_up(*median) : format_duration(rounded));
+}
+
+/// "all see the kill after 6s", or "2 false deaths". Empty if the run does not show the figure.
+std::string of_figure(const checks::Figure& figure, const Row& row, const measure::Programs& found) {
+  const std::optional<measure::Tally> tally = found.tally_of(figure.name);
+  if (figure.in_row.empty() || !tally || tally->count == 0) return "";
+  const std::int64_t value = checks::value_of(figure, *tally);
+  if (figure.unit == checks::Figure::Unit::count)
+    return value == 0 ? fmt::format("no {}", figure.in_row)
+                      : shown_count(static_cast<std::uint64_t>(value), figure.in_row);
+  const bool lacks_kill = figure.name == checks::kDetection &&
+                          std::ranges::count(row.test.steps, "kill", &search::Step::kind) == 0;
+  return value == 0 || value == kNever
+             ? ""
+             : fmt::format("{} after {}", lacks_kill ? "all see it gone" : figure.in_row, rounded_up(value));
+}
+
+}  // namespace
+
+bool goes_unnoticed(const Row& row, const TestResult& result) {
+  const auto silences = [](const search::Step& step) {
+    return step.effect == faults::Effect::stops || step.effect == faults::Effect::pauses ||
+           step.effect == faults::Effect::separates;
+  };
+  const std::optional<measure::Tally> deaths = result.found().tally_of(checks::kDeaths);
+  return deaths && deaths->sum == 0 && row.name != kHalfAttached &&
+         std::ranges::any_of(row.test.steps, silences);
+}
+
+std::string refusals_in(const TestResult& result) {
+  const std::vector<measure::Finding> refused = result.found().findings_of(checks::kRefused);
+  return refused.empty() ? "" : ". " + capitalized(refused.front().text);
+}
+
+std::string what_held(const Row& row, const TestResult& result) {
+  std::vector<std::string> parts;
+  if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
+    parts.push_back(of_versions(row, result.outcome));
+  for (const checks::Figure* figure : checks::figures())
+    parts.push_back(of_figure(*figure, row, result.found()));
+  if (const auto differences = result.found().tally_of(checks::kDisagreements);
+      differences && differences->sum == 0 &&
+      result.found().count_of(checks::kBehind) + result.found().count_of(checks::kOutsiders) +
+              result.found().count_of(checks::kUnsynced) ==
+          0)
+    parts.emplace_back("all agree");
+  const auto is_excused_invariant = [](const measure::Finding& each) {
+    return each.excused && each.excused->kind == "invariant";
+  };
+  if ((result.found().tally_of(checks::kBroken) || result.found().tally_of(checks::kBreaches)) &&
+      result.found().count_of(checks::kBroken) + result.found().count_of(checks::kBreaches) == 0 &&
+      std::ranges::none_of(result.found().findings, is_excused_invariant))
+    parts.emplace_back("the invariants hold");
+  if (goes_unnoticed(row, result))
+    parts.emplace_back(row.test.versions == 0 ? "no node noticed the fault"
+                                              : "no node noticed that another one was away");
+  std::erase(parts, "");
+  return fmt::format("{}{}", fmt::join(parts, "; "), refusals_in(result));
+}
+
+std::string in_brief(const Row& row, const TestResult& result,
+                     const std::optional<measure::Overtime>& overtime) {
+  constexpr std::size_t kMostColumns = 58;
+  const measure::Programs& found = result.found();
+  std::vector<std::string> parts;
+  if (overtime) parts.push_back("all was well only within " + format_duration(overtime->quiet));
+  if (found.count_of(checks::kRefused) > 0)
+    parts.push_back(fmt::format("nodes acknowledged {} of {} writes", row.test.versions - found.unanswered,
+                                row.test.versions));
+  for (const checks::Figure* figure : checks::figures())
+    if (const std::optional<measure::Tally> tally = found.tally_of(figure->name); tally && tally->sum > 0)
+      parts.push_back(of_figure(*figure, row, found));
+  if (goes_unnoticed(row, result)) parts.emplace_back("no node missed another");
+  if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
+    parts.push_back(of_versions(row, result.outcome));
+  std::string text;
+  for (const std::string& part : parts)
+    if (!part.empty() && text.size() + part.size() + (text.empty() ? 0 : 2) <= kMostColumns)
+      text += (text.empty() ? "" : "; ") + part;
+  return text;
+}
+
+std::string how_late(const measure::Overtime& overtime) {
+  return fmt::format("after more than {} and at most {} without faults", format_duration(overtime.too_short),
+                     format_duration(overtime.quiet));
+}
+
+std::string what_failed(const verdict::Failure& failure, const TestResult& result) {
+  const measure::Finding& first = failure.finding;
+  if (!failure.is_mistake()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
+  std::set<std::string> different;
+  for (const measure::Finding& finding : result.found().findings_of(first.figure))
+    if (may_mend(failure) || checks::signature_of(finding) == failure.signature())
+      different.insert(finding.text);
+  const bool advises = failure.figure->story == checks::Figure::Story::members;
+  return first.text +
+         (different.size() == 1
+              ? ""
+              : fmt::format(". There {} like this", different.size() == 2
+                                                        ? "is 1 more"
+                                                        : fmt::format("are {} more", different.size() - 1))) +
+         (advises ? ". " + capitalized(first.flaw.should) : "");
+}
+
+std::string why_untested(const verdict::Judgement& judgement) {
+  constexpr std::string_view kNot = "not judged: ";
+  for (const verdict::Judged& judged : judgement.expectations)
+    if (judged.verdict == verdict::Verdict::inconclusive &&
+        (judged.severity == scenario::Severity::fail || judgement.reasons.empty()))
+      return judged.why.substr(judged.why.starts_with(kNot) ? kNot.size() : 0);
+  return judgement.reasons.empty() ? "" : judgement.reasons.front();
+}
+
+std::string waste_in(const Row& calm, const measure::Outcome& outcome) {
+  const std::uint64_t many =
+      std::max<std::uint64_t>(200, 10ULL * calm.test.nodes * (calm.test.nodes - 1));  // ten on each link
+  const std::uint64_t each = outcome.messages.sent / std::max<std::size_t>(outcome.versions.size(), 1);
+  if (each < many) return "";
+  return fmt::format(
+      "but that took {} messages for each version: do nodes send on versions that they already know?", each);
+}
+
+std::string in_short(const Row& row) {
+  constexpr std::size_t kMostNamed = 4;
+  std::vector<std::string> parts = {shown_count(row.test.nodes, "node") +
+                                    (row.has_two_releases ? " of two releases" : "")};
+  if (row.test.versions > 0) parts.push_back(shown_count(row.test.versions, "write"));
+  if (row.test.steps.size() > kMostNamed)
+    return fmt::format("{} and {} steps", fmt::join(parts, ", "), row.test.steps.size());
+  for (const search::Step& step : row.test.steps)
+    if (std::ranges::count(parts, noun_of(step)) == 0) parts.push_back(noun_of(step));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+std::string lead_of(const Row& row) {
+  return row.name == kSearch ? fmt::format("with {}: ", in_short(row)) : "";
+}
+
+void Reach::add(const Row& row, const TestResult& result) {
+  const measure::Outcome& outcome = result.outcome;
+  least_nodes_ = ++runs_ == 1 ? row.test.nodes : std::min(least_nodes_, row.test.nodes);
+  most_nodes_ = std::max(most_nodes_, row.test.nodes);
+  writes_ = std::max<std::uint64_t>(writes_, outcome.versions.size());
+
+  lossy_ += result.loses_versions() ? 1 : 0;
+  for (const checks::Figure* figure : checks::figures())
+    if (const auto tally = result.found().tally_of(figure->name);
+        tally && !figure->in_row.empty() && figure->unit == checks::Figure::Unit::time &&
+        tally->greatest != kNever)
+      waits_[figure] = std::max(waits_[figure], tally->greatest);
+  for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
+    const search::Step& step = row.test.steps.at(i);
+    if (step.effect == faults::Effect::settles) continue;
+    ++steps_;
+    if (outcome.faults[i].hit == 0) ++idle_steps_;
+    if (outcome.faults[i].hit > 0) fault_ = std::max(fault_, step.length().value_or(0));
+  }
+}
+
+std::string Reach::brief() const {
+  return fmt::format("{} with up to {}{}", shown_count(runs_, "run"), shown_count(most_nodes_, "node"),
+                     unjudged_ == 0 ? "" : fmt::format("; {} more had no verdict", unjudged_));
+}
+
+std::string Reach::text() const {
+  const std::string cut = unjudged_ == 0 ? "" : fmt::format("; {} more ended without a verdict", unjudged_);
+  if (runs_ == 0) return "no run came to a verdict; give it more time with --for";
+  const std::string nodes = least_nodes_ == most_nodes_ ? "" : fmt::format("{} to ", least_nodes_);
+  const std::string faults =
+      fault_ < kSecond ? ""
+                       : fmt::format(", faults of up to {}", format_duration(fault_ / kSecond * kSecond));
+  const std::string writes = writes_ == 0 ? "" : fmt::format(", up to {} writes", writes_);
+  std::string waits;
+  for (const checks::Figure* figure : checks::figures())
+    if (const auto wait = waits_.find(figure); wait != waits_.end() && wait->second > 0)
+      waits += fmt::format("; {} after at most {}", figure->in_row, rounded_up(wait->second));
+  const std::string lossy = lossy_ == 0 ? "" : fmt::format("; {} lost versions", shown_count(lossy_, "run"));
+  const std::string steps =
+      fmt::format("; {} of {} hit something", steps_ - idle_steps_, shown_count(steps_, "step"));
+  return fmt::format("{} run{} with {}{} node{}{}{}{}{}{}{}", runs_, runs_ == 1 ? "" : "s", nodes,
+                     most_nodes_, most_nodes_ == 1 ? "" : "s", writes, faults, steps, waits, lossy, cut);
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,202 @@
+#include "questions/try/search.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+
+#include "base/errors.hpp"
+#include "programs/checks/flaws.hpp"
+#include "questions/try/profile.hpp"
+#include "questions/try/suite.hpp"
+#include "search/generate.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+/// The budgets of single runs grow after each so many runs.
+constexpr std::uint64_t kRunsToGrow = 10;
+
+}  // namespace
+
+Search::Search(Tester& tester)
+    : tester_(tester), plan_(tester.plan), menu_(menu_of(tester.subject, tester.traffic)) {
+  menu_.rare_lines = tester.rare_lines;
+  for (const search::Way& way : menu_.ways)
+    tester_.trial.drawn_kinds.emplace(way.kind->known.declaration.name);
+}
+
+// ---- How long it goes on.
+
+void Search::grant_half_time() { half_.emplace(plan_.time ? std::optional(*plan_.time / 2) : std::nullopt); }
+
+std::uint64_t Search::usual_work() const { return tester_.subject.profile().work; }
+
+void Search::go_on_after_rows(std::uint64_t work_of_rows) {
+  const std::uint64_t both = tester_.subject.profile().work_with_rows;
+  enough_work_ = plan_.time || plan_.rounds ? std::numeric_limits<std::uint64_t>::max()
+                                            : std::max(enough_work_, both - std::min(both, work_of_rows));
+}
+
+bool Search::has_done_enough() const { return work_ >= enough_work_; }
+
+bool Search::is_out_of_time() { return tester_.limit.interrupted() && (!half_ || half_->interrupted()); }
+
+bool Search::goes_on() {
+  return rounds_done_ < most_rounds_ && !tester_.must_stop() && !has_done_enough() && !is_out_of_time() &&
+         !tester_.runner.interrupted();
+}
+
+double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) const {
+  const Profile& profile = tester_.subject.profile();
+  if (plan_.time)
+    return static_cast<double>(tester_.stopwatch.passed()) /
+           static_cast<double>(std::max<Duration>(*plan_.time, 1));
+  const double rows = static_cast<double>(work_of_rows) / share_of_rows;
+  const auto rounds = static_cast<double>(rounds_done_ - plan_.rounds_before);
+  const double own = plan_.rounds ? static_cast<double>(most_rounds_ - plan_.rounds_before) *
+                                        std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
+                                                 static_cast<double>(profile.work_of_run))
+                                  : std::max(static_cast<double>(usual_work()),
+                                             static_cast<double>(profile.work_with_rows) - rows);
+  return static_cast<double>(work_of_rows + work_) / std::max(rows + own, 1.0);
+}
+
+bool Search::skips() { return is_held_ || has_done_enough() || is_out_of_time(); }
+
+// ---- It draws runs.
+
+std::vector<Turn> Search::draw(std::size_t most) {
+  std::vector<Turn> turns;
+  is_held_ = false;
+  if (most == 0 || !goes_on()) return turns;
+  for (std::uint64_t round = rounds_done_; turns.size() < most && round < most_rounds_; ++round)
+    if (Row row = row_of(round); is_affordable(row, round)) turns.push_back({std::move(row), round});
+  if (turns.empty()) rounds_done_ = most_rounds_;
+  return turns;
+}
+
+/// A drawn run ends at its first new failure, and has a short bound for a hang. The first runs only look for
+/// failures: a new warning takes the whole quiet time, and often a second run.
+scenario::Haste Search::haste_of(const Turn& turn) const {
+  constexpr std::uint64_t kFirstRuns = 16;
+  scenario::Haste haste = tester_.haste();
+  haste.has_short_hangs = tester_.subject.server() && !computes_long_;
+  haste.ends_once_settled = !turn.row.test.has_full_ending;
+  haste.waits_for_news = turn.round >= kFirstRuns;
+  haste.ends_at_failure = true;
+  return haste;
+}
+
+/// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
+/// storm, may at first take only as much as the whole usual search.
+Row Search::row_of(std::uint64_t round) const {
+  Row row = drawn_row(tester_.subject, menu_,
+                      search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
+  if (!tester_.haste().patience) row.test.quiet = std::max(row.quiet(), tester_.quiet);
+
+  const std::uint64_t budget = search::turn_of(menu_.scale, search::number_of_run(row.test.seed)).lap->budget;
+  const std::uint64_t most =
+      std::max(usual_work(), 8 * tester_.calm_work) * (row.is_extra ? 100 : 1 + round / kRunsToGrow);
+  row.test.budget = budget == 0 ? std::min(most, tester_.budget_by_time(row))
+                                : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work;
+  return row;
+}
+
+/// A very long run may take a quarter of the usual work, and more as the search goes on.
+bool Search::is_affordable(const Row& row, std::uint64_t round) const {
+  return !row.is_extra ||
+         tester_.work_of_second * row.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
+}
+
+// ---- It judges them.
+
+/// If a run changes how the next ones are made, those are drawn again. A run that an interruption has left
+/// without a verdict is made again when a shard goes on.
+void Search::take(const Turn& turn, runner::Runs run) {
+  const bool has_ended = run.thrown || (run.outcome && !run.outcome->interrupted);
+  if (!has_ended || has_done_enough()) is_held_ = true;
+  if (is_held_) return;
+  rounds_done_ = turn.round.value() + 1;
+  const Profile& profile = tester_.subject.profile();
+  work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
+                      usual_work() / profile.least_runs);
+  const auto how_runs_are_made = [this] {
+    return std::pair(computes_long_, tester_.haste().patience ? 0 : tester_.quiet);
+  };
+  const auto before = how_runs_are_made();
+  if (std::optional<TestResult> result = result_of(turn.row, std::move(run))) {
+    const bool is_old = result->fails() && std::ranges::all_of(result->bugs, [this](const auto& bug) {
+                          return tester_.has_seen(bug);
+                        });
+    if (is_old) tester_.learn(*result);
+    note(turn.row, is_old ? Waited::in(*result) : tester_.wait_for(turn.row, *result));
+  }
+  if (how_runs_are_made() != before) is_held_ = true;
+  if (tester_.runner.interrupted()) return;
+  tester_.trial.rounds = rounds_done_;
+  tester_.listener.searched(tester_.trial);
+}
+
+/// Nothing if the run does not count. Without its late nodes, a cluster may not form.
+std::optional<TestResult> Search::result_of(const Row& row, runner::Runs run) {
+  try {
+    if (run.thrown) std::rethrow_exception(run.thrown);
+  } catch (const CannotRun& error) {
+    if (row.has_late_nodes()) return {};
+    tester_.warn("cannot-run", kSearch,
+                 fmt::format("a run with {} is left out: {}", in_short(row), error.what()), nullptr);
+    reach_.add_unjudged();
+  }
+  if (!run.outcome) return {};
+  std::optional<TestResult> result =
+      confirmed(row, TestResult(row, tester_.subject, *std::move(run.outcome)));
+  const bool has_not_formed = result && result->fails() && row.has_late_nodes() &&
+                              result->outcome.duration == 0 && !result->is_grave();
+  return has_not_formed ? std::nullopt : result;
+}
+
+/// Repeats a run with a full ending if its short one has shown a new signature, and with the full bound after
+/// the first hang. Nothing if that run has no result.
+std::optional<TestResult> Search::confirmed(const Row& row, TestResult result) {
+  const auto is_news = [this](const verdict::Failure& bug) { return !tester_.has_seen(bug); };
+  const auto hangs = [&](const TestResult& each) {
+    return tester_.subject.server() && std::ranges::any_of(each.bugs, [&](const verdict::Failure& bug) {
+             return bug.finding.flaw.kind == checks::kHang.kind && is_news(bug);
+           });
+  };
+  if (!hangs(result) && !(result.found().waits.is_short && std::ranges::any_of(result.bugs, is_news)))
+    return result;
+  std::optional<TestResult> whole = tester_.run(row);
+  computes_long_ |= hangs(result) && whole && !hangs(*whole);
+  return whole;
+}
+
+/// A run that shows only known failures has passed.
+void Search::note(const Row& row, const Waited& waited) {
+  const TestResult& result = waited.result;
+  ++tester_.trial.runs;
+  if (tester_.note_bugs(row, waited)) {
+    tester_.trial.reached.add(row, result);
+  } else if (!result.fails() && result.is_judged()) {
+    ++tester_.trial.survived;
+    tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
+    if (waited.overtime && (!slowest_ || waited.overtime->quiet > slowest_->quiet))
+      slowest_ = waited.overtime;
+    reach_.add(row, result);
+    tester_.note_pass(row, result);
+    tester_.warn(row, result);
+  } else {
+    --tester_.trial.runs;  // only those with a verdict count
+    if (result.fails() || !row.may_not_apply || result.lacks_verdict()) reach_.add_unjudged();
+  }
+}
+
+void Search::tell_result() const {
+  if (reach_.runs() + reach_.unjudged() == 0) return;
+  tester_.tell({reach_.runs() > 0 ? TryLine::Kind::passed : TryLine::Kind::untested, std::string(kSearch),
+                reach_.text() + (slowest_ ? "; in the slowest, nodes agreed " + how_late(*slowest_) : ""), "",
+                reach_.brief()});
+}
+
+}  // namespace hearsay::questions

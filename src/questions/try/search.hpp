@@ -1,0 +1,84 @@
+#pragma once
+
+// The search of `hearsay try`: it draws runs and judges them, until its budget is spent or a new failure
+// comes.
+
+#include <atomic>
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "questions/try/row_text.hpp"
+#include "questions/try/tester.hpp"
+#include "runner/progress.hpp"
+
+namespace hearsay::questions {
+
+/// A row that waits for its run.
+struct Turn {
+  Row row;
+  std::optional<std::uint64_t> round = {};  ///< of the search; nothing: it is a fixed row
+};
+
+class Search {
+ public:
+  /// What the fixed rows have shown until now decides the menu.
+  explicit Search(Tester& tester);
+
+  /// If the fixed rows were slow, the search still gets half of its time from now on.
+  void grant_half_time();
+
+  /// Until now, the search has ended with its least work. From now on, it also gets what the fixed rows have
+  /// left of the usual work, or what --for and --runs ask for.
+  void go_on_after_rows(std::uint64_t work_of_rows);
+
+  bool goes_on();
+  std::uint64_t work() const { return work_; }
+
+  /// About how much of the whole trial is done, if this share of the fixed rows is.
+  double share_done(std::uint64_t work_of_rows, double share_of_rows) const;
+
+  /// Draws at most so many of the next runs. Give their results to `take`, in their order, before you call
+  /// this again.
+  std::vector<Turn> draw(std::size_t most);
+
+  scenario::Haste haste_of(const Turn& turn) const;
+
+  /// Whether the drawn runs that are left are no longer needed. Runs call this from their threads.
+  bool skips();
+
+  void take(const Turn& turn, runner::Runs run);
+
+  /// Tells the line of the search.
+  void tell_result() const;
+
+ private:
+  std::uint64_t usual_work() const;
+  bool has_done_enough() const;
+  bool is_out_of_time();
+
+  Row row_of(std::uint64_t round) const;
+  bool is_affordable(const Row& row, std::uint64_t round) const;
+  std::optional<TestResult> result_of(const Row& row, runner::Runs run);
+  std::optional<TestResult> confirmed(const Row& row, TestResult result);
+  void note(const Row& row, const Waited& waited);
+
+  Tester& tester_;
+  const TryPlan& plan_;
+  search::Menu menu_;
+  std::uint64_t most_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
+
+  std::optional<runner::TimeLimit> half_;
+  std::uint64_t rounds_done_ = plan_.rounds_before;
+  std::atomic<std::uint64_t> work_ = 0;
+  std::atomic<bool> is_held_ = false;  // the drawn runs that are left do not count
+  std::uint64_t enough_work_ = usual_work();
+  Reach reach_;
+  std::optional<measure::Overtime> slowest_;
+
+  bool computes_long_ = false;  // a node has outlasted the short bound of a hang, but not the full one
+};
+
+}  // namespace hearsay::questions

@@ -1,0 +1,109 @@
+#include "questions/try/suite.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "questions/try/profile.hpp"
+#include "questions/try/releases.hpp"
+#include "runner/load.hpp"
+#include "search/deaths.hpp"
+#include "search/generate.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+/// Returns why the description leaves a fixed row out, or an empty text if it does not.
+std::string why_left_out(const Row& row, const scenario::Scenario& file) {
+  if (const std::optional<std::string> group = search::lost_group(file.programs, row.test))
+    return fmt::format("the last node of {} would die, and others name that group in \"after\"",
+                       quote(*group));
+  const scenario::Search& search = file.search;
+  NodeId deaths = 0;
+  for (const search::Step& step : row.test.steps) {
+    if (std::ranges::count(search.without, step.kind) > 0)
+      return fmt::format("\"without\" in [search] has {}", quote(step.kind));
+    const bool is_emptied = step.has("state") && step.is("state", "wipe");
+    deaths += step.is_death() || is_emptied ? 1 : 0;
+  }
+  return deaths > search.destroys.value_or(deaths)
+             ? "more nodes would die or be emptied than \"destroys\" in [search] allows"
+             : "";
+}
+
+}  // namespace
+
+std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
+  std::vector<Row> rows = subject.profile().fixed_rows(subject, seed);
+  if (!subject.from.empty()) add_both_releases(rows, subject);
+  for (Row& row : rows)
+    if (row.why_not.empty()) row.why_not = why_left_out(row, subject.file);
+  return rows;
+}
+
+/// If a lost version is no failure, it only makes a run wait. A few runs still write, since that may crash a
+/// node.
+search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
+  const bool needs_writes = subject.promises_delivery() || !subject.has_members();
+  search::Menu menu = {
+      blank_test(subject, 1), subject.file,  subject.profile().scale(),
+      subject.nodes,          subject.crash, !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
+  menu.blank.quiet = subject.profile().quiet;
+  if (!subject.server() || subject.is_polled()) menu.blank.is_timed = false;
+  if (!subject.server() && subject.keys.find("time") == nullptr)
+    menu.blank.set_text("nodes", "time", "virtual");
+  search::add_ways(menu, traffic, [&subject](search::TestCase test) {
+    test.versions = subject.has_versions() ? 1 : 0;
+    try {
+      runner::load_text(test.toml(), "menu", {});
+      return true;
+    } catch (const InputError&) {
+      return false;
+    }
+  });
+  return menu;
+}
+
+Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed) {
+  Row row = {std::string(kSearch), "A run of the search of `hearsay try`.", search::generate(menu, seed)};
+  row.is_extra = row.test.shape->steps == search::Shape::Steps::long_fault;
+
+  row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
+  if (!subject.crash && row.test.has(scenario::Effect::stops)) row.test.is_durable = false;
+  if (!subject.from.empty()) mix_releases(row, subject);
+  return row;
+}
+
+std::vector<std::string> row_names() {
+  Subject maelstrom = {.command = "new", .workload = "broadcast", .crash = true, .from = "old"};
+  Subject server = maelstrom;
+  server.workload = scenario::kWorkloadOfMaps;
+  server.file.programs.transport = scenario::Transport::packets;
+  server.file.programs.server.emplace().members.emplace();
+  server.file.programs.server->actions = {{"one", {.within = kSecond}},
+                                          {"other", {.within = kSecond, .only_warns = true}}};
+  std::vector<std::string> names;
+  for (const Subject& subject : {maelstrom, server})
+    for (const Row& row : fixed_rows(subject, 1))
+      if (std::ranges::count(names, row.name) == 0) names.push_back(row.name);
+  names.emplace_back(kSearch);
+  return names;
+}
+
+Row row_named(std::string_view name, Subject subject, std::uint64_t seed) {
+  if (name == kSearch) return drawn_row(subject, menu_of(subject), seed);
+  subject.crash |= name.starts_with("crash");
+  const std::vector<Row> rows = fixed_rows(subject, seed);
+  const auto found = std::ranges::find(rows, name, &Row::name);
+  if (found != rows.end()) return *found;
+  std::vector<std::string_view> names;
+  names.reserve(rows.size());
+  for (const Row& row : rows) names.emplace_back(row.name);
+  throw InputError(fmt::format("there is no test {} for this program and these options; there are {}",
+                               quote(name), listed(names, "and")));
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,29 @@
+#pragma once
+
+// The rows of `hearsay try`: the fixed ones, each of which shows one thing that goes wrong, and drawn ones.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "questions/try/row.hpp"
+#include "search/menu.hpp"
+
+namespace hearsay::questions {
+
+/// From the easiest to the hardest. The first has no fault.
+std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed);
+
+/// What the search may draw. Without `ports`, no step aims at a protocol or a port.
+search::Menu menu_of(const Subject& subject, const search::Traffic& traffic = {});
+
+/// The run of the search with this seed.
+Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed);
+
+/// The names of the fixed rows of all programs, and that of the search.
+std::vector<std::string> row_names();
+
+/// The fixed row of this name, or a run of the search. Throws InputError if the subject has no such row.
+Row row_named(std::string_view name, Subject subject, std::uint64_t seed);
+
+}  // namespace hearsay::questions
