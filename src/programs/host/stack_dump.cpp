@@ -78,10 +78,18 @@ Stacks Node::dump_stacks(Tick now) {
   if (!is_go && !program_of(process).ends_with("/java")) return traced_stacks(*supervisor_, process);
 
   machine.stalls.clear();
+  // Go prints its oldest goroutines first, with many calls for each line. Thousands more may have queued up.
+  constexpr std::size_t kLinesOfGo = 2'000;
+  machine.traces.enough = is_go ? kLinesOfGo : 0;
+  machine.hangs_after = std::max(machine.hangs_after, 20 * kNanosInSecond);
   machine.traces.begins = [](std::string_view) { return true; };  // So no wrapper can change the stacks.
   ::kill(process, is_go ? SIGABRT : SIGQUIT);
   machine.signalled();
-  for (int runs = 0; runs < kMostRuns && next() <= now + kSecond; ++runs) run(std::max(now, next()));
+  try {
+    for (int runs = 0; runs < kMostRuns && next() <= now + kSecond; ++runs) run(std::max(now, next()));
+  } catch (const EnoughLines&) {
+    machine.traces.enough = 0;
+  }
   Stacks stacks;
   for (TraceLine& line : take_trace_lines()) stacks.lines.push_back(std::move(line.text));
   return stacks;

@@ -18,6 +18,7 @@ void Traces::add(pid_t thread, Printing& printing, Nanos now, std::string_view b
     if (now < printing.trace_until && lines.size() < kMostLines)
       lines.push_back({thread, printing.line, is_relayed});
     printing.line.clear();
+    if (enough > 0 && lines.size() >= enough) throw EnoughLines();
   }
 }
 

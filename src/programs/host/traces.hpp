@@ -26,6 +26,8 @@ struct Printing {
   Nanos trace_until = 0;
 };
 
+struct EnoughLines {};
+
 /// The traces of one node.
 struct Traces {
   /// Whether a line may begin a trace. If this is null, the host does not look at what processes write.
@@ -33,6 +35,7 @@ struct Traces {
 
   std::vector<TraceLine> lines = {};  ///< Nobody has taken these yet.
   Nanos until = 0;                    ///< Some thread prints a trace until then, and no thread stalls.
+  std::size_t enough = 0;  ///< With so many lines, `add` throws EnoughLines. With 0, it never does.
 
   void add(pid_t thread, Printing& printing, Nanos now, std::string_view bytes, bool is_relayed);
 };
