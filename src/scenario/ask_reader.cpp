@@ -6,6 +6,8 @@
 #include <string>
 
 #include "base/text.hpp"
+#include "scenario/declared/nodes.hpp"
+#include "scenario/declared/requests.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
 
@@ -13,22 +15,6 @@ namespace hearsay::scenario {
 namespace {
 
 constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
-
-ValueType<std::string> any_text(std::string_view example) {
-  return text_that(fmt::format("a string, such as {}", example), [](std::string_view) { return true; });
-}
-
-ValueType<std::string> request_line() {
-  static const Pattern form(R"(^[A-Z]+ /[^\x00-\x20\x7f]*$)");
-  return text_that(R"(a method and a path, such as "GET /versions")",
-                   [](std::string_view text) { return form.is_in(text); });
-}
-
-ValueType<std::string> json_pointer() {
-  static const Pattern form(R"(^(/([^~]|~[01])*)?$)");
-  return text_that(R"(a JSON pointer, such as "/items")",
-                   [](std::string_view text) { return form.is_in(text); });
-}
 
 /// Reads one request, such as `write` or an action.
 class AskReader {
@@ -56,64 +42,60 @@ class AskReader {
   }
 
  private:
+  std::string_view kind() const { return is_effect_ ? "effect" : key_.substr(0, key_.find('.')); }
+
+  /// Reads a key if this kind of request has it.
+  template <typename T, typename Into>
+  bool read_own(const TypedKey<T>& key, Into& into) {
+    return key.is_in(kind()) && fields_.read(key, into);
+  }
+
   bool watches() const { return key_ == "read" || key_ == "members"; }
   bool is_invariant() const { return key_.starts_with("invariants."); }
-  bool is_action() const { return !is_effect_ && (key_.starts_with("actions.") || key_ == kRemove); }
   bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
 
   /// Returns how many forms are written.
   int read_form() {
     int written = 0;
-    const auto form = [&](std::string_view key, Ask::Form as, const ValueType<std::string>& type) {
-      forms_.push_back(key);
-      if (!fields_.read(key, type, as == Ask::Form::log || as == Ask::Form::wire ? ask_.match : ask_.text))
-        return;
+    const auto form = [&](const TypedKey<std::string>& key, Ask::Form as) {
+      if (key.is_in(kind())) forms_.push_back(key.name);
+      if (!read_own(key, as == Ask::Form::log || as == Ask::Form::wire ? ask_.match : ask_.text)) return;
       ask_.form = as;
       ++written;
     };
-    form("run", Ask::Form::run, plain_text("serf members"));
-    form("http", Ask::Form::http, request_line());
-    form("send", Ask::Form::send, any_text(R"("PING\r\n")"));
-    form("stdin", Ask::Form::input, any_text(R"("put {version}\n")"));
-    if (watches() || key_ == "ready") form("log", Ask::Form::log, regular_expression());
-    if (key_ == "read") form("wire", Ask::Form::wire, regular_expression());
+    form(keys_.run, Ask::Form::run);
+    form(keys_.http, Ask::Form::http);
+    form(keys_.send, Ask::Form::send);
+    form(keys_.input, Ask::Form::input);
+    form(keys_.log, Ask::Form::log);
+    form(keys_.wire, Ask::Form::wire);
     return written;
   }
 
   void read_details() {
     const std::string of_form = ask_.match;
-    if (fields_.read("match", regular_expression(), ask_.match) && ask_.form == Ask::Form::log && watches())
-      ask_.list = of_form;
+    if (read_own(keys_.match, ask_.match) && ask_.form == Ask::Form::log && watches()) ask_.list = of_form;
     read_headers();
-    if (std::string pointer; fields_.read("json", json_pointer(), pointer)) ask_.json = pointer;
-    fields_.read("until", regular_expression(), ask_.until);
-    fields_.read("body", any_text("\"{version}\""), ask_.body);
-    fields_.read("port", whole_number(1, kHighestPort, 8080), ask_.port);
-    if (key_ == "members") {
-      std::string view;
-      fields_.read("gone", regular_expression(), ask_.gone);
-      fields_.read("names", plain_text("node-{id+1}"), ask_.names);
-      fields_.read("view", choice({"full", "partial"}), view);
-      ask_.is_partial = view == "partial";
-    }
-    if (key_ == "read") fields_.read("own", yes_or_no(), ask_.shows_own);
-    if (watches() || key_ == "agree" || is_invariant() || is_effect_)
-      fields_.read("every", duration(1, "500ms"), ask_.every);
-    if (is_invariant()) fields_.read("always", yes_or_no(), ask_.is_always);
-    if (is_action() && key_ != kRemove) fields_.read("role", plain_text("replica"), ask_.role);
-    if (is_action()) read_bound();
-    if (key_ == "join") fields_.read("repeat", yes_or_no(), ask_.repeats);
-    std::string on;
-    if (key_ == "setup" || key_ == "write") fields_.read("on", choice({"each", "first"}), on);
-    ask_.on_first = on == "first";
+    if (std::string pointer; read_own(keys_.json, pointer)) ask_.json = pointer;
+    read_own(keys_.until, ask_.until);
+    read_own(keys_.body, ask_.body);
+    read_own(keys_.port, ask_.port);
+    read_own(keys_.gone, ask_.gone);
+    read_own(keys_.names, ask_.names);
+    if (std::string view; read_own(keys_.view, view)) ask_.is_partial = view == "partial";
+    read_own(keys_.own, ask_.shows_own);
+    read_own(keys_.every, ask_.every);
+    read_own(keys_.always, ask_.is_always);
+    read_own(keys_.role, ask_.role);
+    read_bound();
+    read_own(keys_.repeat, ask_.repeats);
+    if (std::string on; read_own(keys_.on, on)) ask_.on_first = on == "first";
   }
 
   void read_bound() {
-    std::string severity;
-    fields_.read("within", duration(kMillisecond, "5s"), ask_.within);
-    fields_.read("severity", choice({"fail", "warn"}), severity);
-    ask_.only_warns = severity == "warn";
-    Member* const effect = fields_.find("effect");
+    read_own(keys_.within, ask_.within);
+    if (std::string severity; read_own(keys_.severity, severity)) ask_.only_warns = severity == "warn";
+    Member* const effect = keys_.effect.is_in(kind()) ? fields_.take(keys_.effect) : nullptr;
     if (effect != nullptr && effect->node.as<Table>() == nullptr)
       fields_.refuse(*effect, mismatch(std::string(kAnAsk), effect->node));
     else if (effect != nullptr)
@@ -122,7 +104,7 @@ class AskReader {
   }
 
   void read_headers() {
-    const Member* headers = fields_.find("headers");
+    const Member* headers = fields_.take(keys_.headers);
     if (headers == nullptr) return;
     static const Pattern name(R"(^[\w!#$%&'*+.^`|~-]+$)");
     const Table* table = headers->node.as<Table>();
@@ -132,9 +114,7 @@ class AskReader {
              value->text.find_first_of("\r\n") == std::string::npos;
     };
     if (table == nullptr || !std::ranges::all_of(table->members, is_right))
-      return fields_.refuse(
-          *headers,
-          R"(must be a table of names and texts of one line, such as { Authorization = "Bearer 123" })");
+      return fields_.refuse(*headers, "must be " + keys_.headers.allowed({}).text);
     for (const Member& header : table->members) ask_.headers[header.key] = header.node.as<Text>()->text;
   }
 
@@ -193,6 +173,7 @@ class AskReader {
     problems_.push_back({ask_.where, fmt::format("{} in [nodes] {}", quote(key_), why)});
   }
 
+  const RequestKeys& keys_ = declared<RequestKeys>();
   std::string_view key_;
   bool is_effect_;
   Table& table_;
@@ -205,7 +186,7 @@ class AskReader {
 }  // namespace
 
 std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
-  Member* member = nodes.find(key);
+  Member* member = nodes.take(*declared<NodesKeys>().find(key));
   if (member == nullptr) return {};
   if (member->node.as<Table>() != nullptr) return AskReader(key, member->node, problems).read();
   nodes.refuse(*member, mismatch(std::string(kAnAsk), member->node));
@@ -214,7 +195,7 @@ std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Pro
 
 Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, std::string_view key,
                std::vector<Problem>& problems) {
-  Member* all = nodes.find(key);
+  Member* all = nodes.take(*declared<NodesKeys>().find(key));
   if (all == nullptr) return {};
   Table* table = std::get_if<Table>(&all->node.value);
   if (table == nullptr) {

@@ -2,7 +2,6 @@
 
 // Reads the requests of a server, such as `write` or an action.
 
-#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -11,8 +10,6 @@
 #include "scenario/server.hpp"
 
 namespace hearsay::scenario {
-
-inline constexpr std::int64_t kHighestPort = 65'535;
 
 /// Reads the request at a key of [nodes]. Nothing if there is none.
 std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems);

@@ -6,11 +6,11 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "scenario/declared/tables.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::int64_t kLastPort = 65'535;
 constexpr NodeId kUsualServers = 5;
 constexpr std::size_t kMostGroups = 100;
 
@@ -35,7 +35,7 @@ void read_group(Member& member, Members& members, std::vector<Problem>& problems
 }
 
 void read_groups(Fields& fields, Members& members, std::vector<Problem>& problems) {
-  Member* groups = fields.find("groups");
+  Member* groups = fields.take(declared<ClusterKeys>().groups);
   if (groups == nullptr) return;
   Table* table = std::get_if<Table>(&groups->node.value);
   if (table == nullptr)
@@ -50,19 +50,20 @@ void read_groups(Fields& fields, Members& members, std::vector<Problem>& problem
 }  // namespace
 
 Cluster read_cluster(Fields fields, Members& members, std::vector<Problem>& problems, bool of_servers) {
+  const auto& keys = declared<ClusterKeys>();
   Cluster cluster;
-  if (of_servers && fields.find("nodes") == nullptr)
+  if (of_servers && fields.take(keys.nodes) == nullptr)
     members.nodes = cluster.nodes = kUsualServers;
-  else if (fields.require("nodes", whole_number(1, kMaxNodes, 50), cluster.nodes))
+  else if (fields.require(keys.nodes, cluster.nodes))
     members.nodes = cluster.nodes;
-  const bool ports = fields.read("start_port", whole_number(0, kLastPort, 8000), cluster.start_port);
+  const bool ports = fields.read(keys.start_port, cluster.start_port);
   const std::int64_t last = std::int64_t{cluster.start_port} + cluster.nodes - 1;
-  if (ports && members.nodes && cluster.start_port != 0 && last > kLastPort) {
+  if (ports && members.nodes && cluster.start_port != 0 && last > kHighestPort) {
     fields.refuse(*fields.find("start_port"), fmt::format("gives node {} port {}; the highest port is {}",
-                                                          cluster.nodes - 1, last, kLastPort));
+                                                          cluster.nodes - 1, last, kHighestPort));
   }
   std::string commit;
-  if (fields.read("commit", choice({"all", "alive"}), commit)) {
+  if (fields.read(keys.commit, commit)) {
     cluster.commit = commit == "all" ? CommitRule::all : CommitRule::alive;
   }
   read_groups(fields, members, problems);

@@ -10,6 +10,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/declared/nodes.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
@@ -28,66 +29,9 @@ bool is_domain_name(std::string_view name) {
          name.find_first_not_of("0123456789.") != std::string_view::npos;
 }
 
-ValueType<std::string> private_path() {
-  const std::string allowed = R"(an absolute path without "." and "..", such as "/data")";
-  return {
-      allowed, [allowed](const Node& node) -> Reading<std::string> {
-        constexpr std::size_t kMostBytes = 1'000;
-        static const Pattern form(R"(^(?:/[^/\x00-\x1f]{1,255})*/?$)");
-        static const Pattern dots(R"(/\.\.?(?:/|$))");
-        static const Pattern volume(R"(^[^:]+:(/[^:]*)(?::[a-zA-Z,]+)?$)");
-        const Text* const text = node.as<Text>();
-        if (const auto targets = volume.all_in(text == nullptr ? std::string_view() : text->text);
-            !targets.empty())
-          return {
-              {},
-              fmt::format(
-                  "cannot have the volume {}. Write only the path that the program uses: {}. It begins empty",
-                  quote(text->text), quote(targets.front()))};
-        if (text == nullptr || !text->text.starts_with('/') || text->text.size() > kMostBytes ||
-            !form.is_in(text->text) || dots.is_in(text->text))
-          return {{}, mismatch(allowed, node)};
-        const std::string path = text->text.substr(0, text->text.find_last_not_of('/') + 1);
-        constexpr std::array<std::string_view, 9> kOfPrograms = {
-            "", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib"};
-        if (std::ranges::count(kOfPrograms, path) > 0)
-          return {{},
-                  fmt::format("cannot have {}: a private path begins empty, and programs need that one. "
-                              "Name a folder below it",
-                              quote(text->text))};
-        for (const std::string_view kernels : {"/dev", "/proc", "/sys"})
-          if (is_at_or_below(path, kernels) && !is_at_or_below(path, "/dev/shm"))
-            return {{}, fmt::format("cannot have {}: {} belongs to the kernel", quote(text->text), kernels)};
-        return {path, {}};
-      }};
-}
-
-ValueType<Subnet> private_subnet() {
-  const std::string allowed =
-      R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24")";
-  return {allowed, [allowed](const Node& node) -> Reading<Subnet> {
-            static const Pattern form(R"(^([\d.]+)/([89]|[12]\d|30)$)");
-            const Text* const text = node.as<Text>();
-            in_addr address = {};
-            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
-            const std::vector<std::string_view> parts = form.groups_in(text->text).front();
-            if (inet_pton(AF_INET, std::string(parts[0]).c_str(), &address) != 1)
-              return {{}, mismatch(allowed, node)};
-            const int prefix = std::stoi(std::string(parts[1]));
-            const Subnet subnet = {ntohl(address.s_addr) & ~(~0U >> prefix), prefix};
-            for (const Subnet range :
-                 {Subnet{0x0A000000, 8}, {0xAC100000, 12}, {0xC0A80000, 16}, {0x64400000, 10}})
-              if (subnet.first >= range.first && subnet.broadcast() <= range.broadcast()) return {subnet, {}};
-            return {
-                {},
-                fmt::format("must lie in 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 or 100.64.0.0/10, not {}",
-                            describe(node))};
-          }};
-}
-
 void read_subnet(Fields& fields, NodeId nodes, Programs& programs) {
   Subnet subnet = {};
-  if (!fields.read("subnet", private_subnet(), subnet)) return;
+  if (!fields.read(declared<NodesKeys>().subnet, subnet)) return;
   const Server& server = programs.server.value();
   if (server.one_host || server.one_process)
     fields.refuse(*fields.find("subnet"),
@@ -153,6 +97,63 @@ void check_hostnames(Fields& fields, NodeId nodes, const Programs& programs, std
 
 }  // namespace
 
+ValueType<std::string> private_path() {
+  const std::string allowed = R"(an absolute path without "." and "..", such as "/data")";
+  return {
+      allowed, [allowed](const Node& node) -> Reading<std::string> {
+        constexpr std::size_t kMostBytes = 1'000;
+        static const Pattern form(R"(^(?:/[^/\x00-\x1f]{1,255})*/?$)");
+        static const Pattern dots(R"(/\.\.?(?:/|$))");
+        static const Pattern volume(R"(^[^:]+:(/[^:]*)(?::[a-zA-Z,]+)?$)");
+        const Text* const text = node.as<Text>();
+        if (const auto targets = volume.all_in(text == nullptr ? std::string_view() : text->text);
+            !targets.empty())
+          return {
+              {},
+              fmt::format(
+                  "cannot have the volume {}. Write only the path that the program uses: {}. It begins empty",
+                  quote(text->text), quote(targets.front()))};
+        if (text == nullptr || !text->text.starts_with('/') || text->text.size() > kMostBytes ||
+            !form.is_in(text->text) || dots.is_in(text->text))
+          return {{}, mismatch(allowed, node)};
+        const std::string path = text->text.substr(0, text->text.find_last_not_of('/') + 1);
+        constexpr std::array<std::string_view, 9> kOfPrograms = {
+            "", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib"};
+        if (std::ranges::count(kOfPrograms, path) > 0)
+          return {{},
+                  fmt::format("cannot have {}: a private path begins empty, and programs need that one. "
+                              "Name a folder below it",
+                              quote(text->text))};
+        for (const std::string_view kernels : {"/dev", "/proc", "/sys"})
+          if (is_at_or_below(path, kernels) && !is_at_or_below(path, "/dev/shm"))
+            return {{}, fmt::format("cannot have {}: {} belongs to the kernel", quote(text->text), kernels)};
+        return {path, {}};
+      }};
+}
+
+ValueType<Subnet> private_subnet() {
+  const std::string allowed =
+      R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24")";
+  return {allowed, [allowed](const Node& node) -> Reading<Subnet> {
+            static const Pattern form(R"(^([\d.]+)/([89]|[12]\d|30)$)");
+            const Text* const text = node.as<Text>();
+            in_addr address = {};
+            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
+            const std::vector<std::string_view> parts = form.groups_in(text->text).front();
+            if (inet_pton(AF_INET, std::string(parts[0]).c_str(), &address) != 1)
+              return {{}, mismatch(allowed, node)};
+            const int prefix = std::stoi(std::string(parts[1]));
+            const Subnet subnet = {ntohl(address.s_addr) & ~(~0U >> prefix), prefix};
+            for (const Subnet range :
+                 {Subnet{0x0A000000, 8}, {0xAC100000, 12}, {0xC0A80000, 16}, {0x64400000, 10}})
+              if (subnet.first >= range.first && subnet.broadcast() <= range.broadcast()) return {subnet, {}};
+            return {
+                {},
+                fmt::format("must lie in 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 or 100.64.0.0/10, not {}",
+                            describe(node))};
+          }};
+}
+
 ValueType<std::string> domain_name() {
   return {std::string(kADomainName), [](const Node& node) -> Reading<std::string> {
             std::string_view name = node.as<Text>() == nullptr ? std::string_view() : node.as<Text>()->text;
@@ -179,17 +180,18 @@ ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& ty
 }
 
 void read_deployment(Fields& fields, Server& server) {
-  if (fields.read("hostname", plain_text("redis-{id+1}"), server.hostname))
+  const auto& keys = declared<NodesKeys>();
+  if (fields.read(keys.hostname, server.hostname))
     server.where_hostname = fields.find("hostname")->node.where;
-  fields.read("member", yes_or_no(), server.is_member);
-  fields.read("after", one_or_more(domain_name()), server.after);
+  fields.read(keys.member, server.is_member);
+  fields.read(keys.after, server.after);
   std::string restart = "no";
-  fields.read("restart", choice({"no", "on-failure", "always", "unless-stopped"}), restart);
+  fields.read(keys.restart, restart);
   server.restart = restart == "no"           ? Restart::never
                    : restart == "on-failure" ? Restart::on_failure
                                              : Restart::always;
   std::vector<std::string> paths;
-  fields.read("private", one_or_more(private_path()), paths);
+  fields.read(keys.private_paths, paths);
   std::ranges::sort(paths);
   for (const std::string& path : paths)
     if (!is_private(server, path)) server.private_paths.push_back(path);

@@ -14,6 +14,11 @@ namespace hearsay::scenario {
 /// A name that DNS allows, in small letters and without a dot at its end.
 ValueType<std::string> domain_name();
 
+/// A path that each server has for itself, without a slash at its end.
+ValueType<std::string> private_path();
+
+ValueType<Subnet> private_subnet();
+
 /// One value of a type, or a list of 1 to 100 of them.
 ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type);
 

@@ -62,6 +62,16 @@ ValueType<Shape> shape() {
   });
 }
 
+struct DistributionKeys : KeysOfTable {
+  DistributionKeys() : KeysOfTable("") {}
+
+  TypedKey<Shape> distribution = add("distribution", shape(), {});
+  TypedKey<Duration> mean = add("mean", duration(1, "20ms"), {});
+  TypedKey<Duration> jitter = add("jitter", duration(1, "5ms"), {});
+  TypedKey<Duration> least = add("min", duration(0, "1ms"), {});
+  TypedKey<Duration> most = add("max", duration(1, "1s"), {});
+};
+
 /// Reads a table { distribution, mean, jitter, min, max }.
 class DistributionReader {
  public:
@@ -69,11 +79,11 @@ class DistributionReader {
       : table_(std::move(table)), fields_(table_, node.where, " in a distribution", reading_.inside) {}
 
   Reading<DurationModel> read() {
-    const bool shaped = fields_.require("distribution", shape(), model_.shape);
-    fields_.require("mean", duration(1, "20ms"), model_.mean);
+    const bool shaped = fields_.require(keys_.distribution, model_.shape);
+    fields_.require(keys_.mean, model_.mean);
     read_jitter(shaped);
-    fields_.read("min", duration(0, "1ms"), model_.low);
-    fields_.read("max", duration(1, "1s"), model_.high);
+    fields_.read(keys_.least, model_.low);
+    fields_.read(keys_.most, model_.high);
     fields_.finish();
     if (right()) check();
     if (right()) reading_.value = model_;
@@ -84,14 +94,13 @@ class DistributionReader {
   bool right() const { return reading_.inside.empty() && reading_.why.empty(); }
 
   void read_jitter(bool shaped) {
-    const ValueType<Duration> type = duration(1, "5ms");
-    const Member* jitter = fields_.find("jitter");
+    const Member* jitter = fields_.take(keys_.jitter);
     if (jitter != nullptr && model_.shape == Shape::exponential)
       fields_.refuse(*jitter, "cannot be set for \"exponential\": its jitter is always its mean");
     else if (shaped && model_.shape != Shape::exponential)
-      fields_.require("jitter", type, model_.jitter);
+      fields_.require(keys_.jitter, model_.jitter);
     else
-      fields_.read("jitter", type, model_.jitter);
+      fields_.read(keys_.jitter, model_.jitter);
   }
 
   void check() {
@@ -118,6 +127,7 @@ class DistributionReader {
   DurationModel model_ = {.high = kNever};
   Table table_;
   Fields fields_;
+  const DistributionKeys& keys_ = declared<DistributionKeys>();
 };
 
 }  // namespace

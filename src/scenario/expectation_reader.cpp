@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "scenario/declared/tables.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/words.hpp"
 
@@ -14,7 +15,7 @@ namespace hearsay::scenario {
 namespace {
 
 ValueType<std::string> phase(const std::vector<std::string>& names) {
-  const std::string allowed = "the name of a fault, or \"warmup\" or \"settle\" if [run] sets them";
+  const std::string allowed = declared<ExpectKeys>().during.allowed({}).text;
   return {allowed, [allowed, names](const Node& node) -> Reading<std::string> {
             const auto* text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
@@ -31,12 +32,13 @@ class ExpectationReader {
 
   Expectation read(const std::vector<std::string>& phases) {
     read_that();
-    for (const char* key : {"confidence", "indifference"}) fields_.ignore(key);
-    if (fields_.read("during", phase(phases), expectation_.during))
+    for (const DeclaredKey& key : keys_.all)
+      if (key.about.is_retired) fields_.ignore(key.name);
+    if (fields_.read_as(keys_.during, phase(phases), expectation_.during))
       expectation_.during_at = fields_.find("during")->where;
     read_after_heal();
     std::string severity;
-    if (fields_.read("severity", choice({"fail", "warn"}), severity))
+    if (fields_.read(keys_.severity, severity))
       expectation_.severity = severity == "warn" ? Severity::warn : Severity::fail;
     fields_.finish();
     return std::move(expectation_);
@@ -44,17 +46,17 @@ class ExpectationReader {
 
  private:
   void read_that() {
-    ValueType<Text> text = placed_text("commit_rate >= 99%");
+    ValueType<Text> text = keys_.that.type({});
     Text that;
-    if (fields_.find("that") == nullptr && fields_.find("after_heal") != nullptr) return;
+    if (fields_.take(keys_.that) == nullptr && fields_.take(keys_.after_heal) != nullptr) return;
     text.allowed += "; or \"after_heal\" with a duration";
-    if (!fields_.require("that", text, that)) return;
+    if (!fields_.require_as(keys_.that, text, that)) return;
     expectation_.that = that.text;
     expectation_.where = that.first;
   }
 
   void read_after_heal() {
-    const Member* member = fields_.find("after_heal");
+    const Member* member = fields_.take(keys_.after_heal);
     if (member == nullptr) return;
     for (const std::string_view other : {"that", "during"})
       if (fields_.find(other) != nullptr)
@@ -62,11 +64,12 @@ class ExpectationReader {
             *member,
             fmt::format("cannot be combined with {}: write a second [[expect]] for it", quote(other)));
     Duration longest = 0;
-    if (!fields_.read("after_heal", duration(0, "10s"), longest)) return;
+    if (!fields_.read(keys_.after_heal, longest)) return;
     expectation_.that = "recovery <= " + format_duration(longest);
     expectation_.where = member->node.where;
   }
 
+  const ExpectKeys& keys_ = declared<ExpectKeys>();
   Fields fields_;
   Expectation expectation_;
 };

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "scenario/declared/faults.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/pattern.hpp"
@@ -18,10 +19,6 @@
 
 namespace hearsay::scenario {
 namespace {
-
-ValueType<std::string> fault_name() {
-  return text_that("1 to 64 letters, digits, spaces, - and _, such as \"bad wifi\"", is_name);
-}
 
 /// `fault "wifi"`, or `fault 2` (from 1) for one without a name.
 std::string title_of(const Table& table, std::size_t index) {
@@ -45,10 +42,10 @@ class FaultReader {
 
   Fault read() {
     const std::size_t before = problems_.size();
-    if (fields_.require("name", fault_name(), fault_.name)) refuse_names_of_phases();
-    fields_.require("kind", choice(names_of(context_.kinds, &FaultKind::name)), fault_.kind);
-    const auto kind = std::ranges::find(context_.kinds, fault_.kind, &FaultKind::name);
-    if (kind == context_.kinds.end()) {
+    if (fields_.require(keys_.name, fault_.name)) refuse_names_of_phases();
+    fields_.require(keys_.kind, fault_.kind, {&context_.members, &context_.known});
+    const auto kind = std::ranges::find(context_.known.faults, fault_.kind, &FaultKind::name);
+    if (kind == context_.known.faults.end()) {
       read_window(true);
       fields_.accept_others();
     } else {
@@ -67,8 +64,8 @@ class FaultReader {
                      "\"at\" and \"every\"");
       read_when();
       read_limit();
-      fields_.read("optional", yes_or_no(), fault_.is_optional);
-      if (!kind->ramps.empty()) fields_.find("ramp");
+      fields_.read(keys_.optional, fault_.is_optional);
+      if (!kind->ramps.empty()) fields_.take(keys_.ramp);
     }
     fields_.finish();
     fault_.written = table_;
@@ -106,7 +103,7 @@ class FaultReader {
   void read_parameters(const Declaration& declaration) {
     for (const Parameter& parameter : declaration.parameters) {
       if (fault_.ramps(parameter.name)) {
-        if (const Member* member = fields_.find(parameter.name))
+        if (const Member* member = fields_.take(key_of(parameter)))
           fields_.refuse(*member, "is already set by \"ramp\": remove one of them",
                          fmt::format("one of {} and \"ramp\"", quote(parameter.name)));
       } else {
@@ -117,8 +114,8 @@ class FaultReader {
 
   void read_selectors(const FaultKind& kind) {
     if (kind.on_messages && kind.on_links) {
-      fields_.read("from", selector(Selects::senders, context_.members), fault_.from);
-      fields_.read("to", selector(Selects::receivers, context_.members), fault_.to);
+      fields_.read(keys_.from, fault_.from, {&context_.members, &context_.known});
+      fields_.read(keys_.to, fault_.to, {&context_.members, &context_.known});
     } else {
       const std::string why =
           fault_.kind + (kind.on_messages ? " uses \"between\" instead" : " acts on nodes, not on messages");
@@ -134,25 +131,24 @@ class FaultReader {
         refuse_key(key, fault_.kind + " acts on nodes, not on messages", "\"nodes\"");
       return;
     }
-    fields_.read("protocol", choice({"udp", "tcp", "http"}), fault_.protocol);
-    fields_.read("port", whole_number(1, 65'535, 7946), fault_.port);
-    fields_.read("opened_by", selector(Selects::nodes, context_.members), fault_.opened_by);
+    fields_.read(keys_.protocol, fault_.protocol);
+    fields_.read(keys_.port, fault_.port);
+    fields_.read(keys_.opened_by, fault_.opened_by, {&context_.members, &context_.known});
   }
 
   void read_when() {
-    Member* member = fields_.find("when");
+    Member* member = fields_.take(keys_.when);
     if (member == nullptr) return;
     Table* table = std::get_if<Table>(&member->node.value);
-    if (table == nullptr)
-      return fields_.refuse(
-          *member, mismatch(R"(a table, such as { log = 'elected', on = 2, after = "20ms" })", member->node));
+    if (table == nullptr) return fields_.refuse(*member, mismatch(keys_.when.allowed({}).text, member->node));
     Fields fields(*table, member->node.where, " in \"when\" of " + title_, problems_);
     const Members without_roles = {context_.members.nodes, context_.members.groups};
+    const auto& keys = declared<WhenKeys>();
     When& when = fault_.when.emplace();
-    fields.require("log", regular_expression(), when.log);
-    fields.read("on", selector(Selects::nodes, without_roles), when.on);
-    fields.read("after", duration(0, "20ms"), when.after);
-    fields.read("within", duration(1, "10s"), when.within);
+    fields.require(keys.log, when.log);
+    fields.read(keys.on, when.on, {&without_roles});
+    fields.read(keys.after, when.after);
+    fields.read(keys.within, when.within);
     fields.finish();
     refuse_key("until", "with \"when\", only the run tells when it opens", "\"for\"");
   }
@@ -165,18 +161,19 @@ class FaultReader {
 
   void read_limit() {
     std::uint64_t limit = 0;
-    if (fields_.read("limit", whole_number(1, kNoBound, 5), limit)) fault_.limit = limit;
+    if (fields_.read(keys_.limit, limit)) fault_.limit = limit;
   }
 
   /// Reports a key that only other kinds of faults have.
   void refuse_key(std::string_view key, const std::string& why, const std::string& allowed) {
     if (const Member* member = table_.find(key)) {
-      fields_.find(key);
+      fields_.ignore(key);
       problems_.push_back(
           {member->where, fmt::format("{} cannot have {}: {}", title_, quote(key), why), allowed});
     }
   }
 
+  const FaultKeys& keys_ = declared<FaultKeys>();
   const Table& table_;
   const std::string& title_;
   const FaultContext& context_;

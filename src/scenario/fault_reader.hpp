@@ -14,7 +14,7 @@ namespace hearsay::scenario {
 
 /// The parts of a scenario that are read before its faults. Invalid values count as unknown.
 struct FaultContext {
-  const std::vector<FaultKind>& kinds;
+  const Known& known;
   const Members& members;
   Course course;
 };

@@ -26,17 +26,17 @@ bool is_table(const Node& node) {
 
 }  // namespace
 
-Member* Fields::find(std::string_view key) {
-  if (!is_known(key)) known_.push_back(key);
-  return table_.find(key);
+Member* Fields::take(const DeclaredKey& key) {
+  if (!is_known(key.name)) known_.push_back(key.name);
+  return table_.find(key.name);
 }
 
-std::span<Node> Fields::tables(std::string_view key, std::string_view path) {
-  Member* member = find(key);
+std::span<Node> Fields::tables(const DeclaredKey& key) {
+  Member* member = take(key);
   if (member == nullptr) return {};
   Array* array = std::get_if<Array>(&member->node.value);
   if (array != nullptr && (array->empty() || member->node.is_array_of<Table>())) return *array;
-  refuse(*member, fmt::format("must be an array of tables, each written [[{}]], not {}", path,
+  refuse(*member, fmt::format("must be an array of tables, each written [[{}]], not {}", key.about.holds,
                               describe(member->node)));
   return {};
 }

@@ -1,6 +1,7 @@
 #pragma once
 
-// Reads one table. Every key that the caller asks for is known. At the end, all other keys are reported.
+// Reads one table. Every declared key that the caller takes or reads is known. At the end, all other keys are
+// reported.
 
 #include <span>
 #include <string>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "scenario/declared/key.hpp"
 #include "scenario/spelling.hpp"
 #include "scenario/tree.hpp"
 #include "scenario/types.hpp"
@@ -22,25 +24,38 @@ class Fields {
   Fields(Table& table, Location where, std::string label, std::vector<Problem>& problems)
       : table_(table), where_(std::move(where)), label_(std::move(label)), problems_(problems) {}
 
-  /// The member with this key; null: it is not written. From now on, the key is known.
-  Member* find(std::string_view key);
+  /// Returns the member with this key, or null if it is not written.
+  Member* find(std::string_view key) const { return table_.find(key); }
+
+  /// The same for a declared key, which is known from now on.
+  Member* take(const DeclaredKey& key);
 
   /// Sets `into` if the key has a valid value, and reports an invalid value. Returns whether `into` was set.
   /// If the value is valid only in another spelling, that spelling replaces it in the table.
   template <typename T, typename Into>
-  bool read(std::string_view key, const ValueType<T>& type, Into& into);
+  bool read(const TypedKey<T>& key, Into& into, const KeyContext& context = {}) {
+    return take(key) != nullptr && read_as(key, key.type(context), into);
+  }
 
   /// The same for a key that must be written; finish() reports one that is not.
   template <typename T, typename Into>
-  bool require(std::string_view key, const ValueType<T>& type, Into& into);
+  bool require(const TypedKey<T>& key, Into& into, const KeyContext& context = {}) {
+    return require_as(key, key.type(context), into);
+  }
 
-  /// The tables [[path]] in `key`. If any of them is not a table, reports that and returns none.
-  std::span<Node> tables(std::string_view key, std::string_view path);
+  // These two are for a key whose values depend on other keys.
+  template <typename T, typename Into>
+  bool read_as(const DeclaredKey& key, const ValueType<T>& type, Into& into);
+  template <typename T, typename Into>
+  bool require_as(const DeclaredKey& key, const ValueType<T>& type, Into& into);
+
+  /// Returns the array of tables in a key. If any of them is not a table, reports that and returns none.
+  std::span<Node> tables(const DeclaredKey& key);
 
   /// Reports `why` about a key, at its value: `"fanout" in [gossip] must be …`.
   void refuse(const Member& member, const std::string& why, const std::string& allowed = {}) const;
 
-  /// Accepts a key of an earlier release that has no effect any more. Errors do not suggest it.
+  /// Does not report this key as unknown. Errors do not suggest it.
   void ignore(std::string_view key) { ignored_.push_back(key); }
 
   /// From now on, does not report unknown keys: nobody knows which keys this table takes.
@@ -89,8 +104,8 @@ Reading<T> read_as_meant(const ValueType<T>& type, Node& node) {
 }
 
 template <typename T, typename Into>
-bool Fields::read(std::string_view key, const ValueType<T>& type, Into& into) {
-  Member* member = find(key);
+bool Fields::read_as(const DeclaredKey& key, const ValueType<T>& type, Into& into) {
+  Member* member = take(key);
   if (member == nullptr) return false;
   Reading<T> reading = read_as_meant(type, member->node);
   if (!reading.value) {
@@ -103,12 +118,12 @@ bool Fields::read(std::string_view key, const ValueType<T>& type, Into& into) {
 }
 
 template <typename T, typename Into>
-bool Fields::require(std::string_view key, const ValueType<T>& type, Into& into) {
-  if (find(key) == nullptr) {
-    missing_.push_back({key, type.allowed});
+bool Fields::require_as(const DeclaredKey& key, const ValueType<T>& type, Into& into) {
+  if (take(key) == nullptr) {
+    missing_.push_back({key.name, type.allowed});
     return false;
   }
-  return read(key, type, into);
+  return read_as(key, type, into);
 }
 
 }  // namespace hearsay::scenario

@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/declared/tables.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/settings.hpp"
 #include "scenario/words.hpp"
@@ -59,20 +60,19 @@ void drop_overruled(Table& gossip, const Table& later, const Known& known, IsOld
 }  // namespace
 
 Gossip read_gossip(Fields fields, const Known& known, const Members& members) {
+  const auto& keys = declared<GossipKeys>();
   Gossip gossip;
   std::string like;
-  const bool has_like = fields.find("like") != nullptr;
-  if (has_like && !fields.read("like", choice(names_of(known.presets, &Preset::name)), like))
-    fields.accept_others();
+  const bool has_like = fields.take(keys.like) != nullptr;
+  if (has_like && !fields.read(keys.like, like, {.known = &known})) fields.accept_others();
   const Preset* preset = find(known.presets, like);
   if (preset != nullptr) gossip.protocol = preset->protocol;
-  const Member* written = fields.find("protocol");
+  const Member* written = fields.take(keys.protocol);
   if (written != nullptr && has_like)
     fields.refuse(*written, "cannot be combined with \"like\": remove one of them");
   else if (const Preset* meant = preset_meant(written, known))
     fields.refuse(*written, "names a program, not a protocol; write like = " + quote(meant->name));
-  else if (written != nullptr &&
-           !fields.read("protocol", choice(names_of(known.protocols, &Declaration::name)), gossip.protocol))
+  else if (written != nullptr && !fields.read(keys.protocol, gossip.protocol, {.known = &known}))
     fields.accept_others();
   if (const Declaration* protocol = find(known.protocols, gossip.protocol))
     for (const Parameter& parameter : protocol->parameters)

@@ -10,6 +10,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/declared/nodes.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/server_reader.hpp"
@@ -20,7 +21,7 @@ namespace {
 
 /// The variables that `fields` set, each as NAME=value.
 void read_environment(Fields& fields, std::vector<std::string>& environment) {
-  const Member* member = fields.find("env");
+  const Member* member = fields.take(declared<NodesKeys>().env);
   if (member == nullptr) return;
   const Table* table = member->node.as<Table>();
   const auto is_right = [](const Member& variable) {
@@ -64,7 +65,7 @@ class GroupsReader {
       : nodes_(nodes), table_(table), members_(members), programs_(programs), problems_(problems) {}
 
   void read() {
-    const std::span<Node> all = nodes_.tables("group", "nodes.group");
+    const std::span<Node> all = nodes_.tables(declared<NodesKeys>().group);
     const Member* const member = nodes_.find("group");
     if (all.size() > kMostProcesses)
       return nodes_.refuse(*member,
@@ -87,8 +88,8 @@ class GroupsReader {
   void read_command(Node& node) {
     Fields fields(std::get<Table>(node.value), node.where, " in [[nodes.group]]", problems_);
     Group& group = programs_.groups.emplace_back();
-    fields.require("nodes", selector(Selects::nodes, members_), group.nodes);
-    fields.require("command", plain_text("./my-old-node"), group.command);
+    fields.require(keys_.nodes, group.nodes, {&members_});
+    fields.require(declared<NodesKeys>().command, group.command);
     fields.finish();
   }
 
@@ -105,13 +106,13 @@ class GroupsReader {
       if (const Member* write = own.find("write"); write != nullptr && is_false(*write))
         group.server->refuses_writes = true;
     }
-    if (!fields.require("nodes", selector(Selects::nodes, members_), group.nodes))
+    if (!fields.require(keys_.nodes, group.nodes, {&members_}))
       group.nodes = {Selector::Kind::ids};
     else if (group.nodes.random())
       fields.refuse(*fields.find("nodes"),
                     "must be fixed nodes, since groups differ in more than \"command\"");
     programs_.groups.push_back(std::move(group));
-    if (fields.read("name", domain_name(), programs_.groups.back().name)) add_name(fields);
+    if (fields.read(keys_.name, programs_.groups.back().name)) add_name(fields);
     for (const Member& each : own.members)
       if (!fields.is_known(each.key) && nodes_.is_known(each.key))
         fields.refuse(each, "cannot differ between nodes; write it in [nodes]");
@@ -190,6 +191,7 @@ class GroupsReader {
     }
   }
 
+  const NodeGroupKeys& keys_ = declared<NodeGroupKeys>();
   Fields& nodes_;
   const Table& table_;
   Members& members_;
@@ -215,8 +217,8 @@ void unite(Programs& programs, NodeId nodes) {
 
 Group read_service(Fields& fields, std::vector<Problem>& problems) {
   Group service;
-  fields.require("command", plain_text("./my-node"), service.command);
-  fields.read("dir", plain_text("build"), service.folder);
+  fields.require(declared<NodesKeys>().command, service.command);
+  fields.read(declared<NodesKeys>().dir, service.folder);
   read_environment(fields, service.environment);
   service.values = read_values(fields, problems);
   return service;

@@ -15,6 +15,13 @@
 namespace hearsay::scenario {
 namespace {
 
+struct ReferenceKeys : KeysOfTable {
+  ReferenceKeys() : KeysOfTable("") {}
+
+  TypedKey<std::string> file = add("file", plain_text("operator.sh"), {});
+  TypedKey<bool> one_line = add("one_line", yes_or_no(), {});
+};
+
 /// With `one_line`, a space takes the place of each line end and the indentation around it.
 Text text_of(Table& reference, const Location& where, const FileReader& read) {
   static const Pattern line_ends(R"(\s*\n\s*)");
@@ -22,8 +29,8 @@ Text text_of(Table& reference, const Location& where, const FileReader& read) {
   Fields fields(reference, where, " in a reference to a file", problems);
   std::string path;
   bool is_one_line = false;
-  fields.require("file", plain_text("operator.sh"), path);
-  fields.read("one_line", yes_or_no(), is_one_line);
+  fields.require(declared<ReferenceKeys>().file, path);
+  fields.read(declared<ReferenceKeys>().one_line, is_one_line);
   fields.finish();
   if (!problems.empty()) throw InputError(std::move(problems));
   const std::string text = read(path, where);
@@ -33,6 +40,7 @@ Text text_of(Table& reference, const Location& where, const FileReader& read) {
 Text text_of_latin1(Table& table, const Location& where, std::vector<Problem>& problems) {
   Fields fields(table, where, " in a text of Latin-1", problems);
   const Member& member = *fields.find("latin1");
+  fields.ignore(member.key);
   const Text* const text = member.node.as<Text>();
   const std::optional<std::string> bytes = text == nullptr ? std::nullopt : to_latin1(text->text);
   if (!bytes) fields.refuse(member, "must be a string of characters up to U+00FF, one for each byte");

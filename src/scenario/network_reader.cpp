@@ -1,4 +1,5 @@
 #include "scenario/network_reader.hpp"
+#include "scenario/declared/tables.hpp"
 
 #include <fmt/format.h>
 
@@ -15,20 +16,21 @@ constexpr std::size_t kMostLatencyGroups = 100;
 void read_group(Node& node, const Members& members, std::vector<LatencyGroup>& groups,
                 std::vector<Problem>& problems) {
   Fields fields(std::get<Table>(node.value), node.where, " in [[network.group]]", problems);
-  ValueType<Selector> side = selector(Selects::latencies, members);
+  const auto& keys = declared<LatencyGroupKeys>();
+  ValueType<Selector> side = keys.nodes.type({&members});
   std::vector<Sides> all(1);
   DurationModel latency;
-  const Member* between = fields.find("between");
+  const Member* between = fields.take(keys.between);
   if (between == nullptr) {
     side.allowed += "; or \"between\" with two of these";
-    fields.require("nodes", side, all.front().a);
+    fields.require_as(keys.nodes, side, all.front().a);
     all.front().b = all.front().a;
-  } else if (fields.find("nodes") != nullptr) {
+  } else if (fields.take(keys.nodes) != nullptr) {
     fields.refuse(*between, "cannot be combined with \"nodes\": remove one of them");
   } else {
-    fields.read("between", sides(Selects::latencies, members), all);
+    fields.read(keys.between, all, {&members});
   }
-  fields.require("latency", duration_model(), latency);
+  fields.require(keys.latency, latency);
   fields.finish();
   for (Sides& two : all) groups.push_back({std::move(two.a), std::move(two.b), latency});
 }
@@ -36,11 +38,12 @@ void read_group(Node& node, const Members& members, std::vector<LatencyGroup>& g
 }  // namespace
 
 Network read_network(Fields fields, const Members& members, std::vector<Problem>& problems) {
+  const auto& keys = declared<NetworkKeys>();
   Network network;
   const Member* latency = fields.find("latency");
   network.where = latency == nullptr ? fields.where() : latency->node.where;
-  fields.read("latency", duration_model(), network.latency);
-  const std::span<Node> groups = fields.tables("group", "network.group");
+  fields.read(keys.latency, network.latency);
+  const std::span<Node> groups = fields.tables(keys.group);
   if (groups.size() > kMostLatencyGroups) {
     problems.push_back({groups[kMostLatencyGroups].where, fmt::format("{} groups; a network has at most {}",
                                                                       groups.size(), kMostLatencyGroups)});

@@ -15,14 +15,22 @@ namespace {
 bool means_none(std::string_view text) { return text == "never" || text == "none"; }
 
 /// "never" or "none", where that is the default, is as good as not written.
-bool is_written(const Parameter& declared, Fields& fields) {
-  const Member* member = fields.find(declared.name);
+bool is_written(const Parameter& declared, const Member* member) {
   if (member == nullptr) return false;
   const Text* text = member->node.as<Text>();
   return !means_none(declared.fallback) || text == nullptr || lower_case(text->text) != declared.fallback;
 }
 
 }  // namespace
+
+DeclaredKey key_of(const Parameter& declared) {
+  return {declared.name,
+          {std::string(declared.meaning), std::string(declared.fallback)},
+          [&declared](const KeyContext& context) {
+            ValueType<Value> type = value_of(declared, *context.members);
+            return Allowed{std::move(type.allowed), std::move(type.words)};
+          }};
+}
 
 std::optional<Value> default_of(const Parameter& declared, const Members& members) {
   static const Members kUnknown;
@@ -39,12 +47,13 @@ std::optional<Value> default_of(const Parameter& declared, const Members& member
 
 void read_parameter(const Parameter& declared, const Members& members, Fields& fields,
                     Parameters& parameters) {
+  const DeclaredKey key = key_of(declared);
   const ValueType<Value> kind = value_of(declared, members);
   Value value;
   if (declared.fallback.empty()) {
-    if (!fields.require(declared.name, kind, value)) return;
-  } else if (is_written(declared, fields)) {
-    if (!fields.read(declared.name, kind, value)) return;
+    if (!fields.require_as(key, kind, value)) return;
+  } else if (is_written(declared, fields.take(key))) {
+    if (!fields.read_as(key, kind, value)) return;
   } else {
     if (means_none(declared.fallback)) return;
     value = default_of(declared, members).value();

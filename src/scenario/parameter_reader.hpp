@@ -5,9 +5,11 @@
 #include "base/parameter.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/scenario.hpp"
-#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
+
+/// The parameter must outlive its key.
+DeclaredKey key_of(const Parameter& declared);
 
 /// Nothing if the parameter has no default. One that counts nodes is lowered to the number of nodes.
 std::optional<Value> default_of(const Parameter& declared, const Members& members = {});

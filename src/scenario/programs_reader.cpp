@@ -7,6 +7,8 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "scenario/declared/nodes.hpp"
+#include "scenario/declared/tables.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/group_reader.hpp"
 #include "scenario/groups.hpp"
@@ -19,29 +21,7 @@
 namespace hearsay::scenario {
 namespace {
 
-ValueType<std::string> absolute_path() {
-  return text_that(R"(an absolute path, such as "/proc/self/stat")",
-                   [](std::string_view text) { return text.starts_with('/'); });
-}
-
 constexpr Duration kServersStartWithin = 60 * kSecond;
-constexpr std::int64_t kMostClients = 10'000;
-constexpr std::int64_t kMostReads = 1'000'000;
-constexpr std::int64_t kMostSteps = 1'000'000'000'000;
-
-ValueType<std::int64_t> date_of_start() {
-  const std::string allowed =
-      "a date from 1980 to 2099, without quotes, such as 2026-12-01 or 2026-12-01T18:30:00";
-  return {allowed, [allowed](const Node& node) -> Reading<std::int64_t> {
-            constexpr std::int64_t kFirst = 315'532'800;
-            constexpr std::int64_t kEnd = 4'102'444'800;
-            const Date* date = node.as<Date>();
-            if (date == nullptr) return {{}, mismatch(allowed, node)};
-            if (date->seconds < kFirst || date->seconds >= kEnd)
-              return {{}, fmt::format("must be {}, not {}", allowed, date->text)};
-            return {date->seconds, {}};
-          }};
-}
 
 /// Reports keys that only simulated nodes can follow.
 void refuse_what_is_simulated(Fields& top) {
@@ -49,7 +29,7 @@ void refuse_what_is_simulated(Fields& top) {
   const Text* text = world == nullptr ? nullptr : world->node.as<Text>();
   if (text != nullptr && text->text == "sim" && !is_setting(world->node.where))
     top.refuse(*world, "cannot be \"sim\" if [nodes] has a \"command\": programs cannot be simulated");
-  if (const Member* gossip = top.find("gossip"))
+  if (const Member* gossip = top.take(declared<TopKeys>().gossip))
     top.refuse(*gossip, "cannot be combined with [nodes]: the program decides how it gossips");
 }
 
@@ -81,6 +61,25 @@ void refuse_what_is_maelstroms(const Programs& programs, Fields& fields) {
 
 }  // namespace
 
+ValueType<std::string> absolute_path() {
+  return text_that(R"(an absolute path, such as "/proc/self/stat")",
+                   [](std::string_view text) { return text.starts_with('/'); });
+}
+
+ValueType<std::int64_t> date_of_start() {
+  const std::string allowed =
+      "a date from 1980 to 2099, without quotes, such as 2026-12-01 or 2026-12-01T18:30:00";
+  return {allowed, [allowed](const Node& node) -> Reading<std::int64_t> {
+            constexpr std::int64_t kFirst = 315'532'800;
+            constexpr std::int64_t kEnd = 4'102'444'800;
+            const Date* date = node.as<Date>();
+            if (date == nullptr) return {{}, mismatch(allowed, node)};
+            if (date->seconds < kFirst || date->seconds >= kEnd)
+              return {{}, fmt::format("must be {}, not {}", allowed, date->text)};
+            return {date->seconds, {}};
+          }};
+}
+
 Programs read_programs(Fields fields, Fields& top, const Known& known, Members& members,
                        std::vector<Problem>& problems) {
   Programs programs;
@@ -90,19 +89,20 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
     top.refuse(*nodes, "does not work with `up`, which cannot run programs");
     return programs;
   }
+  const auto& keys = declared<NodesKeys>();
   std::string speaks;
   Group own = read_service(fields, problems);
   programs.command = std::move(own.command);
   programs.folder = std::move(own.folder);
   programs.environment = std::move(own.environment);
   programs.values = std::move(own.values);
-  fields.read("speaks", choice({"maelstrom"}), speaks);
-  fields.read("workload", choice(names_of(known.workloads, &KnownWorkload::name)), programs.workload);
-  fields.read("topology", choice({"grid", "line", "tree2", "tree3", "tree4", "total"}), programs.topology);
-  fields.read("time", choice({"virtual", "real"}), programs.time);
-  fields.read("logs", plain_text("logs"), programs.logs);
-  fields.read("durable", yes_or_no(), programs.durable);
-  if (fields.read("date", date_of_start(), programs.date) && programs.time == "real")
+  fields.read(keys.speaks, speaks);
+  fields.read(keys.workload, programs.workload, {.known = &known});
+  fields.read(keys.topology, programs.topology);
+  fields.read(keys.time, programs.time);
+  fields.read(keys.logs, programs.logs);
+  fields.read(keys.durable, programs.durable);
+  if (fields.read(keys.date, programs.date) && programs.time == "real")
     fields.refuse(*fields.find("date"), "needs virtual time: remove time = \"real\" from [nodes]");
   if (has_keys_of_servers(fields)) {
     programs.server = read_server(fields, false, problems);
@@ -111,12 +111,12 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
     refuse_what_is_maelstroms(programs, fields);
   }
   for (const Parameter& key : known.keys_of_checks) read_parameter(key, members, fields, programs.checks);
-  fields.read("start_within", duration(1, "10s"), programs.start_within);
-  fields.read("hangs_after", duration(1, "1m"), programs.hangs_after);
-  fields.read("absent", one_or_more(absolute_path()), programs.absent);
-  fields.read("expires", duration(1, "20s"), programs.expires);
-  fields.read("stop_within", duration(0, "1s"), programs.stop_within);
-  fields.read("owned", yes_or_no(), programs.owned);
+  fields.read(keys.start_within, programs.start_within);
+  fields.read(keys.hangs_after, programs.hangs_after);
+  fields.read(keys.absent, programs.absent);
+  fields.read(keys.expires, programs.expires);
+  fields.read(keys.stop_within, programs.stop_within);
+  fields.read(keys.owned, programs.owned);
   // A group accepts only those keys of [nodes] that are known by now.
   read_node_groups(fields, *nodes->node.as<Table>(), members, programs, problems);
   if (programs.server) {
@@ -135,16 +135,17 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   if (scenario.programs.server) clients.reads = 0;  // "read" says when they read
   const Member* table = top.find("clients");
   if (table == nullptr) return clients;
-  fields.read("count", whole_number(1, kMostClients, 10), clients.count);
-  fields.read("reads", whole_number(0, kMostReads, 100), clients.reads);
-  fields.read("quiet", duration(0, "10s"), clients.quiet);
-  if (fields.read("recheck", duration(kMillisecond, "500ms"), clients.recheck) && !scenario.programs.server)
+  const auto& keys = declared<ClientsKeys>();
+  fields.read(keys.count, clients.count);
+  fields.read(keys.reads, clients.reads);
+  fields.read(keys.quiet, clients.quiet);
+  if (fields.read(keys.recheck, clients.recheck) && !scenario.programs.server)
     fields.refuse(*fields.find("recheck"),
                   "is only for servers: other programs are read only once in the end");
-  fields.read("timed", yes_or_no(), clients.timed);
-  fields.read("precision", duration(0, "1ms"), clients.precision);
-  fields.read("deltas", choice({"small", "distinct"}), clients.deltas);
-  fields.read("budget", whole_number(1, kMostSteps, 100'000), clients.budget);
+  fields.read(keys.timed, clients.timed);
+  fields.read(keys.precision, clients.precision);
+  fields.read(keys.deltas, clients.deltas);
+  fields.read(keys.budget, clients.budget);
   fields.finish();
   if (top.find("nodes") == nullptr) top.refuse(*table, "needs [nodes]: only programs have clients");
   for (const std::string_view key : {"count", "reads", "deltas"})

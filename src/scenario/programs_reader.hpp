@@ -7,8 +7,14 @@
 #include "scenario/fields.hpp"
 #include "scenario/reader.hpp"
 #include "scenario/scenario.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
+
+ValueType<std::string> absolute_path();
+
+/// Its value is in seconds since 1970.
+ValueType<std::int64_t> date_of_start();
 
 /// Reads [nodes]. `top`: the whole file. Reports keys in it that cannot be used with [nodes].
 Programs read_programs(Fields fields, Fields& top, const Known& known, Members& members,

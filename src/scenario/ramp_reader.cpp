@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "scenario/declared/faults.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -35,11 +36,12 @@ class RampReader {
       return is_share(name) != from_is_duration();
     });
     ramp_.parameter = likely != kind_.ramps.end() ? *likely : kind_.ramps.front();
-    fields_.read("of", choice(kind_.ramps), ramp_.parameter);
+    const auto& keys = declared<RampKeys>();
+    fields_.read_as(keys.of, choice(kind_.ramps), ramp_.parameter);
     const ValueType<double> kind = strength(is_share(ramp_.parameter));
-    fields_.require("from", kind, ramp_.from);
-    fields_.require("to", kind, ramp_.to);
-    fields_.require("over", duration(1, "10s"), ramp_.over);
+    fields_.require_as(keys.from, kind, ramp_.from);
+    fields_.require_as(keys.to, kind, ramp_.to);
+    fields_.require(keys.over, ramp_.over);
     fields_.finish();
     return ramp_;
   }
@@ -65,11 +67,11 @@ class RampReader {
 
 std::optional<Ramp> read_ramp(Fields& fields, const FaultKind& kind, const std::string& title,
                               std::vector<Problem>& problems) {
-  Member* member = fields.find("ramp");
+  Member* member = fields.take(declared<FaultKeys>().ramp);
   if (member == nullptr) return {};
   Table* table = std::get_if<Table>(&member->node.value);
   if (table == nullptr) {
-    const std::string allowed = "a table such as { from = \"0%\", to = \"30%\", over = \"10s\" }";
+    const std::string allowed = declared<FaultKeys>().ramp.allowed({}).text;
     fields.refuse(*member, mismatch(allowed, member->node), allowed);
     return Ramp{.parameter = std::string(kind.ramps.front())};
   }

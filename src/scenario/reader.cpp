@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "scenario/cluster_reader.hpp"
+#include "scenario/declared/tables.hpp"
 #include "scenario/expectation_reader.hpp"
 #include "scenario/fault_reader.hpp"
 #include "scenario/fields.hpp"
@@ -28,8 +29,6 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::int64_t kMostKeys = 10'000;
-
 std::string default_name(const std::filesystem::path& file) { return file.stem().string(); }
 
 /// Reads one tree, table after table; later ones are checked against earlier ones that are right.
@@ -45,28 +44,28 @@ class ScenarioReader {
   }
 
   Scenario read() {
-    top_.read("name", plain_text("thirty percent loss"), scenario_.name);
-    top_.read("seed", whole_number(0, kNoBound, 7), scenario_.seed);
-    top_.read("world", choice(known_.worlds), scenario_.world);
-    scenario_.cluster = read_cluster(section("cluster"), members_, problems_, has_servers_);
-    scenario_.programs = read_programs(section("nodes"), top_, known_, members_, problems_);
+    top_.read(keys_.name, scenario_.name);
+    top_.read(keys_.seed, scenario_.seed);
+    top_.read(keys_.world, scenario_.world, context_);
+    scenario_.cluster = read_cluster(section(keys_.cluster), members_, problems_, has_servers_);
+    scenario_.programs = read_programs(section(keys_.nodes), top_, known_, members_, problems_);
     scenario_.cluster.groups = members_.groups;
-    scenario_.network = read_network(section("network"), members_, problems_);
+    scenario_.network = read_network(section(keys_.network), members_, problems_);
     if (scenario_.programs.server) take_defaults_of_servers();
     const Member* nodes = top_.find("nodes");
     const bool has_programs = nodes != nullptr && nodes->node.as<Table>() != nullptr;
     if (has_programs)
       scenario_.world = "processes";
     else
-      scenario_.gossip = read_gossip(section("gossip"), known_, members_);
-    read_publish(section("publish"));
+      scenario_.gossip = read_gossip(section(keys_.gossip), known_, members_);
+    read_publish(section(keys_.publish));
     if (has_programs) check_programs(scenario_, top_, problems_);
-    scenario_.clients = read_clients(section("clients"), scenario_, top_, known_);
-    read_run(section("run"));
+    scenario_.clients = read_clients(section(keys_.clients), scenario_, top_, known_);
+    read_run(section(keys_.run));
     read_steps();
     read_expectations();
     if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
-    scenario_.search = read_search(section("search"), top_, known_, problems_);
+    scenario_.search = read_search(section(keys_.search), top_, known_, problems_);
     top_.finish();
     set_seed(scenario_, scenario_.seed);
     return std::move(scenario_);
@@ -74,8 +73,9 @@ class ScenarioReader {
 
  private:
   /// The table [name]; an empty one, placed at the file as a whole, if it is not written.
-  Fields section(std::string_view name) {
-    Member* member = top_.find(name);
+  Fields section(const DeclaredKey& key) {
+    const std::string_view name = key.name;
+    Member* member = top_.take(key);
     Table* table = member != nullptr ? std::get_if<Table>(&member->node.value) : nullptr;
     if (member != nullptr && table == nullptr) {
       const bool is_number = name == "nodes" && member->node.as<std::int64_t>() != nullptr;
@@ -93,7 +93,7 @@ class ScenarioReader {
     Members members = members_;
     members.roles = roles_of(scenario_.programs);
     scenario_.faults =
-        read_faults(top_.tables("fault", "fault"), FaultContext{known_.faults, members, course()}, problems_);
+        read_faults(top_.tables(keys_.fault), FaultContext{known_, members, course()}, problems_);
     for (Fault& fault : scenario_.faults)
       if (fault.effect == Effect::asks && fault.has("do"))
         if (const auto action = server.actions.find(fault.get<std::string>("do"));
@@ -102,7 +102,7 @@ class ScenarioReader {
   }
 
   void read_expectations() {
-    for (Node& node : top_.tables("expect", "expect")) try {
+    for (Node& node : top_.tables(keys_.expect)) try {
         Expectation& read =
             scenario_.expectations.emplace_back(read_expectation(node, names_of_phases(), problems_));
         if (!read.that.empty())
@@ -125,10 +125,11 @@ class ScenarioReader {
 
   void read_run(Fields fields) {
     Run& run = scenario_.run;
-    if (fields.read("length", duration(1, "5m"), run.length) && !has_servers_)
+    const auto& keys = declared<RunKeys>();
+    if (fields.read(keys.length, run.length) && !has_servers_)
       fields.refuse(*fields.find("length"), "is only for servers; other runs end with their last version");
-    const bool warmup = fields.read("warmup", duration(0, "5s"), run.warmup);
-    const bool settle = fields.read("settle", duration(0, "10s"), run.settle);
+    const bool warmup = fields.read(keys.warmup, run.warmup);
+    const bool settle = fields.read(keys.settle, run.settle);
     if (extent_known_ && (warmup || settle)) check_run(fields);
     fields.finish();
   }
@@ -148,11 +149,14 @@ class ScenarioReader {
     Publish& publish = scenario_.publish;
     const std::size_t before = problems_.size();
     const std::optional<Server>& server = scenario_.programs.server;
-    fields.read("versions", whole_number(server && has_other_checks(*server) ? 0 : 1, kMaxVersions, 20),
-                publish.versions);
-    fields.read("interval", duration(known_.endless ? 1 : 0, "1s"), publish.interval);
-    fields.read("deadline", duration(1, "30s"), publish.deadline);
-    fields.read("retry", yes_or_no(), publish.retry);
+    const auto& keys = declared<PublishKeys>();
+    if (server && has_other_checks(*server))
+      fields.read_as(keys.versions, whole_number(0, kMaxVersions, 20), publish.versions);
+    else
+      fields.read(keys.versions, publish.versions);
+    fields.read(keys.interval, publish.interval, context_);
+    fields.read(keys.deadline, publish.deadline);
+    fields.read(keys.retry, publish.retry);
     if (known_.endless)
       publish.versions = kEndless;
     else if (problems_.size() == before)
@@ -160,7 +164,7 @@ class ScenarioReader {
     if (scenario_.gossip.has("fanout"))
       publish.fanout = static_cast<std::uint32_t>(scenario_.gossip.get<std::uint64_t>("fanout"));
     publish.fanout = std::min(publish.fanout, members_.nodes.value_or(kMaxNodes));
-    fields.read("fanout", count_of_nodes(1, members_, 3), publish.fanout);
+    fields.read(keys.fanout, publish.fanout, context_);
     read_writes(fields);
     fields.finish();
   }
@@ -168,10 +172,11 @@ class ScenarioReader {
   /// What versions carry. Nodes write such versions, so the initiator has nothing to send.
   void read_writes(Fields& fields) {
     Publish& publish = scenario_.publish;
-    fields.read("keys", whole_number(1, kMostKeys, 10), publish.keys);
-    const bool wrong = fields.find("entries") != nullptr &&
-                       !fields.read("entries", whole_number(0, publish.keys, 1), publish.entries);
-    fields.read("writers", selector(Selects::nodes, members_), publish.writers);
+    const auto& keys = declared<PublishKeys>();
+    fields.read(keys.keys, publish.keys);
+    const bool wrong = fields.take(keys.entries) != nullptr &&
+                       !fields.read_as(keys.entries, whole_number(0, publish.keys, 1), publish.entries);
+    fields.read(keys.writers, publish.writers, context_);
     const bool writes = publish.entries > 0;
     for (const char* key : {"keys", "writers"})
       if (const Member* member = fields.find(key);
@@ -212,6 +217,8 @@ class ScenarioReader {
   Table empty_;
   Scenario scenario_;
   Members members_;
+  const TopKeys& keys_ = declared<TopKeys>();
+  const KeyContext context_ = {&members_, &known_};
   bool extent_known_ = false;
 };
 
@@ -288,7 +295,7 @@ std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Kno
   std::vector<Problem> problems;
   const Members members{scenario.cluster.nodes, scenario.cluster.groups};
   const Course course = course_of(scenario);
-  std::vector<Fault> faults = read_faults(rules, FaultContext{known.faults, members, course}, problems);
+  std::vector<Fault> faults = read_faults(rules, FaultContext{known, members, course}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   Scenario with_them;
   with_them.faults = std::move(faults);

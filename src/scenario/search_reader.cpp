@@ -2,11 +2,11 @@
 
 #include <string>
 
+#include "scenario/declared/tables.hpp"
 #include "scenario/types.hpp"
 #include "scenario/words.hpp"
 
 namespace hearsay::scenario {
-namespace {
 
 ValueType<std::vector<std::string>> list_of_kinds(const Known& known) {
   const ValueType<std::string> kind = choice(names_of(known.faults, &FaultKind::name));
@@ -24,18 +24,16 @@ ValueType<std::vector<std::string>> list_of_kinds(const Known& known) {
           }};
 }
 
-}  // namespace
-
 Search read_search(Fields fields, Fields& top, const Known& known, std::vector<Problem>& problems) {
   Search search;
-  fields.read("without", list_of_kinds(known), search.without);
-  fields.read("destroys", whole_number(0, kMaxNodes, 1), search.destroys);
+  fields.read(declared<SearchKeys>().without, search.without, {.known = &known});
+  fields.read(declared<SearchKeys>().destroys, search.destroys);
   fields.finish();
-  for (Node& node : top.tables("known", "known")) {
+  for (Node& node : top.tables(declared<TopKeys>().known)) {
     Fields entry(std::get<Table>(node.value), node.where, " in [[known]]", problems);
     std::string signature;
-    entry.require("signature", plain_text("never-merges: while it ran"), signature);
-    entry.require("why", plain_text("https://example.org/issues/12"), search.known[signature]);
+    entry.require(declared<KnownKeys>().signature, signature);
+    entry.require(declared<KnownKeys>().why, search.known[signature]);
     entry.finish();
   }
   return search;

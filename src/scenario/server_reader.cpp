@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <string>
 #include <string_view>
 
 #include "base/text.hpp"
 #include "scenario/ask_reader.hpp"
+#include "scenario/declared/nodes.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
@@ -16,11 +16,6 @@
 
 namespace hearsay::scenario {
 namespace {
-
-constexpr std::array<std::string_view, 24> kKeysOfServers = {
-    "port",       "one_process", "ready",  "setup", "write",   "delete",  "read",     "members",
-    "agree",      "files",       "join",   "leave", "remove",  "actions", "one_host", "roles",
-    "invariants", "hostname",    "member", "after", "restart", "private", "subnet",   "names"};
 
 void read_operations(Fields& nodes, Server& server, std::vector<Problem>& problems) {
   const std::optional<Ask> remove = read_ask(kRemove, nodes, problems);
@@ -39,7 +34,7 @@ void read_operations(Fields& nodes, Server& server, std::vector<Problem>& proble
 }
 
 void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
-  const Member* files = nodes.find("files");
+  const Member* files = nodes.take(declared<NodesKeys>().files);
   if (files == nullptr) return;
   const Table* table = files->node.as<Table>();
   if (table == nullptr)
@@ -81,24 +76,26 @@ void add_default_asks(Server& server, const Server& of_all, const Location& wher
 bool describes_server(const Table& file) {
   const Member* nodes = file.find("nodes");
   const Table* table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
-  return table != nullptr && std::ranges::any_of(kKeysOfServers, [table](std::string_view key) {
-           return table->find(key) != nullptr;
+  return table != nullptr && std::ranges::any_of(declared<NodesKeys>().all, [table](const DeclaredKey& key) {
+           return key.about.is_of_servers && table->find(key.name) != nullptr;
          });
 }
 
 bool has_keys_of_servers(Fields& nodes) {
-  return std::ranges::count_if(kKeysOfServers,
-                               [&](std::string_view key) { return nodes.find(key) != nullptr; }) > 0;
+  return std::ranges::count_if(declared<NodesKeys>().all, [&](const DeclaredKey& key) {
+           return key.about.is_of_servers && nodes.take(key) != nullptr;
+         }) > 0;
 }
 
 Server read_server(Fields& nodes, bool is_group, std::vector<Problem>& problems) {
+  const auto& keys = declared<NodesKeys>();
   Server server;
   if (is_group) {
-    nodes.read("port", whole_number(1, kHighestPort, 8000), server.port);
+    nodes.read(keys.port, server.port);
   } else {
-    nodes.require("port", whole_number(1, kHighestPort, 8000), server.port);
-    nodes.read("one_process", yes_or_no(), server.one_process);
-    nodes.read("one_host", yes_or_no(), server.one_host);
+    nodes.require(keys.port, server.port);
+    nodes.read(keys.one_process, server.one_process);
+    nodes.read(keys.one_host, server.one_host);
   }
 
   for (const auto& [key, ask] : kSingleAsks) server.*ask = read_ask(key, nodes, problems);

@@ -166,13 +166,15 @@ ValueType<bool> yes_or_no() {
 
 ValueType<std::string> choice(std::vector<std::string_view> words) {
   const std::string allowed = listed(words, "or");
-  return {allowed, [allowed, words = std::move(words)](const Node& node) -> Reading<std::string> {
+  return {allowed,
+          [allowed, words](const Node& node) -> Reading<std::string> {
             const auto* text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
             if (std::find(words.begin(), words.end(), text->text) != words.end()) return {text->text, {}};
             const std::string_view meant = word_meant(text->text, words);
             return {{}, mismatch(allowed, node) + (meant.empty() ? "" : hint_for(text->text, words))};
-          }};
+          },
+          words};
 }
 
 ValueType<Text> placed_text(std::string_view example) {

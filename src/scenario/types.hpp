@@ -30,7 +30,16 @@ template <typename T>
 struct ValueType {
   std::string allowed;  ///< "a whole number of at least 1, such as 3"
   std::function<Reading<T>(const Node&)> read;
+  std::vector<std::string_view> words = {};  ///< If it has any, the value is one of them.
 };
+
+/// What a type allows, without the means to read it.
+struct Allowed {
+  std::string text;
+  std::vector<std::string_view> words = {};
+};
+
+inline constexpr std::int64_t kHighestPort = 65'535;
 
 /// `must be {allowed}, not {what the node holds}`.
 std::string mismatch(std::string_view allowed, const Node& node);
@@ -38,11 +47,13 @@ std::string mismatch(std::string_view allowed, const Node& node);
 /// The type whose values are those of `type`, changed by `convert`.
 template <typename To, typename From, typename Convert>
 ValueType<To> converted(ValueType<From> type, Convert convert) {
-  return {type.allowed, [read = std::move(type.read), convert](const Node& node) -> Reading<To> {
+  return {type.allowed,
+          [read = std::move(type.read), convert](const Node& node) -> Reading<To> {
             Reading<From> reading = read(node);
             if (!reading.value) return {{}, std::move(reading.why), std::move(reading.inside)};
             return {convert(*std::move(reading.value))};
-          }};
+          },
+          type.words};
 }
 
 /// From `least` to `most`.

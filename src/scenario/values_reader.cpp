@@ -12,6 +12,7 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "scenario/declared/nodes.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
@@ -164,7 +165,7 @@ void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, 
 Values read_values(Fields& nodes, std::vector<Problem>& problems) {
   Values values;
   for (const auto& [key, noun, form, read] : kTablesOfValues) {
-    const Member* member = nodes.find(key);
+    const Member* member = nodes.take(*declared<NodesKeys>().find(key));
     const Table* table = member == nullptr ? nullptr : member->node.as<Table>();
     if (member != nullptr && table == nullptr)
       nodes.refuse(*member, fmt::format("must be a table of {}", form));

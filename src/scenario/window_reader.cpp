@@ -7,33 +7,12 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "scenario/declared/faults.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
 constexpr const char* kEither = "one of \"for\" and \"until\"";
-
-struct Times {
-  Duration least;
-  Duration most;
-};
-
-/// A duration, or a range from which the seed draws one.
-ValueType<Times> times(Duration least, std::string_view example) {
-  ValueType<Duration> one = duration(least, example);
-  const std::string allowed = one.allowed + ", or a range from which the seed draws, such as \"10s..40s\"";
-  return {allowed, [allowed, least, read = std::move(one.read)](const Node& node) -> Reading<Times> {
-            const Text* text = node.as<Text>();
-            if (text == nullptr || text->text.find("..") == std::string::npos) {
-              Reading<Duration> reading = read(node);
-              if (!reading.value) return {{}, std::move(reading.why)};
-              return {Times{*reading.value, *reading.value}};
-            }
-            const std::optional<DurationModel> range = duration_model().read(node).value;
-            if (!range || range->low < least) return {{}, mismatch(allowed, node)};
-            return {Times{range->low, range->high}};
-          }};
-}
 
 class WindowReader {
  public:
@@ -43,7 +22,7 @@ class WindowReader {
   }
 
   Spread read() {
-    read_times("at", times(0, "5s"), window_.at, spread_.at);
+    read_times(keys_.at, window_.at, spread_.at);
     if (lasting_) read_end();
     read_every();
     const auto& last = course_.last_deadline;
@@ -59,9 +38,9 @@ class WindowReader {
  private:
   Tick latest_at() const { return window_.at + spread_.at; }
 
-  bool read_times(std::string_view key, const ValueType<Times>& type, Duration& least, Duration& more) {
+  bool read_times(const TypedKey<Times>& key, Duration& least, Duration& more) {
     Times written = {};
-    if (!fields_.read(key, type, written)) return false;
+    if (!fields_.read(key, written)) return false;
     least = written.least;
     more = written.most - written.least;
     return true;
@@ -69,8 +48,8 @@ class WindowReader {
 
   void read_end() {
     Tick until = kNever;
-    read_times("for", times(1, "10s"), window_.length, spread_.length);
-    const bool ends = read_times("until", times(1, "30s"), until, spread_.length);
+    read_times(keys_.length, window_.length, spread_.length);
+    const bool ends = read_times(keys_.until, until, spread_.length);
     const Member* end = fields_.find("until");
     if (fields_.find("for") != nullptr) {
       if (end != nullptr)
@@ -102,7 +81,7 @@ class WindowReader {
   }
 
   void read_every() {
-    const bool right = fields_.read("every", duration(1, "20s"), window_.every);
+    const bool right = fields_.read(keys_.every, window_.every);
     const Member* every = fields_.find("every");
     if (!right || !lasting_) return;
     const bool until = fields_.find("until") != nullptr;
@@ -116,6 +95,7 @@ class WindowReader {
           "at least " + format_duration(window_.length + spread_.length));
   }
 
+  const FaultKeys& keys_ = declared<FaultKeys>();
   Fields& fields_;
   bool lasting_;
   const Course& course_;
@@ -124,6 +104,22 @@ class WindowReader {
 };
 
 }  // namespace
+
+ValueType<Times> times(Duration least, std::string_view example) {
+  ValueType<Duration> one = duration(least, example);
+  const std::string allowed = one.allowed + ", or a range from which the seed draws, such as \"10s..40s\"";
+  return {allowed, [allowed, least, read = std::move(one.read)](const Node& node) -> Reading<Times> {
+            const Text* text = node.as<Text>();
+            if (text == nullptr || text->text.find("..") == std::string::npos) {
+              Reading<Duration> reading = read(node);
+              if (!reading.value) return {{}, std::move(reading.why)};
+              return {Times{*reading.value, *reading.value}};
+            }
+            const std::optional<DurationModel> range = duration_model().read(node).value;
+            if (!range || range->low < least) return {{}, mismatch(allowed, node)};
+            return {Times{range->low, range->high}};
+          }};
+}
 
 Course course_of(const Scenario& scenario) {
   const Tick last = last_deadline(scenario);

@@ -6,8 +6,17 @@
 
 #include "scenario/fields.hpp"
 #include "scenario/scenario.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
+
+struct Times {
+  Duration least;
+  Duration most;
+};
+
+/// A duration, or a range from which the seed draws one.
+ValueType<Times> times(Duration least, std::string_view example);
 
 /// The course of a run. Windows are checked against it, and take their defaults from it.
 struct Course {

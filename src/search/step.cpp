@@ -76,9 +76,10 @@ Step step_of(std::string name, std::string_view kind, std::string_view lines, Du
   if (length && !declared.length_key.empty())
     table.put({std::string(declared.length_key), {}, scenario::node_of(format_duration(*length))});
   scenario::Node node = {{}, std::move(table)};
+  const scenario::Known known = {.faults = {declared.known}, .protocols = {}, .worlds = {}};
   std::vector<Problem> problems;
-  std::vector<scenario::Fault> read = scenario::read_faults(
-      {&node, 1}, {{declared.known}, {.roles = scenario::roles_of(program)}, {}}, problems);
+  std::vector<scenario::Fault> read =
+      scenario::read_faults({&node, 1}, {known, {.roles = scenario::roles_of(program)}, {}}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   return Step::of(std::move(read.front())).set_at(at);
 }

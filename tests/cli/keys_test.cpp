@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
 #include <string>
 
 #include "base/errors.hpp"
@@ -18,31 +19,35 @@ namespace {
 
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
-using ::testing::MatchesRegex;
 using ::testing::Not;
 
 TEST(ListedKeys, EachHasAMeaningADefaultAndValues) {
   const std::string printed = hearsay({"list", "keys"}, {.environment = {"COLUMNS=1000"}}).out;
-  for (const KeysOfTable& table : keys_of_scenarios())
-    for (const Key& key : table.keys) {
-      if (!key.is_listed) continue;
-      SCOPED_TRACE(table.table + '.' + key.name + ": explain it in src/cli/help/key_meanings.cpp");
-      EXPECT_THAT(key.takes, Not(IsEmpty()));
+  for (const scenario::ListedTable& table : scenario::listed_tables(runner::known()))
+    for (const scenario::ListedKey& key : table.keys) {
+      if (key.meanings.empty() && (key.key.about.is_retired || !key.key.about.holds.empty())) continue;
+      SCOPED_TRACE(fmt::format("{}.{}", table.path, key.key.name));
+      EXPECT_THAT(key.allowed.text, Not(IsEmpty()));
       EXPECT_THAT(key.meanings, Not(IsEmpty()));
-      for (const Meaning& meaning : key.meanings) {
-        EXPECT_THAT(meaning.text, Not(IsEmpty()));
-        EXPECT_THAT(meaning.fallback, MatchesRegex("required|default: .+"));
-        EXPECT_THAT(printed, HasSubstr(meaning.text + "; " + meaning.fallback));
-      }
+      for (const std::string& line : described(key)) EXPECT_THAT(printed, HasSubstr(line));
     }
-  for (const char* part :
-       {"a version is lost if it is not committed within this time; default: 30s",
-        "kill, power-off, stop: how long the nodes stay down; default: never", "  after_heal ", "  env "})
+  for (const char* part : {"a version is lost if it is not committed within this time; default: 30s",
+                           "kill, power-off, stop: how long the nodes stay down; default: never",
+                           "  after_heal ", "  env ", "  headers ", "[fault.when]"})
     EXPECT_THAT(printed, HasSubstr(part));
 }
 
 TEST(ListedKeys, OneThatSeveralKindsShareTakesTheWordsOfAll) {
   EXPECT_THAT(hearsay({"list", "schema"}).out, HasSubstr(R"("stale", "slow", "silent", "unreachable"])"));
+}
+
+TEST(ListedKeys, TheSchemaGivesEachRequestItsOwn) {
+  const nlohmann::json nodes =
+      nlohmann::json::parse(schema_of_scenarios())["properties"]["nodes"]["properties"];
+  EXPECT_TRUE(nodes["members"]["properties"].contains("gone"));
+  EXPECT_FALSE(nodes["write"]["properties"].contains("gone"));
+  EXPECT_TRUE(
+      nodes["actions"]["additionalProperties"]["properties"]["effect"]["properties"].contains("every"));
 }
 
 bool takes_fault(std::string_view kind, const std::string& nodes) {

@@ -20,6 +20,7 @@
 #include "results/report/limit.hpp"
 #include "results/report/report.hpp"
 #include "results/report/table.hpp"
+#include "runner/load.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -187,14 +188,14 @@ void list_formats() {
 
 void list_keys() {
   const Outputs out;
-  for (const KeysOfTable& table : keys_of_scenarios()) {
+  for (const scenario::ListedTable& table : scenario::listed_tables(runner::known())) {
     report::Table keys({{"", Align::left}, {"", Align::left}});
-    for (const Key& key : table.keys) {
-      if (!key.is_listed) continue;
-      std::string name = key.name;
+    for (const scenario::ListedKey& key : table.keys) {
+      if (key.meanings.empty()) continue;
+      std::string name(key.key.name);
       for (const std::string& line : described(key)) keys.add({std::exchange(name, ""), line});
     }
-    if (!table.table.empty()) out.say_line('\n' + heading(table.table, table.repeats));
+    if (!table.path.empty()) out.say_line('\n' + heading(table));
     out.say(keys.text("  ", out.style().width));
   }
 }

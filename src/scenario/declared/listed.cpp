@@ -1,0 +1,83 @@
+#include "scenario/declared/listed.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "scenario/declared/faults.hpp"
+#include "scenario/declared/nodes.hpp"
+#include "scenario/declared/requests.hpp"
+#include "scenario/declared/tables.hpp"
+#include "scenario/parameter_reader.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+/// Several kinds of fault may have one key. It then takes the words of all, and those that agree share a
+/// meaning.
+void add_to_list(const DeclaredKey& key, std::string_view of, const KeyContext& context,
+                 std::vector<ListedKey>& keys) {
+  const Allowed allowed = key.allowed(context);
+  auto same = std::ranges::find(keys, key.name, [](const ListedKey& each) { return each.key.name; });
+  if (same == keys.end()) same = keys.insert(same, {key, allowed, {}});
+  std::vector<std::string_view>& words = same->allowed.words;
+  if (allowed.words.empty()) words.clear();
+  for (const std::string_view word : allowed.words)
+    if (!words.empty() && std::ranges::count(words, word) == 0) words.push_back(word);
+  if (!words.empty()) same->allowed.text = listed(words, "or");
+
+  if (key.about.meaning.empty()) return;
+  for (Meaning& meaning : same->meanings)
+    if (meaning.text == key.about.meaning && meaning.fallback == key.about.fallback) {
+      meaning.of += fmt::format(", {}", of);
+      return;
+    }
+  same->meanings.push_back({std::string(of), key.about.meaning, key.about.fallback});
+}
+
+}  // namespace
+
+std::vector<ListedTable> listed_tables(const Known& known) {
+  static const Members members;
+  const KeyContext context = {&members, &known};
+  std::vector<ListedTable> tables;
+  const auto add_table = [&](const KeysOfTable& table) {
+    tables.push_back({table.path, table.repeats, {}});
+    for (const DeclaredKey& key : table.all)
+      add_to_list(key, fmt::format("{}", fmt::join(key.about.only_in, ", ")), context, tables.back().keys);
+  };
+  const auto add_parameters = [&](const std::vector<Parameter>& parameters, std::string_view of) {
+    for (const Parameter& each : parameters) add_to_list(key_of(each), of, context, tables.back().keys);
+  };
+
+  add_table(declared<TopKeys>());
+  add_table(declared<ClusterKeys>());
+  add_table(declared<NetworkKeys>());
+  add_table(declared<LatencyGroupKeys>());
+  add_table(declared<PublishKeys>());
+  add_table(declared<RunKeys>());
+  add_table(declared<NodesKeys>());
+  add_parameters(known.keys_of_checks, "");
+  add_table(declared<NodeGroupKeys>());
+  for (DeclaredKey key : declared<NodesKeys>().all) {
+    key.about.meaning = "as in [nodes]; false takes it away";
+    key.about.fallback = "that of [nodes]";
+    if (key.about.may_differ) add_to_list(key, "", context, tables.back().keys);
+  }
+  add_table(declared<RequestKeys>());
+  add_table(declared<ClientsKeys>());
+  add_table(declared<GossipKeys>());
+  for (const Declaration& protocol : known.protocols) add_parameters(protocol.parameters, protocol.name);
+  add_table(declared<FaultKeys>());
+  for (const FaultKind& kind : known.faults)
+    add_parameters(kind.declaration.parameters, kind.declaration.name);
+  add_table(declared<WhenKeys>());
+  add_table(declared<RampKeys>());
+  add_table(declared<ExpectKeys>());
+  add_table(declared<SearchKeys>());
+  add_table(declared<KnownKeys>());
+  return tables;
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,36 @@
+#pragma once
+
+// All declared keys, with the parameters of faults, protocols and checks among them, for help and for
+// editors.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenario/declared/key.hpp"
+
+namespace hearsay::scenario {
+
+/// What a key means for some faults, protocols or requests.
+struct Meaning {
+  std::string of;  ///< It is "kill, stop". It is empty if the key means the same for all.
+  std::string text;
+  std::string fallback;  ///< It is empty if the key is required.
+};
+
+struct ListedKey {
+  DeclaredKey key;
+  Allowed allowed;
+  std::vector<Meaning> meanings;  ///< A table of the file and a retired key have none.
+};
+
+struct ListedTable {
+  std::string_view path;
+  bool repeats;
+  std::vector<ListedKey> keys;
+};
+
+/// The top of a file comes first.
+std::vector<ListedTable> listed_tables(const Known& known);
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,283 @@
+#pragma once
+
+// The keys that describe a program.
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/units.hpp"
+#include "scenario/declared/key.hpp"
+#include "scenario/deployment_reader.hpp"
+#include "scenario/programs_reader.hpp"
+#include "scenario/words.hpp"
+
+namespace hearsay::scenario {
+
+/// The checks declare the other keys.
+struct NodesKeys : KeysOfTable {
+  NodesKeys() : KeysOfTable("nodes") {}
+
+  TypedKey<std::string> command =
+      add("command", plain_text("./my-node"),
+          {.meaning = "the shell command that starts your program, once for each node",
+           .fallback = "",
+           .may_differ = true});
+  TypedKey<std::string> dir =
+      add("dir", plain_text("build"),
+          {.meaning = "the folder in which the command starts; \"{dir}\" is that of each server",
+           .fallback = "the current folder",
+           .may_differ = true});
+  DeclaredKey env = add("env", "a table of strings, such as { LEVEL = \"debug\" }",
+                        {.meaning = "variables for the program, besides those that Hearsay was started with",
+                         .fallback = "none",
+                         .may_differ = true});
+  DeclaredKey knobs = add("knobs", "a table of lists, such as { timeout = [15000, 500] } for {timeout}",
+                          {.meaning = "placeholders that try varies; the first choice is the default, and a "
+                                      "value of the same name pins one",
+                           .fallback = "none",
+                           .may_differ = true});
+  DeclaredKey values = add(
+      "values",
+      "a table of strings and numbers, such as { timeout = \"60s\" } for {timeout}; { file = \"look.lua\" } "
+      "stands for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
+      {.meaning = "named values for placeholders; --set nodes.values.NAME=VALUE changes one",
+       .fallback = "none",
+       .may_differ = true});
+  TypedKey<std::string> speaks =
+      add("speaks", choice({"maelstrom"}),
+          {"the protocol of the program on standard input and output", "maelstrom"});
+  TypedKey<std::string> workload =
+      add("workload",
+          +[](const KeyContext& context) {
+            return choice(names_of(context.known->workloads, &KnownWorkload::name));
+          },
+          {"which of Maelstrom's workloads the program solves", plain().programs.workload});
+  TypedKey<std::string> topology =
+      add("topology", choice({"grid", "line", "tree2", "tree3", "tree4", "total"}),
+          {"which nodes a broadcast program is told are its neighbours", plain().programs.topology});
+  TypedKey<std::string> time =
+      add("time", choice({"virtual", "real"}),
+          {"virtual: the clock jumps when all nodes wait; real: the clock of the machine",
+           "virtual if the program allows it, else real"});
+  TypedKey<std::string> logs =
+      add("logs", plain_text("logs"), {"the folder that keeps the log of each node", "none"});
+  TypedKey<bool> durable =
+      add("durable", yes_or_no(),
+          {"false: only the versions that clients write after the last kill, stop or restart are judged",
+           "true; for try, only with --crash"});
+  TypedKey<std::int64_t> date =
+      add("date", date_of_start(), {"what the clocks of the nodes show at the start, in UTC", "2026-01-01"});
+  TypedKey<std::int64_t> port =
+      add("port", whole_number(1, kHighestPort, 8000),
+          {.meaning = "the program is a server, and takes requests of clients on this port",
+           .fallback = "none",
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<bool> one_process = add("one_process", yes_or_no(),
+                                   {.meaning = "one server holds all nodes; node i has the port plus i",
+                                    .fallback = "false",
+                                    .is_of_servers = true});
+  DeclaredKey ready =
+      add("ready", "a table with run, http, send, stdin or log, such as { log = 'agent running' }",
+          {.meaning = "how to see that a server is ready",
+           .fallback = "it listens on its port",
+           .holds = "request",
+           .variant = "ready",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey setup =
+      add("setup", "a table with run, http, send or stdin, such as { run = \"serf join {first}\" }",
+          {.meaning = "what to do when all servers are ready",
+           .fallback = "nothing",
+           .holds = "request",
+           .variant = "setup",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey write =
+      add("write", "a table with run, http, send or stdin, such as { run = \"serf event v{version}\" }",
+          {.meaning = "how to give a server a version; with {key}, the server is a map",
+           .fallback = "PUT /gossip; nothing if there is only \"members\"",
+           .holds = "request",
+           .variant = "write",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey erase =
+      add("delete", "a table with run, http, send or stdin, such as { http = \"DELETE /keys/{key}\" }",
+          {.meaning = "how to take a key of a map away; \"write\" must have {key}, too",
+           .fallback = "none",
+           .holds = "request",
+           .variant = "delete",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey read =
+      add("read", "a table with run, http, send, stdin, log or wire, such as { log = 'event: v(\\d+)' }",
+          {.meaning = "how to see which versions a server has",
+           .fallback = "GET /versions; nothing if there is only \"members\"",
+           .holds = "request",
+           .variant = "read",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey members = add(
+      "members",
+      "a table with run, http, send, stdin or log, such as { log = 'join: (\\S+)', gone = 'failed: (\\S+)' }",
+      {.meaning = "how to see which nodes a server believes alive",
+       .fallback = "none",
+       .holds = "request",
+       .variant = "members",
+       .is_of_servers = true,
+       .may_differ = true});
+  DeclaredKey agree = add(
+      "agree",
+      "a table with run, http, send or stdin, such as { run = \"serf members\", match = '^(\\S+) .* alive' }",
+      {.meaning = "a text that all servers must give alike in the end",
+       .fallback = "none",
+       .holds = "request",
+       .variant = "agree",
+       .is_of_servers = true,
+       .may_differ = true});
+  DeclaredKey files =
+      add("files",
+          "a table of texts, such as { \"node.conf\" = \"port {port}\" }; { file = \"node.conf\" } stands "
+          "for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
+          {.meaning = "files that each server finds in its folder or below a private path, with placeholders",
+           .fallback = "none",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey join =
+      add("join", "a table with run, http, send or stdin, such as { run = \"serf join {first}\" }",
+          {.meaning = "how to bring a late, emptied or removed server in. With repeat = true, the operator "
+                      "repeats it after the faults for a server that is still outside",
+           .fallback = "its setup",
+           .holds = "request",
+           .variant = "join",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey leave = add("leave", "a table with run, http, send or stdin, such as { run = \"serf leave\" }",
+                          {.meaning = "how to ask a server to go",
+                           .fallback = "SIGTERM",
+                           .holds = "request",
+                           .variant = "leave",
+                           .is_of_servers = true,
+                           .may_differ = true});
+  DeclaredKey remove =
+      add("remove",
+          "a table with run, http, send or stdin, such as { run = \"serf force-leave {target:{name}}\" }",
+          {.meaning = "how to tell a server that another one is gone",
+           .fallback = "none",
+           .holds = "request",
+           .variant = "remove",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey actions =
+      add("actions", "a table of requests, such as { failover = { send = \"CLUSTER FAILOVER\\r\\n\" } }",
+          {.meaning = "what an operator may do to a server at any time; it may have {target}, and need a "
+                      "\"role\". With \"within\", it must succeed in that time, and so must its \"effect\". "
+                      "inherit = true keeps those of the file that this one extends",
+           .fallback = "none",
+           .holds = "request",
+           .variant = "actions",
+           .is_by_name = true,
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<bool> one_host = add("one_host", yes_or_no(),
+                                {.meaning = "all servers share one localhost; node i has the port plus i",
+                                 .fallback = "false",
+                                 .is_of_servers = true});
+  DeclaredKey roles = add(
+      "roles", "a table of requests, such as { primary = { send = \"ROLE\\r\\n\", match = '^master' } }",
+      {.meaning = "how to see that a server has a role; a group in \"match\" names the node whose role it is",
+       .fallback = "none",
+       .holds = "request",
+       .variant = "roles",
+       .is_by_name = true,
+       .is_of_servers = true,
+       .may_differ = true});
+  DeclaredKey invariants =
+      add("invariants", "a table of requests, such as { slots = { run = \"./check-slots {address}\" } }",
+          {.meaning = "requests that must succeed on each server in the end, or with \"always\" at any time",
+           .fallback = "none",
+           .holds = "request",
+           .variant = "invariants",
+           .is_by_name = true,
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<std::string> hostname =
+      add("hostname", plain_text("redis-{id+1}"),
+          {.meaning = "the name of each server's machine, with placeholders; {hostname} gives it",
+           .fallback = "{name}",
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<bool> member =
+      add("member", yes_or_no(),
+          {.meaning = "false: nobody needs to see the server, and it is not asked for members",
+           .fallback = "true",
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<std::vector<std::string>> after =
+      add("after", one_or_more(domain_name()),
+          {.meaning = "the groups that must be ready before a server first starts",
+           .fallback = "none",
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<std::string> restart =
+      add("restart", choice({"no", "on-failure", "always", "unless-stopped"}),
+          {.meaning = "a supervisor starts a server again that has exited; a fatal signal still fails",
+           .fallback = "no",
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<std::vector<std::string>> private_paths =
+      add("private", one_or_more(private_path()),
+          {.meaning = "paths that each server has for itself; they begin empty, and belong to its folder",
+           .fallback = "none",
+           .is_of_servers = true,
+           .may_differ = true});
+  TypedKey<Subnet> subnet =
+      add("subnet", private_subnet(),
+          {.meaning = "the private network from which the machines of servers have their addresses",
+           .fallback = "none: 127.0.1.1 and so on",
+           .is_of_servers = true});
+  DeclaredKey names =
+      add("names", "a table of selectors, such as { \"gossip.local\" = \"*\" }",
+          {.meaning = "more names; each gives those of its nodes that run, and is missing if none does",
+           .fallback = "none",
+           .is_of_servers = true});
+  TypedKey<Duration> start_within =
+      add("start_within", duration(1, "10s"),
+          {"how long a node may take to answer \"init\", or servers to form a cluster",
+           format_duration(plain().programs.start_within) + "; 1m for servers"});
+  TypedKey<Duration> hangs_after = add("hangs_after", duration(1, "1m"),
+                                       {"the processor time after which a node that does not rest hangs",
+                                        format_duration(plain().programs.hangs_after)});
+  TypedKey<std::vector<std::string>> absent =
+      add("absent", one_or_more(absolute_path()),
+          {"the paths of files that nodes cannot open, as if they did not exist; that saves time if a server "
+           "reads one very often",
+           "none"});
+  TypedKey<Duration> expires =
+      add("expires", duration(1, "20s"), {"no node needs a version that is older than this", "never"});
+  TypedKey<Duration> stop_within =
+      add("stop_within", duration(0, "1s"),
+          {"how long a node may run on after its input has ended or SIGTERM, before it is killed",
+           format_duration(plain().programs.stop_within)});
+  TypedKey<bool> owned = add("owned", yes_or_no(),
+                             {"a version belongs to the node that acknowledged it: in the end, all serve "
+                              "exactly those that their owners serve",
+                              "false"});
+  DeclaredKey group = add_table("group", "nodes.group");
+};
+
+/// A group also has the keys of [nodes] that may differ.
+struct NodeGroupKeys : KeysOfTable {
+  NodeGroupKeys() : KeysOfTable("nodes.group", true) {}
+
+  TypedKey<Selector> nodes =
+      add("nodes", selector_in<Selects::nodes>,
+          {"which nodes differ from [nodes]; the first group that has a node counts", ""});
+  TypedKey<std::string> name =
+      add("name", domain_name(), {"what faults, \"after\" and DNS call its nodes", "none"});
+};
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,131 @@
+#pragma once
+
+// The keys of a request, such as `write` or an action.
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "scenario/declared/key.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::scenario {
+
+inline ValueType<std::string> any_text(std::string_view example) {
+  return text_that(fmt::format("a string, such as {}", example), [](std::string_view) { return true; });
+}
+
+inline ValueType<std::string> request_line() {
+  static const Pattern form(R"(^[A-Z]+ /[^\x00-\x20\x7f]*$)");
+  return text_that(R"(a method and a path, such as "GET /versions")",
+                   [](std::string_view text) { return form.is_in(text); });
+}
+
+inline ValueType<std::string> json_pointer() {
+  static const Pattern form(R"(^(/([^~]|~[01])*)?$)");
+  return text_that(R"(a JSON pointer, such as "/items")",
+                   [](std::string_view text) { return form.is_in(text); });
+}
+
+/// The kind of a request is its key in [nodes], or "effect".
+struct RequestKeys : KeysOfTable {
+  RequestKeys() : KeysOfTable("request") {}
+
+  TypedKey<std::string> run =
+      add("run", plain_text("serf members"),
+          {"a shell command that runs on the machine of the node; its output is the answer", "none"});
+  TypedKey<std::string> http =
+      add("http", request_line(), {"a request of HTTP to the node; its body is the answer", "none"});
+  TypedKey<std::string> send =
+      add("send", any_text(R"("PING\r\n")"), {"a text for a TCP port of the node", "none"});
+  TypedKey<std::string> input =
+      add("stdin", any_text(R"("put {version}\n")"),
+          {"a text for the standard input of the node; its log is the answer", "none"});
+  TypedKey<std::string> log = add("log", regular_expression(),
+                                  {.meaning = "a pattern for lines that the node logs",
+                                   .fallback = "none",
+                                   .only_in = {"ready", "read", "members"}});
+  TypedKey<std::string> wire =
+      add("wire", regular_expression(),
+          {.meaning = "a pattern for the datagrams and HTTP bodies that reach the node",
+           .fallback = "none",
+           .only_in = {"read"}});
+  TypedKey<std::string> match = add(
+      "match", regular_expression(),
+      {"a pattern for each line of the answer; its group is the version, the name or the text that counts",
+       "any number for read, the whole line for agree, else none"});
+  DeclaredKey headers =
+      add("headers", "a table of names and texts of one line, such as { Authorization = \"Bearer 123\" }",
+          {"the headers of \"http\"", "none"});
+  TypedKey<std::string> json = add(
+      "json", json_pointer(),
+      {"\"match\" sees only this part of a JSON answer, with each element as a line", "the whole answer"});
+  TypedKey<std::string> until =
+      add("until", regular_expression(),
+          {"a pattern for the last line of an answer that has no other end", "none"});
+  TypedKey<std::string> body =
+      add("body", any_text("\"{version}\""),
+          {"the body of \"http\"; one that begins with { or [ is sent as JSON", "none"});
+  TypedKey<std::int64_t> port = add("port", whole_number(1, kHighestPort, 8080),
+                                    {"the port of \"http\" or \"send\"", "that of [nodes]"});
+  TypedKey<std::string> gone =
+      add("gone", regular_expression(),
+          {.meaning = "a pattern for lines which say that a node is dead; only without \"every\"",
+           .fallback = "none",
+           .only_in = {"members"}});
+  TypedKey<std::string> names = add("names", plain_text("node-{id+1}"),
+                                    {.meaning = "what the program calls each node",
+                                     .fallback = "its name, host name or address",
+                                     .only_in = {"members"}});
+  TypedKey<std::string> view =
+      add("view", choice({"full", "partial"}),
+          {.meaning = "partial: a node knows only some others, and the views need only connect all",
+           .fallback = "full",
+           .only_in = {"members"}});
+  TypedKey<bool> own =
+      add("own", yes_or_no(),
+          {.meaning =
+               "false: a node does not show the versions that it acknowledged itself; only without \"every\"",
+           .fallback = "true",
+           .only_in = {"read"}});
+  TypedKey<Duration> every =
+      add("every", duration(1, "500ms"),
+          {.meaning = "ask again and again; each answer is the whole state",
+           .fallback = "read and members follow one endless answer; 5s for agree and invariants, but 1s with "
+                       "\"always\"; 100ms for an effect, but 500ms with \"run\"",
+           .only_in = {"read", "members", "agree", "invariants", "effect"}});
+  TypedKey<bool> always = add("always", yes_or_no(),
+                              {.meaning = "true: it must hold at any time, and not only in the end",
+                               .fallback = "false",
+                               .only_in = {"invariants"}});
+  TypedKey<std::string> role = add("role", plain_text("replica"),
+                                   {.meaning = "the action is only for nodes that have this role",
+                                    .fallback = "none",
+                                    .only_in = {"actions"}});
+  TypedKey<Duration> within = add("within", duration(kMillisecond, "5s"),
+                                  {.meaning = "the action must succeed in this time, and so must its effect",
+                                   .fallback = "none",
+                                   .only_in = {"actions", "remove"}});
+  TypedKey<std::string> severity = add("severity", choice({"fail", "warn"}),
+                                       {.meaning = "warn: an action that misses \"within\" only warns",
+                                        .fallback = "fail",
+                                        .only_in = {"actions", "remove"}});
+  DeclaredKey effect = add("effect", "a table, such as { run = \"COMMAND\" } or { http = \"GET /path\" }",
+                           {.meaning = "a request that must succeed after the action; needs \"within\"",
+                            .fallback = "none",
+                            .only_in = {"actions", "remove"},
+                            .holds = "request",
+                            .variant = "effect"});
+  TypedKey<bool> repeat =
+      add("repeat", yes_or_no(),
+          {.meaning = "true: after the faults, the operator repeats it for a node that is still outside",
+           .fallback = "false",
+           .only_in = {"join"}});
+  TypedKey<std::string> on =
+      add("on", choice({"each", "first"}),
+          {.meaning = "first: only node 0 is asked", .fallback = "each", .only_in = {"setup", "write"}});
+};
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,225 @@
+#pragma once
+
+// The keys at the top of a scenario, and those of its small tables.
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/units.hpp"
+#include "scenario/declared/key.hpp"
+#include "scenario/search_reader.hpp"
+#include "scenario/words.hpp"
+
+namespace hearsay::scenario {
+
+inline constexpr std::int64_t kMostKeys = 10'000;
+
+struct TopKeys : KeysOfTable {
+  TopKeys() : KeysOfTable("") {}
+
+  TypedKey<std::string> name =
+      add("name", plain_text("thirty percent loss"),
+          {"what results and baselines call the scenario", "the name of the file, without .toml"});
+  TypedKey<std::int64_t> seed =
+      add("seed", whole_number(0, kNoBound, 7),
+          {"decides all random choices: the same seed makes the same ones", fmt::to_string(plain().seed)});
+  TypedKey<std::string> world = add(
+      "world", +[](const KeyContext& context) { return choice(context.known->worlds); },
+      {"live: HTTP servers on real sockets, in real time; sim: simulated, in virtual time", plain().world});
+  DeclaredKey extends = add(
+      "extends",
+      "the path of a file, relative to this one, such as \"base.toml\"; or a known server, such as \"serf\"",
+      {"another scenario, whose keys hold unless this one sets them", "none"});
+  DeclaredKey cluster = add_table("cluster", "cluster");
+  DeclaredKey nodes = add_table("nodes", "nodes");
+  DeclaredKey network = add_table("network", "network");
+  DeclaredKey gossip = add_table("gossip", "gossip");
+  DeclaredKey publish = add_table("publish", "publish");
+  DeclaredKey clients = add_table("clients", "clients");
+  DeclaredKey run = add_table("run", "run");
+  DeclaredKey fault = add_table("fault", "fault");
+  DeclaredKey expect = add_table("expect", "expect");
+  DeclaredKey search = add_table("search", "search");
+  DeclaredKey known = add_table("known", "known");
+};
+
+struct ClusterKeys : KeysOfTable {
+  ClusterKeys() : KeysOfTable("cluster") {}
+
+  TypedKey<std::int64_t> nodes = add(
+      "nodes", whole_number(1, kMaxNodes, 50),
+      {"how many nodes the cluster has; their ids begin at 0; servers have 5 unless you say otherwise", ""});
+  TypedKey<std::int64_t> start_port =
+      add("start_port", whole_number(0, kHighestPort, 8000),
+          {"the port of node 0 in a live cluster, followed by those of the others; 0: free ports",
+           fmt::to_string(plain().cluster.start_port)});
+  TypedKey<std::string> commit =
+      add("commit", choice({"all", "alive"}),
+          {"a version is committed when all nodes have it, or all nodes that are up", "all"});
+  DeclaredKey groups =
+      add("groups", "a table of selectors, such as { edge = \"0..9\", victims = { count = 2 } }",
+          {"names for sets of nodes, which selectors can use", "none"});
+};
+
+struct NetworkKeys : KeysOfTable {
+  NetworkKeys() : KeysOfTable("network") {}
+
+  TypedKey<DurationModel> latency = add("latency", duration_model(),
+                                        {"how long a message takes, unless a group says otherwise",
+                                         "1ms in sim, 1ms..5ms for servers, and none elsewhere"});
+  DeclaredKey group = add_table("group", "network.group");
+};
+
+struct LatencyGroupKeys : KeysOfTable {
+  LatencyGroupKeys() : KeysOfTable("network.group", true) {}
+
+  TypedKey<std::vector<Sides>> between =
+      add("between", +[](const KeyContext& context) { return sides(Selects::latencies, *context.members); },
+          {"messages between two sides have the group's latency, both ways; in place of \"nodes\"", "none"});
+  TypedKey<Selector> nodes =
+      add("nodes", selector_in<Selects::latencies>,
+          {"messages among these nodes have the group's latency; required without \"between\"", "none"});
+  TypedKey<DurationModel> latency =
+      add("latency", duration_model(),
+          {"how long these messages take; the first group that matches decides", ""});
+};
+
+struct PublishKeys : KeysOfTable {
+  PublishKeys() : KeysOfTable("publish") {}
+
+  TypedKey<std::int64_t> versions =
+      add("versions", whole_number(1, kMaxVersions, 20),
+          {"how many versions a run publishes",
+           fmt::to_string(plain().publish.versions) + "; 0 for a server without \"write\""});
+  TypedKey<Duration> interval = add(
+      "interval", +[](const KeyContext& context) { return duration(context.known->endless ? 1 : 0, "1s"); },
+      {"time between versions; version k is published at k times the interval",
+       format_duration(plain().publish.interval)});
+  TypedKey<Duration> deadline = add("deadline", duration(1, "30s"),
+                                    {"a version is lost if it is not committed within this time",
+                                     format_duration(plain().publish.deadline)});
+  TypedKey<bool> retry =
+      add("retry", yes_or_no(),
+          {"the initiator sends a version again if no node answers", fmt::to_string(plain().publish.retry)});
+  TypedKey<std::int64_t> fanout =
+      add("fanout", +[](const KeyContext& context) { return count_of_nodes(1, *context.members, 3); },
+          {"to how many random nodes the initiator sends each version", "the fanout of [gossip]"});
+  TypedKey<std::int64_t> keys =
+      add("keys", whole_number(1, kMostKeys, 10),
+          {"how many different keys versions can write; needs \"entries\", or a server with {key}",
+           fmt::to_string(plain().publish.keys)});
+  DeclaredKey entries =
+      add("entries", "a whole number from 0 to \"keys\", such as 1",
+          {"how many keys each version writes; above 0, nodes write the versions, not the initiator",
+           fmt::to_string(plain().publish.entries)});
+  TypedKey<Selector> writers =
+      add("writers", selector_in<Selects::nodes>,
+          {"a random one of these nodes writes each version; needs \"entries\"", "*"});
+};
+
+struct RunKeys : KeysOfTable {
+  RunKeys() : KeysOfTable("run") {}
+
+  TypedKey<Duration> length =
+      add("length", duration(1, "5m"),
+          {"for servers: faults act at least this long, even if the last version is written earlier",
+           "1m with \"members\", else none"});
+  TypedKey<Duration> warmup =
+      add("warmup", duration(0, "5s"),
+          {"faults without \"at\" open after this time", format_duration(plain().run.warmup)});
+  TypedKey<Duration> settle =
+      add("settle", duration(0, "10s"),
+          {"faults without \"for\" or \"until\" close this long before publishing ends; 0s: they stay open",
+           format_duration(plain().run.settle)});
+};
+
+struct ClientsKeys : KeysOfTable {
+  ClientsKeys() : KeysOfTable("clients") {}
+
+  TypedKey<std::int64_t> count =
+      add("count", whole_number(1, 10'000, 10),
+          {"how many clients a Maelstrom program has; each asks one node, and has one open request",
+           "one for each node"});
+  TypedKey<std::int64_t> reads = add("reads", whole_number(0, 1'000'000, 100),
+                                     {"how often the clients of a Maelstrom program read among the writes",
+                                      "once for each version, at most 1000"});
+  TypedKey<Duration> quiet =
+      add("quiet", duration(0, "10s"),
+          {"the time without faults and clients before the last read",
+           "10s, and twice the deadline if that is not enough; up to 3m for servers, and 90s in try"});
+  TypedKey<Duration> recheck = add("recheck", duration(kMillisecond, "500ms"),
+                                   {"how soon Hearsay asks servers again while it waits for them; a round "
+                                    "ends once they have been right for so long",
+                                    "by \"every\"; a round needs 3s"});
+  TypedKey<bool> timed = add("timed", yes_or_no(),
+                             {"measure latency with more reads: of a server with \"every\" in \"read\", soon "
+                              "after it has worked; of a Maelstrom program, in a second run of each seed",
+                              fmt::to_string(plain().clients.timed)});
+  TypedKey<Duration> precision =
+      add("precision", duration(0, "1ms"),
+          {"the least time between two of those reads of a node", "none in small runs, more in large ones"});
+  TypedKey<std::string> deltas =
+      add("deltas", choice({"small", "distinct"}),
+          {"what clients add to a counter: small numbers that repeat, or distinct powers of two",
+           "small, but distinct in the timed run"});
+  TypedKey<std::int64_t> budget =
+      add("budget", whole_number(1, 1'000'000'000'000, 100'000),
+          {"cut a run short after so many steps: a node wakes, or writes a line or 1000 bytes", "none"});
+};
+
+/// The protocols declare the other keys.
+struct GossipKeys : KeysOfTable {
+  GossipKeys() : KeysOfTable("gossip") {}
+
+  TypedKey<std::string> like =
+      add("like",
+          +[](const KeyContext& context) { return choice(names_of(context.known->presets, &Preset::name)); },
+          {"use the protocol and parameters of a known program; in place of \"protocol\"", "none"});
+  TypedKey<std::string> protocol =
+      add("protocol",
+          +[](const KeyContext& context) {
+            return choice(names_of(context.known->protocols, &Declaration::name));
+          },
+          {"how nodes spread versions", plain().gossip.protocol});
+};
+
+struct ExpectKeys : KeysOfTable {
+  ExpectKeys() : KeysOfTable("expect", true) {}
+
+  TypedKey<Text> that = add("that", placed_text("commit_rate >= 99%"),
+                            {"what must hold; required without \"after_heal\"", "none"});
+  DeclaredKey during = add("during", "the name of a fault, or \"warmup\" or \"settle\" if [run] sets them",
+                           {"judge only the versions and messages of this phase", "the whole run"});
+  TypedKey<Duration> after_heal =
+      add("after_heal", duration(0, "10s"),
+          {"the cluster must recover within this time after the faults heal; in place of \"that\"", "none"});
+  TypedKey<std::string> severity = add("severity", choice({"fail", "warn"}),
+                                       {"fail: a miss fails the run; warn: a miss is only shown", "fail"});
+  DeclaredKey confidence = add("confidence", "", {.is_retired = true});
+  DeclaredKey indifference = add("indifference", "", {.is_retired = true});
+};
+
+struct SearchKeys : KeysOfTable {
+  SearchKeys() : KeysOfTable("search") {}
+
+  TypedKey<std::vector<std::string>> without =
+      add("without", +[](const KeyContext& context) { return list_of_kinds(*context.known); },
+          {"kinds of fault that try leaves out", "none"});
+  TypedKey<std::int64_t> destroys =
+      add("destroys", whole_number(0, kMaxNodes, 1),
+          {"the most nodes that die for good, or are emptied, in one run of try", "fewer than half"});
+};
+
+struct KnownKeys : KeysOfTable {
+  KnownKeys() : KeysOfTable("known", true) {}
+
+  TypedKey<std::string> signature = add("signature", plain_text("never-merges: while it ran"),
+                                        {"the failure that try accepts, as it prints it", ""});
+  TypedKey<std::string> why = add("why", plain_text("https://example.org/issues/12"),
+                                  {"the reason, such as the address of a report", ""});
+};
+
+}  // namespace hearsay::scenario
