@@ -92,7 +92,7 @@ void Beliefs::healed(const std::string& cause, Tick now) {
 void Beliefs::end_merge(Tick now) {
   has_changed_ = true;
   std::optional<Case> merge = std::exchange(merge_, std::nullopt);
-  if (!merge || merge->from == now) return;
+  if (!merge || merge->from == now || (merge->until != kNever && has_unknown_belief())) return;
   const bool is_broken_off = merge->until == kNever;
   merge->until = std::min(merge->until, now);
   add(*std::move(merge), is_broken_off, waits_.merges, waits_.merge);
@@ -189,6 +189,15 @@ void Beliefs::break_off(NodeId about, Tick from, Tick now, measure::Tally& times
   const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
   const bool has_ended = of_awake && wrong_about(about).empty();
   add(has_ended ? *of_awake : Case{kInitiator, about, from, now}, !has_ended, times, longest);
+}
+
+bool Beliefs::has_unknown_belief() const {
+  for (NodeId node = 0; node < count() && !are_partial_; ++node)
+    for (NodeId about = 0; about < count(); ++about)
+      if (node != about && nodes_[node].watches() && !is_silent_[node] && nodes_[about].watches() &&
+          !pair(node, about).is_known)
+        return true;
+  return false;
 }
 
 void Beliefs::find_parts() {

@@ -155,6 +155,9 @@ class Beliefs {
     return nodes_[node].watches() && nodes_[node].evicted != kNever;
   }
   bool has_just_ended(NodeId node, Tick end, Tick calm_since) const;
+
+  /// Whether a restarted node has not yet told if it sees some node that is up. No merge is seen to end then.
+  bool has_unknown_belief() const;
   void find_parts();
   void healed(const std::string& cause, Tick now);
   void end_merge(Tick now);

@@ -44,6 +44,9 @@ class Progress final : public Check {
   void finish(measure::Programs& found) const override {
     if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
       return found.cannot_judge(kStalled, "no pause lasted 15s");
+    if (!has_news_to_wait_for_)
+      return found.cannot_judge(kStalled,
+                                "no healthy node took a write 15s or more before the end of a pause");
     if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
     found.add(
         kStalled,
@@ -91,6 +94,7 @@ class Progress final : public Check {
         if (write.node == node || !is_healthy(write.node) || !holdings_.is_acknowledged(slot) ||
             trail.seen == kNever)
           continue;
+        has_news_to_wait_for_ |= pause.until - write.acknowledged >= kLong;
         news = std::min({news, trail.unseen, pause.until});
         if (news - write.acknowledged > longest_.length)
           longest_ = {news - write.acknowledged, pause.node, node, slot};
@@ -103,6 +107,7 @@ class Progress final : public Check {
   std::map<NodeId, Pause> paused_;
   std::vector<Pause> pauses_;
   Stall longest_;
+  bool has_news_to_wait_for_ = false;
   std::optional<Duration> spread_;  // without faults
 };
 
