@@ -122,7 +122,7 @@ std::string replace_file(const std::string& path, std::string_view text) {
 std::string why_not_replaceable(const std::string& path) { return Replacement(path).error(); }
 
 FolderLock::FolderLock(const std::string& path) {
-  const fs::path folder = fs::path(path).parent_path();
+  const fs::path folder = end_of_links(path).parent_path();
   descriptor_ = open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   while (descriptor_ >= 0 && flock(descriptor_, LOCK_EX) != 0 && errno == EINTR) continue;
 }

@@ -13,7 +13,8 @@ std::string replace_file(const std::string& path, std::string_view text);
 /// Why `replace_file` could not write a file there; empty: it could. Nothing is changed.
 std::string why_not_replaceable(const std::string& path);
 
-/// Locks the folder of a file while that file is read and replaced. The lock ends with the process.
+/// Locks the folder of a file while that file is read and replaced. It follows symbolic links. The lock ends
+/// with the process.
 class FolderLock {
  public:
   explicit FolderLock(const std::string& path);

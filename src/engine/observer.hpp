@@ -7,6 +7,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "measure/event.hpp"
+#include "measure/memory.hpp"
 
 namespace hearsay::engine {
 
@@ -21,11 +22,9 @@ struct Progress {
   Duration lag = 0;  ///< the longest time by which the machine was late so far
 };
 
-/// Watches a run, and may end it. All calls come on the thread of the run.
-class Observer {
+/// Watches a run, and may end it. All calls come on the thread of the run, except `recall`.
+class Observer : public measure::Memory {
  public:
-  virtual ~Observer() = default;
-
   /// All nodes are ready. In worlds with ports, node i listens on ports[i].
   virtual void ready(const std::vector<std::uint16_t>& /*ports*/) {}
 

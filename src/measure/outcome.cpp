@@ -91,6 +91,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->busy |= next->busy;
   into->lacking += next->lacking;
   into->cut_short |= next->cut_short;
+  into->has_fallen |= next->has_fallen;
   into->unjudged_steps = std::max(into->unjudged_steps, next->unjudged_steps);
   into->work += next->work;
   into->service_messages += next->service_messages;

@@ -245,7 +245,10 @@ struct Programs {
   /// failed before. Stores do not keep it.
   std::size_t unjudged_steps = 0;
 
-  // What a search learns from a run: see scenario::Lesson. Stores do not keep it.
+  /// So many nodes have crashed that no cluster was left to judge. Stores do not keep it.
+  bool has_fallen = false;
+
+  // What a search learns from a run: see Lesson. Stores do not keep it.
   Waits waits = {};
   std::set<std::string> upheld = {};     ///< the excuses that a second run has upheld
   std::set<std::string> concluded = {};  ///< the findings of a full ending

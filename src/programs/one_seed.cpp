@@ -127,6 +127,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
   }
   void progress(const engine::Progress& progress) override { observer_->progress(progress); }
   bool interrupted() override { return observer_->interrupted(); }
+  std::optional<Duration> recall(const measure::Lesson& lesson) override { return observer_->recall(lesson); }
   measure::EventSink* events() override { return sink_ == nullptr ? nullptr : this; }
   void happened(const measure::Event& event) override { events_.push_back(event); }
   void reached(Tick) override {}
@@ -154,10 +155,13 @@ void add_warnings(const measure::Programs& from, measure::Programs& to) {
 /// Observes a run on another thread, where the real observer must not be called.
 class Stoppable final : public engine::Observer {
  public:
+  explicit Stoppable(measure::Memory& memory) : memory_(memory) {}
   bool interrupted() override { return is_stopped_; }
+  std::optional<Duration> recall(const measure::Lesson& lesson) override { return memory_.recall(lesson); }
   void stop() { is_stopped_ = true; }
 
  private:
+  measure::Memory& memory_;
   std::atomic<bool> is_stopped_ = false;
 };
 
@@ -267,7 +271,7 @@ class OneSeed {
   measure::EventSink* sink_;
   bool is_virtual_;
   bool has_second_processor_;
-  Stoppable beside_;
+  Stoppable beside_{observer_};
 };
 
 }  // namespace

@@ -192,7 +192,7 @@ class Phases : private Stepper {
   bool settle() {
     const Tick began = now();
     const Duration stretch = scenario_.clients.recheck.value_or(checks::Wait::kShortStretch);
-    checks::Wait wait(haste_, pace_.quiet, began - round_began_);
+    checks::Wait wait(haste_, observer_, pace_.quiet, began - round_began_);
     if (!pace_.is_watched) step_until(began + wait.quiet());
     world_.client().ask_all();
     std::uint64_t looks = 0;
@@ -241,17 +241,18 @@ class Phases : private Stepper {
       const Tick settles = world_.settles();
       return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
     };
-    checks::Wait wait(haste_, pace_.quiet, began - round_began_);
+    checks::Wait wait(haste_, observer_, pace_.quiet, began - round_began_);
     measure::Waits& waits = world_.found().waits;
     const auto is_over = [&] { return !goes_on() || now() >= std::min(began + wait.quiet(), may_end()); };
     for (std::uint64_t looks = 1; !is_over(); ++looks) {
       step_until(std::min(began + wait.quiet(), now() + between_looks_), may_end);
       recheck(looks);
-      if (!haste_.recall || !goes_on() || !(wait.is_due(now() - began) || is_over())) continue;
+      if (!haste_.is_in_search || !goes_on() || !(wait.is_due(now() - began) || is_over())) continue;
       look(wait, began);
       const bool has_settled = wait.is_right_for(checks::Wait::kShortStretch);
       waits.has_settled |= has_settled;
-      waits.is_short = haste_.ends_once_settled && has_settled && !world_.checks().needs_full_ending();
+      waits.is_short =
+          haste_.ends_once_settled && has_settled && !world_.checks().needs_full_ending(observer_);
       if (waits.is_short || wait.repeats()) end_early();
       if (has_ended_early_ || (wait.quiet() > pace_.quiet && wait.is_right_for(pace_.stays_right))) break;
     }

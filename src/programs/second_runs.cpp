@@ -30,7 +30,7 @@ Scenario again(Scenario scenario) {
   scenario.programs.keeps_journal = false;
   scenario.programs.stop.reset();
   const scenario::Haste haste = scenario.programs.haste;
-  scenario.programs.haste = {.has_short_hangs = haste.has_short_hangs, .recall = haste.recall};
+  scenario.programs.haste = {.is_in_search = haste.is_in_search, .has_short_hangs = haste.has_short_hangs};
   scenario.programs.is_second_run = true;
   return scenario;
 }
@@ -185,7 +185,7 @@ const std::vector<Finding>* SecondRuns::without(std::span<const history::Excuse>
 
 void SecondRuns::verify_causes(std::vector<Finding>& findings) {
   checks::verify_causes(
-      scenario_,
+      scenario_, unseen_,
       [this](const std::set<Fate>& faults) {
         return with({faults, {}});
       },

@@ -52,11 +52,12 @@ class SecondRuns {
   /// The faults that a run lacks, and those that it has without their excuse.
   using Changes = std::pair<std::set<Fate>, std::set<Fate>>;
 
-  /// Passes on nothing but an interruption.
+  /// Passes on nothing but an interruption, and what the search recalls.
   class Unseen final : public engine::Observer {
    public:
     explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
     bool interrupted() override { return outer_->interrupted(); }
+    std::optional<Duration> recall(const measure::Lesson& lesson) override { return outer_->recall(lesson); }
 
    private:
     engine::Observer* outer_;

@@ -35,7 +35,7 @@ bool Stepper::has_what_it_wants(const checks::Rulings& rulings) const {
                std::ssize(scenario_.programs.traced) &&
            std::ranges::all_of(scenario_.programs.traced,
                                [this](const auto& each) { return each.at <= now(); });
-  return checks::has_what_it_wants(scenario_.programs.haste, rulings);
+  return checks::has_what_it_wants(scenario_.programs.haste, observer_, rulings);
 }
 
 void Stepper::note(const std::string& text, const measure::Flaw& flaw, NodeId node,

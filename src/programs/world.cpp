@@ -255,6 +255,7 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
   history_.add(PhaseChange{.at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
   if (is_whole) checks_.conclude();
+  found_.has_fallen = has_fallen();
   found_.unjudged_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&
@@ -293,8 +294,8 @@ void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
   cluster_.flush_logs(*this);
   checks_.finish(why_broken_off);
   checks::apply_excuses(
-      scenario_, history_.excuses().all(), [&](auto excuses) { return second_runs.without(excuses); },
-      found_);
+      scenario_, observer_, history_.excuses().all(),
+      [&](auto excuses) { return second_runs.without(excuses); }, found_);
   if (!checks::mistakes_in(found_).empty()) {
     if (why_broken_off.empty() || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);

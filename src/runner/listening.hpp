@@ -25,6 +25,7 @@ class Forwarding : public Base {
   void progress(const engine::Progress& progress) override { next_.progress(progress); }
   measure::EventSink* events() override { return next_.events(); }
   bool interrupted() override { return next_.interrupted(); }
+  std::optional<Duration> recall(const measure::Lesson& lesson) override { return next_.recall(lesson); }
 
  protected:
   Base& next_;

@@ -23,6 +23,7 @@ class SignalWatch final : public Forwarding<Watch> {
   void done(std::uint32_t runs) override { next_.done(runs); }
   bool skips(std::size_t index) override { return next_.skips(index); }
   bool may_skip(std::size_t index) override { return next_.may_skip(index); }
+  measure::Memory& memory_of(std::size_t index) override { return next_.memory_of(index); }
 
   bool interrupted() override { return runner::interrupted() || next_.interrupted(); }
 };
@@ -100,7 +101,7 @@ class Batch {
     if (refused_[index]) return {std::nullopt, refused_[index]};
 
     if (watch_.skips(index)) return {};
-    Share share([&] { return is_over() || watch_.skips(index); });
+    Share share([&] { return is_over() || watch_.skips(index); }, &watch_.memory_of(index));
     try {
       return {run_in_its_world(scenarios_[index], share), nullptr};
     } catch (...) {

@@ -29,6 +29,9 @@ class Watch : public engine::Observer {
 
   /// Whether `skips` may ever say so. While a slow run holds up the results, the other runs start first.
   virtual bool may_skip(std::size_t /*index*/) { return false; }
+
+  /// For `Runner::run_each`: returns what the run with this index may recall.
+  virtual measure::Memory& memory_of(std::size_t /*index*/) { return *this; }
 };
 
 /// What came of all runs of a scenario.

@@ -46,14 +46,20 @@ inline void merge_next(std::optional<measure::Outcome>& merged, measure::Outcome
     merged = std::move(next);
 }
 
-/// The observer of one of several runs at once. It only says whether the run is to end.
+/// The observer of one of several runs at once. It only says whether the run is to end, and what `memory`
+/// recalls.
 class Share final : public engine::Observer {
  public:
-  explicit Share(std::function<bool()> interrupted) : interrupted_(std::move(interrupted)) {}
+  explicit Share(std::function<bool()> interrupted, measure::Memory* memory = nullptr)
+      : interrupted_(std::move(interrupted)), memory_(memory) {}
   bool interrupted() override { return interrupted_(); }
+  std::optional<Duration> recall(const measure::Lesson& lesson) override {
+    return memory_ == nullptr ? std::nullopt : memory_->recall(lesson);
+  }
 
  private:
   std::function<bool()> interrupted_;
+  measure::Memory* memory_;
 };
 
 }  // namespace hearsay::runner

@@ -139,8 +139,9 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
     std::vector<Finding> findings = Troubles{.lackers = {1}, .has_kill = true}.run(scenario).findings;
     const std::vector<Finding> without =
         Troubles{.lackers = std::vector<NodeId>(shows_without ? 1 : 0, 1)}.run(scenario).findings;
+    measure::Memory memory;
     verify_causes(
-        scenario, [&](const std::set<Fate>&) { return &without; }, findings);
+        scenario, memory, [&](const std::set<Fate>&) { return &without; }, findings);
     EXPECT_EQ(findings.at(0).flaw.kind, shows_without ? without.at(0).flaw.kind : kForgetsAll.kind);
     EXPECT_EQ(findings[0].blamed.empty(), shows_without);
     EXPECT_EQ(findings[0].text.find("nap") == std::string::npos, shows_without);

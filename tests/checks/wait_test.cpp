@@ -13,17 +13,32 @@
 namespace hearsay::checks {
 namespace {
 
+using measure::Lesson;
 using scenario::Haste;
-using scenario::Lesson;
 
 constexpr Duration kQuietOfWait = 90 * kSecond;
+
+struct Remembering final : measure::Memory {
+  using Recall = std::function<std::optional<Duration>(const Lesson&)>;
+  explicit Remembering(Recall its_answer) : answer(std::move(its_answer)) {}
+  std::optional<Duration> recall(const Lesson& lesson) override { return answer(lesson); }
+  Recall answer;
+};
+
+/// A search that has seen each failure and each warning, or none.
+Remembering having_seen(bool has_seen_it) {
+  return Remembering([has_seen_it](const Lesson& lesson) {
+    return has_seen_it && lesson.of != Lesson::Of::slowness ? std::optional(20 * kSecond) : std::nullopt;
+  });
+}
 
 /// Looks as a run does, until the wait is over. `lacking` says how many versions nodes lack after some time.
 /// A second takes 100 steps of work.
 std::pair<Duration, measure::Waits> waited(const Haste& haste,
                                            const std::function<std::uint64_t(Duration)>& lacking,
-                                           Standing standing = Standing::fails) {
-  Wait wait(haste, kQuietOfWait, 10 * kSecond);
+                                           Standing standing = Standing::fails,
+                                           Remembering memory = having_seen(false)) {
+  Wait wait(haste, memory, kQuietOfWait, 10 * kSecond);
   Duration time = 0;
   while (time < wait.quiet() && !wait.repeats() && !wait.is_right_for(Wait::kShortStretch)) {
     if (time += kSecond; !wait.is_due(time)) continue;
@@ -39,12 +54,7 @@ std::pair<Duration, measure::Waits> waited(const Haste& haste,
 
 std::uint64_t for_ever(Duration) { return 5; }
 
-Haste patient(bool has_seen_it = false) {
-  return {.ends_at_failure = true, .patience = 80'000, .recall = [has_seen_it](const Lesson& lesson) {
-            return has_seen_it && lesson.of != Lesson::Of::slowness ? std::optional(20 * kSecond)
-                                                                    : std::nullopt;
-          }};
-}
+Haste patient() { return {.is_in_search = true, .ends_at_failure = true, .patience = 80'000}; }
 
 TEST(Wait, GivesANewFailureFiveMinutes) {
   const auto [time, waits] = waited(patient(), for_ever);
@@ -54,13 +64,16 @@ TEST(Wait, GivesANewFailureFiveMinutes) {
 }
 
 TEST(Wait, GivesAProgramThatWasSlowThreeTimesAsLongAsItNeeded) {
-  Haste haste = patient();
-  haste.recall = [](const Lesson& lesson) -> std::optional<Duration> {
+  const Remembering memory([](const Lesson& lesson) -> std::optional<Duration> {
     if (lesson.of != Lesson::Of::slowness || lesson.beyond > 2 * kMinute) return {};
     return lesson.beyond == 0 ? 2 * kMinute : 14 * kMinute;
-  };
-  EXPECT_FALSE(waited(haste, [](Duration time) { return time < 15 * kMinute ? 1U : 0U; }).second.outlasted);
-  EXPECT_EQ(waited(haste, for_ever).second.outlasted.value().quiet, 42 * kMinute);
+  });
+  EXPECT_FALSE(
+      waited(
+          patient(), [](Duration time) { return time < 15 * kMinute ? 1U : 0U; }, Standing::fails, memory)
+          .second.outlasted);
+  EXPECT_EQ(waited(patient(), for_ever, Standing::fails, memory).second.outlasted.value().quiet,
+            42 * kMinute);
 }
 
 TEST(Wait, EndsWithTheQuietTimeWithoutPatienceOrForAKnownFailure) {
@@ -80,7 +93,7 @@ TEST(Wait, GoesOnWhileThatShowsProgressAndSaysHowLongItTook) {
 }
 
 TEST(Wait, EndsOnceAFailureThatWasSeenHasLastedLongEnough) {
-  EXPECT_THAT(waited(patient(true), for_ever).first,
+  EXPECT_THAT(waited(patient(), for_ever, Standing::fails, having_seen(true)).first,
               ::testing::AllOf(::testing::Gt(20 * kSecond), ::testing::Lt(25 * kSecond)));
 }
 
@@ -119,10 +132,11 @@ TEST(AShortEnding, NeitherWarnsOfALossNorCountsIt) {
 
 TEST(AShortEnding, WaitsOnlyForAWarningThatTheSearchHasNotHad) {
   for (const bool has_had_it : {false, true}) {
-    Haste haste = patient(has_had_it);
+    Haste haste = patient();
+    Remembering memory = having_seen(has_had_it);
     haste.waits_for_news = true;
     Written run(of_best_effort(haste));
-    EXPECT_EQ(with_a_loss(run).checks().needs_full_ending(), !has_had_it);
+    EXPECT_EQ(with_a_loss(run).checks().needs_full_ending(memory), !has_had_it);
   }
 }
 
@@ -131,11 +145,11 @@ TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
   for (const int second_runs : {1, 0}) {
     scenario::Scenario scenario = written_server();
     scenario.faults.emplace_back().name = "damage";
-    scenario.programs.haste.recall = [&](const Lesson& lesson) {
+    Written run(scenario);
+    run.memory = std::make_shared<Remembering>([&](const Lesson& lesson) {
       return lesson.of == Lesson::Of::excuse && upheld.contains(lesson.signature) ? std::optional<Duration>(0)
                                                                                   : std::nullopt;
-    };
-    Written run(scenario);
+    });
     run.add(history::Message{
         .at = kSecond, .from = 0, .to = 2, .what = history::Message::What::delivered, .damaged_by = 1});
     const measure::Programs found = with_a_loss(run).end();

@@ -2,6 +2,7 @@
 
 // A history that a test writes, and the checks that observe it.
 
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -87,7 +88,8 @@ class Written {
                            const std::vector<measure::Finding>& without = {}) {
     checks_.finish(why_broken_off);
     apply_excuses(
-        scenario_, history_.excuses().all(), [&](const auto&) { return ++second_runs, &without; }, found_);
+        scenario_, *memory, history_.excuses().all(), [&](const auto&) { return ++second_runs, &without; },
+        found_);
     checks_.count();
     return found_;
   }
@@ -98,6 +100,7 @@ class Written {
   }
 
   int second_runs = 0;
+  std::shared_ptr<measure::Memory> memory = std::make_shared<measure::Memory>();
 
  private:
   scenario::Scenario scenario_;

@@ -56,7 +56,7 @@ TEST_F(FileOfNights, ADamagedOrForeignFileStaysAsItIs) {
   };
   for (const std::string& text :
        {whole.substr(0, whole.size() / 2), text_of(search), std::string("hello"),
-        with("nights/1", "nights/2"), with("\"runs\":31", "\"runs\":-31"), with("crash:", "other:")}) {
+        with("nights/1", "nights/99"), with("\"runs\":31", "\"runs\":-31"), with("crash:", "other:")}) {
     const Ended ended = here({"merge", search, "--nights", folder_.write("nights.json", text)});
     EXPECT_EQ(ended.exit_code, 64);
     EXPECT_THAT(ended.err, HasSubstr("nights.json: is not a file of nights"));

@@ -171,7 +171,7 @@ TEST_F(Shards, OfASearchReportEachKindOfFailureOnce) {
   const nlohmann::json json = nlohmann::json::parse(all.out);
   std::vector<std::string> rows;
   for (const nlohmann::json& row : json["rows"]) rows.push_back(row["text"].get<std::string>());
-  EXPECT_THAT(rows, ElementsAre("all well", "40 runs passed in 4 of 4 shards", "it loses", "it crashes"));
+  EXPECT_THAT(rows, ElementsAre("all well", "it crashes", "it loses", "40 runs passed"));
 }
 
 TEST_F(Shards, OfOtherSearchesAreRefused) {

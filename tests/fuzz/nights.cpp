@@ -1,26 +1,27 @@
 // Any text is a file of nights, or gives an InputError. A file that was read can be shown, and survives being
 // written and read again.
 
-#include "results/report/nights.hpp"
-
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string>
 
 #include "base/errors.hpp"
+#include "results/record/files.hpp"
+#include "results/report/tried.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  namespace report = hearsay::report;
-  report::Nights read;
+  namespace record = hearsay::record;
+  record::Nights read;
   try {
-    read = report::parse_nights(std::string(data, data + size), "fuzz.json");
+    read = record::parse_nights(std::string(data, data + size), "fuzz.json");
   } catch (const hearsay::InputError&) {
     return 0;
   }
-  if (report::to_text(read, 80).empty() != read.trends().empty() || report::to_html(read, {}).empty())
+  const std::vector<record::History> histories = record::histories_of(read);
+  if ((hearsay::report::to_text(histories, 80) + hearsay::report::to_html(read, histories, "")).empty())
     std::abort();
-  const std::string written = report::to_json(read);
-  if (report::to_json(report::parse_nights(written, "written.json")) != written) std::abort();
+  const std::string written = record::to_json(read);
+  if (record::to_json(record::parse_nights(written, "written.json")) != written) std::abort();
   return 0;
 }

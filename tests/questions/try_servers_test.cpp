@@ -15,7 +15,7 @@
 #include "questions/try/try.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
-#include "tests/questions/scripted_runner.hpp"
+#include "tests/questions/searching.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -64,25 +64,17 @@ Outcome server_outcome(const Scenario& scenario, std::uint64_t lost = 0) {
   return outcome;
 }
 
-class TryServers : public ::testing::Test, protected TryListener {
+class TryServers : public Searching {
  protected:
-  Trial tried(ScriptedRunner::Script script) {
-    ScriptedRunner runner(std::move(script));
-    return try_program(runner, plan_, *this);
+  TryServers() {
+    plan_ = {
+        .subject = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
   }
-
-  void found(const TryLine& line) override {
-    lines_.push_back(fmt::format("{} {}: {}", "+x-!"[static_cast<int>(line.kind)], line.name, line.text));
-  }
-
-  TryPlan plan_ = {
-      .subject = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
-  std::vector<std::string> lines_;
 };
 
 TEST_F(TryServers, AServerMaySendOnlyBetweenTheFlaps) {
   plan_.rounds = 0;
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.duration = 10 * kMinute;
     if (scenario.name == "flapping") outcome.faults[0].hit = 0;
@@ -142,12 +134,12 @@ TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
   const auto has_late_node = [](const Scenario& scenario) {
     return std::ranges::count(scenario.faults, "join", &scenario::Fault::kind) > 0;
   };
-  const Trial trial = tried([&](const Scenario& scenario) {
+  const Searched trial = tried([&](const Scenario& scenario) {
     if (has_late_node(scenario)) throw CannotRun("the cluster did not form");
     return server_outcome(scenario);
   });
   EXPECT_TRUE(trial.failures.empty());
-  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(trial.summary.undecided, IsEmpty());
   EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: the other nodes form no cluster")));
   plan_.subject = server_with("setup = { run = 'create', on = 'first' }\n");
   tried([](const Scenario& scenario) { return server_outcome(scenario); });
@@ -156,7 +148,7 @@ TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
 
 TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {
   plan_.subject = server_with("env.PEERS = '{peer}'\n");
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     const bool is_stranger = std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
       return fault.kind == "join" && fault.is("peers", "joined");
     });
@@ -169,7 +161,7 @@ TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {
 
 TEST_F(TryServers, AFailureIsToldBeforeTheNextRowRunsAndSparesTheDearOnes) {
   std::vector<std::string> names;
-  const Trial trial = tried([&](const Scenario& scenario) {
+  const Searched trial = tried([&](const Scenario& scenario) {
     if (scenario.name == "loss") {
       EXPECT_THAT(lines_, Contains(StartsWith("x partition")));
     }
@@ -182,20 +174,20 @@ TEST_F(TryServers, AFailureIsToldBeforeTheNextRowRunsAndSparesTheDearOnes) {
 
 TEST_F(TryServers, ARowThatSpendsItsBudgetIsNoPassAndGapsAreNamed) {
   plan_.rounds = 0;
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs->cut_short = scenario.name == "flapping";
     return outcome;
   });
-  EXPECT_THAT(trial.untested, ::testing::ElementsAre("flapping"));
+  EXPECT_THAT(trial.summary.undecided, ::testing::ElementsAre("flapping"));
   std::vector<std::string> gaps;
-  const report::Tried::Coverage coverage = coverage_of(trial, plan_.subject);
+  const record::Summary& coverage = trial.summary;
   gaps.reserve(coverage.gaps.size());
   for (const auto& gap : coverage.gaps) gaps.push_back(gap.what + ": " + gap.needs);
   EXPECT_THAT(gaps,
               ::testing::AllOf(Contains("a partition of 20 minutes: more --runs"),
                                Contains(HasSubstr("\"remove\"")), Not(Contains(HasSubstr("\"members\"")))));
-  EXPECT_GT(trial.reached.tested.faults.at("partition"), 0U);
+  EXPECT_GT(coverage.counts.at({record::Item::Of::fault, "partition"}), 0U);
   EXPECT_THAT(coverage.checks, Contains("who is believed alive"));
 }
 
@@ -213,14 +205,14 @@ TEST_F(TryServers, MostRunsHaveRoundsAndSomeAreVeryLong) {
 }
 
 TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs.value().measure("false_deaths").add(longest_of(scenario, "drop") > 0 ? 2 : 0);
     if (scenario.name == "copies") outcome.faults[0].eligible = outcome.faults[0].hit = 0;
     return outcome;
   });
   EXPECT_TRUE(trial.failures.empty());
-  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(trial.summary.undecided, IsEmpty());
   EXPECT_THAT(lines_, Contains("+ dead node: all see the kill after 6.2s; no false death"));
   EXPECT_THAT(lines_,
               Contains("+ loss: all 20 versions on all nodes, half of them within 5ms; 2 false deaths"));
@@ -229,7 +221,7 @@ TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
 }
 
 TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     add_finding(outcome, "false_deaths",
                 {.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
@@ -243,11 +235,11 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   const auto loses = [](const Scenario& scenario) {
     return server_outcome(scenario, longest_of(scenario, "partition") > 15 * kSecond ? 3 : 0);
   };
-  const Trial promised = tried(loses);
+  const Searched promised = tried(loses);
   ASSERT_FALSE(promised.failures.empty());
   EXPECT_FALSE(promised.failures.at(0).beyond);
   plan_.subject = best_effort();
-  const Trial trial = tried(loses);
+  const Searched trial = tried(loses);
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_,
               Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
@@ -275,7 +267,7 @@ TEST_F(TryServers, KeepsTheExpectationsOnFindingsEachWithItsSeverity) {
 
 TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
   for (const Duration needed : {200 * kSecond, kNever}) {
-    const Trial trial = tried([needed](const Scenario& scenario) {
+    const Searched trial = tried([needed](const Scenario& scenario) {
       Outcome outcome = server_outcome(scenario);
       if (longest_of(scenario, "partition") > 0 && scenario.clients.quiet < needed)
         add_finding(outcome, "mistaken", {.text = "they stay apart", .flaw = {"never-merges", "try again"}});

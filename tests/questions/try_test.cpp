@@ -15,7 +15,7 @@
 #include "questions/try/suite.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
-#include "tests/questions/scripted_runner.hpp"
+#include "tests/questions/searching.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -28,18 +28,9 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
 
-class Try : public ::testing::Test, protected TryListener {
+class Try : public Searching {
  protected:
-  Trial tried(ScriptedRunner::Script script) {
-    ScriptedRunner runner(std::move(script));
-    Trial trial = try_program(runner, plan_, *this);
-    started_ = std::move(runner.started);
-    return trial;
-  }
-
-  void found(const TryLine& line) override {
-    lines_.push_back(fmt::format("{} {}: {}", "+x-!"[static_cast<int>(line.kind)], line.name, line.text));
-  }
+  Try() { plan_ = {.subject = {"./node", "broadcast"}, .time = 3'600 * kSecond, .rounds = 33}; }
 
   static Duration longest(const Scenario& scenario, const std::string& kind) {
     Duration most = 0;
@@ -51,7 +42,7 @@ class Try : public ::testing::Test, protected TryListener {
   static Duration quiet_of(const Scenario& scenario) { return scenario.clients.quiet.value_or(kUsualQuiet); }
 
   /// The two durations or numbers of a line "survives … A, fails from B … on".
-  static std::pair<std::string, std::string> bounds_in(const Counterexample& failure,
+  static std::pair<std::string, std::string> bounds_in(const record::Example& failure,
                                                        const std::string& begin) {
     for (const std::string& line : failure.thresholds) {
       if (!line.starts_with(begin)) continue;
@@ -61,17 +52,14 @@ class Try : public ::testing::Test, protected TryListener {
     }
     return {};
   }
-
-  TryPlan plan_ = {.subject = {"./node", "broadcast"}, .time = 3'600 * kSecond, .rounds = 33};
-  std::vector<std::string> lines_;
-  std::vector<Scenario> started_;
 };
 
 TEST_F(Try, AShardMakesItsOwnRunsOfTheSearchAndGoesOnAfterEarlierOnes) {
   plan_.shard = Shard{2, 3};
-  plan_.rounds_before = 1;
+  record::Record earlier;
+  earlier.parts[2].rounds = 1;
   plan_.rounds = 4;
-  tried([](const Scenario& scenario) { return outcome_with(scenario); });
+  tried([](const Scenario& scenario) { return outcome_with(scenario); }, earlier);
   std::vector<std::uint64_t> rounds;
   for (const Scenario& scenario : started_)
     if (scenario.seed >= search::seed_of_run(1, 0)) rounds.push_back(search::number_of_run(scenario.seed));
@@ -89,10 +77,10 @@ TEST_F(Try, AShardNeedsVirtualTime) {
 }
 
 TEST_F(Try, PassesAProgramThatLosesNothing) {
-  const Trial trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
+  const Searched trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
   EXPECT_TRUE(trial.failures.empty());
-  EXPECT_THAT(trial.untested, IsEmpty());
-  EXPECT_EQ(trial.runs, 8U + 32U);
+  EXPECT_THAT(trial.summary.undecided, IsEmpty());
+  EXPECT_EQ(trial.summary.runs, 8U + 32U);
   EXPECT_EQ(lines_.front(), "+ calm: all 50 versions on all nodes, half of them within 5ms");
   EXPECT_THAT(lines_.back(), HasSubstr("+ search: 32 runs with 2 to 25 nodes"));
 }
@@ -100,7 +88,7 @@ TEST_F(Try, PassesAProgramThatLosesNothing) {
 TEST_F(Try, SaysHowLongAPartitionMustBe) {
   plan_.rounds = 100;
   for (const Duration most : {10 * kSecond, 70 * kSecond}) {
-    const Trial trial = tried([most](const Scenario& scenario) {
+    const Searched trial = tried([most](const Scenario& scenario) {
       const bool is_two_way = std::ranges::none_of(scenario.faults, [](const auto& fault) {
         return fault.name.starts_with("one way") || fault.name.starts_with("bridge") ||
                fault.name.starts_with("link");
@@ -108,12 +96,13 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
       return outcome_with(scenario, is_two_way && longest(scenario, "partition") > most ? 1 : 0);
     });
     const Counterexample& failure = trial.failures.at(0);
-    const auto [survives, fails] = bounds_in(failure, "survives a partition of ");
+    const auto [survives, fails] = bounds_in(trial.example(), "survives a partition of ");
     EXPECT_THAT(parse_duration(survives).value(),
                 ::testing::AllOf(::testing::Le(most), ::testing::Ge(most * 8 / 10)));
     EXPECT_THAT(parse_duration(fails).value(),
                 ::testing::AllOf(::testing::Gt(most), ::testing::Le(most * 5 / 4)));
-    EXPECT_EQ(failure.beyond.value().empty(), most < 20 * kSecond);
+    EXPECT_EQ(trial.example().thresholds.back() == "that is no more than Maelstrom can do",
+              most < 20 * kSecond);
     EXPECT_GE(failure.waited, 300 * kSecond);
     const Row again = row_named(failure.row.name, plan_.subject, failure.row.test.seed);
     EXPECT_EQ(toml_of(again, plan_.subject), toml_of(failure.row, plan_.subject))
@@ -126,42 +115,43 @@ TEST_F(Try, SaysHowManyNodesItTakes) {
   const auto script = [](const Scenario& scenario) {
     return outcome_with(scenario, scenario.cluster.nodes > 5 ? 1 : 0);
   };
-  EXPECT_THAT(tried(script).failures.at(0).thresholds,
-              ElementsAre("fails without any fault",
-                          "survives 5 nodes, fails from 6 nodes on; if it is meant for 5, add --nodes 5"));
+  EXPECT_THAT(tried(script).example().thresholds,
+              ::testing::IsSupersetOf(
+                  {"fails without any fault",
+                   "survives 5 nodes, fails from 6 nodes on; if it is meant for 5, add --nodes 5"}));
   plan_.subject.nodes = 3;
   EXPECT_TRUE(tried(script).failures.empty());
   for (const Scenario& scenario : started_) EXPECT_EQ(scenario.cluster.nodes, 3U);
 }
 
 TEST_F(Try, SaysHowManyWritesItTakes) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, scenario.publish.versions > 300 ? 1 : 0);
   });
-  const auto [survives, fails] = bounds_in(trial.failures.at(0), "survives ");
+  const auto [survives, fails] = bounds_in(trial.example(), "survives ");
   EXPECT_THAT(std::stoi(survives), ::testing::AllOf(::testing::Le(300), ::testing::Ge(240)));
   EXPECT_THAT(std::stoi(fails), ::testing::AllOf(::testing::Gt(300), ::testing::Le(375)));
 }
 
 TEST_F(Try, FindsAProgramThatForgetsWhenItIsLeftAlone) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, quiet_of(scenario) > 100 * kSecond ? 1 : 0);
   });
-  EXPECT_THAT(trial.failures.at(0).thresholds, Contains(HasSubstr("survives a quiet time of ")));
+  EXPECT_THAT(trial.example().thresholds, Contains(HasSubstr("survives a quiet time of ")));
 }
 
 TEST_F(Try, SaysThatMaelstromHasNoWrongClocks) {
-  const Trial trial = tried(
+  const Searched trial = tried(
       [](const Scenario& scenario) { return outcome_with(scenario, longest(scenario, "skew") > 0 ? 1 : 0); });
-  EXPECT_THAT(trial.failures.at(0).beyond.value(), HasSubstr("Maelstrom has no fault like "));
+  EXPECT_THAT(trial.example().thresholds.back(), HasSubstr("Maelstrom has no fault like "));
 }
 
 TEST_F(Try, WaitsForASlowProgramAndSaysHowLong) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, quiet_of(scenario) < 60 * kSecond ? 5 : 0);
   });
   EXPECT_TRUE(trial.failures.empty());
-  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(trial.summary.undecided, IsEmpty());
   EXPECT_THAT(lines_.front(),
               HasSubstr("+ calm: all versions on all nodes, but only after more than 40s and at most 80s"));
 }
@@ -182,7 +172,7 @@ TEST_F(Try, WaitsLongerThanFiveMinutesWhileThatShowsProgress) {
 }
 
 TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario, quiet_of(scenario) > kUsualQuiet ? 0 : 1);
     if (outcome.programs->lacking > 0) add_finding(outcome, "crashes", {.text = "node 1 exited"});
     return outcome;
@@ -192,7 +182,7 @@ TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
 }
 
 TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     if (scenario.name != "search") return outcome;
     for (measure::Evidence& fault : outcome.faults) fault.hit = 0;
@@ -204,27 +194,27 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
     return outcome;
   });
   EXPECT_TRUE(trial.failures.empty());
-  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(trial.summary.undecided, IsEmpty());
   EXPECT_THAT(lines_, Contains(HasSubstr("is left out: it needs real time")).Times(1));
   EXPECT_THAT(lines_.back(), HasSubstr("23 more ended without a verdict"));
   for (const Scenario& scenario : started_) EXPECT_TRUE(scenario.name != "search" || scenario.clients.budget);
 }
 
 TEST_F(Try, GivesUpOnNodesThatNeverComeToRest) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->cut_short = scenario.clients.budget.has_value();
     outcome.versions.clear();
     return outcome;
   });
   EXPECT_TRUE(trial.failures.empty());
-  EXPECT_THAT(trial.untested, ElementsAre("calm"));
+  EXPECT_THAT(trial.summary.undecided, ElementsAre("calm"));
   EXPECT_THAT(lines_, ElementsAre(HasSubstr("the nodes do not come to rest")));
 }
 
 TEST_F(Try, AimsAFaultAtRareTrafficAndSaysIfItStillHitsNothing) {
   plan_.rounds = 0;
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.duration = kMinute;
     if (scenario.name == "copies" ||
@@ -232,13 +222,13 @@ TEST_F(Try, AimsAFaultAtRareTrafficAndSaysIfItStillHitsNothing) {
       outcome.faults[0].hit = 0;
     return outcome;
   });
-  EXPECT_THAT(trial.untested, IsEmpty());
+  EXPECT_THAT(trial.summary.undecided, IsEmpty());
   EXPECT_THAT(lines_, Contains(::testing::StartsWith("+ partition")));
   EXPECT_THAT(lines_, Contains("- copies: no node noticed the fault: it hit no message"));
 }
 
 TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     if (!scenario.faults.empty()) outcome.programs->add("", {.text = "reads go back", .flaw = {"back", ""}});
     return outcome;
@@ -256,7 +246,7 @@ TEST_F(Try, TheUsualSearchIsAnAmountOfWork) {
              outcome.programs->work = work;
              return outcome;
            })
-        .rounds;
+        .rounds();
   };
   EXPECT_EQ(rounds_at(5'000), 62U)
       << "the 60 runs that the work pays for, and two very long runs that are left out";
@@ -276,21 +266,21 @@ Outcome with_two_bugs(const Scenario& scenario) {
 TEST_F(Try, KeepsGoingAndShrinksEachSignatureOnce) {
   EXPECT_EQ(tried(with_two_bugs).failures.size(), 1U);
   plan_.keeps_going = true;
-  const Trial trial = tried(with_two_bugs);
-  EXPECT_EQ(trial.rounds, 33U);
+  const Searched trial = tried(with_two_bugs);
+  EXPECT_EQ(trial.rounds(), 33U);
   ASSERT_EQ(trial.failures.size(), 2U);
-  EXPECT_EQ(trial.failures[0].signature, "crash: pause");
-  EXPECT_GT(trial.failures[0].count, 1U);
+  EXPECT_EQ(trial.failures[0].bug.name, "crash: pause");
+  EXPECT_GT(trial.summary.bugs.at(0).runs, 1U);
   for (const Counterexample& failure : trial.failures) {
     const Scenario smallest = runner::load_text(failure.smallest.value().toml, "it", {});
     ASSERT_EQ(smallest.faults.size(), 1U);
-    EXPECT_EQ("crash: " + smallest.faults[0].kind, failure.signature);
+    EXPECT_EQ("crash: " + smallest.faults[0].kind, failure.bug.name);
   }
 }
 
 TEST_F(Try, GoesOnPastAKnownFailureAndNamesAnEntryThatNeverCame) {
   plan_.subject.file.search.known = {{"crash: pause", "reported"}, {"crash: old", "mended"}};
-  EXPECT_EQ(tried(with_two_bugs).first_new()->signature, "crash: skew");
+  EXPECT_EQ(tried(with_two_bugs).first_new()->bug.name, "crash: skew");
   EXPECT_THAT(lines_, Contains("! frozen node: known (reported): it crashed"));
   plan_.subject.file.search.known["crash: skew"] = "reported, too";
   EXPECT_EQ(tried(with_two_bugs).first_new(), nullptr);
@@ -321,13 +311,13 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
 
 TEST_F(Try, RunsTheOtherRowsAfterAFailureOfTheSearchAndShrinksTheSimplerOne) {
   plan_ = {.subject = a_server()};
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     if (scenario.name == "search" || scenario.name == "copies")
       add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash", ""}});
     return outcome;
   });
-  EXPECT_EQ(trial.rounds, 1U);
+  EXPECT_EQ(trial.rounds(), 1U);
   EXPECT_THAT(lines_, Contains(::testing::StartsWith("+ mixed faults")));
   EXPECT_EQ(trial.failures.at(0).row.name, "copies");
   EXPECT_EQ(std::ranges::count(started_, "copies", &Scenario::name), trial.failures[0].smallest.value().runs);
@@ -335,7 +325,7 @@ TEST_F(Try, RunsTheOtherRowsAfterAFailureOfTheSearchAndShrinksTheSimplerOne) {
 
 TEST_F(Try, ConfirmsAFailureOfAShortEndingWithAFullOne) {
   plan_ = {.subject = a_server(), .rounds = 10};
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->waits.is_short = scenario.programs.haste.ends_once_settled;
     if (outcome.programs->waits.is_short)
@@ -355,7 +345,7 @@ TEST_F(Try, ShrinksOnlyAfterTheSearchHasHadAsMuchWork) {
 }
 
 TEST_F(Try, DoesNotSearchInRealTime) {
-  const Trial trial = tried([](const Scenario& scenario) {
+  const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.lag.emplace();
     return outcome;
@@ -370,7 +360,7 @@ TEST_F(Try, StartsNoRunAndBlamesNobodyAfterAnInterruption) {
       return outcome_with(scenario, quiet_of(scenario) < 60 * kSecond && !scenario.faults.empty() ? 1 : 0);
     });
     runner.interrupt_after = runs;
-    try_program(runner, plan_, *this);
+    tried(runner);
     EXPECT_EQ(runner.started.size(), runs);
     EXPECT_THAT(lines_, Not(Contains(::testing::StartsWith("x"))));
   }

@@ -1,90 +1,98 @@
-#include "results/report/nights.hpp"
+#include "results/record/nights.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "results/report/search.hpp"
+#include "results/record/files.hpp"
+#include "results/report/tried.hpp"
 
-namespace hearsay::report {
+namespace hearsay::record {
 namespace {
 
 using ::testing::HasSubstr;
+using ::testing::Not;
 
-/// A search with this seed, whose runs show the signature "bug" so many times, first in run 10.
-Tried searched(int seed, std::uint64_t runs, std::uint64_t bugs) {
-  Tried tried = {.command = "try", .program = "node", .runs = runs, .coverage = Tried::Coverage()};
-  tried.options = " --seed " + std::to_string(seed);
-  if (bugs > 0) tried.failures.push_back({.signature = "bug", .row = "search", .count = bugs});
-  if (bugs > 0) tried.first_runs["bug"] = 10;
-  return tried;
+/// A search with this seed, whose generated runs show the signature "bug" so many times, first in run 10.
+Night searched(std::uint64_t seed, std::uint64_t runs, std::uint64_t bugs, const std::string& build = "one") {
+  Record record = {{"node.toml", " --seed " + std::to_string(seed), seed, build}, "same"};
+  Part& part = record.parts[1];
+  part.is_finished = true;
+  part.generated = {.runs = runs, .passed = runs - bugs, .clean = runs - bugs};
+  if (bugs > 0) part.generated.bugs[{Item::Of::failure, "bug"}] = {bugs, 10};
+  record.count_own_runs();
+  return {record};
+}
+
+Trend trend_of(const std::vector<Night>& all) {
+  Nights nights;
+  for (const Night& night : all) nights.add(night);
+  nights.forget_details();
+  EXPECT_EQ(to_json(parse_nights(to_json(nights), "it")), to_json(nights));
+  return histories_of(nights).back().trends.at(0);
 }
 
 TEST(Nights, SayWhetherASignatureIsNewSeenAgainOrNotSeen) {
-  Nights nights;
-  std::vector<std::string_view> words;
-  for (int night = 0; const std::uint64_t bugs : {2U, 0U, 1U}) {
-    nights.add(searched(++night, 100, bugs), 0);
-    words.push_back(nights.trends().at(0).word());
-  }
-  EXPECT_THAT(words, ::testing::ElementsAre("new", "not seen", "seen again"));
-  EXPECT_EQ(nights.trends().at(0).text, "it came in 3 of 300 runs, in 2 of the 3 nights since night 1");
-  EXPECT_EQ(to_json(parse_nights(to_json(nights), "it")), to_json(nights));
+  EXPECT_EQ(trend_of({searched(1, 100, 2)}).word(), "new");
+  EXPECT_EQ(trend_of({searched(1, 100, 2), searched(2, 100, 0)}).word(), "not seen");
+  const Trend again = trend_of({searched(1, 100, 2), searched(2, 100, 0), searched(3, 100, 1)});
+  EXPECT_EQ(again.word(), "seen again");
+  EXPECT_EQ(again.text, "it came in 3 of 300 runs, in 2 of the 3 nights since night 1");
 }
 
 TEST(Nights, CallARareBugGoneOnlyAfterManyRuns) {
-  Nights nights;
-  nights.add(searched(1, 100, 1), 0);
-  nights.add(searched(2, 500, 0), 0);
-  EXPECT_THAT(nights.trends().at(0).text, HasSubstr("may be chance"));
-  nights.add(searched(3, 1'500, 0), 0);
-  EXPECT_THAT(
-      nights.trends().at(0).text,
-      HasSubstr(
-          "2000 runs were made since night 1. Until then it came in 1 of 100 runs, so it is probably gone"));
+  EXPECT_THAT(trend_of({searched(1, 100, 1), searched(2, 500, 0)}).text, HasSubstr("may be chance"));
+  EXPECT_EQ(trend_of({searched(1, 100, 1), searched(2, 500, 0), searched(3, 1'500, 0)}).text,
+            "2000 runs were made since night 1. Until then it came in 1 of 100 runs, so it is probably gone");
 }
 
-TEST(Shards, CallAnEntryUnusedOnlyIfNoneOfThemShowedIt) {
-  Search search;
-  search.shards = 2;
-  const auto lacks = [&](std::uint32_t shard, const std::string& entry) {
-    Tried& tried = search.parts[shard].tried;
-    tried.rows.push_back({Tried::Row::End::warning, "known", entry, std::string(kUnusedEntry)});
-    ++tried.warnings[std::string(kUnusedEntry)];
-    search.parts[shard].is_finished = true;
-  };
-  lacks(1, "rare");
-  lacks(2, "other");
-  EXPECT_THAT(search.merged().rows, ::testing::IsEmpty());
-  EXPECT_THAT(search.merged().warnings, ::testing::IsEmpty());
+TEST(Nights, CountOnlyRunsThatCouldHaveShownABug) {
+  const Night first = searched(1, 100, 1);
+  Night edited = searched(2, 5'000, 0);
+  edited.record.conditions = "other";
+  Night crashed = searched(2, 5'000, 0);
+  crashed.record.parts[1].generated.clean = 0;
+  for (const Night& night : {edited, crashed})
+    EXPECT_THAT(trend_of({first, night}).text, HasSubstr("0 of them could"));
 
-  lacks(1, "mended");
-  lacks(2, "mended");
-  EXPECT_THAT(search.merged().rows, ::testing::ElementsAre(::testing::Field(&Tried::Row::text, "mended")));
-  Nights nights;
-  nights.add(search.merged(), 0);
-  EXPECT_THAT(nights.trends(), ::testing::IsEmpty());  // it is no finding of a run
+  std::vector<Night> repeated = {first};
+  for (int build = 0; build < 30; ++build) repeated.push_back(searched(2, 100, 0, std::to_string(build)));
+  EXPECT_THAT(trend_of(repeated).text, HasSubstr("100 of them could"));
+
+  Night fixed = searched(1, 100, 0);
+  fixed.record.tests["pause"].facts = {.runs = 1, .bugs = {{{Item::Of::failure, "bug"}, {}}}};
+  EXPECT_THAT(trend_of({fixed, searched(2, 5'000, 0)}).text, Not(HasSubstr("gone")));
 }
 
-TEST(Nights, CountASearchOnce) {
+TEST(Nights, KeepDescriptionsWithDifferentNamesApart) {
+  Night other = searched(2, 5'000, 0);
+  other.record.identity.program = "other.toml";
+  EXPECT_EQ(trend_of({searched(1, 100, 50), other}).word(), "new");
+  other.record.identity.program = "/builds/17/node.toml";
+  EXPECT_EQ(trend_of({searched(1, 100, 50), other}).word(), "not seen");
+}
+
+TEST(Nights, CountASearchOnceUnlessItsResultOrItsLabelDiffers) {
   Nights nights;
-  Tried half = searched(1, 50, 0);
-  half.unfinished = "part 2 of 2";
-  for (const Tried& tried : {half, searched(1, 100, 1), half, searched(1, 100, 1)})
-    EXPECT_EQ(nights.add(tried, 1), 1U);
-  nights.add(searched(2, 100, 0), 2);
-  EXPECT_EQ(nights.add(searched(1, 100, 1), 1), 1U);
-  EXPECT_EQ(nights.runs(), 200U);
-  EXPECT_EQ(nights.add(searched(1, 100, 1), 3), 3U);  // the old build is back
+  Night half = searched(1, 50, 0);
+  half.record.parts[1].is_finished = false;
+  Night whole = searched(1, 100, 1);
+  for (const Night& night : {half, whole, half, whole}) EXPECT_EQ(nights.add(night), 0U);
+  EXPECT_EQ(nights.add(searched(2, 100, 0)), 1U);
+  whole.label = "abc";
+  EXPECT_EQ(nights.add(whole), 0U);
+  EXPECT_EQ(histories_of(nights).at(0).runs, 200U);
+  whole.label = "def";
+  EXPECT_EQ(nights.add(whole), 2U);
+  EXPECT_EQ(nights.add(searched(2, 100, 3)), 3U);
 }
 
 TEST(Nights, HaveAPageThatSaysWhetherMoreTimeWouldHelp) {
   for (const auto& [runs, outlook] :
        {std::pair(15U, "<b>Probably.</b>"), {200U, "<b>Perhaps.</b>"}, {5'000U, "<b>Probably not.</b>"}}) {
-    Nights nights;
-    nights.add(searched(1, runs, 1), 0);
-    EXPECT_THAT(to_html(nights, {}), HasSubstr(outlook));
+    const Nights nights = {{searched(1, runs, 1)}};
+    EXPECT_THAT(report::to_html(nights, histories_of(nights), ""), HasSubstr(outlook));
   }
 }
 
 }  // namespace
-}  // namespace hearsay::report
+}  // namespace hearsay::record

@@ -18,12 +18,13 @@
 #include "cli/commands/commands.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/kept_run.hpp"
+#include "cli/output/precious.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/sweep_parts.hpp"
-#include "results/report/search.hpp"
+#include "results/report/tried.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -32,6 +33,7 @@ struct MergeOptions {
   std::vector<std::string> parts;
   std::string store;
   std::string nights;
+  std::string label;
   RowOptions rows;
 };
 
@@ -50,76 +52,84 @@ std::int64_t date_of(const std::string& path) {
   return stat(path.c_str(), &status) == 0 ? std::max<std::int64_t>(status.st_mtime, 0) : 0;
 }
 
-void tell_nights(const report::Nights& nights, const MergeOptions& options) {
-  options.rows.outputs.say(fmt::format("{}: {} in {}\n{}", options.nights, shown_count(nights.runs(), "run"),
-                                       shown_count(nights.all.size(), "night"),
-                                       report::to_text(nights, columns_of(1))));
+/// Each scenario gets the command that repeats it from the file of nights.
+std::vector<record::History> histories_in(const record::Nights& nights, const std::string& path) {
+  std::vector<record::History> histories = record::histories_of(nights);
+  for (record::History& history : histories)
+    for (record::Trend& trend : history.trends)
+      trend.example.repeat =
+          trend.example.scenario.empty() ? "" : command_to_run(scenario_in(path, trend.key));
+  return histories;
 }
 
-std::string page_of_nights(const report::Nights& nights, const std::string& path, const std::string& page) {
-  report::PageLinks links = {page};
-  for (const auto& [signature, about] : nights.signatures)
-    if (!about.scenario.empty()) links.commands[signature] = command_to_run(scenario_in(path, signature));
-  return report::to_html(nights, links);
+void tell_nights(const record::Nights& nights, const std::vector<record::History>& histories,
+                 const MergeOptions& options) {
+  std::uint64_t runs = 0;
+  for (const record::History& history : histories) runs += history.runs;
+  const std::string& label = nights.all.back().label;
+  options.rows.outputs.say(fmt::format("{}: {} in {}{}\n{}", options.nights, shown_count(runs, "run"),
+                                       shown_count(nights.all.size(), "night"),
+                                       label.empty() ? "" : ", the last one with the label " + shown(label),
+                                       report::to_text(histories, columns_of(1))));
 }
 
 int show_nights(const MergeOptions& options) {
   const Outputs& outputs = options.rows.outputs;
   allow_only(outputs, {"html"}, "a file of nights alone");
-  const report::Nights nights = read_nights(options.nights);
-  tell_nights(nights, options);
+  const record::Nights nights = read_nights(options.nights);
+  const std::vector<record::History> histories = histories_in(nights, options.nights);
+  tell_nights(nights, histories, options);
   return outputs.write(
-      [&](std::size_t format) { return page_of_nights(nights, options.nights, outputs.file_of(format)); });
+      [&](std::size_t format) { return report::to_html(nights, histories, outputs.file_of(format)); });
 }
 
 /// Joins the parts of each search. A store holds one search; without it, each further one is another night.
-std::vector<std::pair<report::Search, std::int64_t>> searches_in(const MergeOptions& options) {
-  std::vector<std::pair<report::Search, std::int64_t>> all;
+std::vector<record::Night> searches_in(const MergeOptions& options) {
+  record::Nights given;
   for (const std::string& part : options.parts) {
-    report::Search search = read_search(part);
-    if (all.empty() ||
-        (options.store.empty() && (search.shards == 1 || !all.back().first.difference(search).empty())))
-      all.emplace_back(std::move(search), 0);
+    if (options.store.empty() || given.all.empty())
+      given.add({read_search(part), date_of(part), options.label});
     else
-      take_parts(all.back().first, part);
-    all.back().second = std::max(all.back().second, date_of(part));
+      take_parts(given.all.front().record, part);
   }
-  return all;
+  if (options.store.empty()) return given.all;
+  record::Record& search = given.all.front().record;
+  open_search(search, options.store);
+  search = with_names_in(options.store, save_search(search, options.store));
+  return given.all;
 }
 
 /// The formats have the last search.
 int merge_search(const MergeOptions& options) {
   const Outputs& outputs = options.rows.outputs;
   allow_only(outputs, {"json", "junit", "markdown", "html"}, "a search");
-  std::vector<DatedSearch> merged;
+  std::vector<record::Night> searches = searches_in(options);
+  const record::Nights nights =
+      options.nights.empty() ? record::Nights() : add_nights(options.nights, searches);
+  const std::vector<record::History> histories = histories_in(nights, options.nights);
   int exit_code = kPass;
-  for (auto& [search, date] : searches_in(options)) {
-    if (!options.store.empty()) {
-      open_search(search, options.store);
-      save_search(search, options.store);
-    }
-    const report::Tried& tried =
-        merged.emplace_back(DatedSearch{merged_in(search, options.store), date}).tried;
-    outputs.say(fmt::format("{}: a search in {}\n\n{}{}", search.program, shown_count(search.shards, "shard"),
-                            text_of_search(search, tried, outputs.style()),
-                            report::summary_of(tried, outputs.style())));
-    exit_code = worse(exit_code, exit_code_of(tried.verdict));
+  report::Tried last;
+  for (const record::Night& search : searches) {
+    last = {record::summarize(search.record), search.record};
+    const record::Identity& identity = search.record.identity;
+    outputs.say(fmt::format(
+        "{}: a search in {}\n\n{}{}", identity.program, shown_count(identity.shards, "shard"),
+        text_of_search(search.record, outputs.style()), report::summary_of(last.summary, outputs.style())));
+    exit_code = worse(exit_code, exit_code_of(last.summary.verdict));
   }
-  const report::Nights nights =
-      options.nights.empty() ? report::Nights() : add_nights(options.nights, merged);
-  report::Tried& last = merged.back().tried;
-  last.trends = nights.trends();
+  for (const record::History& history : histories)
+    if (history.name == record::history_of(last.summary.identity.program)) last.trends = history.trends;
   if (!options.nights.empty()) {
     outputs.say("\n");
-    tell_nights(nights, options);
+    tell_nights(nights, histories, options);
   }
   const int written = outputs.write([&](std::size_t format) {
     const std::string_view name = report::comparison_formats()[format].name;
     if (name == "json") return report::to_json(last);
     if (name == "junit") return report::junit_xml({report::test_suite(last)});
     if (name == "markdown") return report::to_markdown(last);
-    return options.nights.empty() ? page_of_search(last, outputs.file_of(format))
-                                  : page_of_nights(nights, options.nights, outputs.file_of(format));
+    return options.nights.empty() ? page_of_search(searches.back().record, outputs.file_of(format))
+                                  : report::to_html(nights, histories, outputs.file_of(format));
   });
   outputs.say(annotations_of({report::test_suite(last)}));
   return worse(exit_code, written);
@@ -132,6 +142,8 @@ int merge_parts(MergeOptions options, const std::string& program) {
   if (!options.nights.empty() &&
       std::filesystem::weakly_canonical(options.nights) == std::filesystem::weakly_canonical(options.store))
     throw InputError("--store and --nights must name two files");
+  if (!options.label.empty() && (options.nights.empty() || options.parts.empty()))
+    throw InputError("--label names the night of a search, so it needs its parts and --nights FILE");
   std::vector<std::string> inputs =
       options.store.empty() ? std::vector<std::string>() : files_of_store(options.store);
   if (!options.nights.empty()) inputs.push_back(options.nights);
@@ -166,6 +178,12 @@ void add_merge(CLI::App& app, int& exit_code, const std::string& program) {
                   "Add the search to this file, and say of each signature whether it is new, seen again or "
                   "not seen. Without parts, only show the file")
       ->type_name("FILE");
+  command.add_option("--label", options->label, "Your own name for this night, such as a commit")
+      ->type_name("TEXT")
+      ->check([](const std::string& label) {
+        constexpr std::size_t kMostBytes = 200;
+        return label.size() <= kMostBytes ? "" : fmt::format("takes at most {} bytes", kMostBytes);
+      });
   options->rows.add_to(command);
   command.footer(
       "If parts are missing, merge names them, and ends with exit code 2. If a part of a search has found a "

@@ -142,28 +142,30 @@ std::string table_of(const questions::MaelstromTest& test, const measure::Maelst
 class Tests {
  public:
   Tests(const TestOptions& options, const questions::MaelstromTest& test)
-      : options_(options), outputs_(options.outputs), test_(test), tried_{"test", test.command, test.seed} {}
+      : options_(options), outputs_(options.outputs), test_(test) {
+    summary_.identity = {.program = test.command, .seed = test.seed};
+  }
 
   int run() {
-    for (; tried_.runs < options_.count && tried_.verdict == Verdict::pass; ++tried_.runs) {
-      test_.seed = tried_.seed + tried_.runs;
-      if (tried_.runs > 0) outputs_.say("\n");
+    for (; summary_.runs < options_.count && summary_.verdict == Verdict::pass; ++summary_.runs) {
+      test_.seed = summary_.identity.seed + summary_.runs;
+      if (summary_.runs > 0) outputs_.say("\n");
       if (!run_seed()) return outputs_.conclude(tried_);
     }
-    if (tried_.verdict == Verdict::fail) examine();
+    if (summary_.verdict == Verdict::fail) examine();
     const std::string nodes =
         test_.nodes == questions::MaelstromTest().nodes ? "" : fmt::format(" --nodes {}", test_.nodes);
-    if (tried_.verdict != Verdict::inconclusive && !runner::interrupted())
-      outputs_.say(
-          fmt::format("\n{}: {} try --workload {}{} {}\n",
-                      tried_.verdict == Verdict::pass ? "for harder faults" : "for how much it takes to fail",
-                      program_name(), test_.workload, nodes, test_.command));
+    if (summary_.verdict != Verdict::inconclusive && !runner::interrupted())
+      outputs_.say(fmt::format(
+          "\n{}: {} try --workload {}{} {}\n",
+          summary_.verdict == Verdict::pass ? "for harder faults" : "for how much it takes to fail",
+          program_name(), test_.workload, nodes, test_.command));
     return outputs_.conclude(tried_);
   }
 
  private:
   using Verdict = verdict::Verdict;
-  using End = report::Tried::Row::End;
+  using End = record::Line::End;
 
   scenario::Scenario loaded() const { return runner::load_text(questions::scenario_of(test_), "test", {}); }
 
@@ -207,25 +209,25 @@ class Tests {
     add_row(objections.empty() ? End::passed : End::failed,
             objections.empty() ? "valid" : objections.front().text + more);
     if (objections.empty()) return;
-    tried_.verdict = Verdict::fail;
-    tried_.rows.back().signature = tried_.failures.front().signature;
+    summary_.verdict = Verdict::fail;
+    summary_.lines.back().signature = failure().signature;
 
     can_shrink_ = !outcome.lag;
   }
 
   void keep(const measure::Finding& objection, const std::string& more) {
-    tried_.failures = {{.signature = checks::signature_of(objection),
-                        .kind = objection.flaw.kind,
-                        .row = name_of_row(),
-                        .text = objection.text + more,
-                        .scenario = questions::scenario_of(test_)}};
-    outputs_.keep_scenario(tried_.failures.front(), tried_);
+    summary_.bugs = {{.example = {.signature = checks::signature_of(objection),
+                                  .kind = objection.flaw.kind,
+                                  .test = name_of_row(),
+                                  .text = objection.text + more,
+                                  .scenario = questions::scenario_of(test_)}}};
+    outputs_.keep_scenario(failure());
   }
 
   void give_up(const std::string& why) {
     say_wrapped("unknown: " + why);
     add_row(End::untested, why);
-    tried_.verdict = Verdict::inconclusive;
+    summary_.verdict = Verdict::inconclusive;
   }
 
   void examine() {
@@ -234,18 +236,18 @@ class Tests {
         can_shrink_ ? questions::shrink(local_, loaded(), progress_line(), {.most = kToShrink})
                     : std::nullopt;
     if (runner::interrupted()) outputs_.save(tried_);
-    report::Tried::Failure& failure = tried_.failures.front();
     if (smallest) {
-      failure.story = smallest->story;
-      failure.scenario = smallest->toml;
-      outputs_.say(
-          fmt::format("\nthe smallest run that fails like that:\n  {}\n", fmt::join(failure.story, "\n  ")));
+      failure().story = smallest->story;
+      failure().scenario = smallest->toml;
+      outputs_.say(fmt::format("\nthe smallest run that fails like that:\n  {}\n",
+                               fmt::join(failure().story, "\n  ")));
     }
-    outputs_.keep_run_of(failure);
+    outputs_.keep_run_of(failure());
   }
 
+  record::Example& failure() { return summary_.bugs.front().example; }
   std::string name_of_row() const { return fmt::format("seed {}", test_.seed); }
-  void add_row(End end, const std::string& text) { tried_.rows.push_back({end, name_of_row(), text}); }
+  void add_row(End end, const std::string& text) { summary_.lines.push_back({end, name_of_row(), text}); }
   void say_wrapped(const std::string& text) const {
     outputs_.say(report::wrapped(text, 2, columns_of(1)) + '\n');
   }
@@ -257,6 +259,7 @@ class Tests {
   const TrialOutputs& outputs_;
   questions::MaelstromTest test_;
   report::Tried tried_;
+  record::Summary& summary_ = tried_.summary;
   runner::LocalRunner local_;
   bool can_shrink_ = false;
 };

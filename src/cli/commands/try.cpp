@@ -29,51 +29,41 @@
 namespace hearsay::cli {
 namespace {
 
-/// `part` is null unless this is a shard.
-int try_here(const questions::TryPlan& plan, const TryOptions& options, const report::Search& search,
-             report::Tried earlier, ShardPart* part) {
-  earlier.command = "try";
-  earlier.program = search.program;
-  earlier.seed = search.seed;
-  earlier.options = search.options;
-  earlier.build = search.maker;
+int try_here(const questions::TryPlan& plan, const TryOptions& options, record::Record record) {
   runner::LocalRunner local(options.jobs);
-  TryPrinter printer(options, plan.subject, std::move(earlier), part);
-  questions::Trial trial = questions::try_program(local, plan, printer);
+  TryPrinter printer(options, plan.subject, record);
+  questions::Trial trial = questions::try_program(local, plan, record, printer);
   if (!options.warning.empty()) return printer.keep_warning();
   questions::Counterexample* const failure = trial.first_new();
   if (local.interrupted() && failure != nullptr && !failure->is_examined) {
-    options.outputs.save(printer.update(trial));
+    options.outputs.save(printer.result());
     tell("\ninterrupted; the failure still gets its story and its logs, unless you interrupt again\n");
     const runner::Undisturbed undisturbed;
     failure->can_shrink &= trial.has_virtual_time;
-    questions::examine(local, plan.subject, *failure, printer, 0);
+    questions::examine(local, plan.subject, *failure, record.examples.at(failure->bug), printer, 0);
   }
-  const report::Tried& tried = printer.update(trial);
-  printer.conclude(trial);
-  const int exit_code = options.outputs.conclude(tried);
-  if (part != nullptr) part->save(tried, trial.has_stopped || !local.interrupted());
-  return exit_code;
+  return printer.conclude(trial);
 }
 
-int try_shard(questions::TryPlan plan, const TryOptions& options, const report::Search& search) {
-  ShardPart part(search, plan.shard.value(), options.store);
-  report::Tried earlier = part.earlier().tried;
-  if (part.earlier().is_finished) {
-    options.outputs.say(fmt::format("{} has this part already:\n", options.store));
-    for (const report::Tried::Row& row : earlier.rows)
-      options.outputs.say(report::text_of_row(row, options.outputs.style()));
-    if (const auto* failure = earlier.first_new())
-      options.outputs.say("\nto repeat: " + failure->repeat + "\n");
-    options.outputs.say(report::summary_of(earlier, options.outputs.style()));
-    return options.outputs.conclude(earlier);
-  }
-  plan.rounds_before = part.earlier().rounds;
-  if (plan.time) plan.time = std::max<Duration>(0, *plan.time - part.earlier().spent);
-  return try_here(plan, options, search, std::move(earlier), &part);
+/// The file may also have the parts of other shards.
+int try_shard(questions::TryPlan plan, const TryOptions& options, record::Record saved) {
+  const std::uint32_t shard = plan.shard.value().number;
+  if (!saved.parts.contains(shard)) return try_here(plan, options, {saved.identity});
+  std::erase_if(saved.parts, [&](const auto& each) { return each.first != shard; });
+  if (plan.time) plan.time = std::max<Duration>(0, *plan.time - saved.parts[shard].spent);
+  if (!saved.has_finished(shard)) return try_here(plan, options, std::move(saved));
+
+  const TrialOutputs& outputs = options.outputs;
+  const report::Tried tried = {record::summarize(saved, record::Scope::own_part), saved};
+  outputs.say(fmt::format("{} has this part already:\n{}", options.store,
+                          report::text_of_lines(tried.summary.lines, outputs.style())));
+  if (const record::Bug* failure = tried.summary.first_new())
+    outputs.say("\nto repeat: " + failure->example.repeat + "\n");
+  outputs.say(report::summary_of(tried.summary, outputs.style()));
+  return outputs.conclude(tried);
 }
 
-int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inputs, report::Search search) {
+int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inputs, record::Record search) {
   int exit_code = kPass;
   try {
     search_on_slurm(search, options.command, inputs, options.shards);
@@ -82,16 +72,29 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
     complain(fmt::format("cannot run here: {}\n", error.what()));
     exit_code = kCannotRun;
   }
-  if (!options.store.empty()) save_search(search, options.store);
-  report::Tried tried = merged_in(search, options.store);
-  for (report::Tried::Failure& failure : tried.failures)
-    if (failure.is_new()) options.outputs.keep_scenario(failure, tried);
-  options.outputs.say(text_of_search(search, tried, options.outputs.style()));
-  for (report::Tried::Failure& failure : tried.failures)
-    if (failure.is_new() && !runner::interrupted()) options.outputs.keep_run_of(failure);
-  options.outputs.say(report::summary_of(tried, options.outputs.style()));
-
+  if (!options.store.empty()) search = with_names_in(options.store, save_search(search, options.store));
+  std::vector<record::Example*> failures;
+  for (const record::Bug& bug : record::summarize(search).bugs)
+    if (bug.is_new()) failures.push_back(&search.examples[{bug.standing, bug.example.signature}]);
+  for (record::Example* failure : failures) failure->folder.clear();
+  for (record::Example* failure : failures) options.outputs.keep_scenario(*failure, search.examples);
+  options.outputs.say(text_of_search(search, options.outputs.style()));
+  for (record::Example* failure : failures)
+    if (!runner::interrupted()) options.outputs.keep_run_of(*failure);
+  const report::Tried tried = {record::summarize(search), search};
+  options.outputs.say(report::summary_of(tried.summary, options.outputs.style()));
   return worse(exit_code, options.outputs.conclude(tried));
+}
+
+/// Returns a checksum of all that decides what a run can show. Entries of [[known]] change no run.
+std::string conditions_of(const questions::Subject& subject, const TryOptions& options) {
+  scenario::Table keys = subject.file.written ? *subject.file.written : scenario::Table();
+  keys.erase("known");
+  std::string command;
+  for (std::size_t i = 1; i < options.command.size(); ++i)
+    command += ' ' + std::filesystem::path(options.command[i]).filename().string();
+  return short_checksum(fmt::format("{}\n{} {} {} {} {}", scenario::to_toml(keys), command, subject.workload,
+                                    subject.nodes.value_or(0), subject.crash, subject.from));
 }
 
 int try_program(const TryOptions& options, const std::string& hearsay) {
@@ -101,17 +104,24 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   if (!probed) return kInterrupted;
   const questions::Subject& subject = probed->subject;
   tell_heading(command, *probed, options);
-  const questions::TryPlan plan = {
-      subject, options.seed,   options.time, options.runs, options.keeps_going, shards.shard,
-      0,       options.warning};
+  const questions::TryPlan plan = {subject,
+                                   options.seed,
+                                   options.time,
+                                   options.runs,
+                                   options.keeps_going,
+                                   shards.shard,
+                                   options.warning,
+                                   conditions_of(subject, options)};
   const std::vector commands = {command, subject.command, subject.from};
   const std::string description =
       subject.file.written ? scenario::to_toml(*subject.file.written) + subject.from : "";
-  report::Search search = {command, options_of(options), options.seed,
-                           maker_of(hearsay, commands, "", description),
-                           shards.shard ? shards.shard->count : shards.tasks.value_or(kUsualTasksOfSearch)};
+  const std::uint32_t count = shards.shard      ? shards.shard->count
+                              : shards.on_slurm ? shards.tasks.value_or(kUsualTasksOfSearch)
+                                                : 1;
+  record::Record search = {
+      {command, options_of(options), options.seed, maker_of(hearsay, commands, "", description), count}};
   if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
-    return try_here(plan, options, search, {}, nullptr);
+    return try_here(plan, options, std::move(search));
 
   if (!options.store.empty()) open_search(search, options.store);
   if (shards.shard) return try_shard(plan, options, search);

@@ -24,7 +24,6 @@
 #include "programs/checks/signature.hpp"
 #include "questions/bug_report.hpp"
 #include "results/report/journal.hpp"
-#include "results/report/nights.hpp"
 #include "results/verdict/failure.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
@@ -36,7 +35,7 @@ namespace {
 
 constexpr const char* kScenarioFile = "scenario.toml";
 
-std::string scenario_with_story(const report::Tried::Failure& failure) {
+std::string scenario_with_story(const record::Example& failure) {
   std::string story;
   for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
   return story + (story.empty() ? "" : "\n") + failure.scenario;
@@ -62,8 +61,7 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
 
 /// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
 std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
-                          const report::Tried::Failure& told,
-                          const std::vector<search::Threshold>& thresholds) {
+                          const record::Example& told, const std::vector<search::Threshold>& thresholds) {
   const scenario::Scenario& scenario = judged.scenario;
   const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, told.signature);
   if (!bug) return "";
@@ -80,7 +78,7 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
 }
 
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
-std::optional<KeptRun> run_and_keep(const report::Tried::Failure& told, Recorded recorded,
+std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded recorded,
                                     const std::vector<search::Threshold>& thresholds) {
   const std::string& folder = told.folder;
   const std::string toml = scenario_with_story(told);
@@ -99,11 +97,13 @@ std::optional<KeptRun> run_and_keep(const report::Tried::Failure& told, Recorded
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value()};
 }
 
+/// The record of a search says by itself whether that has come to its end.
 void mind_interruption(report::Tried& tried) {
-  using End = report::Tried::Row::End;
   if (!runner::interrupted()) return;
-  tried.rows.push_back({End::untested, "interrupted", "not all runs were made"});
-  if (tried.verdict == verdict::Verdict::pass) tried.verdict = verdict::Verdict::inconclusive;
+  record::Summary& summary = tried.summary;
+  summary.lines.push_back({record::Line::End::untested, "interrupted", "not all runs were made"});
+  if (summary.verdict == verdict::Verdict::pass && !tried.record)
+    summary.verdict = verdict::Verdict::inconclusive;
 }
 
 }  // namespace
@@ -120,7 +120,7 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 }
 
 void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-              const Recorded& recorded, const report::Tried::Failure& told,
+              const Recorded& recorded, const record::Example& told,
               const std::vector<search::Threshold>& thresholds) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
   std::map<std::string, std::string> files;
@@ -141,22 +141,16 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
                      folder, measure::Journal::kMostBytes >> 20));
 }
 
-std::string page_of_search(const report::Tried& tried, const std::string& path) {
-  report::Nights one;
-  one.add(tried, 0);
-  report::PageLinks links = {path};
-  for (const report::Tried::Failure& failure : tried.failures)
-    if (!failure.repeat.empty()) links.commands[failure.signature] = failure.repeat;
-  for (const report::Tried::Row& row : tried.rows)
-    if (!row.repeat.empty()) links.commands.emplace(row.signature, row.repeat);
-  return report::to_html(one, links);
+std::string page_of_search(const record::Record& search, const std::string& path) {
+  const record::Nights one = {{{search}}};
+  return report::to_html(one, record::histories_of(one), path);
 }
 
 std::string TrialOutputs::in_format(const report::Tried& tried, std::size_t format) const {
   return format == 0   ? report::to_json(tried)
          : format == 1 ? report::junit_xml({report::test_suite(tried)})
          : format == 2 ? report::to_markdown(tried)
-                       : page_of_search(tried, file_of(format));
+                       : page_of_search(tried.record.value(), file_of(format));
 }
 
 void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
@@ -170,9 +164,10 @@ void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
           folder_);
 }
 
-void TrialOutputs::keep_scenario(report::Tried::Failure& failure, const report::Tried& tried) const try {
+void TrialOutputs::keep_scenario(record::Example& failure,
+                                 const std::map<record::Item, record::Example>& others) const try {
   std::set<std::string> taken;
-  for (const report::Tried::Failure& each : tried.failures) taken.insert(each.folder);
+  for (const auto& [bug, each] : others) taken.insert(each.folder);
   const bool is_first = !taken.contains(folder_);
   const std::string path = is_first ? folder_ : free_subfolder(folder_, taken);
   fill_own_folder(
@@ -184,7 +179,7 @@ void TrialOutputs::keep_scenario(report::Tried::Failure& failure, const report::
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
-void TrialOutputs::keep_run_of(report::Tried::Failure& failure, Recorded recorded,
+void TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
                                const std::vector<search::Threshold>& thresholds) const {
   const std::string& path = failure.folder;
   if (path.empty()) return;
@@ -219,7 +214,7 @@ int TrialOutputs::conclude(report::Tried tried) const {
   const int written = write([&](std::size_t format) { return in_format(tried, format); });
   say(annotations_of({report::test_suite(tried)}));
   if (runner::interrupted()) return kInterrupted;
-  return worse(exit_code_of(tried.verdict), written);
+  return worse(exit_code_of(tried.summary.verdict), written);
 }
 
 }  // namespace hearsay::cli

@@ -24,11 +24,11 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 /// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure or
 /// the warning that is `told`, or else about the gravest failure. Throws CannotRun.
 void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-              const Recorded& recorded, const report::Tried::Failure& told = {},
+              const Recorded& recorded, const record::Example& told = {},
               const std::vector<search::Threshold>& thresholds = {});
 
 /// The page of one search, for the file `path`.
-std::string page_of_search(const report::Tried& tried, const std::string& path);
+std::string page_of_search(const record::Record& search, const std::string& path);
 
 /// What `try` and `test` write besides their text.
 class TrialOutputs : public Outputs {
@@ -38,19 +38,20 @@ class TrialOutputs : public Outputs {
 
   void keep_in(std::string folder) { folder_ = std::move(folder); }
 
-  /// Gives a failure its folder, and writes its scenario there. That takes no run. The first failure of
-  /// `tried` gets the folder of --keep, in place of all that an earlier search left. Each further one gets a
-  /// subfolder. If the folder cannot be written, only says so.
-  void keep_scenario(report::Tried::Failure& failure, const report::Tried& tried) const;
+  /// Gives a failure its folder, and writes its scenario there. That takes no run. Unless one of the
+  /// `others` has it, the failure gets the folder of --keep, in place of all that an earlier search left.
+  /// Each further one gets a subfolder. If the folder cannot be written, only says so.
+  void keep_scenario(record::Example& failure,
+                     const std::map<record::Item, record::Example>& others = {}) const;
 
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
   /// unless `recorded` has it. Says where, and shows the log of a crash. Does nothing if the failure has no
   /// folder.
-  void keep_run_of(report::Tried::Failure& failure, Recorded recorded = {},
+  void keep_run_of(record::Example& failure, Recorded recorded = {},
                    const std::vector<search::Threshold>& thresholds = {}) const;
 
-  /// Writes the formats that were asked for, and returns the exit code. After an interruption, nothing
-  /// passes.
+  /// Writes the formats that were asked for, and returns the exit code. After an interruption, that is
+  /// never 0.
   int conclude(report::Tried tried) const;
 
   /// Writes only those that go to regular files, in case there is no time left to conclude.

@@ -14,9 +14,9 @@ namespace {
 
 constexpr std::uintmax_t kLookedAt = 4096;  // bytes at each end of a file
 
-std::string bytes_at(const std::string& path, std::uintmax_t offset) {
+std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintmax_t most = kLookedAt) {
   std::ifstream file(path, std::ios::binary);
-  std::string bytes(kLookedAt, '\0');
+  std::string bytes(most, '\0');
   file.seekg(static_cast<std::streamoff>(offset));
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(file.gcount()));
@@ -36,14 +36,35 @@ bool names_schema_of_baseline(std::string json) {
   return json.find(R"("schema":"hearsay/baseline/)") != std::string::npos;
 }
 
+/// A tool may have changed the blanks of a file of nights, and the order of its keys.
+bool names_schema_of_nights(const std::string& path, std::uintmax_t size) {
+  if (size > kMostBytesOfSearch || !looks_like_search(path)) return false;
+  const std::string json = bytes_at(path, 0, size);
+  const std::string_view schema = "\"hearsay/nights/";
+  for (std::size_t at = json.find(schema); at != std::string::npos; at = json.find(schema, at + 1))
+    if (const std::size_t end = json.find_first_not_of("0123456789", at + schema.size());
+        end != std::string::npos && json[end] == '"' && json[at - 1] != '\\')
+      return true;
+  return false;
+}
+
 }  // namespace
+
+bool looks_like_search(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return false;
+  const std::string begin = bytes_at(path, 0);
+  const std::size_t first =
+      begin.find_first_not_of(" \t\r\n\xEF\xBB\xBF");  // These are blanks, and a byte order mark.
+  return first != std::string::npos && begin[first] == '{';
+}
 
 std::string_view precious(const std::string& path) {
   std::error_code error;
   const std::uintmax_t size = std::filesystem::file_size(path, error);  // an error unless it is regular
   if (error || size == 0) return "";
   if (is_of_a_store(path)) return "a store";
-  if (bytes_at(path, 0).find(R"("schema": "hearsay/nights/)") != std::string::npos) return kFileOfNights;
+  if (names_schema_of_nights(path, size)) return kFileOfNights;
   if (names_schema_of_baseline(bytes_at(path, 0) + bytes_at(path, size - std::min(size, kLookedAt))))
     return "a baseline";
   return lower_case(path).ends_with(".toml") || scenario::is_scenario(path) ? "a scenario" : "";

@@ -36,12 +36,6 @@ std::filesystem::path found_on_path(const std::string& name) {
   return installed_file(name);
 }
 
-std::string short_checksum(const std::string& text) {
-  store::Checksum checksum;
-  checksum(text);
-  return checksum.text().substr(0, kDigitsOfName);
-}
-
 std::string why_not_for_sbatch(const std::string& option) {
   if (!option.starts_with('-')) return "takes one option of sbatch, such as --sbatch=--partition=night";
   for (const std::string_view own :
@@ -124,6 +118,12 @@ std::set<std::filesystem::path> program_files(const std::vector<std::string>& co
     files.insert({program_file(command, folder), found_on_path(program_in(command).program)});
   files.erase("");
   return files;
+}
+
+std::string short_checksum(const std::string& text) {
+  store::Checksum checksum;
+  checksum(text);
+  return checksum.text().substr(0, kDigitsOfName);
 }
 
 std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,

@@ -42,6 +42,9 @@ std::filesystem::path program_file(const std::string& command, const std::string
 std::set<std::filesystem::path> program_files(const std::vector<std::string>& commands,
                                               const std::string& folder = "");
 
+/// Returns a checksum of twelve digits.
+std::string short_checksum(const std::string& text);
+
 /// Who makes results: `hearsay`, which is its version, and checksums of the programs of `commands` and of
 /// their description. Parts belong together only if they have the same maker. In a task of Slurm, throws
 /// CannotRun if the submitting command had another one.

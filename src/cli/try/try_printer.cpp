@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 #include <vector>
 
@@ -18,7 +17,6 @@
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "faults/kinds.hpp"
-#include "questions/try/coverage.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/suite.hpp"
 #include "results/report/table.hpp"
@@ -29,20 +27,19 @@
 namespace hearsay::cli {
 namespace {
 
-std::string text_of_failure(const report::Tried::Failure& failure) {
+std::string text_of_failure(const record::Example& failure) {
   std::string text = failure.thresholds.empty()
                          ? ""
-                         : fmt::format("\nhow much it takes to fail like \"{}\":\n", failure.row);
+                         : fmt::format("\nhow much it takes to fail like \"{}\":\n", failure.test);
   for (const std::string& line : failure.thresholds)
     text += "  " + report::wrapped(line, 4, columns_of(1)) + '\n';
   if (!failure.story.empty())
-    text += fmt::format("\nthe smallest run that fails like \"{}\":\n", failure.row);
+    text += fmt::format("\nthe smallest run that fails like \"{}\":\n", failure.test);
   for (const std::string& line : failure.story) text += "  " + line + '\n';
   return text;
 }
 
-void print_loss(const questions::Counterexample& loss, const std::string& to_repeat,
-                const TrialOutputs& outputs) {
+void print_loss(const questions::Loss& loss, const std::string& to_repeat, const TrialOutputs& outputs) {
   outputs.say("\n" +
               report::wrapped(
                   fmt::format("The program does not promise that versions arrive, so a loss is no "
@@ -58,55 +55,61 @@ void print_loss(const questions::Counterexample& loss, const std::string& to_rep
 
 }  // namespace
 
-TryPrinter::TryPrinter(const TryOptions& options, const questions::Subject& subject, report::Tried earlier,
-                       ShardPart* part)
+TryPrinter::TryPrinter(const TryOptions& options, const questions::Subject& subject, record::Record& record)
     : options_(options),
       outputs_(options.outputs),
       subject_(subject),
-      earlier_(std::move(earlier)),
-      tried_(earlier_),
-      part_(part) {
-  tried_.rows.clear();  // the fixed rows run again
-  for (const report::Tried::Failure& failure : earlier_.failures)
-    if (failure.is_new())
-      found({questions::TryLine::Kind::failed, failure.row, failure.text, failure.signature});
+      record_(record),
+      part_(record.parts[options.shards.shard.value_or(Shard{}).number]) {}
+
+report::Tried TryPrinter::result() const {
+  return {record::summarize(record_, record::Scope::own_part), record_};
 }
 
 /// A disk that is full now may have room in the end, so the search goes on.
-void TryPrinter::save_part() const try {
-  if (part_ != nullptr) part_->save(tried_);
+void TryPrinter::save_part() try {
+  constexpr Duration kBetweenSaves = 10 * kSecond;
+  next_save_ = stopwatch_.passed() + kBetweenSaves;
+  saved_signatures_ = part_.found.size();
+  if (saves_a_part()) save_search(record_, options_.store);
 } catch (const CannotRun& error) {
   complain(fmt::format("{}\n", error.what()));
 }
 
-void TryPrinter::failed(const questions::Trial& trial) {
-  update(trial);
-  report::Tried::Failure& failure = *tried_.failure_with(trial.failures.back().signature);
-  heartbeat_.between([&] {
-    if (failure.is_new() && failure.folder.empty() && options_.keeps_failure)
-      outputs_.keep_scenario(failure, tried_);
-    save_part();
-  });
+void TryPrinter::found(const record::Item& bug, const questions::Row& row, record::Example& example) {
+  if (example.scenario.empty()) return;
+  if (bug.of == record::Item::Of::warning)
+    example.repeat = command_of_search(options_.time ? rounds_until(row) : options_.runs, bug.name);
+  else
+    example.repeat =
+        saves_a_part() ? command_to_run(scenario_in(options_.store, bug.name)) : command_to_repeat(row);
+  if (bug.of == record::Item::Of::failure && options_.keeps_failure)
+    heartbeat_.between([&] { outputs_.keep_scenario(example, record_.examples); });
 }
 
-void TryPrinter::searched(const questions::Trial& trial) {
-  if (part_ == nullptr || !part_->is_due()) return;
-  update(trial);
-  heartbeat_.between([this] { save_part(); });
+void TryPrinter::recorded(bool has_news) {
+  part_.spent = spent_before_ + stopwatch_.passed();
+  if (saves_a_part() && (part_.found.size() > saved_signatures_ || stopwatch_.passed() >= next_save_))
+    heartbeat_.between([this] { save_part(); });
+  if (has_news) print_new(part_.is_finished ? result().summary.lines : record::lines_of_runs(record_));
+}
+
+void TryPrinter::print_new(const std::vector<record::Line>& lines) {
+  std::vector<record::Line> fresh;
+  decltype(printed_) all;
+  for (const record::Line& line : lines)
+    if (const std::tuple key(line.test, line.signature, line.end); ++all[key] > printed_[key]) {
+      ++printed_[key];
+      fresh.push_back(line);
+    }
+  if (!fresh.empty())
+    heartbeat_.between([&] { outputs_.say(report::text_of_lines(fresh, outputs_.style())); });
 }
 
 void TryPrinter::progress(const std::string& line) { heartbeat_.set(line); }
 
 void TryPrinter::takes_long(const std::string& sentence) {
   heartbeat_.between([&] { complain(sentence + '\n'); });
-}
-
-void TryPrinter::found(const questions::TryLine& line) {
-  using End = report::Tried::Row::End;
-  constexpr std::array kEnds = {End::passed, End::failed, End::untested, End::warning};
-  tried_.rows.push_back({kEnds.at(static_cast<std::size_t>(line.kind)), line.name, line.text, line.signature,
-                         line.brief, line.scenario});
-  heartbeat_.between([this] { outputs_.say(report::text_of_row(tried_.rows.back(), outputs_.style())); });
 }
 
 void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options) {
@@ -128,13 +131,16 @@ void tell_heading(const std::string& command, const Probed& probed, const TryOpt
   options.outputs.say("\n");
 }
 
+/// Returns how many runs this shard has drawn when it has judged the row.
+std::uint64_t TryPrinter::rounds_until(const questions::Row& row) const {
+  return row.name == questions::kSearch ? search::number_of_run(row.test.seed) / record_.identity.shards + 1
+                                        : part_.rounds;
+}
+
 /// A command that writes the scenario of a fixed row, and runs it. The search draws from what it has seen of
 /// the program, so only `try` itself repeats one of its runs.
 std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
-  if (row.name == questions::kSearch) {
-    const std::uint64_t shards = options_.shards.shard.value_or(Shard{}).count;
-    return command_of_search(search::number_of_run(row.test.seed) / shards + 1);
-  }
+  if (row.name == questions::kSearch) return command_of_search(rounds_until(row));
   const questions::Row written = questions::row_named(row.name, subject_, row.test.seed);
   std::string with = shell_word(row.name) + options_.subject.options();
   if (subject_.crash && row.name != "crash") with += " --crash";
@@ -175,27 +181,6 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
   return text;
 }
 
-report::Tried::Failure TryPrinter::report_of(const questions::Counterexample& failure) const {
-  report::Tried::Failure told = {failure.signature, failure.kind,      failure.row.name,  failure.text,
-                                 failure.count,     failure.why_known, failure.thresholds};
-  std::vector<std::string>& lines = told.thresholds;
-  if (failure.waited)
-    lines.push_back(fmt::format("waiting does not help: it still fails after {} without faults",
-                                format_duration(*failure.waited)));
-  if (failure.beyond)
-    lines.push_back(failure.beyond->empty() ? "that is no more than Maelstrom can do"
-                                            : "that is more than Maelstrom would do: " + *failure.beyond);
-  if (!failure.also.empty() && failure.beyond && !failure.beyond->empty())
-    lines.back() += fmt::format("; but Maelstrom can do \"{}\"", failure.also);
-  questions::Row row = failure.row;
-  if (failure.waited) row.test.quiet = *failure.waited;
-  if (failure.smallest) told.story = failure.smallest->story;
-  told.scenario = failure.smallest ? failure.smallest->toml : questions::toml_of(row, subject_);
-  told.repeat = part_ == nullptr ? command_to_repeat(row)
-                                 : command_to_run(scenario_in(options_.store, failure.signature));
-  return told;
-}
-
 /// Records the run for the folder.
 runner::Run TryPrinter::playing(const runner::Run& world) {
   if (!options_.keeps_failure) return world;
@@ -204,15 +189,8 @@ runner::Run TryPrinter::playing(const runner::Run& world) {
   };
 }
 
-void TryPrinter::examined(const questions::Counterexample& failure) {
+void TryPrinter::examined(const questions::Counterexample& failure, record::Example& told) {
   progress("");
-  report::Tried::Failure& told = *tried_.failure_with(failure.signature);
-  const report::Tried::Failure shrunk = report_of(failure);
-  told.row = shrunk.row;
-  told.text = shrunk.text;
-  told.thresholds = shrunk.thresholds;
-  told.story = shrunk.story;
-  told.scenario = shrunk.scenario;
   save_part();
   outputs_.say(text_of_failure(told));
   Recorded played = std::exchange(played_, {});
@@ -230,55 +208,31 @@ void TryPrinter::examined(const questions::Counterexample& failure) {
       options_.keeps_going ? "\n" : ""));
 }
 
-const report::Tried& TryPrinter::update(const questions::Trial& trial) {
-  report::Tried sum = earlier_;
-  report::Tried now = {.command = "", .program = "", .runs = trial.runs, .warnings = trial.warnings};
-  if (!trial.has_stopped) now.coverage = questions::coverage_of(trial, subject_);
-  for (const questions::Counterexample& failure : trial.failures) {
-    if (tried_.failure_with(failure.signature) == nullptr) tried_.failures.push_back(report_of(failure));
-    now.failures.push_back({.signature = failure.signature, .count = failure.count});
-  }
-  now.tested = trial.reached.tested;
-  now.first_runs = trial.first_runs;
-  sum.add(now);
-  for (report::Tried::Failure& failure : tried_.failures)
-    failure.count = sum.failure_with(failure.signature)->count;
-  for (report::Tried::Row& row : tried_.rows)
-    if (!row.scenario.empty())
-      row.repeat = command_of_search(options_.time ? trial.rounds : options_.runs, row.signature);
-  tried_.runs = sum.runs;
-  tried_.warnings = sum.warnings;
-  tried_.tested = sum.tested;
-  tried_.first_runs = sum.first_runs;
-  tried_.spent = stopwatch_.passed();
-  tried_.coverage = sum.coverage;
-  if (tried_.coverage) tried_.coverage->undecided = trial.untested;
-  tried_.unfinished = runner::interrupted() ? "the search was interrupted" : "";
-  tried_.verdict = tried_.first_new() != nullptr ? verdict::Verdict::fail
-                   : trial.untested.empty()      ? verdict::Verdict::pass
-                                                 : verdict::Verdict::inconclusive;
-  if (part_ != nullptr) part_->note(trial.rounds, trial.survived);
-  return tried_;
-}
-
-void TryPrinter::conclude(const questions::Trial& trial) const {
+int TryPrinter::conclude(const questions::Trial& trial) {
+  part_.spent = spent_before_ + stopwatch_.passed();
+  const report::Tried tried = result();
+  progress("");
+  print_new(tried.summary.lines);
   if (trial.loss && !runner::interrupted())
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
-  const bool is_by_clock = options_.time && trial.has_virtual_time && !trial.has_stopped;
-  outputs_.say(
-      report::summary_of(tried_, outputs_.style(), is_by_clock ? command_of_search(trial.rounds) : ""));
+  const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped;
+  outputs_.say(report::summary_of(tried.summary, outputs_.style(),
+                                  is_by_clock ? command_of_search(part_.rounds) : ""));
+  const int exit_code = outputs_.conclude(tried);
+  if (saves_a_part()) save_search(record_, options_.store);
+  return exit_code;
 }
 
 int TryPrinter::keep_warning() {
   progress("");
-  const auto row = std::ranges::find(tried_.rows, options_.warning, &report::Tried::Row::signature);
   if (runner::interrupted()) return kInterrupted;
-  if (row == tried_.rows.end() || row->scenario.empty()) {
+  const auto found = record_.examples.find({record::Item::Of::warning, options_.warning});
+  if (found == record_.examples.end() || found->second.scenario.empty()) {
     complain(fmt::format("no run showed the warning {}\n", hearsay::shown(options_.warning)));
     return kInconclusive;
   }
-  report::Tried::Failure warning = {.signature = row->signature, .scenario = row->scenario};
-  outputs_.keep_scenario(warning, {});
+  record::Example warning = found->second;
+  outputs_.keep_scenario(warning);
   outputs_.keep_run_of(warning);
   if (warning.folder.empty()) return kCannotRun;
   outputs_.say("to repeat: " + warning.repeat + '\n');

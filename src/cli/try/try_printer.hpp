@@ -2,10 +2,13 @@
 
 // What `hearsay try` prints.
 
+#include <cstdint>
+#include <map>
 #include <string>
+#include <tuple>
+#include <vector>
 
 #include "cli/heartbeat.hpp"
-#include "cli/shards/search_parts.hpp"
 #include "cli/try/subject.hpp"
 #include "cli/try/try_options.hpp"
 #include "questions/try/try.hpp"
@@ -13,45 +16,46 @@
 
 namespace hearsay::cli {
 
-/// Prints each result when it is known. A new failure is on disk before it is printed: in its folder, and in
-/// the part of a shard.
+/// Prints each result when the record has it, and saves the part of a shard. A new failure is on disk before
+/// it is printed: in its folder, and in that part.
 class TryPrinter final : public questions::TryListener {
  public:
-  /// The first two must outlive it, and so must `part`, which is null unless this is a shard. `earlier` names
-  /// the command, and has what a shard found before it was interrupted.
-  TryPrinter(const TryOptions& options, const questions::Subject& subject, report::Tried earlier,
-             ShardPart* part);
+  /// All arguments must outlive it. The record has only the part of this process.
+  TryPrinter(const TryOptions& options, const questions::Subject& subject, record::Record& record);
 
-  /// Brings the report and the part up to date with a trial.
-  const report::Tried& update(const questions::Trial& trial);
+  report::Tried result() const;
 
-  /// Prints the summary of the last update.
-  void conclude(const questions::Trial& trial) const;
+  /// Prints the summary, writes the formats and the part, and returns the exit code.
+  int conclude(const questions::Trial& trial);
 
   /// After a trial with --warning: keeps the run of that warning in a folder. Returns the exit code.
   int keep_warning();
 
  private:
   void advanced(double share) override { heartbeat_.advance(share); }
-  void failed(const questions::Trial& trial) override;
-  void searched(const questions::Trial& trial) override;
+  void found(const record::Item& bug, const questions::Row& row, record::Example& example) override;
+  void recorded(bool has_news) override;
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
-  void found(const questions::TryLine& line) override;
   runner::Run playing(const runner::Run& world) override;
-  void examined(const questions::Counterexample& failure) override;
+  void examined(const questions::Counterexample& failure, record::Example& example) override;
 
-  void save_part() const;
-  report::Tried::Failure report_of(const questions::Counterexample& failure) const;
+  bool saves_a_part() const { return options_.shards.shard && options_.warning.empty(); }
+  void save_part();
+  void print_new(const std::vector<record::Line>& lines);
+  std::uint64_t rounds_until(const questions::Row& row) const;
   std::string command_to_repeat(const questions::Row& row) const;
   std::string command_of_search(std::optional<std::uint64_t> rounds, const std::string& warning = "") const;
 
   const TryOptions& options_;
   const TrialOutputs& outputs_;
   const questions::Subject& subject_;
-  report::Tried earlier_;
-  report::Tried tried_;
-  ShardPart* part_;
+  record::Record& record_;
+  record::Part& part_;
+  Duration spent_before_ = part_.spent;
+  Duration next_save_ = 0;
+  std::size_t saved_signatures_ = 0;
+  std::map<std::tuple<std::string, std::string, record::Line::End>, int> printed_;
   runner::Stopwatch stopwatch_;
   Heartbeat heartbeat_;
   Recorded played_;

@@ -69,7 +69,7 @@ void Checks::conclude() {
   has_concluded_ = true;
   if (!found_.waits.is_short) {
     for (auto each = found_.findings.begin() + earlier;
-         each != found_.findings.end() && scenario_.programs.haste.recall; ++each)
+         each != found_.findings.end() && scenario_.programs.haste.is_in_search; ++each)
       found_.concluded.insert(lesson_of(*each, history_.excuses().all()));
     return;
   }
@@ -103,7 +103,7 @@ Open Checks::open() const {
   return open;
 }
 
-bool Checks::needs_full_ending() const {
+bool Checks::needs_full_ending(measure::Memory& memory) const {
   if (scenario_.programs.checks.has("check") && settles() == kNever) return true;
   const scenario::Haste& haste = scenario_.programs.haste;
   measure::Programs found = {found_.findings};
@@ -111,8 +111,8 @@ bool Checks::needs_full_ending() const {
   return std::ranges::any_of(
       std::span(found.findings).subspan(found_.findings.size()), [&](const measure::Finding& each) {
         return haste.wanted.empty()
-                   ? haste.waits_for_news && !haste.knows({scenario::Lesson::Of::ending,
-                                                           lesson_of(each, history_.excuses().all())})
+                   ? haste.waits_for_news && !memory.recall({measure::Lesson::Of::ending,
+                                                             lesson_of(each, history_.excuses().all())})
                    : is_named_by(each, haste.wanted);
       });
 }

@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "measure/memory.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
 
@@ -57,7 +58,7 @@ class Checks {
 
   /// Whether a run in haste would lose something by a short ending now: a warning that the search has not
   /// had, the test of an excuse, or the verdict of a checker on a cluster that is not right.
-  bool needs_full_ending() const;
+  bool needs_full_ending(measure::Memory& memory) const;
 
   /// Call this after the record of the end, unless the run was broken off. A short ending concludes only
   /// failures.

@@ -128,8 +128,8 @@ bool are_alike(const Finding& one, const Finding& other) {
          (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
 }
 
-void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
-                   const RunWithout& run_without, measure::Programs& found) {
+void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
+                   std::span<const Excuse> excuses, const RunWithout& run_without, measure::Programs& found) {
   if (excuses.empty()) return;
   std::set<std::string_view> failing;  // the figures that would fail without any excuse
   for (const Ruling& ruling : judge(scenario, found.findings).all)
@@ -146,9 +146,10 @@ void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> e
     const std::vector<const Excuse*> used = excuses_for(finding, valid);
     if (used.empty() || !is_mistake(finding)) continue;
     const scenario::Haste& haste = scenario.programs.haste;
-    const scenario::Lesson lesson = {scenario::Lesson::Of::excuse, lesson_of(finding, valid)};
-    const bool is_tested = failing.contains(finding.figure) &&
-                           (haste.wanted.empty() ? !haste.knows(lesson) : is_named_by(finding, haste.wanted));
+    const measure::Lesson lesson = {measure::Lesson::Of::excuse, lesson_of(finding, valid)};
+    const bool is_tested =
+        failing.contains(finding.figure) &&
+        (haste.wanted.empty() ? !memory.recall(lesson) : is_named_by(finding, haste.wanted));
     const std::vector<Finding>* const control = is_tested ? run_without(valid) : nullptr;
     if (control != nullptr &&
         std::ranges::any_of(*control, [&](const Finding& each) { return are_alike(finding, each); }))

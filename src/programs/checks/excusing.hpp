@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "measure/memory.hpp"
 #include "measure/outcome.hpp"
 #include "programs/history/excuses.hpp"
 #include "scenario/scenario.hpp"
@@ -16,7 +17,7 @@ namespace hearsay::checks {
 std::vector<const history::Excuse*> excuses_for(const measure::Finding& finding,
                                                 std::span<const history::Excuse> excuses);
 
-/// Names a finding for a scenario::Lesson: by its signature, and by the kind of the likeliest excuse that
+/// Names a finding for a measure::Lesson: by its signature, and by the kind of the likeliest excuse that
 /// explains it.
 std::string lesson_of(const measure::Finding& finding, std::span<const history::Excuse> excuses);
 
@@ -30,7 +31,8 @@ using RunWithout =
 /// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it. It asks
 /// for that run only if the finding would fail. A search asks once for each signature and kind of excuse, and
 /// the minimizer only for the failure that it wants.
-void apply_excuses(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
-                   const RunWithout& run_without, measure::Programs& found);
+void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
+                   std::span<const history::Excuse> excuses, const RunWithout& run_without,
+                   measure::Programs& found);
 
 }  // namespace hearsay::checks

@@ -14,14 +14,13 @@ constexpr std::uint64_t kCheapWork = 8'000;
 }  // namespace
 
 /// A lesson never changes, so each longer wait is a new lesson that leads on from the one before.
-Duration longest_wait_in(const scenario::Haste& haste) {
+Duration longest_wait_in(measure::Memory& memory) {
   Duration longest = 0;
-  while (haste.recall) {
-    const Duration next = haste.recall({scenario::Lesson::Of::slowness, "", longest}).value_or(0);
-    if (next <= longest) break;
+  for (;;) {
+    const Duration next = memory.recall({measure::Lesson::Of::slowness, "", longest}).value_or(0);
+    if (next <= longest) return longest;
     longest = next;
   }
-  return longest;
 }
 
 Patience::Patience(Duration busy, const State& first, std::uint64_t budget, Duration needed)

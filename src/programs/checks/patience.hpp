@@ -7,13 +7,13 @@
 #include <optional>
 
 #include "base/time.hpp"
+#include "measure/memory.hpp"
 #include "measure/outcome.hpp"
-#include "scenario/haste.hpp"
 
 namespace hearsay::checks {
 
 /// Returns the longest wait after which an earlier run of the search became right, or 0.
-Duration longest_wait_in(const scenario::Haste& haste);
+Duration longest_wait_in(measure::Memory& memory);
 
 /// Waits five minutes where its budget allows, and longer while that shows progress or costs little. A
 /// program that was slow before gets three times as long as it needed then, whatever that costs.

@@ -108,8 +108,8 @@ bool is_named_by(const measure::Finding& finding, std::string_view signature) {
          (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
 }
 
-std::optional<Duration> lesson_on(const measure::Finding& finding, const scenario::Haste& haste) {
-  return haste.recall ? haste.recall({scenario::Lesson::Of::failure, signature_of(finding)}) : std::nullopt;
+std::optional<Duration> lesson_on(const measure::Finding& finding, measure::Memory& memory) {
+  return memory.recall({measure::Lesson::Of::failure, signature_of(finding)});
 }
 
 bool names_only_a_symptom(const measure::Finding& finding) {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "measure/memory.hpp"
 #include "measure/outcome.hpp"
-#include "scenario/haste.hpp"
 
 namespace hearsay::checks {
 
@@ -25,7 +25,7 @@ std::string stem_of(const measure::Finding& finding);
 bool is_named_by(const measure::Finding& finding, std::string_view signature);
 
 /// If an earlier run of the search has shown this bug: how long it must last to count again.
-std::optional<Duration> lesson_on(const measure::Finding& finding, const scenario::Haste& haste);
+std::optional<Duration> lesson_on(const measure::Finding& finding, measure::Memory& memory);
 
 /// Whether the signature of the finding names only a symptom, which other bugs may share.
 bool names_only_a_symptom(const measure::Finding& finding);

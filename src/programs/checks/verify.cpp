@@ -58,14 +58,14 @@ void verify_cause(const Finding& failure, const std::set<Fate>& all, const RunWi
 
 }  // namespace
 
-void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
-                   std::vector<Finding>& findings) {
+void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
+                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   std::set<Fate> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
   const scenario::Haste& haste = scenario.programs.haste;
   std::set<std::string> verified;
   for (const Ruling& ruling : judge(scenario, findings).all)
-    if (ruling.standing <= Standing::known && !(haste.ends_at_failure && lesson_on(ruling.finding, haste)) &&
+    if (ruling.standing <= Standing::known && !(haste.ends_at_failure && lesson_on(ruling.finding, memory)) &&
         verified.insert(stem_of(ruling.finding)).second)
       verify_cause(ruling.finding, all, run_without, findings);
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "measure/finding.hpp"
+#include "measure/memory.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
@@ -17,7 +18,7 @@ using RunWithoutFaults = std::function<const std::vector<measure::Finding>*(cons
 /// Tests whether each failure needs the faults that it names, and whether a symptom needs any. If not, the
 /// failure gets the kind, the advice and the words of the one in the run without them. A drawn run does not
 /// test a failure that the search has seen.
-void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
-                   std::vector<measure::Finding>& findings);
+void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
+                   const RunWithoutFaults& run_without, std::vector<measure::Finding>& findings);
 
 }  // namespace hearsay::checks

@@ -7,10 +7,10 @@
 
 namespace hearsay::checks {
 
-bool has_what_it_wants(const scenario::Haste& haste, const Rulings& rulings) {
+bool has_what_it_wants(const scenario::Haste& haste, measure::Memory& memory, const Rulings& rulings) {
   return haste.ends_at_failure && std::ranges::any_of(rulings.all, [&](const Ruling& each) {
            return haste.wanted.empty()
-                      ? each.standing == Standing::fails && !lesson_on(each.finding, haste)
+                      ? each.standing == Standing::fails && !lesson_on(each.finding, memory)
                       : each.standing <= Standing::known && is_named_by(each.finding, haste.wanted);
          });
 }
@@ -32,14 +32,14 @@ void Wait::look(Duration waited, const Open& open, bool is_busy, std::uint64_t w
 
 /// Notes how long each failure lasts.
 void Wait::follow(const std::vector<Ruling>& failures) {
-  if (!haste_.recall) return;
+  if (!haste_.is_in_search) return;
   std::map<std::string, Duration> since;
   std::size_t repeated = 0;
   for (const Ruling& each : failures) {
     const auto [own, is_first] = since.try_emplace(stem_of(each.finding), waited_);
     if (!is_first) continue;
     if (const auto earlier = open_since_.extract(own->first)) own->second = earlier.mapped();
-    if (haste_.ends_at_failure && lesson_on(each.finding, haste_).value_or(kNever) <= waited_ - own->second)
+    if (haste_.ends_at_failure && lesson_on(each.finding, memory_).value_or(kNever) <= waited_ - own->second)
       ++repeated;
   }
   for (const auto& [stem, began] : std::exchange(open_since_, std::move(since)))
@@ -51,12 +51,12 @@ void Wait::follow(const std::vector<Ruling>& failures) {
 void Wait::extend(const Open& open, std::uint64_t work) {
   Patience::State state = {quiet_, work, 0};
   for (const Ruling& each : open.failures)
-    if (each.standing == Standing::fails && !(haste_.ends_at_failure && lesson_on(each.finding, haste_)))
+    if (each.standing == Standing::fails && !(haste_.ends_at_failure && lesson_on(each.finding, memory_)))
       state.mistakes += std::max<std::uint64_t>(each.finding.lacking, 1);
   if (patience_)
     patience_->note(state);
   else if (state.mistakes > 0 && !open.has_lasting_failure)
-    patience_.emplace(busy_, state, haste_.patience.value(), longest_wait_in(haste_));
+    patience_.emplace(busy_, state, haste_.patience.value(), longest_wait_in(memory_));
   else
     return;
   const std::optional<Duration> longer = patience_->next();

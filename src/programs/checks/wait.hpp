@@ -15,7 +15,7 @@
 namespace hearsay::checks {
 
 /// Whether a run in haste has shown the failure that it was made for.
-bool has_what_it_wants(const scenario::Haste& haste, const Rulings& rulings);
+bool has_what_it_wants(const scenario::Haste& haste, measure::Memory& memory, const Rulings& rulings);
 
 class Wait {
  public:
@@ -23,9 +23,9 @@ class Wait {
   /// "recheck".
   static constexpr Duration kShortStretch = 3 * kSecond;
 
-  /// `busy`: how long the round has lasted. `haste` must outlive this object.
-  Wait(const scenario::Haste& haste, Duration quiet, Duration busy)
-      : haste_(haste), quiet_(quiet), busy_(busy) {}
+  /// `busy`: how long the round has lasted. `haste` and `memory` must outlive this object.
+  Wait(const scenario::Haste& haste, measure::Memory& memory, Duration quiet, Duration busy)
+      : haste_(haste), memory_(memory), quiet_(quiet), busy_(busy) {}
 
   /// How long the wait lasts at most. A look at that time may extend it.
   Duration quiet() const { return quiet_; }
@@ -55,6 +55,7 @@ class Wait {
   void extend(const Open& open, std::uint64_t work);
 
   const scenario::Haste& haste_;
+  measure::Memory& memory_;
   Duration quiet_;
   Duration busy_;
   Duration waited_ = 0;    // at the last look

@@ -19,11 +19,8 @@ namespace {
 
 bool is_hang(const verdict::Failure& failure) { return failure.finding.flaw.kind == checks::kHang.kind; }
 
-/// For scenario::Haste::recall.
-std::optional<Duration> recall_nothing(const scenario::Lesson&) { return {}; }
-
 /// Runs the test cases of the minimizer, several at the same time.
-class Runs final : public search::Oracle {
+class Runs final : public search::Oracle, private runner::Watch {
  public:
   /// All arguments but `target` must outlive it.
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
@@ -54,8 +51,7 @@ class Runs final : public search::Oracle {
         passes[i].first->passes = passes[i].second;
       return true;
     };
-    runner::Watch watch;
-    runner_.run_each(scenarios, take, watch);
+    runner_.run_each(scenarios, take, *this);
   }
 
   std::uint32_t count() const { return count_; }
@@ -96,12 +92,15 @@ class Runs final : public search::Oracle {
       if (haste_.has_short_hangs && results[places[i]] == Result::fails) work_ += kWorkOfHang;
       return results[places[i]] != Result::fails && !is_spent();
     };
-    runner::Watch watch;
-    runner_.run_each(scenarios, take, watch);
+    runner_.run_each(scenarios, take, *this);
     return results;
   }
 
  private:
+  std::optional<Duration> recall(const measure::Lesson& lesson) override {
+    return lesson.signature == haste_.wanted ? std::optional(plan_.to_show) : std::nullopt;
+  }
+
   /// Whether versions are lost in another way than before. All losses share one signature, but not one
   /// advice.
   bool has_another_cause(const verdict::Failure& same) const {
@@ -135,14 +134,11 @@ class Runs final : public search::Oracle {
   const scenario::Scenario& original_;
   verdict::Failure target_;
   const ShrinkPlan& plan_;
-  scenario::Haste haste_ = {.trusts_causes = true,
+  scenario::Haste haste_ = {.is_in_search = true,
+                            .trusts_causes = true,
                             .has_short_hangs = is_hang(target_),
                             .ends_at_failure = true,
-                            .wanted = target_.signature(),
-                            .recall = [this](const scenario::Lesson& lesson) {
-                              return lesson.signature == haste_.wanted ? std::optional(plan_.to_show)
-                                                                       : std::nullopt;
-                            }};
+                            .wanted = target_.signature()};
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;
@@ -182,7 +178,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
                                runner::Listener& listener, const ShrinkPlan& plan) {
   search::TestCase test = search::TestCase::of(scenario);
   scenario::Scenario first = variant_of(scenario, test).value();
-  first.programs.haste = {.trusts_causes = plan.only_thresholds, .recall = recall_nothing};
+  first.programs.haste = {.is_in_search = true, .trusts_causes = plan.only_thresholds};
   const measure::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
   if (runner.interrupted()) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
@@ -210,7 +206,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   };
   minimal.test = be_patient(minimal.test);
   scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
-  smallest.programs.haste.recall = recall_nothing;
+  smallest.programs.haste.is_in_search = true;
   Story story;
   runner::WithSink watch(&story);
   const runner::Runs played =

@@ -3,64 +3,102 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "faults/drawing.hpp"
+#include "faults/kinds.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/try/profile.hpp"
-#include "questions/try/try.hpp"
+#include "questions/try/row_text.hpp"
 #include "scenario/groups.hpp"
 #include "search/deaths.hpp"
 
 namespace hearsay::questions {
-
 namespace {
 
-using Gap = report::Tried::Coverage::Gap;
+using Of = record::Item::Of;
 
 constexpr const char* kMoreRuns = "more --runs";
+constexpr const char* kMarathon = "a partition of 20 minutes";
+
+// A summary lists the features first, and then these.
+constexpr std::uint64_t kPlaceOfUnused = 1'000;
+constexpr std::uint64_t kPlaceOfChecks = 1'000'000;
 
 std::string text_of(const search::Knob& knob, const scenario::Node& choice) {
   return fmt::format("{} = {}", knob.name, scenario::describe(choice));
 }
 
-/// What the description has, but no run has used.
-void add_unused(const Trial& trial, const Subject& subject, std::vector<Gap>& gaps) {
-  const Reached& reached = trial.reached;
-  const auto add = [&](std::string what, std::string needs) {
-    if (Gap gap = {std::move(what), std::move(needs)}; std::ranges::count(gaps, gap) == 0)
-      gaps.push_back(std::move(gap));
-  };
+/// Wants each action, role and knob of the description.
+void want_choices_of(const Subject& subject, Recorder& recorder) {
   const bool draws_actions = std::ranges::count(subject.file.search.without, "action") == 0;
   for (const scenario::Server* server : scenario::servers_in(subject.file.programs)) {
     for (const auto& [name, action] : server->actions)
-      if (!reached.tested.actions.contains(name) && draws_actions && name != scenario::kRemove)
-        add("the action " + quote(name),
-            action.role.empty() || reached.roles.contains(action.role)
-                ? kMoreRuns
-                : fmt::format("{}, and a node with the role {}", kMoreRuns, quote(action.role)));
+      if (draws_actions && name != scenario::kRemove)
+        recorder.want({Of::action, name},
+                      {"the action " + quote(name),
+                       action.role.empty()
+                           ? kMoreRuns
+                           : fmt::format("{}, and a node with the role {}", kMoreRuns, quote(action.role)),
+                       kPlaceOfUnused});
     for (const auto& [name, role] : server->roles)
-      if (!reached.roles.contains(name)) add("faults on the role " + quote(name), kMoreRuns);
+      recorder.want({Of::role, name}, {"faults on the role " + quote(name), kMoreRuns, kPlaceOfUnused});
   }
   const search::TestCase blank = blank_test(subject, 1);
   for (const search::Knob& knob : blank.knobs())
     for (const scenario::Node& choice : knob.choices)
-      if (blank.choice_of(knob) == nullptr && !reached.choices.contains(text_of(knob, choice)))
-        add(text_of(knob, choice), kMoreRuns);
-  for (const std::string& kind : trial.drawn_kinds)
-    if (!reached.tested.faults.contains(kind)) add("the fault " + quote(kind), kMoreRuns);
+      if (blank.choice_of(knob) == nullptr)
+        recorder.want({Of::knob, text_of(knob, choice)}, {text_of(knob, choice), kMoreRuns, kPlaceOfUnused});
 }
 
-std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
+/// A check of the state of a cluster has judged nothing if most nodes had crashed.
+void note_checks(const TestResult& result, const Subject& subject, Recorder& recorder) {
+  const measure::Programs& found = result.found();
+  for (const checks::Kind& kind : checks::kinds()) {
+    if (kind.subject.empty() || !checks::applies(kind, result.scenario)) continue;
+    const checks::Figure& figure = *std::ranges::find_if(kind.figures, &checks::Figure::counts_findings);
+    const record::Item check = {Of::check, std::string(kind.subject)};
+    const bool lacks_nodes = found.has_fallen && figure.state != checks::Figure::State::none;
+    const auto unjudged = found.unjudged.find(figure.name);
+    const std::string why_not = unjudged != found.unjudged.end() ? unjudged->second
+                                : lacks_nodes                    ? "a crash left no cluster"
+                                                                 : "";
+    if (found.tally_of(figure.name) && !lacks_nodes) recorder.facts().counts[check] = 1;
+    recorder.want(check,
+                  {check.name + (figure.is_loss && !subject.promises_delivery() ? ", which only warn" : ""),
+                   why_not.empty() || figure.is_optional ? "" : "a run that can judge it; here " + why_not,
+                   kPlaceOfChecks - static_cast<std::uint64_t>(figure.gravity)});
+  }
+}
+
+/// Faults that drop messages stand for each other, unless the planned one has sides.
+const record::Item kAnyDrop = {Of::survived, "any that drops"};
+
+bool drops_messages(const std::string& kind) {
+  const faults::Effect effect = faults::kind_named(kind).known.effect;
+  return effect == faults::Effect::drops || effect == faults::Effect::separates;
+}
+
+}  // namespace
+
+void want_entries_of(const Subject& subject, Recorder& recorder) {
+  for (const auto& [signature, why] : subject.file.search.known)
+    recorder.want({Of::entry, signature},
+                  {fmt::format("no run showed {}, so this entry of [[known]] may be out of date",
+                               hearsay::shown(signature))});
+}
+
+void want_features_of(const Subject& subject, const std::set<Build>& builds, bool has_virtual_time,
+                      Recorder& recorder) {
   const bool is_server = subject.server().has_value();
   const bool has_machines = is_server && !subject.has_one_process();
   const scenario::Server server = subject.server().value_or(scenario::Server());
   const scenario::Search& search = subject.file.search;
-  std::vector<Gap> gaps;
-  const auto add = [&](bool is_open, std::string what, std::string remedy) {
-    if (is_open) gaps.push_back({std::move(what), std::move(remedy)});
+  std::uint64_t place = 0;
+  const auto add = [&](bool is_open, const std::string& what, const std::string& remedy) {
+    if (is_open) recorder.want({Of::feature, what}, {what, remedy, ++place});
   };
 
   add(subject.has_versions() && !subject.crash && !subject.has_one_process(),
@@ -78,9 +116,9 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
       "the removal of a dead node", R"("remove" in [nodes])");
   add(is_server && !subject.has_agree(), "other state, such as a leader", R"("agree" in [nodes])");
   add(is_server && !subject.has_invariants(), "what must hold within one node", "[nodes.invariants]");
-  if (!trial.builds.contains(Build::with_detector)) {
-    add(trial.builds.contains(Build::plain_go), "data races", "a build by `go build -race`");
-    add(trial.builds.contains(Build::plain_c), "memory errors and data races",
+  if (!builds.contains(Build::with_detector)) {
+    add(builds.contains(Build::plain_go), "data races", "a build by `go build -race`");
+    add(builds.contains(Build::plain_c), "memory errors and data races",
         "for C or C++, a build with -fsanitize=address,undefined, and one with -fsanitize=thread");
   }
   add(!search.without.empty(), fmt::format("{}", fmt::join(search.without, ", ")),
@@ -97,55 +135,82 @@ std::vector<Gap> gaps_of(const Trial& trial, const Subject& subject) {
         fmt::format("node {} dies for good", node),
         R"(a second node in its group, which others name in "after")");
   add(has_machines && scenario::has_one_host(subject.file), "a new address", R"(no "one_host")");
-  add(trial.has_virtual_time && !trial.had_marathon, "a partition of 20 minutes", kMoreRuns);
-  if (trial.has_virtual_time) add_unused(trial, subject, gaps);
-  return gaps;
+  add(has_virtual_time, kMarathon, kMoreRuns);
+  if (has_virtual_time) want_choices_of(subject, recorder);
 }
 
-}  // namespace
+void want_faults_of(const search::Menu& menu, Recorder& recorder) {
+  for (const search::Way& way : menu.ways) {
+    const std::string kind(way.kind->known.declaration.name);
+    recorder.want({Of::fault, kind}, {"the fault " + quote(kind), kMoreRuns, kPlaceOfUnused + 1});
+  }
+}
 
-void Reached::add(const Row& row, const TestResult& result) {
-  report::Tried::Tested of_run;
+void note_coverage(const Row& row, const TestResult& result, const Subject& subject, Recorder& recorder) {
+  record::Facts& facts = recorder.facts();
+  facts.runs = 1;
+  note_checks(result, subject, recorder);
+  for (const auto& [message, has_held] : result.found().sometimes) {
+    recorder.want({Of::assertion, message}, {.place = kPlaceOfChecks});
+    if (has_held) facts.counts[{Of::assertion, message}] = 1;
+  }
+  if (!result.has_judged_a_cluster()) return;
+
+  facts.passed = result.fails() ? 0 : 1;
+  facts.clean = result.bugs.empty() ? 1 : 0;
   for (std::size_t i = 0; i < result.outcome.faults.size(); ++i) {
     const scenario::Fault& step = result.scenario.faults.at(i);
     if (result.outcome.faults[i].hit == 0 || step.effect == scenario::Effect::settles) continue;
-    of_run.faults[step.kind] = 1;
-    if (step.effect == scenario::Effect::asks) of_run.actions[scenario::action_of(step)] = 1;
-    roles.merge(scenario::roles_in(step));
+    facts.counts[{Of::fault, step.kind}] = 1;
+    if (step.effect == scenario::Effect::asks) facts.counts[{Of::action, scenario::action_of(step)}] = 1;
+    for (const std::string& role : scenario::roles_in(step)) facts.counts[{Of::role, role}] = 1;
   }
   for (const search::Knob& knob : row.test.knobs()) {
     const scenario::Node* const pinned = row.test.choice_of(knob);
-    choices.insert(text_of(knob, pinned == nullptr ? knob.choices.front() : *pinned));
+    facts.counts[{Of::knob, text_of(knob, pinned == nullptr ? knob.choices.front() : *pinned)}] = 1;
   }
-  for (const checks::Kind& kind : checks::kinds()) {
-    if (kind.subject.empty() || !checks::applies(kind, result.scenario)) continue;
-    const checks::Figure& figure = *std::ranges::find_if(kind.figures, &checks::Figure::counts_findings);
-    const auto why = result.found().unjudged.find(figure.name);
-    if (result.found().tally_of(figure.name)) {
-      checks[&kind].clear();
-      of_run.checks[std::string(kind.subject)] = 1;
-    } else if (why != result.found().unjudged.end() && !figure.is_optional) {
-      checks.try_emplace(&kind, why->second);
-    }
-  }
-  tested.add(of_run);
+  if (row.name == kSearch && row.is_extra && row.test.steps_end() > 15 * kMinute && !result.fails())
+    facts.counts[{Of::feature, kMarathon}] = 1;
 }
 
-/// The gravest checks come first.
-report::Tried::Coverage coverage_of(const Trial& trial, const Subject& subject) {
-  report::Tried::Coverage coverage = {{}, gaps_of(trial, subject), trial.untested};
-  std::multimap<int, std::string, std::greater<>> judged;
-  for (const auto& [kind, why_not] : trial.reached.checks) {
-    const checks::Figure& figure = *std::ranges::find_if(kind->figures, &checks::Figure::counts_findings);
-    if (!why_not.empty())
-      coverage.gaps.push_back({std::string(kind->subject), "a run that can judge it; here " + why_not});
-    else
-      judged.emplace(figure.gravity,
-                     std::string(kind->subject) +
-                         (figure.is_loss && !subject.promises_delivery() ? ", which only warn" : ""));
+void note_survival(const TestResult& result, record::Facts& facts) {
+  for (const measure::Evidence& fault : result.outcome.faults) {
+    if (fault.hit > 0) facts.counts[{Of::survived, fault.kind}] = 1;
+    if (fault.hit > 0 && drops_messages(fault.kind)) facts.counts[kAnyDrop] = 1;
   }
-  for (const auto& [gravity, name] : judged) coverage.checks.push_back(name);
-  return coverage;
+}
+
+std::set<record::Item> faults_to_survive(const Row& row) {
+  std::set<record::Item> all;
+  for (const search::Step& step : row.test.steps)
+    all.insert(step.effect == faults::Effect::drops && drops_messages(step.kind)
+                   ? kAnyDrop
+                   : record::Item{Of::survived, step.kind});
+  return all;
+}
+
+record::Reach reach_of(const Row& row, const Waited& waited) {
+  const measure::Outcome& outcome = waited.result.outcome;
+  record::Reach reach = {.least_nodes = row.test.nodes,
+                         .most_nodes = row.test.nodes,
+                         .most_writes = outcome.versions.size(),
+                         .runs_with_losses = waited.result.loses_versions() ? 1U : 0U,
+                         .agreed_after = waited.overtime ? waited.overtime->too_short : 0,
+                         .agreed_within = waited.overtime ? waited.overtime->quiet : 0};
+  for (const checks::Figure* figure : checks::figures())
+    if (const auto tally = waited.result.found().tally_of(figure->name);
+        tally && !figure->in_row.empty() && figure->unit == checks::Figure::Unit::time &&
+        tally->greatest != kNever && tally->greatest > 0)
+      reach.longest_waits[std::string(figure->in_row)] = rounded_up(tally->greatest);
+  for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
+    const search::Step& step = row.test.steps.at(i);
+    if (step.effect == faults::Effect::settles) continue;
+    ++reach.steps;
+    if (outcome.faults[i].hit == 0) continue;
+    ++reach.steps_that_hit;
+    reach.longest_fault = std::max(reach.longest_fault, step.length().value_or(0));
+  }
+  return reach;
 }
 
 }  // namespace hearsay::questions

@@ -1,34 +1,33 @@
 #pragma once
 
-// What a pass of `hearsay try` means, and what it does not.
+// Says what a search should test, and what each run has really tested. The difference is "Not tested".
 
-#include <map>
 #include <set>
-#include <string>
-#include <utility>
 
-#include "programs/checks/check.hpp"
-#include "questions/try/row.hpp"
-#include "results/report/tried.hpp"
+#include "questions/try/recorder.hpp"
+#include "questions/try/waiting.hpp"
+#include "search/menu.hpp"
 
 namespace hearsay::questions {
 
-struct Trial;
+void want_entries_of(const Subject& subject, Recorder& recorder);
 
-/// What has really happened in the runs that were judged.
-struct Reached {
-  report::Tried::Tested tested = {};
-  std::set<std::string> roles = {};    ///< by which a step found its node
-  std::set<std::string> choices = {};  ///< of knobs: "timeout = 500"
+/// Wants what the description has, and names what it, the options or the build leave out.
+void want_features_of(const Subject& subject, const std::set<Build>& builds, bool has_virtual_time,
+                      Recorder& recorder);
 
-  /// The checks that applied to some run. Empty if one judged it; else why the first did not.
-  std::map<const checks::Kind*, std::string> checks = {};
+void want_faults_of(const search::Menu& menu, Recorder& recorder);
 
-  void add(const Row& row, const TestResult& result);
-};
+/// Counts the present run, and its checks that judged. Its faults count only if it judged a cluster after
+/// them.
+void note_coverage(const Row& row, const TestResult& result, const Subject& subject, Recorder& recorder);
 
-/// The checks of a trial, and what the description, the options or the time did not let it
-/// test.
-report::Tried::Coverage coverage_of(const Trial& trial, const Subject& subject);
+/// Notes the faults of a run that passed.
+void note_survival(const TestResult& result, record::Facts& facts);
+
+/// Returns what other runs must have survived so that this row may stay without a verdict.
+std::set<record::Item> faults_to_survive(const Row& row);
+
+record::Reach reach_of(const Row& row, const Waited& waited);
 
 }  // namespace hearsay::questions

@@ -71,11 +71,18 @@ std::vector<std::string> thresholds_in_words(const Smallest& found, const search
   return lines;
 }
 
+/// `beyond` is what the failing steps do that Maelstrom would not. `also` is another row that fails.
+std::string against_maelstrom(const std::string& beyond, const std::string& also) {
+  if (beyond.empty()) return "that is no more than Maelstrom can do";
+  return "that is more than Maelstrom would do: " + beyond +
+         (also.empty() ? "" : fmt::format("; but Maelstrom can do \"{}\"", also));
+}
+
 }  // namespace
 
 /// The budget of a run keeps nodes that never rest from taking all the work.
-void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure, TryListener& listener,
-             std::uint64_t work) {
+void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure,
+             record::Example& example, TryListener& listener, std::uint64_t work) {
   Row row = failure.row;
   row.test.quiet = row.quiet();
   if (failure.waited && !subject.server()) row.test.is_timed = false;  // else only the timed run may fail
@@ -85,28 +92,32 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
         shrink(runner, scenario_of(row, subject), listener,
                {.most = work,
                 .keeps_nodes = subject.nodes.has_value(),
-                .signature = failure.signature,
+                .signature = failure.bug.name,
                 .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
                 .to_show = failure.to_show,
                 .failed = failure.outcome.get(),
                 .wrap = [&listener](const runner::Run& world) { return listener.playing(world); }});
   if (runner.interrupted()) return;
   if (failure.smallest) {
-    failure.thresholds = thresholds_in_words(*failure.smallest, row.test, "fails");
+    std::vector<std::string> lines = thresholds_in_words(*failure.smallest, row.test, "fails");
     if (failure.smallest->steps.empty() && !subject.nodes && row.test.nodes < kUsualNodes)
-      failure.thresholds.push_back(fmt::format(
+      lines.push_back(fmt::format(
           "this run has {0} nodes, and calm passed with {1}; if the program needs {1}, add --nodes {1}",
           row.test.nodes, kUsualNodes));
+    example.thresholds.insert(example.thresholds.begin(), lines.begin(), lines.end());
     if (subject.profile().beyond != nullptr && subject.from.empty())
-      failure.beyond = subject.profile().beyond(failure.smallest->steps);
+      example.thresholds.push_back(
+          against_maelstrom(subject.profile().beyond(failure.smallest->steps), failure.also));
+    example.story = failure.smallest->story;
+    example.scenario = failure.smallest->toml;
   }
   failure.is_examined = true;
   failure.outcome.reset();
-  listener.examined(failure);
+  listener.examined(failure, example);
 }
 
 /// This only explains a warning, so it gets less work, and none if that would not pay for two runs.
-void examine_loss(Tester& tester, Counterexample& loss) {
+void examine_loss(Tester& tester, Loss& loss) {
   constexpr std::uint64_t kToExplain = kToExamine / 8;
   const Row row = loss.row;
   loss.row.test.budget.reset();

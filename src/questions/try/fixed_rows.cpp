@@ -17,6 +17,7 @@
 #include "programs/checks/beliefs.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
+#include "questions/try/coverage.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/releases.hpp"
 #include "questions/try/row_text.hpp"
@@ -25,7 +26,7 @@
 namespace hearsay::questions {
 namespace {
 
-using Kind = TryLine::Kind;
+using TestEnd = record::Test::End;
 
 /// In real time: how long a version may take. A program that gossips rarely needs longer under loss.
 Duration deadline_for(const measure::Outcome& calm) {
@@ -72,6 +73,8 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   std::vector<Row> rows = fixed_rows(subject_, tester_.plan.seed);
   const std::uint64_t budget = kWorkOfNode * rows.front().test.nodes;
   rows.front().test.budget = budget;
+  plan(rows);
+  want_entries_of(subject_, recorder_);
 
   const std::optional<measure::Outcome> calm = run_calm(rows.front());
   if (!calm) return {};
@@ -82,9 +85,9 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   seen.most_named = tester_.traffic.most_named;
   seen.seeds = tester_.traffic.seeds;
   rows = fixed_rows(seen, tester_.plan.seed);
+  plan(rows);
   rows.erase(rows.begin());
-  if (trial_.has_virtual_time && trial_.warnings.contains(checks::kSlow.kind))
-    tester_.quiet = 2 * kUsualDeadline;
+  if (trial_.has_virtual_time && is_slow_) tester_.quiet = 2 * kUsualDeadline;
   for (Row& row : rows) {
     row.test.budget = subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work;
     if (!trial_.has_virtual_time) {
@@ -96,11 +99,23 @@ std::optional<std::vector<Row>> FixedRows::begin() {
     }
   }
   for (const Row& row : rows)
-    if (!row.why_not.empty()) tester_.tell({Kind::untested, row.name, "does not apply: " + row.why_not});
+    if (!row.why_not.empty())
+      recorder_.end_test(row.name, {TestEnd::untested, "does not apply: " + row.why_not});
+  if (!trial_.has_virtual_time && tester_.plan.rounds != 0U)
+    recorder_.end_test(std::string(kSearch),
+                       {TestEnd::untested, "does not apply: the program has no virtual time"});
   std::erase_if(rows, [](const Row& row) { return !row.why_not.empty(); });
 
   tell_time(calm_time, calm_size, rows);
   return rows;
+}
+
+void FixedRows::plan(const std::vector<Row>& rows) {
+  std::vector<std::string> names;
+  names.reserve(rows.size() + 1);
+  for (const Row& row : rows) names.push_back(row.name);
+  if (tester_.plan.rounds != 0U) names.emplace_back(kSearch);
+  recorder_.plan(names);
 }
 
 /// Returns nothing if the other rows are not worth a run.
@@ -108,8 +123,7 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
   runner::ProgressLine line(tester_.listener);
   line.say("trying " + row.name);
   scenario::Scenario scenario = scenario_of(row, subject_);
-  scenario.programs.haste.patience = tester_.haste().patience;
-  tester_.memory.lend_to(scenario.programs.haste);
+  scenario.programs.haste = {.is_in_search = true, .patience = tester_.haste().patience};
   measure::Outcome outcome = runner::run_once(tester_.runner, scenario);
   if (outcome.interrupted) return {};
   trial_.has_virtual_time = !outcome.lag;
@@ -119,27 +133,32 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
   tester_.calm_work = calm.found().work;
   tester_.calm_phrases = calm.found().phrases;
   tester_.traffic = calm.found().traffic;
-  trial_.builds = calm.found().builds;
+  want_features_of(subject_, calm.found().builds, trial_.has_virtual_time, recorder_);
+  recorder_.set_conditions(tester_.plan.conditions +
+                           (calm.found().builds.contains(Build::with_detector) ? ", with a detector" : ""));
   tester_.work_of_second = tester_.calm_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
   if (calm.found().cut_short && !calm.fails()) {
     give_up(row, outcome);
     return {};
   }
-  judge(row, calm);
-  if (tester_.must_stop()) return {};
-  if (const std::string waste = waste_in(row, outcome); !waste.empty() && !subject_.server())
-    tester_.warn("many-messages", "", waste, &row);
+  const record::Test test = judge(row, calm);
+  if (const std::string waste = waste_in(row, outcome);
+      !waste.empty() && !subject_.server() && trial_.first_new() == nullptr)
+    tester_.warn("many-messages", row, waste);
+  is_slow_ = recorder_.facts().bugs.contains({record::Item::Of::warning, checks::kSlow.kind});
+  recorder_.end_test(row.name, test);
+  if (tester_.has_stopped_here()) return {};
   return outcome;
 }
 
 /// Nodes that work without end even without faults would use up the budget of every run.
 void FixedRows::give_up(const Row& calm, const measure::Outcome& outcome) {
-  tester_.tell(
-      {Kind::untested, calm.name,
+  recorder_.end_test(
+      calm.name,
+      {TestEnd::undecided,
        fmt::format("not tested: the nodes do not come to rest, and sent {} messages in {} without faults; "
                    "does a node answer each answer?",
                    outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond))});
-  tester_.undecided.push_back(calm);
 }
 
 /// In virtual time the first row of a Maelstrom program had two runs. A run takes less than its size says
@@ -161,11 +180,13 @@ void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vec
 
 void FixedRows::take(const Row& row, runner::Runs run) {
   if (!run.thrown)
-    judge(row, TestResult(row, subject_, std::move(run.outcome).value()));
+    recorder_.end_test(row.name, judge(row, TestResult(row, subject_, std::move(run.outcome).value())));
   else if (row.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr)
-    tester_.tell(
-        {Kind::untested, row.name, "does not apply: the other nodes form no cluster without the late one"});
-  else if (trial_.first_new() == nullptr)
+    recorder_.end_test(row.name, {TestEnd::untested,
+                                  "does not apply: the other nodes form no cluster without the late one"});
+  else if (recorder_.has_new_failure())
+    recorder_.end_test(row.name, {TestEnd::untested, "not tested: its cluster could not run"});
+  else
     judge_refused(row, run.thrown);
 }
 
@@ -188,14 +209,10 @@ void FixedRows::judge_refused(const Row& row, const std::exception_ptr& thrown) 
     const std::string alone = how_each_does_alone(tester_.runner, subject_, row);
     if (alone != kEachPasses) throw;
     const std::string_view why = error.what();
-    trial_.failures.push_back({.row = row,
-                               .signature = "no-cluster",
-                               .kind = "no-cluster",
-                               .text = fmt::format("{}; {}", why.substr(0, why.find('\n')), alone),
-                               .can_shrink = false,
-                               .has_run = false});
-    tester_.listener.failed(trial_);
-    tester_.tell({Kind::failed, row.name, trial_.failures.back().text, "no-cluster"});
+    tester_.note_failure(
+        {.row = row, .bug = {record::Item::Of::failure, "no-cluster"}, .can_shrink = false, .has_run = false},
+        {.kind = "no-cluster", .text = fmt::format("{}; {}", why.substr(0, why.find('\n')), alone)}, true);
+    recorder_.end_test(row.name, {TestEnd::flawed});
   }
 }
 
@@ -221,45 +238,46 @@ std::optional<TestResult> FixedRows::run_aimed(Row& original, const TestResult& 
   return result;
 }
 
-void FixedRows::judge(Row row, const TestResult& result) {
-  ++trial_.runs;
+record::Test FixedRows::judge(Row row, const TestResult& result) {
   work_ += result.found().work;
   Waited waited = tester_.wait_for(row, result);
   if (trial_.has_virtual_time && !waited.result.fails() && needs_aim(row, waited.result))
     if (const std::optional<TestResult> aimed = run_aimed(row, waited.result))
       waited = tester_.wait_for(row, *aimed);
-  if (tester_.runner.interrupted()) return;  // more time might have mended it
+  if (tester_.runner.interrupted()) return {};  // more time might have mended it
   const TestResult& last = waited.result;
   tester_.note_rare_lines(row, last);
+  note_coverage(row, last, subject_, recorder_);
   const bool has_only_state = std::ranges::none_of(
       last.bugs, [](const verdict::Failure& bug) { return bug.is_new() && !may_mend(bug); });
+  record::Test test = {TestEnd::flawed};
   if (!last.fails()) {
-    judge_held(row, waited);
+    test = judge_held(row, waited);
   } else if (has_only_state && waited.end == Waited::End::unknown && waited.overtime &&
              waited.overtime->has_progress) {
-    tester_.tell({Kind::untested, row.name,
-                  fmt::format("not tested: after {} without faults, nodes were still catching up",
-                              format_duration(waited.overtime->quiet))});
-    if (!row.only_warns) tester_.undecided.push_back(row);
+    test = {row.only_warns ? TestEnd::untested : TestEnd::undecided,
+            fmt::format("not tested: after {} without faults, nodes were still catching up",
+                        format_duration(waited.overtime->quiet))};
   } else if (row.only_warns && !last.is_grave()) {
     tester_.warn(
-        last.bugs.front().signature(), row.name,
-        fmt::format("with {} nodes in all, {}", row.test.nodes, what_failed(last.bugs.front(), last)), &row,
-        true);
+        last.bugs.front().signature(), row,
+        fmt::format("with {} nodes in all, {}", row.test.nodes, what_failed(last.bugs.front(), last)), true);
   } else if (!last.is_grave() && passes_if_listed(row)) {
-    tester_.warn(last.bugs.front().signature(), row.name,
+    tester_.warn(last.bugs.front().signature(), row,
                  "the nodes take in only peers that they were started with: " + last.bugs.front().text(),
-                 &row, true);
-    return;
+                 true);
+    return test;
   } else {
     if (has_only_state) waited.end = Waited::End::fails;  // a wait that was too dear has shown no progress
     tester_.note_bugs(row, waited);
   }
   tester_.warn(row, last);
+  if (test.end == TestEnd::undecided) test.stands_for = faults_to_survive(row);
+  return test;
 }
 
 /// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
-void FixedRows::judge_held(Row row, const Waited& waited) {
+record::Test FixedRows::judge_held(Row row, const Waited& waited) {
   const TestResult& result = waited.result;
   const bool is_late = waited.overtime.has_value();
   const std::vector<measure::Evidence>& faults = result.outcome.faults;
@@ -268,28 +286,32 @@ void FixedRows::judge_held(Row row, const Waited& waited) {
   if (is_late) row.test.quiet = waited.overtime->quiet;
   tester_.note_bugs(row, waited);
   if (!result.is_judged() || result.found().busy) {
-    tester_.tell(
-        {Kind::untested, row.name, "not tested: " + why_untested(result.judgement) + refusals_in(result)});
-    if (!row.only_warns && (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply)))
-      tester_.undecided.push_back(row);
-  } else if (!result.bugs.empty()) {
-    tester_.note_pass(row, result);
-  } else if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
-    const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
-    tester_.tell({Kind::untested, row.name,
-                  result.outcome.messages.sent == 0 ? "nothing to break: nodes sent each other no messages"
-                  : lacks_traffic                   ? "nothing to break: nodes sent each other " + row.if_idle
-                                                    : "no node noticed the fault: it hit no message"});
-  } else {
-    const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(row, result);
-    const std::string text = (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark;
-    if (result.loses_versions())
-      tester_.warn(signature_of_loss(result), row.name, text, &row, true);
-    else
-      tester_.tell({is_idle ? Kind::untested : Kind::passed, row.name, text, "",
-                    in_brief(row, result, waited.overtime)});
-    if (is_late || result.loses_versions()) tester_.note_pass(row, result);
+    const bool decides =
+        !row.only_warns && (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply));
+    return {decides ? TestEnd::undecided : TestEnd::untested,
+            "not tested: " + why_untested(result.judgement) + refusals_in(result)};
   }
+  if (result.found().has_fallen)
+    return {TestEnd::untested, "not tested: a known crash left no cluster to judge"};
+  if (!result.bugs.empty()) {
+    tester_.note_pass(row, result);
+    return {TestEnd::flawed};
+  }
+  if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
+    const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
+    return {TestEnd::untested, result.outcome.messages.sent == 0
+                                   ? "nothing to break: nodes sent each other no messages"
+                               : lacks_traffic ? "nothing to break: nodes sent each other " + row.if_idle
+                                               : "no node noticed the fault: it hit no message"};
+  }
+  if (is_late || result.loses_versions()) tester_.note_pass(row, result);
+  const std::string text = (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark;
+  if (result.loses_versions()) {
+    tester_.warn(signature_of_loss(result), row, text, true);
+    return {TestEnd::flawed};
+  }
+  const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(row, result);
+  return {is_idle ? TestEnd::untested : TestEnd::passed, text, in_brief(row, result, waited.overtime)};
 }
 
 std::string FixedRows::how_it_held_late(const Row& row, const Waited& waited) const {

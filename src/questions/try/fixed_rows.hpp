@@ -27,20 +27,23 @@ class FixedRows {
   std::uint64_t work() const { return work_; }
 
  private:
+  void plan(const std::vector<Row>& rows);
   std::optional<measure::Outcome> run_calm(const Row& row);
   void give_up(const Row& calm, const measure::Outcome& outcome);
   void tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Row>& rows);
   bool passes_if_listed(const Row& row);
   void judge_refused(const Row& row, const std::exception_ptr& thrown);
   std::optional<TestResult> run_aimed(Row& original, const TestResult& missed);
-  void judge(Row row, const TestResult& result);
-  void judge_held(Row row, const Waited& waited);
+  record::Test judge(Row row, const TestResult& result);
+  record::Test judge_held(Row row, const Waited& waited);
   std::string how_it_held_late(const Row& row, const Waited& waited) const;
 
   Tester& tester_;
   Trial& trial_;
   const Subject& subject_;
+  Recorder& recorder_ = tester_.recorder;
   std::uint64_t work_ = 0;
+  bool is_slow_ = false;  // Even without faults, the nodes agree only after a longer wait.
 };
 
 }  // namespace hearsay::questions

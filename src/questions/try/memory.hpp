@@ -6,48 +6,49 @@
 
 #include <algorithm>
 #include <map>
-#include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
 
-#include "scenario/haste.hpp"
+#include "runner/repeat.hpp"
 
 namespace hearsay::questions {
 
 class Memory {
  public:
-  /// The lessons that a run has asked for in vain.
-  using Missed = std::set<scenario::Lesson>;
+  /// Lets one run recall lessons. The memory must outlive it.
+  class Loan final : public runner::Watch {
+   public:
+    explicit Loan(questions::Memory& memory) : memory_(memory) {}
 
-  /// Lets a run recall lessons. The memory must outlive that run.
-  std::shared_ptr<const Missed> lend_to(scenario::Haste& haste) {
-    auto missed = std::make_shared<Missed>();
-    haste.recall = [this, missed](const scenario::Lesson& lesson) -> std::optional<Duration> {
-      const std::scoped_lock lock(mutex_);
-      if (lessons_.contains(lesson) && !missed->contains(lesson)) return lessons_.at(lesson);
-      missed->insert(lesson);
+    std::optional<Duration> recall(const measure::Lesson& lesson) override {
+      const std::scoped_lock lock(memory_.mutex_);
+      if (memory_.lessons_.contains(lesson) && !missed_.contains(lesson)) return memory_.lessons_.at(lesson);
+      missed_.insert(lesson);
       return {};
-    };
-    return missed;
-  }
+    }
 
-  /// Whether it has learned any of these by now.
-  bool has_any(const Missed& missed) {
-    const std::scoped_lock lock(mutex_);
-    return std::ranges::any_of(missed,
-                               [this](const scenario::Lesson& each) { return lessons_.contains(each); });
-  }
+    /// Whether the memory has by now learned something that the run asked for in vain.
+    bool is_outdated() const {
+      const std::scoped_lock lock(memory_.mutex_);
+      return std::ranges::any_of(missed_,
+                                 [this](const auto& each) { return memory_.lessons_.contains(each); });
+    }
+
+   private:
+    questions::Memory& memory_;
+    std::set<measure::Lesson> missed_;
+  };
 
   /// The first time that a lesson gets stays.
-  void add(scenario::Lesson lesson, Duration to_show = 0) {
+  void add(measure::Lesson lesson, Duration to_show = 0) {
     const std::scoped_lock lock(mutex_);
     lessons_.emplace(std::move(lesson), to_show);
   }
 
  private:
   std::mutex mutex_;
-  std::map<scenario::Lesson, Duration> lessons_;
+  std::map<measure::Lesson, Duration> lessons_;
 };
 
 }  // namespace hearsay::questions

@@ -89,11 +89,13 @@ std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, 
     if (command != subject.command) begin_old(alone.test, alone.test.nodes, subject);
     for (search::Step& step : alone.test.steps)
       if (installs(step)) step.set("command", command);
-    std::optional<TestResult> result = run_row(runner, subject, alone);
+    runner::Watch watch;
+    std::optional<TestResult> result = run_row(runner, subject, alone, {}, watch);
     if (!result) return "has no verdict";
     if (!result->fails()) return result->is_judged() ? "passes" : "has no verdict";
-    const bool is_slow = !result->outcome.lag &&
-                         !wait_longer(runner, subject, alone, *result, kWorkToWaitAlone).result.fails();
+    const bool is_slow =
+        !result->outcome.lag &&
+        !wait_longer(runner, subject, alone, *result, kWorkToWaitAlone, {}, watch).result.fails();
     return is_slow ? "passes" : "fails";
   };
   const std::string before = does(subject.from);

@@ -9,7 +9,7 @@
 
 #include "measure/outcome.hpp"
 #include "questions/try/subject.hpp"
-#include "results/report/tried.hpp"
+#include "results/record/record.hpp"
 #include "results/verdict/failure.hpp"
 #include "search/test_case.hpp"
 
@@ -22,7 +22,7 @@ inline constexpr DurationModel kSlowLinks = {.low = 100 * kMillisecond, .high = 
 inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
 inline constexpr std::string_view kHalfAttached =
     "half attached";  ///< a fixed row in which no node need be missed
-inline constexpr std::string_view kSearch = report::kRowOfSearch;
+inline constexpr std::string_view kSearch = record::kGenerated;
 
 struct Row {
   std::string name;
@@ -81,6 +81,9 @@ struct TestResult {
   /// Whether the run has judged the state of the cluster, and all that the description asks for.
   bool is_judged() const;
   bool has_judged_versions() const;
+
+  /// Whether the run is judged, and most of its nodes were still there for that.
+  bool has_judged_a_cluster() const { return is_judged() && !found().has_fallen; }
 
   /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
   bool lacks_verdict() const;

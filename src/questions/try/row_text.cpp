@@ -19,10 +19,7 @@ namespace hearsay::questions {
 
 namespace {
 
-std::string rounded_up(Duration time) {
-  const Duration unit = time < kSecond ? kMillisecond : time < 10 * kSecond ? 100 * kMillisecond : kSecond;
-  return format_duration(std::max((time + unit - 1) / unit, Duration{1}) * unit);
-}
+std::string shown_rounded(Duration time) { return format_duration(rounded_up(time)); }
 
 std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
@@ -30,7 +27,7 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   if (checks::losses_in(programs) > 0)
     return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
                        checks::losses_in(programs), summary.published,
-                       rounded_up(kUsualDeadline + row.quiet()),
+                       shown_rounded(kUsualDeadline + row.quiet()),
                        row.test.steps.empty() ? "last write" : "faults");
   if (programs.count_of(checks::kDiverged) + programs.count_of(checks::kUndone) +
           programs.count_of(checks::kMisordered) >
@@ -46,7 +43,8 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const auto median = measure::latency(summary, 0.5);
   if (!row.test.is_timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
-  return text + ", half of them within " + (row.test.length ? rounded_up(*median) : format_duration(rounded));
+  return text + ", half of them within " +
+         (row.test.length ? shown_rounded(*median) : format_duration(rounded));
 }
 
 /// "all see the kill after 6s", or "2 false deaths". Empty if the run does not show the figure.
@@ -61,7 +59,8 @@ std::string of_figure(const checks::Figure& figure, const Row& row, const measur
                           std::ranges::count(row.test.steps, "kill", &search::Step::kind) == 0;
   return value == 0 || value == kNever
              ? ""
-             : fmt::format("{} after {}", lacks_kill ? "all see it gone" : figure.in_row, rounded_up(value));
+             : fmt::format("{} after {}", lacks_kill ? "all see it gone" : figure.in_row,
+                           shown_rounded(value));
 }
 
 }  // namespace
@@ -185,49 +184,9 @@ std::string lead_of(const Row& row) {
   return row.name == kSearch ? fmt::format("with {}: ", in_short(row)) : "";
 }
 
-void Reach::add(const Row& row, const TestResult& result) {
-  const measure::Outcome& outcome = result.outcome;
-  least_nodes_ = ++runs_ == 1 ? row.test.nodes : std::min(least_nodes_, row.test.nodes);
-  most_nodes_ = std::max(most_nodes_, row.test.nodes);
-  writes_ = std::max<std::uint64_t>(writes_, outcome.versions.size());
-
-  lossy_ += result.loses_versions() ? 1 : 0;
-  for (const checks::Figure* figure : checks::figures())
-    if (const auto tally = result.found().tally_of(figure->name);
-        tally && !figure->in_row.empty() && figure->unit == checks::Figure::Unit::time &&
-        tally->greatest != kNever)
-      waits_[figure] = std::max(waits_[figure], tally->greatest);
-  for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
-    const search::Step& step = row.test.steps.at(i);
-    if (step.effect == faults::Effect::settles) continue;
-    ++steps_;
-    if (outcome.faults[i].hit == 0) ++idle_steps_;
-    if (outcome.faults[i].hit > 0) fault_ = std::max(fault_, step.length().value_or(0));
-  }
-}
-
-std::string Reach::brief() const {
-  return fmt::format("{} with up to {}{}", shown_count(runs_, "run"), shown_count(most_nodes_, "node"),
-                     unjudged_ == 0 ? "" : fmt::format("; {} more had no verdict", unjudged_));
-}
-
-std::string Reach::text() const {
-  const std::string cut = unjudged_ == 0 ? "" : fmt::format("; {} more ended without a verdict", unjudged_);
-  if (runs_ == 0) return "no run came to a verdict; give it more time with --for";
-  const std::string nodes = least_nodes_ == most_nodes_ ? "" : fmt::format("{} to ", least_nodes_);
-  const std::string faults =
-      fault_ < kSecond ? ""
-                       : fmt::format(", faults of up to {}", format_duration(fault_ / kSecond * kSecond));
-  const std::string writes = writes_ == 0 ? "" : fmt::format(", up to {} writes", writes_);
-  std::string waits;
-  for (const checks::Figure* figure : checks::figures())
-    if (const auto wait = waits_.find(figure); wait != waits_.end() && wait->second > 0)
-      waits += fmt::format("; {} after at most {}", figure->in_row, rounded_up(wait->second));
-  const std::string lossy = lossy_ == 0 ? "" : fmt::format("; {} lost versions", shown_count(lossy_, "run"));
-  const std::string steps =
-      fmt::format("; {} of {} hit something", steps_ - idle_steps_, shown_count(steps_, "step"));
-  return fmt::format("{} run{} with {}{} node{}{}{}{}{}{}{}", runs_, runs_ == 1 ? "" : "s", nodes,
-                     most_nodes_, most_nodes_ == 1 ? "" : "s", writes, faults, steps, waits, lossy, cut);
+Duration rounded_up(Duration time) {
+  const Duration unit = time < kSecond ? kMillisecond : time < 10 * kSecond ? 100 * kMillisecond : kSecond;
+  return std::max((time + unit - 1) / unit, Duration{1}) * unit;
 }
 
 }  // namespace hearsay::questions

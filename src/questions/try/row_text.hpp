@@ -2,8 +2,6 @@
 
 // What `hearsay try` says about single runs, and about its search.
 
-#include <cstdint>
-#include <map>
 #include <string>
 
 #include "measure/outcome.hpp"
@@ -41,28 +39,7 @@ std::string in_short(const Row& row);
 /// What stands before the text of a run of the search: "with 7 nodes and loss: ". Empty for a fixed row.
 std::string lead_of(const Row& row);
 
-/// How far the runs of the search went that passed.
-class Reach {
- public:
-  void add(const Row& row, const TestResult& result);
-  void add_unjudged() { ++unjudged_; }
-
-  std::uint64_t runs() const { return runs_; }
-  std::uint64_t unjudged() const { return unjudged_; }
-  std::string text() const;
-  std::string brief() const;
-
- private:
-  std::uint64_t runs_ = 0;
-  std::uint64_t unjudged_ = 0;
-  NodeId least_nodes_ = 0;
-  NodeId most_nodes_ = 0;
-  std::uint64_t writes_ = 0;
-  std::uint64_t steps_ = 0;
-  std::uint64_t idle_steps_ = 0;  // that found nothing to hit
-  std::uint64_t lossy_ = 0;       // runs
-  Duration fault_ = 0;
-  std::map<const checks::Figure*, Duration> waits_;  // the longest
-};
+/// Rounds a time up to two digits or so.
+Duration rounded_up(Duration time);
 
 }  // namespace hearsay::questions

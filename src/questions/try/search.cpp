@@ -7,7 +7,9 @@
 
 #include "base/errors.hpp"
 #include "programs/checks/flaws.hpp"
+#include "questions/try/coverage.hpp"
 #include "questions/try/profile.hpp"
+#include "questions/try/row_text.hpp"
 #include "questions/try/suite.hpp"
 #include "search/generate.hpp"
 
@@ -22,8 +24,7 @@ constexpr std::uint64_t kRunsToGrow = 10;
 Search::Search(Tester& tester)
     : tester_(tester), plan_(tester.plan), menu_(menu_of(tester.subject, tester.traffic)) {
   menu_.rare_lines = tester.rare_lines;
-  for (const search::Way& way : menu_.ways)
-    tester_.trial.drawn_kinds.emplace(way.kind->known.declaration.name);
+  want_faults_of(menu_, tester_.recorder);
 }
 
 // ---- How long it goes on.
@@ -53,12 +54,12 @@ double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) cons
     return static_cast<double>(tester_.stopwatch.passed()) /
            static_cast<double>(std::max<Duration>(*plan_.time, 1));
   const double rows = static_cast<double>(work_of_rows) / share_of_rows;
-  const auto rounds = static_cast<double>(rounds_done_ - plan_.rounds_before);
-  const double own = plan_.rounds ? static_cast<double>(most_rounds_ - plan_.rounds_before) *
-                                        std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
-                                                 static_cast<double>(profile.work_of_run))
-                                  : std::max(static_cast<double>(usual_work()),
-                                             static_cast<double>(profile.work_with_rows) - rows);
+  const auto rounds = static_cast<double>(rounds_done_);
+  const double own =
+      plan_.rounds
+          ? static_cast<double>(most_rounds_) * std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
+                                                         static_cast<double>(profile.work_of_run))
+          : std::max(static_cast<double>(usual_work()), static_cast<double>(profile.work_with_rows) - rows);
   return static_cast<double>(work_of_rows + work_) / std::max(rows + own, 1.0);
 }
 
@@ -130,12 +131,11 @@ void Search::take(const Turn& turn, runner::Runs run) {
                           return tester_.has_seen(bug);
                         });
     if (is_old) tester_.learn(*result);
-    note(turn.row, is_old ? Waited::in(*result) : tester_.wait_for(turn.row, *result));
+    const Waited waited = is_old ? Waited::in(*result) : tester_.wait_for(turn.row, *result);
+    if (!tester_.runner.interrupted()) note(turn.row, waited);
   }
   if (how_runs_are_made() != before) is_held_ = true;
-  if (tester_.runner.interrupted()) return;
-  tester_.trial.rounds = rounds_done_;
-  tester_.listener.searched(tester_.trial);
+  tester_.recorder.end_generated_run(rounds_done_, work_);
 }
 
 /// Nothing if the run does not count. Without its late nodes, a cluster may not form.
@@ -144,9 +144,12 @@ std::optional<TestResult> Search::result_of(const Row& row, runner::Runs run) {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
     if (row.has_late_nodes()) return {};
-    tester_.warn("cannot-run", kSearch,
-                 fmt::format("a run with {} is left out: {}", in_short(row), error.what()), nullptr);
-    reach_.add_unjudged();
+    const record::Item warning = {record::Item::Of::warning, "cannot-run"};
+    const std::string text = fmt::format("a run with {} is left out: {}", in_short(row), error.what());
+    if (tester_.recorder.example_of(warning) == nullptr)
+      tester_.recorder.explain(warning, row, {.text = text});
+    tester_.recorder.see(warning, text, false);
+    tester_.recorder.facts().unjudged = 1;
   }
   if (!run.outcome) return {};
   std::optional<TestResult> result =
@@ -172,31 +175,21 @@ std::optional<TestResult> Search::confirmed(const Row& row, TestResult result) {
   return whole;
 }
 
-/// A run that shows only known failures has passed.
+/// A run that shows only known failures has passed, if they have left a cluster to judge. A run without a
+/// verdict and without a bug does not count.
 void Search::note(const Row& row, const Waited& waited) {
   const TestResult& result = waited.result;
-  ++tester_.trial.runs;
-  if (tester_.note_bugs(row, waited)) {
-    tester_.trial.reached.add(row, result);
-  } else if (!result.fails() && result.is_judged()) {
-    ++tester_.trial.survived;
-    tester_.trial.had_marathon |= row.is_extra && row.test.steps_end() > 15 * kMinute;
-    if (waited.overtime && (!slowest_ || waited.overtime->quiet > slowest_->quiet))
-      slowest_ = waited.overtime;
-    reach_.add(row, result);
+  record::Facts& facts = tester_.recorder.facts();
+  const bool has_failed = tester_.note_bugs(row, waited);
+  if (!has_failed && !result.fails() && result.has_judged_a_cluster()) {
+    facts.reach = reach_of(row, waited);
     tester_.note_pass(row, result);
     tester_.warn(row, result);
-  } else {
-    --tester_.trial.runs;  // only those with a verdict count
-    if (result.fails() || !row.may_not_apply || result.lacks_verdict()) reach_.add_unjudged();
+  } else if (!has_failed) {
+    facts.unjudged =
+        result.fails() || !row.may_not_apply || result.lacks_verdict() || result.found().has_fallen ? 1 : 0;
   }
-}
-
-void Search::tell_result() const {
-  if (reach_.runs() + reach_.unjudged() == 0) return;
-  tester_.tell({reach_.runs() > 0 ? TryLine::Kind::passed : TryLine::Kind::untested, std::string(kSearch),
-                reach_.text() + (slowest_ ? "; in the slowest, nodes agreed " + how_late(*slowest_) : ""), "",
-                reach_.brief()});
+  if (facts.reach || !facts.bugs.empty()) note_coverage(row, result, tester_.subject, tester_.recorder);
 }
 
 }  // namespace hearsay::questions

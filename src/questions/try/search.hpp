@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "questions/try/row_text.hpp"
 #include "questions/try/tester.hpp"
 #include "runner/progress.hpp"
 
@@ -51,9 +50,6 @@ class Search {
 
   void take(const Turn& turn, runner::Runs run);
 
-  /// Tells the line of the search.
-  void tell_result() const;
-
  private:
   std::uint64_t usual_work() const;
   bool has_done_enough() const;
@@ -71,12 +67,10 @@ class Search {
   std::uint64_t most_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
 
   std::optional<runner::TimeLimit> half_;
-  std::uint64_t rounds_done_ = plan_.rounds_before;
-  std::atomic<std::uint64_t> work_ = 0;
+  std::uint64_t rounds_done_ = tester_.recorder.part().rounds;
+  std::atomic<std::uint64_t> work_ = tester_.recorder.part().work;
   std::atomic<bool> is_held_ = false;  // the drawn runs that are left do not count
   std::uint64_t enough_work_ = usual_work();
-  Reach reach_;
-  std::optional<measure::Overtime> slowest_;
 
   bool computes_long_ = false;  // a node has outlasted the short bound of a hang, but not the full one
 };

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
-#include "faults/kinds.hpp"
+#include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
+#include "questions/try/coverage.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/releases.hpp"
 #include "questions/try/row_text.hpp"
@@ -23,17 +23,21 @@ constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Pytho
 /// A fixed row explains more than a drawn run, and shrinks sooner.
 bool is_simpler(const Row& row, const Row& other) { return row.name != kSearch && other.name == kSearch; }
 
+record::Item item_of(const verdict::Failure& bug) {
+  return {bug.is_new() ? record::Item::Of::failure : record::Item::Of::known_failure, bug.signature()};
+}
+
 }  // namespace
 
 /// Other programs than servers wait longer in further runs, and those verify the causes.
 scenario::Haste Tester::haste() const {
-  return subject.server() ? scenario::Haste{.patience = kWorkToWait} : scenario::Haste{.trusts_causes = true};
+  return subject.server() ? scenario::Haste{.is_in_search = true, .patience = kWorkToWait}
+                          : scenario::Haste{.is_in_search = true, .trusts_causes = true};
 }
 
 std::optional<TestResult> Tester::run(const Row& row) {
-  scenario::Haste own = haste();
-  memory.lend_to(own);
-  return run_row(runner, subject, row, own);
+  Memory::Loan loan(memory);
+  return run_row(runner, subject, row, haste(), loan);
 }
 
 void Tester::learn(const TestResult& result) {
@@ -41,14 +45,14 @@ void Tester::learn(const TestResult& result) {
   for (const auto& [stem, after] : waits.mended_after)
     mended_after[stem] = std::max(mended_after[stem], after);
   if (waits.needed) learn_slowness(waits.needed->quiet);
-  for (const std::string& each : result.found().upheld) memory.add({scenario::Lesson::Of::excuse, each});
-  for (const std::string& each : result.found().concluded) memory.add({scenario::Lesson::Of::ending, each});
+  for (const std::string& each : result.found().upheld) memory.add({measure::Lesson::Of::excuse, each});
+  for (const std::string& each : result.found().concluded) memory.add({measure::Lesson::Of::ending, each});
 }
 
 void Tester::learn_slowness(Duration needed) {
   quiet = std::max(quiet, needed);
   if (needed > longest_wait)
-    memory.add({scenario::Lesson::Of::slowness, "", std::exchange(longest_wait, needed)}, needed);
+    memory.add({measure::Lesson::Of::slowness, "", std::exchange(longest_wait, needed)}, needed);
 }
 
 Duration Tester::to_show(const std::string& stem) const {
@@ -65,56 +69,20 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
          row.test.versions * row.test.nodes * kWorkOfWrite;
 }
 
-void Tester::tell(const TryLine& line) {
-  if (!line.signature.empty()) trial.first_runs.try_emplace(line.signature, trial.runs);
-  if (!runner.interrupted()) listener.found(line);
-}
-
-void Tester::warn(const std::string& signature, std::string_view name, const std::string& text,
-                  const Row* row, bool always) {
-  if (++trial.warnings[signature] == 1 || always)
-    tell({TryLine::Kind::warning, std::string(name), text, signature, "",
-          row == nullptr ? "" : toml_of(*row, subject)});
+void Tester::warn(const std::string& signature, const Row& row, const std::string& text, bool is_headline) {
+  const record::Item warning = {record::Item::Of::warning, signature};
+  if (recorder.example_of(warning) == nullptr)
+    recorder.explain(warning, row, {.text = text, .scenario = toml_of(row, subject)});
+  recorder.see(warning, text, is_headline);
 }
 
 /// A fixed row itself tells of lost versions.
 void Tester::warn(const Row& row, const TestResult& result) {
-  for (const auto& [message, has_held] : result.found().sometimes) sometimes[message] |= has_held;
-  trial.reached.add(row, result);
-  std::set<std::string> counted;
-  const auto count = [&](const std::string& signature, const std::string& text) {
-    if (counted.insert(signature).second) warn(signature, row.name, lead_of(row) + text, &row);
-  };
   for (const verdict::Failure& failure : result.failures)
     if (failure.warns() && (!failure.is_loss || row.name == kSearch))
-      count(failure.signature(), failure.text());
+      warn(failure.signature(), row, lead_of(row) + failure.text());
   for (const measure::Finding& warning : result.found().findings_of(checks::kWarning))
-    count(checks::signature_of(warning), warning.text);
-}
-
-void Tester::tell_what_never_came() {
-  for (const auto& [signature, why] : subject.file.search.known)
-    if (std::ranges::count(trial.failures, signature, &Counterexample::entry) == 0 &&
-        !trial.warnings.contains(signature))
-      warn(std::string(report::kUnusedEntry), "known",
-           fmt::format("no run showed {}, so this entry of [[known]] may be out of date",
-                       hearsay::shown(signature)),
-           nullptr, true);
-  constexpr std::size_t kMostNamed = 50;
-  std::vector<std::string> unmet;
-  for (const auto& [message, has_held] : sometimes)
-    if (!has_held) unmet.push_back(hearsay::shown(message));
-  const std::size_t count = unmet.size();
-  const std::string all_held =
-      fmt::format("each of {} held in some run", shown_count(sometimes.size(), "assertion"));
-  if (count > kMostNamed) unmet.resize(kMostNamed), unmet.emplace_back("and more");
-  if (count > 0)
-    warn(std::string(report::kNeverHeld), "sometimes",
-         fmt::format("{} of {} never held, so no run tested that: {}", count,
-                     shown_count(sometimes.size(), "assertion"), fmt::join(unmet, ", ")),
-         nullptr);
-  else if (!sometimes.empty())
-    tell({TryLine::Kind::passed, "sometimes", all_held, "", all_held});
+    warn(checks::signature_of(warning), row, lead_of(row) + warning.text);
 }
 
 Waited Tester::wait_for(const Row& row, const TestResult& failed) {
@@ -126,11 +94,10 @@ Waited Tester::wait_for(const Row& row, const TestResult& failed) {
     return Waited::in(failed);
   runner::ProgressLine line(listener);
   line.say(row.name + ": waiting longer");
-  scenario::Haste of_reruns;
-  memory.lend_to(of_reruns);
-  Waited waited =
-      wait_longer(runner, subject, row, failed,
-                  must_stop() && quiet == kUsualQuiet ? kWorkToWaitAgain : kWorkToWait, of_reruns);
+  Memory::Loan loan(memory);
+  Waited waited = wait_longer(runner, subject, row, failed,
+                              must_stop() && quiet == kUsualQuiet ? kWorkToWaitAgain : kWorkToWait,
+                              {.is_in_search = true}, loan);
   learn(waited.result);
 
   if (waited.end == Waited::End::agrees) learn_slowness(waited.overtime.value().quiet);
@@ -138,10 +105,10 @@ Waited Tester::wait_for(const Row& row, const TestResult& failed) {
 }
 
 void Tester::note_pass(const Row& row, const TestResult& result) {
-  for (const measure::Evidence& fault : result.outcome.faults)
-    if (fault.hit > 0) survived.insert(fault.kind);
-  if (result.loses_versions() && (!trial.loss || is_simpler(row, trial.loss->row)))
-    trial.loss.emplace(Counterexample{row}).work = result.found().work;
+  note_survival(result, recorder.facts());
+  if (result.loses_versions() && !subject.promises_delivery() &&
+      (!trial.loss || is_simpler(row, trial.loss->row)))
+    trial.loss = {row, result.found().work};
 }
 
 void Tester::note_rare_lines(const Row& row, const TestResult& result) {
@@ -152,18 +119,14 @@ void Tester::note_rare_lines(const Row& row, const TestResult& result) {
 }
 
 bool Tester::has_seen(const verdict::Failure& bug) const {
-  return std::ranges::count(trial.failures, bug.signature(), &Counterexample::signature) > 0;
+  return std::ranges::count(trial.failures, item_of(bug), &Counterexample::bug) > 0;
 }
 
 /// The runs that examine a failure keep the short quiet time, unless the program has shown that it is slow.
 Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row& row,
                                          const Waited& waited) const {
   Counterexample failure = {.row = row,
-                            .signature = bug.signature(),
-                            .kind = bug.finding.flaw.kind,
-                            .text = lead_of(row) + what_failed(bug, waited.result),
-                            .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry),
-                            .entry = bug.entry,
+                            .bug = item_of(bug),
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
                             .work = waited.result.found().work,
                             .outcome = std::make_shared<const measure::Outcome>(waited.result.outcome),
@@ -178,8 +141,32 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row&
   return failure;
 }
 
-/// With two releases, the first failure says how each does alone. A simpler row takes the place of the first
-/// one with a signature.
+void Tester::note_failure(Counterexample failure, record::Example example, bool is_headline) {
+  recorder.see(
+      failure.bug,
+      failure.is_new() ? example.text : fmt::format("known ({}): {}", example.why_known, example.text),
+      is_headline);
+  const auto earlier = std::ranges::find(trial.failures, failure.bug, &Counterexample::bug);
+  const bool is_first = earlier == trial.failures.end();
+  if (!is_first && (!is_simpler(failure.row, earlier->row) || earlier->is_examined)) return;
+
+  Row row = failure.row;
+  if (failure.waited) {
+    row.test.quiet = *failure.waited;
+    example.thresholds = {fmt::format("waiting does not help: it still fails after {} without faults",
+                                      format_duration(*failure.waited))};
+  }
+  example.scenario = toml_of(row, subject);
+  const record::Example* const recorded = recorder.example_of(failure.bug);
+  failure.is_examined = recorded != nullptr && !recorded->story.empty();
+  if (!failure.is_examined) recorder.explain(failure.bug, row, std::move(example));
+  if (is_first)
+    trial.failures.push_back(std::move(failure));
+  else
+    *earlier = std::move(failure);
+}
+
+/// With two releases, the first failure says how each does alone.
 bool Tester::note_bugs(const Row& row, const Waited& waited) {
   std::vector<verdict::Failure> bugs = waited.result.bugs;
   const bool has_waited = waited.end == Waited::End::fails || !trial.has_virtual_time;
@@ -191,31 +178,27 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
                                                        first->also.empty() && beyond != nullptr &&
                                                        beyond(row.test.steps).empty())
     first->also = row.name;
-  bool must_tell =
-      row.name != kSearch && std::ranges::all_of(bugs, [this](const auto& bug) { return has_seen(bug); });
+  const bool are_all_old = std::ranges::all_of(bugs, [this](const auto& bug) { return has_seen(bug); });
   for (const verdict::Failure& bug : bugs) {
     Counterexample failure = counterexample_of(bug, row, waited);
-    const auto earlier = std::ranges::find(trial.failures, failure.signature, &Counterexample::signature);
-    if (earlier != trial.failures.end()) {
-      failure.count = ++earlier->count;
-      if (is_simpler(row, earlier->row) && !earlier->is_examined) *earlier = failure;
-      if (!std::exchange(must_tell, false)) continue;
-    } else {
+    record::Example example = {.kind = bug.finding.flaw.kind,
+                               .text = lead_of(row) + what_failed(bug, waited.result),
+                               .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry)};
+    const bool is_first = !has_seen(bug);
+    if (is_first) {
       if (!subject.from.empty() && trial.failures.empty())
-        failure.text += "; " + how_each_does_alone(runner, subject, row);
-      if (!failure.is_new() && failure.entry != failure.signature && !bug.finding.lacks_frame())
-        failure.text +=
+        example.text += "; " + how_each_does_alone(runner, subject, row);
+      if (!bug.is_new() && bug.entry != bug.signature() && !bug.finding.lacks_frame())
+        example.text +=
             fmt::format(". Its entry may also accept other bugs; a narrower one is: signature = {}",
-                        scenario::toml_string(failure.signature));
-      memory.add({scenario::Lesson::Of::failure, failure.signature}, to_show(failure.stem));
+                        scenario::toml_string(bug.signature()));
+      memory.add({measure::Lesson::Of::failure, bug.signature()}, to_show(failure.stem));
       if (bug.finding.ending)
-        memory.add({scenario::Lesson::Of::failure, failure.stem});  // until its stack is known
-      trial.failures.push_back(failure);
-      listener.failed(trial);
+        memory.add({measure::Lesson::Of::failure, failure.stem});  // until its stack is known
     }
-    tell({failure.is_new() ? TryLine::Kind::failed : TryLine::Kind::warning, row.name,
-          failure.is_new() ? failure.text : fmt::format("known ({}): {}", failure.why_known, failure.text),
-          failure.signature});
+    if (!bug.is_new()) recorder.facts().counts[{record::Item::Of::entry, bug.entry}] = 1;
+    note_failure(std::move(failure), std::move(example),
+                 row.name != kSearch && (is_first || (are_all_old && &bug == &bugs.front())));
   }
   return std::ranges::any_of(bugs, &verdict::Failure::is_new);
 }
@@ -230,7 +213,7 @@ void Tester::examine_new_failures(std::uint64_t work) {
     if (failure.is_examined) continue;
     failure.can_shrink &= trial.has_virtual_time;
     failure.to_show = to_show(failure.stem);
-    examine(runner, subject, failure, listener, of_each);
+    examine(runner, subject, failure, *recorder.example_of(failure.bug), listener, of_each);
   }
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "questions/try/memory.hpp"
+#include "questions/try/recorder.hpp"
 #include "questions/try/try.hpp"
 #include "questions/try/waiting.hpp"
 #include "search/menu.hpp"
@@ -24,6 +25,7 @@ struct Tester {
   runner::Runner& runner;
   const TryPlan& plan;
   TryListener& listener;
+  Recorder& recorder;
   runner::TimeLimit limit{plan.time};
   runner::Stopwatch stopwatch = {};
   const Subject& subject = plan.subject;
@@ -38,16 +40,18 @@ struct Tester {
   search::RareLines rare_lines = {};
   Memory memory = {};
   std::map<std::string, Duration> mended_after = {};  ///< in all runs: see measure::Waits
-  std::vector<Row> undecided = {};
-  std::set<std::string> survived = {};         ///< the kinds of faults that hit in a run that passed
-  std::map<std::string, bool> sometimes = {};  ///< assertions: whether they held in some run
 
-  bool has_its_warning() const { return trial.warnings.contains(plan.warning); }
-  bool must_stop() {
-    return plan.warning.empty() ? !plan.keeps_going && trial.first_new() != nullptr : has_its_warning();
+  bool has_its_warning() const {
+    return !plan.warning.empty() && recorder.has({record::Item::Of::warning, plan.warning});
+  }
+  bool must_stop() const {
+    return plan.warning.empty() ? !plan.keeps_going && recorder.has_new_failure() : has_its_warning();
   }
 
-  /// That of each row. It has no lessons yet.
+  /// Whether a run of this process is the reason to stop, and not one of an earlier start.
+  bool has_stopped_here() { return must_stop() && (has_its_warning() || trial.first_new() != nullptr); }
+
+  /// That of each row.
   scenario::Haste haste() const;
 
   /// Runs a row now, with a full ending. Nothing if it could not run, or was interrupted.
@@ -65,13 +69,10 @@ struct Tester {
   /// For programs that never rest. Only a storm takes ten times as much as calm.
   std::uint64_t budget_by_time(const Row& row) const;
 
-  void tell(const TryLine& line);
+  /// Notes a warning of the present run. Its row shows it only the first time, unless it `is_headline`.
+  void warn(const std::string& signature, const Row& row, const std::string& text, bool is_headline = false);
 
-  /// Counts a warning, and tells it the first time, or `always`. `row` is null if no single run shows it.
-  void warn(const std::string& signature, std::string_view name, const std::string& text, const Row* row,
-            bool always = false);
-
-  /// Counts the warnings of a run, and tells each signature once.
+  /// Notes the warnings of a run.
   void warn(const Row& row, const TestResult& result);
 
   /// Waits longer for what time may mend, unless the run has another new bug that ends the trial. If the
@@ -85,7 +86,7 @@ struct Tester {
 
   bool has_seen(const verdict::Failure& bug) const;
 
-  /// Counts the bugs of a run. Tells those that have not come before; of a fixed row, at least one. Those
+  /// Notes the bugs of a run. A fixed row shows at least one, even if all have come before. Those
   /// that time may mend count only if they are known, have come before, or have outlasted the wait. Returns
   /// whether one that counts is new.
   bool note_bugs(const Row& row, const Waited& waited);
@@ -94,13 +95,13 @@ struct Tester {
   /// as long as that takes at most `work` steps for all of them together.
   void examine_new_failures(std::uint64_t work = std::numeric_limits<std::uint64_t>::max());
 
-  /// Names the assertions that should hold some time and never did, and the known failures that never came.
-  void tell_what_never_came();
+  /// Notes a failure of the present run. The first or the simplest run with a signature explains it.
+  void note_failure(Counterexample failure, record::Example example, bool is_headline);
 
   Counterexample counterexample_of(const verdict::Failure& bug, const Row& row, const Waited& waited) const;
 };
 
 /// Finds how much it takes to lose versions, for a program that may.
-void examine_loss(Tester& tester, Counterexample& loss);
+void examine_loss(Tester& tester, Loss& loss);
 
 }  // namespace hearsay::questions

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
-#include <memory>
+#include <deque>
 #include <optional>
 #include <span>
 #include <utility>
@@ -30,7 +30,7 @@ class Turns final : private runner::Watch {
     const auto dear = std::ranges::find(*rows, true, &Row::is_extra);
     const auto later = std::find_if_not(early, dear, std::mem_fn(&Row::is_early));
     run_rows({rows->begin(), early});
-    if (tester_.must_stop()) return;  // all others would fail for the same reason
+    if (tester_.has_stopped_here()) return;  // all others would fail for the same reason
 
     run_rows({early, later});
     if (tester_.trial.has_virtual_time) search_.emplace(tester_);
@@ -41,7 +41,6 @@ class Turns final : private runner::Watch {
     if (!search_) return;
     search_->go_on_after_rows(rows_.work());
     search();
-    if (!tester_.must_stop()) search_->tell_result();
   }
 
  private:
@@ -72,15 +71,15 @@ class Turns final : private runner::Watch {
     turns_ = std::move(turns);
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
-    std::vector<std::shared_ptr<const Memory::Missed>> missed;
+    loans_.clear();
     for (const Turn& turn : turns_) {
       scenario::Haste& haste = scenarios.emplace_back(scenario_of(turn.row, tester_.subject)).programs.haste;
       haste = turn.round ? search_.value().haste_of(turn) : tester_.haste();
-      missed.push_back(tester_.memory.lend_to(haste));
+      loans_.emplace_back(tester_.memory);
     }
     runner::ProgressLine line(tester_.listener);
     const auto take = [&](std::size_t i, runner::Runs run) {
-      if (tester_.memory.has_any(*missed[i])) run = skips(i) ? runner::Runs() : run_again(scenarios[i]);
+      if (loans_[i].is_outdated()) run = skips(i) ? runner::Runs() : run_again(scenarios[i]);
       if (tester_.runner.interrupted()) return false;
       if (!turns_[i].round)
         rows_.take(turns_[i].row, std::move(run));
@@ -96,9 +95,8 @@ class Turns final : private runner::Watch {
   }
 
   runner::Runs run_again(scenario::Scenario scenario) {
-    tester_.memory.lend_to(scenario.programs.haste);
-    runner::Watch watch;
-    return tester_.runner.run({std::move(scenario)}, watch);
+    questions::Memory::Loan loan(tester_.memory);
+    return tester_.runner.run({std::move(scenario)}, loan);
   }
 
   void announce(std::size_t index, runner::ProgressLine& line) {
@@ -118,14 +116,16 @@ class Turns final : private runner::Watch {
   }
 
   bool may_skip(std::size_t index) override { return turns_[index].round.has_value(); }
+  measure::Memory& memory_of(std::size_t index) override { return loans_[index]; }
 
   Tester& tester_;
   FixedRows rows_;
   std::optional<Search> search_;
   std::uint64_t size_of_rows_ = 0;
   std::uint64_t size_done_ = 0;
-  std::vector<Turn> turns_;               // that run now
-  std::atomic<bool> has_failed_ = false;  // so that the search ends. Runs read it from their threads
+  std::vector<Turn> turns_;                    // that run now
+  std::deque<questions::Memory::Loan> loans_;  // Each of those turns has one.
+  std::atomic<bool> has_failed_ = false;       // so that the search ends. Runs read it from their threads
 };
 
 }  // namespace

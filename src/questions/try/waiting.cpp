@@ -8,10 +8,9 @@
 namespace hearsay::questions {
 
 std::optional<TestResult> run_row(runner::Runner& runner, const Subject& subject, const Row& row,
-                                  const scenario::Haste& haste) {
+                                  const scenario::Haste& haste, runner::Watch& watch) {
   runner::Job job = {scenario_of(row, subject)};
   job.scenario.programs.haste = haste;
-  runner::Watch watch;
   const runner::Runs run = runner.run(job, watch);
   const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
   return outcome == nullptr ? std::nullopt : std::optional(TestResult(row, subject, *outcome));
@@ -26,17 +25,17 @@ Waited Waited::in(TestResult result) {
 }
 
 Waited wait_longer(runner::Runner& runner, const Subject& subject, Row row, TestResult failed,
-                   std::uint64_t budget, const scenario::Haste& haste) {
+                   std::uint64_t budget, const scenario::Haste& haste, runner::Watch& watch) {
   Waited waited = Waited::in(std::move(failed));
   if (waited.overtime || waited.result.lacking() == 0) return waited;
   checks::Patience patience(row.busy_until(),
                             {row.quiet(), waited.result.found().work, waited.result.lacking()}, budget,
-                            checks::longest_wait_in(haste));
+                            checks::longest_wait_in(watch));
   if (!subject.server()) row.test.is_timed = false;
   row.test.budget = patience.budget();
   const auto run_with = [&](Duration quiet) {
     row.test.quiet = quiet;
-    const std::optional<TestResult> result = run_row(runner, subject, row, haste);
+    const std::optional<TestResult> result = run_row(runner, subject, row, haste, watch);
     return result && !result->found().cut_short ? result : std::nullopt;
   };
 

@@ -13,7 +13,7 @@ namespace hearsay::questions {
 
 /// Runs a row once. Nothing if it could not run, or was interrupted.
 std::optional<TestResult> run_row(runner::Runner& runner, const Subject& subject, const Row& row,
-                                  const scenario::Haste& haste = {});
+                                  const scenario::Haste& haste, runner::Watch& watch);
 
 struct Waited {
   enum class End {
@@ -33,6 +33,6 @@ struct Waited {
 /// `failed` is the result of `row`, in virtual time. Unless that run has waited longer by itself, repeats it
 /// with the quiet times of checks::Patience. `budget`: the steps of work that waiting may add to each run.
 Waited wait_longer(runner::Runner& runner, const Subject& subject, Row row, TestResult failed,
-                   std::uint64_t budget, const scenario::Haste& haste = {});
+                   std::uint64_t budget, const scenario::Haste& haste, runner::Watch& watch);
 
 }  // namespace hearsay::questions

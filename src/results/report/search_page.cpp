@@ -10,13 +10,11 @@
 #include <vector>
 
 #include "base/shown.hpp"
-#include "results/report/nights.hpp"
+#include "results/report/tried.hpp"
 #include "results/report/xml_text.hpp"
 
 namespace hearsay::report {
 namespace {
-
-using Trends = std::vector<Tried::Trend>;
 
 constexpr std::string_view kHeadOfSearch = R"(<!doctype html>
 <html lang="en">
@@ -41,13 +39,13 @@ constexpr std::string_view kHeadOfSearch = R"(<!doctype html>
 )";
 
 /// A link to a file of a folder, from the page. No name can make it anything but a path.
-std::string link_to(const std::string& folder, const char* file, const PageLinks& links) {
+std::string link_to(const std::string& folder, const char* file, const std::string& page) {
   namespace fs = std::filesystem;
   std::error_code error;
   if (!fs::exists(fs::path(folder) / file, error)) return "";
   std::string address = "./";
   for (const char letter :
-       fs::relative(fs::path(folder) / file, fs::absolute(links.page, error).parent_path(), error).string())
+       fs::relative(fs::path(folder) / file, fs::absolute(page, error).parent_path(), error).string())
     address += std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '/' || letter == '.' ||
                        letter == '-'
                    ? std::string(1, letter)
@@ -55,143 +53,176 @@ std::string link_to(const std::string& folder, const char* file, const PageLinks
   return fmt::format(" <a href=\"{}\">{}</a>", address, file);
 }
 
-/// Says whether more time would find more. By the rule of three, n runs without a new signature leave room
-/// for one that comes in 3 of n runs.
-std::string outlook_of(const Nights& nights, const Trends& trends) {
-  constexpr std::uint64_t kManyRuns = 1'000;
-  const Night& last = nights.all.back();
-  if (last.has_stopped)
-    return "<b>Not known.</b> The search stopped at its first failure. With <code>--keep-going</code> it "
-           "looks for others.";
-  const std::uint64_t runs = nights.runs();
-  const std::uint64_t newest =
-      trends.empty() ? 0 : std::ranges::max(trends, {}, &Tried::Trend::first_run).first_run;
-  const std::uint64_t since = runs - std::min(runs, newest);
-  const std::uint64_t of_hour =
-      last.spent < kSecond ? 0 : last.runs * 3'600 / static_cast<std::uint64_t>(last.spent / kSecond);
-  std::string text =
-      since < newest ? "<b>Probably.</b> New signatures were still coming."
-      : since < (of_hour == 0 ? kManyRuns : of_hour)
-          ? "<b>Perhaps.</b> The search is still short."
-          : "<b>Probably not.</b> New signatures have stopped coming. What is not tested promises more.";
-  if (!trends.empty()) text += fmt::format(" The last new one came in run {} of {}.", newest, runs);
-  if (since >= 6)
-    text +=
-        fmt::format(" Anything that shows in one of {} runs would very likely have come by now.", since / 3);
-  return of_hour == 0 ? text : text + fmt::format(" Another hour would make about {} runs.", of_hour);
-}
+/// Writes the part of the page for one history.
+class PageOfHistory {
+ public:
+  PageOfHistory(const record::Nights& nights, const record::History& history, const std::string& path)
+      : nights_(nights), history_(history), path_(path) {}
 
-/// How many signatures had come after each run.
-std::string discoveries_of(const Nights& nights, Trends trends) {
-  std::ranges::sort(trends, {}, &Tried::Trend::first_run);
-  const auto x_of = [runs = std::max<std::uint64_t>(nights.runs(), 1)](std::uint64_t run) {
-    return 40 + 940.0 * static_cast<double>(run) / static_cast<double>(runs);
-  };
-  std::string steps = "M40 170";
-  std::string marks;
-  for (std::size_t i = 0; i < trends.size(); ++i) {
-    const double y = 170 - 150.0 * static_cast<double>(i + 1) / static_cast<double>(trends.size());
-    steps += fmt::format("H{:.1f}V{:.1f}", x_of(trends[i].first_run), y);
-    marks +=
-        fmt::format(R"(<circle class="{}" cx="{:.1f}" cy="{:.1f}" r="5"><title>run {}: {}</title></circle>)",
-                    nights.signatures.at(trends[i].signature).standing, x_of(trends[i].first_run), y,
-                    trends[i].first_run, markup(trends[i].signature));
+  std::string title() const {
+    const auto failures = static_cast<std::uint64_t>(std::ranges::count_if(last_.bugs, &record::Bug::is_new));
+    return markup(fmt::format("{}: {} in {}{}", last_.identity.program,
+                              failures == 0 ? "no failure" : shown_count(failures, "failure"),
+                              shown_count(last_.runs, "run"), has_nights_ ? " last night" : ""));
   }
-  return fmt::format(
-      R"(<svg viewBox="0 0 1000 200" role="img" aria-label="How many signatures had come after each run"><path d="M40 20H980M40 170H980"/><path class="curve" d="{}H980"/>{})"
-      R"(<text x="30" y="25" text-anchor="end">{}</text><text x="30" y="175" text-anchor="end">0</text><text x="40" y="195">signatures so far, run by run</text><text x="980" y="195" text-anchor="end">{}</text></svg>)",
-      steps, marks, trends.size(), shown_count(nights.runs(), "run"));
-}
 
-std::string signatures_of(const Nights& nights, const Trends& trends, const PageLinks& links) {
-  const bool has_nights = nights.all.size() > 1;
-  std::string html = fmt::format(
-      "<table id=\"signatures\"><tr><th>result{}<th>signature<th class=\"number\">runs<th "
-      "class=\"number\">first in run\n",
-      has_nights ? "<th>last night" : "");
-  for (const Tried::Trend& trend : trends) {
-    const Nights::Signature& about = nights.signatures.at(trend.signature);
-    std::string more = about.text.empty() ? "" : fmt::format("<small>{}</small>", markup(about.text));
-    if (has_nights) more += fmt::format("<small>{}.</small>", markup(capitalized(trend.text)));
-    std::string files;
-    for (const char* file : {"report.md", "page.html", "scenario.toml"})
-      files += about.folder.empty() ? "" : link_to(about.folder, file, links);
-    if (!files.empty()) more += fmt::format("<small>{}:{}</small>", markup(about.folder), files);
-    if (const auto command = links.commands.find(trend.signature); command != links.commands.end())
-      more += fmt::format("<small><code>{}</code></small>", markup(command->second));
-    html += fmt::format(
-        "<tr><td class=\"word {}\">{}{}<td><code>{}</code>{}<td class=\"number\">{}<td class=\"number\">{}\n",
-        trend.is == Tried::Trend::Is::not_seen ? "quiet" : about.standing, about.standing,
-        has_nights ? fmt::format("<td class=\"word\">{}", trend.word()) : "", markup(trend.signature), more,
-        trend.count, trend.first_run);
+  std::string html() const {
+    std::string html = fmt::format(
+        "<h1>{}</h1>\n<p class=\"quiet\">{}{}{}</p>\n", title(), shown_count(trends_.size(), "signature"),
+        has_nights_ ? fmt::format(" in {} of {}", shown_count(history_.runs, "run"),
+                                  shown_count(history_.nights.size(), "night"))
+                    : "",
+        last_.unfinished.empty() ? "" : ". The search is not finished");
+    if (!trends_.empty()) html += "<h2>Signatures</h2>\n" + signatures();
+    html += fmt::format("<h2>Would another hour help?</h2>\n<p{}>{}</p>\n{}\n", id("outlook"), outlook(),
+                        trends_.empty() ? "" : discoveries());
+    return html + tested() + (has_nights_ ? last_nights() : "");
   }
-  return html + "</table>\n";
-}
 
-std::string counts_of(std::string_view title, const Tried::Tested::Counts& counts) {
-  if (counts.empty()) return "";
-  std::string html = fmt::format("<table><tr><th>{}<th class=\"number\">runs\n", title);
-  for (const auto& [name, runs] : counts)
-    html += fmt::format("<tr><td>{}<td class=\"number\">{}\n", markup(name), runs);
-  return html + "</table>\n";
-}
-
-std::string tested_of(const Nights& nights) {
-  Tried::Tested all;
-  for (const Night& night : nights.all) all.add(night.tested);
-  std::string html = fmt::format("<h2>Tested</h2>\n<div class=\"tested\">\n{}{}{}</div>\n",
-                                 counts_of("faults that hit", all.faults), counts_of("actions", all.actions),
-                                 counts_of("checks that judged", all.checks));
-  if (nights.gaps.empty()) return html;
-  html += fmt::format("<h2>Not tested{}</h2>\n<table><tr><th>what<th>needs\n",
-                      nights.all.size() > 1 ? " last night" : "");
-  for (const Tried::Coverage::Gap& gap : nights.gaps)
-    html += fmt::format("<tr><td>{}<td>{}\n", markup(gap.what), markup(gap.needs));
-  return html + "</table>\n";
-}
-
-std::string last_nights_of(const Nights& nights, const Trends& trends) {
-  constexpr std::size_t kMostNights = 30;
-  std::string html =
-      R"(<h2>The last nights</h2><table id="nights"><tr><th>night<th>date, in UTC<th>search<th class="number">runs<th class="number">signatures<th class="number">new)";
-  for (std::size_t number = nights.all.size(); number > 0 && number + kMostNights > nights.all.size();
-       --number) {
-    const Night& night = nights.all[number - 1];
-    html += fmt::format(
-        "\n<tr><td>{}<td class=\"word\">{:%Y-%m-%d %H:%M}<td><code>{}</code><small>{}{}</small><td "
-        "class=\"number\">{}<td class=\"number\">{}<td class=\"number\">{}",
-        number, fmt::gmtime(night.date), markup(fmt::format("try{} {}", night.options, night.program)),
-        markup(night.build), night.is_finished ? "" : "; not finished", night.runs, night.seen.size(),
-        std::ranges::count(trends, number, &Tried::Trend::first_night));
+ private:
+  /// Only the history of the last night has ids, so that each is unique.
+  std::string id(const char* name) const {
+    return history_.nights.back() + 1 == nights_.all.size() ? fmt::format(" id=\"{}\"", name) : "";
   }
-  return html + "\n</table>\n";
-}
+
+  /// Says whether more time would find more. By the rule of three, n runs without a new signature leave room
+  /// for one that comes in 3 of n runs.
+  std::string outlook() const {
+    constexpr std::uint64_t kManyRuns = 1'000;
+    if (last_.has_stopped)
+      return "<b>Not known.</b> The search stopped at its first failure. With <code>--keep-going</code> it "
+             "looks for others.";
+    const std::uint64_t newest =
+        trends_.empty() ? 0 : std::ranges::max(trends_, {}, &record::Trend::first_run).first_run;
+    const std::uint64_t since = history_.runs_without_news;
+    Duration spent = 0;  // Shards run side by side.
+    for (const auto& [shard, part] : record_.parts) spent = std::max(spent, part.spent);
+    const std::uint64_t of_hour =
+        spent < kSecond ? 0 : last_.runs * 3'600 / static_cast<std::uint64_t>(spent / kSecond);
+    std::string text =
+        history_.runs - std::min(history_.runs, newest) < newest
+            ? "<b>Probably.</b> New signatures were still coming."
+        : since < std::max(newest, of_hour == 0 ? kManyRuns : of_hour)
+            ? "<b>Perhaps.</b> Only few different runs have passed so far."
+            : "<b>Probably not.</b> New signatures have stopped coming. What is not tested promises more.";
+    if (!trends_.empty())
+      text += fmt::format(" The last new one came in run {} of {}.", newest, history_.runs);
+    if (since >= 6)
+      text += fmt::format(" Anything that shows in one of {} runs would very likely have come by now.",
+                          since / 3);
+    return of_hour == 0 ? text : text + fmt::format(" Another hour would make about {} runs.", of_hour);
+  }
+
+  /// Draws how many signatures had come after each run.
+  std::string discoveries() const {
+    std::vector<record::Trend> trends = trends_;
+    std::ranges::sort(trends, {}, &record::Trend::first_run);
+    const auto x_of = [runs = std::max<std::uint64_t>(history_.runs, 1)](std::uint64_t run) {
+      return 40 + 940.0 * static_cast<double>(run) / static_cast<double>(runs);
+    };
+    std::string steps = "M40 170";
+    std::string marks;
+    for (std::size_t i = 0; i < trends.size(); ++i) {
+      const double y = 170 - 150.0 * static_cast<double>(i + 1) / static_cast<double>(trends.size());
+      steps += fmt::format("H{:.1f}V{:.1f}", x_of(trends[i].first_run), y);
+      marks += fmt::format(
+          R"(<circle class="{}" cx="{:.1f}" cy="{:.1f}" r="5"><title>run {}: {}</title></circle>)",
+          word_of(trends[i].standing), x_of(trends[i].first_run), y, trends[i].first_run,
+          markup(trends[i].example.signature));
+    }
+    return fmt::format(
+        R"(<svg viewBox="0 0 1000 200" role="img" aria-label="How many signatures had come after each run"><path d="M40 20H980M40 170H980"/><path class="curve" d="{}H980"/>{})"
+        R"(<text x="30" y="25" text-anchor="end">{}</text><text x="30" y="175" text-anchor="end">0</text><text x="40" y="195">signatures so far, run by run</text><text x="980" y="195" text-anchor="end">{}</text></svg>)",
+        steps, marks, trends.size(), shown_count(history_.runs, "run"));
+  }
+
+  std::string signatures() const {
+    std::string html = fmt::format(
+        "<table{}><tr><th>result{}<th>signature<th class=\"number\">runs<th class=\"number\">first in run\n",
+        id("signatures"), has_nights_ ? "<th>last night" : "");
+    for (const record::Trend& trend : trends_) {
+      const record::Example& about = trend.example;
+      std::string more = about.text.empty() ? "" : fmt::format("<small>{}</small>", markup(about.text));
+      if (has_nights_) more += fmt::format("<small>{}.</small>", markup(capitalized(trend.text)));
+      std::string files;
+      for (const char* file : {"report.md", "page.html", "scenario.toml"})
+        files += about.folder.empty() ? "" : link_to(about.folder, file, path_);
+      if (!files.empty()) more += fmt::format("<small>{}:{}</small>", markup(about.folder), files);
+      if (!about.repeat.empty()) more += fmt::format("<small><code>{}</code></small>", markup(about.repeat));
+      html += fmt::format(
+          "<tr><td class=\"word {}\">{}{}<td><code>{}</code>{}<td class=\"number\">{}<td "
+          "class=\"number\">{}\n",
+          trend.is == record::Trend::Is::not_seen ? "quiet" : word_of(trend.standing),
+          word_of(trend.standing), has_nights_ ? fmt::format("<td class=\"word\">{}", trend.word()) : "",
+          markup(about.signature), more, trend.count, trend.first_run);
+    }
+    return html + "</table>\n";
+  }
+
+  std::string counts(std::string_view title, record::Item::Of of) const {
+    std::string html;
+    for (const auto& [name, runs] : record::counts_of(history_.counts, of))
+      html += fmt::format("<tr><td>{}<td class=\"number\">{}\n", markup(name), runs);
+    return html.empty()
+               ? ""
+               : fmt::format("<table><tr><th>{}<th class=\"number\">runs\n{}</table>\n", title, html);
+  }
+
+  std::string tested() const {
+    using Of = record::Item::Of;
+    std::string html = fmt::format("<h2>Tested</h2>\n<div class=\"tested\">\n{}{}{}</div>\n",
+                                   counts("faults that hit", Of::fault), counts("actions", Of::action),
+                                   counts("checks that judged", Of::check));
+    std::string open;
+    for (const record::Line& line : last_.lines)
+      if (line.end == record::Line::End::not_run)
+        open += fmt::format("<tr><td>{}<td>{}\n", markup(line.test), markup(line.text));
+    for (const record::Gap& gap : last_.gaps)
+      open += fmt::format("<tr><td>{}<td>needs {}\n", markup(gap.what), markup(gap.needs));
+    if (open.empty()) return html;
+    return html + fmt::format("<h2>Not tested{}</h2>\n<table><tr><th>what<th>why\n{}</table>\n",
+                              has_nights_ ? " last night" : "", open);
+  }
+
+  std::string last_nights() const {
+    constexpr std::size_t kMostNights = 30;
+    std::string html = fmt::format(
+        R"(<h2>The last nights</h2><table{}><tr><th>night<th>date, in UTC<th>search<th class="number">runs<th class="number">signatures<th class="number">new)",
+        id("nights"));
+    for (std::size_t i = history_.nights.size(); i > 0 && i + kMostNights > history_.nights.size(); --i) {
+      const std::size_t number = history_.nights[i - 1] + 1;
+      const record::Night& night = nights_.all[number - 1];
+      const record::Identity& identity = night.record.identity;
+      const record::Facts total = night.record.total();
+      html += fmt::format(
+          "\n<tr><td>{}<small>{}</small><td class=\"word\">{:%Y-%m-%d "
+          "%H:%M}<td><code>{}</code><small>{}{}</small><td "
+          "class=\"number\">{}<td class=\"number\">{}<td class=\"number\">{}",
+          number, markup(night.label), fmt::gmtime(night.date),
+          markup(fmt::format("try{} {}", identity.options, identity.program)), markup(identity.maker),
+          night.record.missing().empty() ? "" : "; not finished", total.runs, total.bugs.size(),
+          std::ranges::count(trends_, number, &record::Trend::first_night));
+    }
+    return html + "\n</table>\n";
+  }
+
+  const record::Nights& nights_;
+  const record::History& history_;
+  const std::string& path_;
+  const std::vector<record::Trend>& trends_ = history_.trends;
+  const record::Record& record_ = nights_.all[history_.nights.back()].record;
+  record::Summary last_ = record::summarize(record_);
+  bool has_nights_ = history_.nights.size() > 1;
+};
 
 }  // namespace
 
-std::string to_html(const Nights& nights, const PageLinks& links) {
-  const Trends trends = nights.trends();
-  const bool has_nights = nights.all.size() > 1;
-  const auto failures =
-      static_cast<std::uint64_t>(std::ranges::count_if(trends, [&](const Tried::Trend& each) {
-        return each.is != Tried::Trend::Is::not_seen &&
-               nights.signatures.at(each.signature).standing == "fails";
-      }));
-  const std::string title =
-      markup(fmt::format("{}: {} in {}{}", nights.all.back().program,
-                         failures == 0 ? "no failure" : shown_count(failures, "failure"),
-                         shown_count(nights.all.back().runs, "run"), has_nights ? " last night" : ""));
-  std::string html =
-      fmt::format("{0}<title>{1}</title>\n<main>\n<h1>{1}</h1>\n<p class=\"quiet\">{2}{3}{4}</p>\n",
-                  kHeadOfSearch, title, shown_count(trends.size(), "signature"),
-                  has_nights ? fmt::format(" in {} of {}", shown_count(nights.runs(), "run"),
-                                           shown_count(nights.all.size(), "night"))
-                             : "",
-                  nights.all.back().is_finished ? "" : ". The search is not finished");
-  if (!trends.empty()) html += "<h2>Signatures</h2>\n" + signatures_of(nights, trends, links);
-  html += fmt::format("<h2>Would another hour help?</h2>\n<p id=\"outlook\">{}</p>\n{}\n",
-                      outlook_of(nights, trends), trends.empty() ? "" : discoveries_of(nights, trends));
-  return html + tested_of(nights) + (has_nights ? last_nights_of(nights, trends) : "") + "</main>\n</html>\n";
+std::string to_html(const record::Nights& nights, const std::vector<record::History>& histories,
+                    const std::string& path) {
+  std::string html = fmt::format("{}<title>{}</title>\n<main>\n", kHeadOfSearch,
+                                 PageOfHistory(nights, histories.at(0), path).title());
+  for (const record::History& history : histories) html += PageOfHistory(nights, history, path).html();
+  return html + "</main>\n</html>\n";
 }
 
 }  // namespace hearsay::report

@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "base/shown.hpp"
 #include "base/unicode.hpp"
+#include "results/record/files.hpp"
 #include "results/report/markdown.hpp"
 #include "results/report/result_object.hpp"
 #include "results/report/table.hpp"
@@ -17,14 +17,14 @@
 namespace hearsay::report {
 namespace {
 
-using RowEnd = Tried::Row::End;
+using LineEnd = record::Line::End;
 
-const char* word_of(RowEnd end) {
-  constexpr std::array kWords = {"passed", "failed", "untested", "warning"};
+const char* word_of_end(LineEnd end) {
+  constexpr std::array kWords = {"passed", "failed", "untested", "warning", "untested"};
   return kWords.at(static_cast<std::size_t>(end));
 }
 
-std::string about_failure(const Tried::Failure& failure) {
+std::string about_failure(const record::Example& failure) {
   std::string text;
   for (const auto* lines : {&failure.thresholds, &failure.story, &failure.log})
     if (!lines->empty()) text += fmt::format("{}\n\n", fmt::join(*lines, "\n"));
@@ -38,31 +38,32 @@ nlohmann::ordered_json text_or_null(const std::string& text) {
   return text.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(text);
 }
 
-nlohmann::ordered_json trend_object(const Tried::Trend& trend) {
-  return {
-      {"signature", trend.signature}, {"status", trend.word()},           {"count", trend.count},
-      {"nights", trend.nights},       {"first_night", trend.first_night}, {"last_night", trend.last_night},
-      {"runs", trend.runs},           {"runs_since", trend.runs_since},   {"text", trend.text}};
+nlohmann::ordered_json trend_object(const record::Trend& trend) {
+  return {{"signature", trend.example.signature},
+          {"status", trend.word()},
+          {"count", trend.count},
+          {"nights", trend.nights},
+          {"first_night", trend.first_night},
+          {"last_night", trend.last_night},
+          {"runs", trend.runs},
+          {"runs_since", trend.runs_since},
+          {"text", trend.text}};
 }
 
-nlohmann::ordered_json coverage_object(const Tried& tried) {
-  const Tried::Coverage& coverage = tried.coverage.value();
-  nlohmann::ordered_json gaps = nlohmann::ordered_json::array();
-  for (const Tried::Coverage::Gap& gap : coverage.gaps)
-    gaps.push_back({{"what", gap.what}, {"needs", gap.needs}});
-  return {{"faults", tried.tested.kinds_of_fault()},
-          {"checks", coverage.checks},
-          {"not_tested", gaps},
-          {"undecided", coverage.undecided}};
+nlohmann::ordered_json coverage_object(const record::Summary& summary) {
+  if (summary.has_stopped) return {};
+  return {{"faults", array_of(record::counts_of(summary.counts, record::Item::Of::fault),
+                              [](const auto& each) { return each.first; })},
+          {"checks", summary.checks},
+          {"not_tested", array_of(summary.gaps,
+                                  [](const record::Gap& gap) {
+                                    return nlohmann::ordered_json{{"what", gap.what}, {"needs", gap.needs}};
+                                  })},
+          {"undecided", summary.undecided}};
 }
 
-/// Leaves in `own` only what `other` has, too.
-template <typename Item>
-void intersect(std::vector<Item>& own, const std::vector<Item>& other) {
-  std::erase_if(own, [&](const Item& each) { return std::ranges::count(other, each) == 0; });
-}
-
-nlohmann::ordered_json failure_object(const Tried::Failure& failure) {
+nlohmann::ordered_json failure_object(const record::Bug& bug) {
+  const record::Example& failure = bug.example;
   return {{"kind", failure.kind},
           {"thresholds", failure.thresholds},
           {"story", failure.story},
@@ -70,131 +71,107 @@ nlohmann::ordered_json failure_object(const Tried::Failure& failure) {
           {"folder", failure.folder},
           {"repeat", failure.repeat},
           {"signature", failure.signature},
-          {"row", failure.row},
+          {"row", failure.test},
           {"text", failure.text},
-          {"count", failure.count},
+          {"count", bug.runs},
           {"known", text_or_null(failure.why_known)},
           {"scenario", failure.scenario}};
 }
 
+nlohmann::ordered_json line_object(const record::Line& line, const record::Summary& summary) {
+  const record::Bug* const warning = line.end == LineEnd::warning ? summary.warning(line.signature) : nullptr;
+  return {{"name", line.test},
+          {"result", word_of_end(line.end)},
+          {"text", line.text},
+          {"signature", text_or_null(line.signature)},
+          {"brief", line.brief},
+          {"scenario", text_or_null(warning == nullptr ? "" : warning->example.scenario)},
+          {"repeat", text_or_null(warning == nullptr ? "" : warning->example.repeat)}};
+}
+
 }  // namespace
 
-const Tried::Failure* Tried::first_new() const {
-  const auto found = std::ranges::find_if(failures, &Failure::is_new);
-  return found == failures.end() ? nullptr : &*found;
-}
-
-Tried::Failure* Tried::failure_with(std::string_view signature) {
-  const auto found = std::ranges::find(failures, signature, &Failure::signature);
-  return found == failures.end() ? nullptr : &*found;
-}
-
-std::string_view Tried::Trend::word() const {
-  return is == Is::fresh ? "new" : is == Is::seen_again ? "seen again" : "not seen";
-}
-
-std::vector<std::string> Tried::Tested::kinds_of_fault() const {
-  std::vector<std::string> kinds;
-  kinds.reserve(faults.size());
-  for (const auto& [kind, count] : faults) kinds.push_back(kind);
-  return kinds;
-}
-
-void Tried::Tested::add(const Tested& other) {
-  for (const auto counts : {&Tested::faults, &Tested::actions, &Tested::checks})
-    for (const auto& [name, count] : other.*counts) (this->*counts)[name] += count;
-}
-
-void Tried::add(const Tried& other) {
-  for (const auto& [signature, run] : other.first_runs) first_runs.try_emplace(signature, runs + run);
-  tested.add(other.tested);
-  runs += other.runs;
-  for (const Failure& failure : other.failures)
-    if (Failure* const same = failure_with(failure.signature))
-      same->count += failure.count;
-    else
-      failures.push_back(failure);
-  for (const auto& [signature, count] : other.warnings) warnings[signature] += count;
-  if (!coverage) coverage = other.coverage;
-  if (!coverage || !other.coverage) return;
-
-  for (const std::string& check : other.coverage->checks)
-    if (std::ranges::count(coverage->checks, check) == 0) coverage->checks.push_back(check);
-  intersect(coverage->gaps, other.coverage->gaps);
-  intersect(coverage->undecided, other.coverage->undecided);
-}
-
 std::string to_json(const Tried& tried) {
-  nlohmann::ordered_json rows = nlohmann::ordered_json::array();
-  for (const Tried::Row& row : tried.rows)
-    rows.push_back({{"name", row.name},
-                    {"result", word_of(row.end)},
-                    {"text", row.text},
-                    {"signature", text_or_null(row.signature)},
-                    {"brief", row.brief},
-                    {"scenario", text_or_null(row.scenario)},
-                    {"repeat", text_or_null(row.repeat)}});
-  const Tried::Failure* const first = tried.first_new();
+  using Of = record::Item::Of;
+  const record::Summary& summary = tried.summary;
+  nlohmann::ordered_json failures = nlohmann::ordered_json::array();
+  std::map<std::string, std::uint64_t> warnings;
+  std::map<std::string, std::uint64_t> first_runs;
+  for (const record::Bug& bug : summary.bugs) {
+    if (bug.warns()) warnings[bug.example.signature] = bug.runs;
+    if (!bug.warns()) failures.push_back(failure_object(bug));
+    if (tried.record) first_runs.emplace(bug.example.signature, bug.first_run);
+  }
+  std::optional<record::Record> timeless = tried.record;  // The same search always gives the same JSON.
+  if (timeless)
+    for (auto& [shard, part] : timeless->parts) part.spent = 0;
+  const record::Bug* const first = summary.first_new();
   return json_text(
       {{"schema", "hearsay/try/1"},
-       {"command", tried.command},
-       {"program", tried.program},
-       {"seed", tried.seed},
-       {"verdict", verdict::to_string(tried.verdict)},
-       {"runs", tried.runs},
-       {"rows", rows},
+       {"command", tried.command()},
+       {"program", summary.identity.program},
+       {"seed", summary.identity.seed},
+       {"verdict", verdict::to_string(summary.verdict)},
+       {"runs", summary.runs},
+       {"rows",
+        array_of(summary.lines, [&](const record::Line& line) { return line_object(line, summary); })},
        {"maelstrom", tried.figures ? maelstrom_object(*tried.figures) : nlohmann::ordered_json()},
        {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
-       {"failures", array_of(tried.failures, failure_object)},
-       {"warnings", tried.warnings},
-       {"coverage", tried.coverage ? coverage_object(tried) : nlohmann::ordered_json()},
+       {"failures", failures},
+       {"warnings", warnings},
+       {"coverage", tried.record ? coverage_object(summary) : nlohmann::ordered_json()},
        {"tested",
-        {{"faults", tried.tested.faults},
-         {"actions", tried.tested.actions},
-         {"checks", tried.tested.checks}}},
-       {"first_runs", tried.first_runs},
-       {"options", tried.options},
-       {"build", tried.build},
-       {"nights", array_of(tried.trends, trend_object)}});
+        {{"faults", record::counts_of(summary.counts, Of::fault)},
+         {"actions", record::counts_of(summary.counts, Of::action)},
+         {"checks", record::counts_of(summary.counts, Of::check)}}},
+       {"first_runs", first_runs},
+       {"options", summary.identity.options},
+       {"build", summary.identity.maker},
+       {"nights", array_of(tried.trends, trend_object)},
+       {"record",
+        timeless ? nlohmann::ordered_json(record::object_of(*timeless)) : nlohmann::ordered_json()}});
 }
 
 std::string to_markdown(const Tried& tried) {
-  std::string text = fmt::format("### {}: {}\n\n", markdown_text(printable(tried.program)),
-                                 verdict::to_string(tried.verdict));
+  const record::Summary& summary = tried.summary;
+  std::string text = fmt::format("### {}: {}\n\n", markdown_text(printable(summary.identity.program)),
+                                 verdict::to_string(summary.verdict));
   Table rows({{"test", Align::left}, {"result", Align::left}, {"what was seen", Align::left}});
-  for (const Tried::Row& row : tried.rows)
-    rows.add({printable(row.name), word_of(row.end), printable(row.text)});
+  for (const record::Line& line : summary.lines)
+    rows.add({printable(line.test), word_of_end(line.end), printable(line.text)});
   text += rows.markdown();
   Table trends({{"signature", Align::left}, {"in all nights", Align::left}, {"", Align::left}});
-  for (const Tried::Trend& trend : tried.trends)
-    trends.add({printable(trend.signature), std::string(trend.word()), trend.text});
+  for (const record::Trend& trend : tried.trends)
+    trends.add({printable(trend.example.signature), std::string(trend.word()), trend.text});
   if (!tried.trends.empty()) text += '\n' + trends.markdown();
-  for (const Tried::Failure& failure : tried.failures)
-    if (failure.is_new()) text += markdown_block(about_failure(failure));
+  for (const record::Bug& bug : summary.bugs)
+    if (bug.is_new()) text += markdown_block(about_failure(bug.example));
   return text;
 }
 
 TestSuite test_suite(const Tried& tried) {
-  TestSuite suite = {.name = tried.command + " " + tried.program,
+  const record::Summary& summary = tried.summary;
+  TestSuite suite = {.name = fmt::format("{} {}", tried.command(), summary.identity.program),
                      .file = "",
-                     .properties = {{"seed", std::to_string(tried.seed)}}};
-  std::map<std::string, std::string> details;  // for the first row with each signature
-  for (const Tried::Failure& failure : tried.failures) details[failure.signature] = about_failure(failure);
+                     .properties = {{"seed", std::to_string(summary.identity.seed)}}};
+  std::map<std::string, std::string> details;  // The first line with a signature gets them.
+  for (const record::Bug& bug : summary.bugs)
+    if (bug.is_new()) details[bug.example.signature] = about_failure(bug.example);
   std::map<std::string, int> names;
-  for (const Tried::Row& row : tried.rows) {
+  for (const record::Line& line : summary.lines) {
     TestCase each = {
-        .name = row.name.empty() ? "warning" : row.name, .message = row.text, .details = row.text + '\n'};
-    if (row.end == RowEnd::warning) each.end = TestCase::End::warned;
-    if (row.end == RowEnd::untested) {
-      const bool decides = tried.verdict == verdict::Verdict::inconclusive;
+        .name = line.test.empty() ? "warning" : line.test, .message = line.text, .details = line.text + '\n'};
+    if (line.end == LineEnd::warning) each.end = TestCase::End::warned;
+    if (line.end == LineEnd::untested || line.end == LineEnd::not_run) {
+      const bool decides = summary.verdict == verdict::Verdict::inconclusive;
       each.end = decides ? TestCase::End::error : TestCase::End::skipped;
       each.type = "inconclusive";
     }
-    if (row.end == RowEnd::failed) {
+    if (line.end == LineEnd::failed) {
       each.end = TestCase::End::fail;
       each.type = "fail";
-      each.details += std::exchange(details[row.signature], "");
-      if (++names[row.name] > 1) each.name += ": " + row.signature;
+      each.details += std::exchange(details[line.signature], "");
+      if (++names[line.test] > 1) each.name += ": " + line.signature;
     }
     suite.cases.push_back(std::move(each));
   }

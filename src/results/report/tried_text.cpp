@@ -14,19 +14,22 @@ namespace hearsay::report {
 namespace {
 
 using verdict::Verdict;
-using RowEnd = Tried::Row::End;
+using LineEnd = record::Line::End;
 
-std::string text_of_coverage(const Tried& tried, std::size_t width) {
-  const Tried::Coverage& coverage = tried.coverage.value();
-  const std::string faults = tried.tested.faults.empty()
-                                 ? "none hit"
-                                 : fmt::format("{}", fmt::join(tried.tested.kinds_of_fault(), ", "));
+std::string text_of_coverage(const record::Summary& summary, std::size_t width) {
+  const auto all_of = [](const std::vector<std::string>& names, std::string_view between) {
+    return names.empty() ? "none" : fmt::format("{}", fmt::join(names, between));
+  };
+  std::vector<std::string> faults;
+  for (const auto& [kind, runs] : record::counts_of(summary.counts, record::Item::Of::fault))
+    faults.push_back(kind);
   std::string text =
-      wrapped(fmt::format("Faults: {}. Checks: {}.", faults, fmt::join(coverage.checks, "; ")), 0, width) +
+      wrapped(fmt::format("Faults: {}. Checks: {}.", all_of(faults, ", "), all_of(summary.checks, "; ")), 0,
+              width) +
       '\n';
-  if (!coverage.gaps.empty()) text += "Not tested:\n";
+  if (!summary.gaps.empty()) text += "Not tested:\n";
   std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
-  for (const Tried::Coverage::Gap& gap : coverage.gaps) {
+  for (const record::Gap& gap : summary.gaps) {
     const auto same = std::ranges::find(by_need, gap.needs, &decltype(by_need)::value_type::first);
     (same == by_need.end() ? by_need.emplace_back(gap.needs, std::vector<std::string>()) : *same)
         .second.push_back(gap.what);
@@ -34,70 +37,103 @@ std::string text_of_coverage(const Tried& tried, std::size_t width) {
   for (const auto& [needs, all] : by_need)
     text +=
         "  " + wrapped(printable(fmt::format("{}: needs {}", fmt::join(all, "; "), needs)), 4, width) + '\n';
-
   return text;
 }
 
 /// A signature is never cut or wrapped, since users copy it.
-std::string table_of_signatures(const Tried& tried, const TextStyle& style) {
+std::string table_of_signatures(std::vector<record::Bug> bugs, const TextStyle& style) {
+  std::ranges::stable_sort(bugs, {}, &record::Bug::warns);
   std::string text = "         runs  signature\n";
-  const auto add = [&](Verdict colour, std::string_view what, std::uint64_t runs,
-                       const std::string& signature, const std::string& where) {
-    text += fmt::format("  {}  {:>4}  {}\n", coloured(colour, what, style), runs, printable(signature));
+  for (const record::Bug& bug : bugs) {
+    const std::string where =
+        bug.example.folder.empty() ? bug.example.repeat : "look in " + bug.example.folder;
+    text += fmt::format(
+        "  {}  {:>4}  {}\n",
+        coloured(bug.is_new() ? Verdict::fail : Verdict::inconclusive, word_of(bug.standing), style),
+        bug.runs, printable(bug.example.signature));
     if (!where.empty()) text += line_of_command(std::string(15, ' '), printable(where), style);
-  };
-  for (const Tried::Failure& each : tried.failures)
-    add(each.is_new() ? Verdict::fail : Verdict::inconclusive, each.is_new() ? "fails" : "known", each.count,
-        each.signature, each.folder.empty() ? each.repeat : "look in " + each.folder);
-  for (const auto& [signature, count] : tried.warnings) {
-    const auto row = std::ranges::find(tried.rows, signature, &Tried::Row::signature);
-    add(Verdict::inconclusive, "warns", count, signature, row == tried.rows.end() ? "" : row->repeat);
   }
   return text;
 }
 
 /// "Rows: 19 passed, 3 warned, 1 failed, 2 not tested."
-std::string counts_of_rows(const Tried& tried) {
-  const auto count = [&](RowEnd end) { return std::ranges::count(tried.rows, end, &Tried::Row::end); };
-  return fmt::format("Rows: {} passed, {} warned, {} failed, {} not tested.\n", count(RowEnd::passed),
-                     count(RowEnd::warning), count(RowEnd::failed), count(RowEnd::untested));
+std::string counts_of_lines(const record::Summary& summary) {
+  const auto count = [&](LineEnd end) { return std::ranges::count(summary.lines, end, &record::Line::end); };
+  return fmt::format("Rows: {} passed, {} warned, {} failed, {} not tested.\n", count(LineEnd::passed),
+                     count(LineEnd::warning), count(LineEnd::failed),
+                     count(LineEnd::untested) + count(LineEnd::not_run));
 }
 
-std::string sentence_of_verdict(const Tried& tried) {
-  const auto count =
-      static_cast<std::uint64_t>(std::ranges::count_if(tried.failures, &Tried::Failure::is_new));
-  const std::string_view noun = count == tried.failures.size() ? "failure" : "new failure";
+std::string sentence_of_verdict(const record::Summary& summary) {
+  const auto count = static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_new));
+  const bool has_known =
+      std::ranges::count(summary.bugs, record::Item::Of::known_failure, &record::Bug::standing) > 0;
+  const std::string_view noun = has_known ? "new failure" : "failure";
   const std::string found = count == 0 ? fmt::format("No {} was", noun)
                                        : shown_count(count, noun) + (count == 1 ? " was" : " were");
-  std::vector<std::string> open = tried.coverage ? tried.coverage->undecided : std::vector<std::string>();
-  if (!tried.unfinished.empty()) open.push_back(tried.unfinished);
-  return fmt::format("{} found in {}{}{}.", found, shown_count(tried.runs, "run"),
+  std::vector<std::string> open = summary.has_stopped ? std::vector<std::string>() : summary.undecided;
+  if (!summary.unfinished.empty()) open.push_back(summary.unfinished);
+  return fmt::format("{} found in {}{}{}.", found, shown_count(summary.runs, "run"),
                      open.empty() ? "" : ", but not all was tested: ", fmt::join(open, ", "));
+}
+
+std::string text_of_line(const record::Line& line, const TextStyle& style) {
+  constexpr std::size_t kIndent = 22;
+  const std::string name = fmt::format("{:<17}", line.test);
+  if (line.end == LineEnd::passed)
+    return fmt::format("  {}  {}\n", coloured(Verdict::pass, "✓", style),
+                       trimmed(name + wrapped(line.brief, kIndent, style.width)));
+  const std::string head = line.end == LineEnd::untested ? "–  " + name
+                           : line.end == LineEnd::failed
+                               ? coloured(Verdict::fail, "✗  " + name, style)
+                               : coloured(Verdict::inconclusive, "!  " + name, style);
+  return fmt::format("  {}{}\n", head, wrapped(line.text, kIndent, style.width));
 }
 
 }  // namespace
 
-std::string text_of_row(const Tried::Row& row, const TextStyle& style) {
-  constexpr std::size_t kIndent = 22;
-  const std::string name = fmt::format("{:<17}", row.name);
-  if (row.end == RowEnd::passed)
-    return fmt::format("  {}  {}\n", coloured(Verdict::pass, "✓", style),
-                       trimmed(name + wrapped(row.brief, kIndent, style.width)));
-  const std::string head = row.end == RowEnd::untested ? "–  " + name
-                           : row.end == RowEnd::failed ? coloured(Verdict::fail, "✗  " + name, style)
-                                                       : coloured(Verdict::inconclusive, "!  " + name, style);
-  return fmt::format("  {}{}\n", head, wrapped(row.text, kIndent, style.width));
+std::string_view word_of(record::Item::Of standing) {
+  return standing == record::Item::Of::failure   ? "fails"
+         : standing == record::Item::Of::warning ? "warns"
+                                                 : "known";
 }
 
-std::string summary_of(const Tried& tried, const TextStyle& style, const std::string& repeat) {
-  std::string text = tried.coverage ? '\n' + text_of_coverage(tried, style.width) : "";
-  if (!tried.failures.empty() || !tried.warnings.empty()) text += '\n' + table_of_signatures(tried, style);
+std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style) {
+  std::string text;
+  std::vector<std::string> not_run;
+  for (const record::Line& line : lines)
+    if (line.end == LineEnd::not_run)
+      not_run.push_back(line.test);
+    else
+      text += text_of_line(line, style);
+  if (not_run.empty()) return text;
+  return text +
+         text_of_line({LineEnd::untested, "not tested", fmt::format("{}", fmt::join(not_run, ", "))}, style);
+}
+
+std::string summary_of(const record::Summary& summary, const TextStyle& style, const std::string& repeat) {
+  std::string text = summary.has_stopped ? "" : '\n' + text_of_coverage(summary, style.width);
+  if (!summary.bugs.empty()) text += '\n' + table_of_signatures(summary.bugs, style);
   if (!repeat.empty()) text += '\n' + line_of_command("to repeat this search: ", repeat, style);
-  const Verdict verdict =
-      tried.verdict == Verdict::pass && !tried.unfinished.empty() ? Verdict::inconclusive : tried.verdict;
-  return fmt::format("{}\n{}{}\nVerdict: {}\n", text, counts_of_rows(tried),
-                     wrapped(sentence_of_verdict(tried), 0, style.width),
-                     coloured(verdict, verdict::to_string(verdict), style));
+  return fmt::format("{}\n{}{}\nVerdict: {}\n", text, counts_of_lines(summary),
+                     wrapped(sentence_of_verdict(summary), 0, style.width),
+                     coloured(summary.verdict, verdict::to_string(summary.verdict), style));
+}
+
+std::string to_text(const std::vector<record::History>& histories, std::size_t width) {
+  constexpr std::size_t kIndent = 21;
+  std::string text;
+  for (const record::History& history : histories) {
+    if (histories.size() > 1)
+      text += fmt::format("\n{}, in {}:{}\n", printable(history.name),
+                          shown_count(history.nights.size(), "night"),
+                          history.trends.empty() ? " no signature" : "");
+    for (const record::Trend& trend : history.trends)
+      text +=
+          fmt::format("  {:<10}  {:<5}  {}\n{:{}}{}\n", trend.word(), word_of(trend.standing),
+                      printable(trend.example.signature), "", kIndent, wrapped(trend.text, kIndent, width));
+  }
+  return text;
 }
 
 }  // namespace hearsay::report

@@ -1,0 +1,60 @@
+#pragma once
+
+// Collects the facts of the run that is being judged, and adds them to the record as a whole. So a part that
+// is saved at any moment has no half of a run, and a shard that goes on counts no run twice.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "questions/try/try.hpp"
+#include "results/record/record.hpp"
+
+namespace hearsay::questions {
+
+class Recorder {
+ public:
+  /// All arguments must outlive it.
+  Recorder(record::Record& record, std::uint32_t shard, runner::Runner& runner, TryListener& listener);
+
+  const record::Part& part() const { return part_; }
+  bool has(const record::Item& bug) const { return bugs_.contains(bug); }
+  bool has_new_failure() const { return !bugs_.empty() && bugs_.begin()->of == record::Item::Of::failure; }
+
+  /// Returns null if there is none.
+  record::Example* example_of(const record::Item& bug);
+
+  /// Notes the tests that should run, in their order.
+  void plan(const std::vector<std::string>& tests);
+  void want(const record::Item& item, const record::Wanted& wanted);
+  void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
+
+  /// Returns the facts of the present run.
+  record::Facts& facts() { return facts_; }
+
+  /// Notes that the present run shows a signature.
+  void see(const record::Item& bug, const std::string& text, bool is_headline);
+
+  /// Gives a signature its example. If it had one, the place to look stays the same.
+  void explain(const record::Item& bug, const Row& row, record::Example example);
+
+  // After an interruption, these two drop the run, unless it has shown a new failure.
+  void end_test(const std::string& name, record::Test test);
+  void end_generated_run(std::uint64_t rounds, std::uint64_t work);
+
+  void finish(bool has_stopped);
+
+ private:
+  bool drops_the_run();
+  void tell(bool has_news);
+
+  record::Record& record_;
+  std::uint32_t shard_;
+  record::Part& part_;
+  runner::Runner& runner_;
+  TryListener& listener_;
+  std::set<record::Item> bugs_;  // The record has these.
+  record::Facts facts_;
+};
+
+}  // namespace hearsay::questions

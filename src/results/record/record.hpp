@@ -1,0 +1,194 @@
+#pragma once
+
+// The record of a search: what its runs have shown, as facts. It holds no conclusion; summary.hpp draws them.
+//
+// A search has fixed tests and generated runs. Every shard repeats the fixed tests, so the record keeps them
+// by name, and each counts once. Every shard has generated runs of its own, so the record keeps those by
+// shard. A search on one machine is the only shard of one.
+//
+// Facts combine in two ways. `add` sums the facts of different runs. `join` takes two accounts of the same
+// runs, such as an earlier and a later save of a shard, and keeps the greater of each count. So records join
+// in any order, and a second join changes nothing. Sentences only travel along: no fact is read from them.
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.hpp"
+
+namespace hearsay::record {
+
+/// The generated runs have this name among the tests.
+inline constexpr std::string_view kGenerated = "search";
+
+/// Something that runs can show or test.
+struct Item {
+  enum class Of : std::uint8_t {
+    failure,        ///< The name is a signature.
+    known_failure,  ///< The name is a signature that an entry of [[known]] accepts.
+    warning,        ///< The name is a signature.
+    fault,
+    action,
+    check,
+    role,
+    knob,
+    feature,    ///< It is any other thing that a search may leave untested.
+    entry,      ///< It is an entry of [[known]].
+    assertion,  ///< It is an assertion that should hold in some run.
+    survived,   ///< It is a kind of fault that hit in a run without a new failure.
+  };
+
+  Of of = Of::failure;
+  std::string name = {};
+
+  friend auto operator<=>(const Item&, const Item&) = default;
+};
+
+/// How often and when some runs showed a signature.
+struct Sighting {
+  std::uint64_t runs = 1;
+  std::uint64_t at = 0;      ///< The shard had made this many runs when it first came.
+  std::uint64_t place = 0;   ///< It orders the signatures of that run. The gravest has 0.
+  bool is_headline = false;  ///< It is the result of a fixed test, which shows it even if it has come before.
+  std::string text = {};
+};
+
+/// How far the generated runs went that passed.
+struct Reach {
+  std::uint64_t least_nodes = 0;
+  std::uint64_t most_nodes = 0;
+  std::uint64_t most_writes = 0;
+  std::uint64_t steps = 0;
+  std::uint64_t steps_that_hit = 0;
+  std::uint64_t runs_with_losses = 0;
+  Duration longest_fault = 0;
+  Duration agreed_after = 0;  ///< The slowest cluster still failed after this time.
+  Duration agreed_within = 0;
+  std::map<std::string, Duration> longest_waits = {};  ///< The key says what the nodes waited for.
+};
+
+/// The facts of one run, or of many.
+struct Facts {
+  std::uint64_t runs = 0;
+  std::uint64_t passed = 0;    ///< These judged a living cluster to the end, and had no new failure.
+  std::uint64_t clean = 0;     ///< These passed, and had no known failure either.
+  std::uint64_t unjudged = 0;  ///< These generated runs should have judged a cluster, and did not.
+  std::map<Item, Sighting> bugs = {};
+  std::map<Item, std::uint64_t> counts = {};  ///< It says how many runs really tested or met each item.
+  std::optional<Reach> reach = {};
+};
+
+/// A fixed test.
+struct Test {
+  /// If two shards differ, the later value counts.
+  enum class End : std::uint8_t {
+    not_run,
+    untested,   ///< It does not apply, or had nothing to break. That leaves the verdict alone.
+    undecided,  ///< It should have come to a verdict, and did not.
+    passed,
+    flawed,  ///< Its bugs are its result.
+  };
+
+  End end = End::not_run;
+  std::string text = {};
+  std::string brief = {};          ///< It says in one short line what held.
+  std::set<Item> stands_for = {};  ///< If other runs have met all of these, it may stay undecided.
+  std::uint64_t at = 0;            ///< The shard had made this many runs when the test ended.
+  std::uint64_t place = 0;         ///< It is the place of the test in the plan.
+  Facts facts = {};
+};
+
+/// Something that the search should test or meet.
+struct Wanted {
+  std::string what = {};
+  std::string needs = {};  ///< It says what would test it. It is empty if nobody need test it.
+  std::uint64_t place = 0;
+
+  /// A part of release 0.6 or earlier only says that it lacked this. Its count is that of the parts that say
+  /// so.
+  bool is_claim = false;
+};
+
+/// The run that explains a signature.
+struct Example {
+  std::string signature = {};
+  std::string kind = {};  ///< It is the kind of the flaw, or empty.
+  std::string test = {};  ///< It is the name of the test that showed it.
+  std::string text = {};
+  std::string why_known = {};
+  std::vector<std::string> thresholds = {};
+  std::vector<std::string> story = {};
+  std::vector<std::string> log = {};  ///< It is the end of the log of a node that crashed.
+  std::string folder = {};            ///< It is empty if no folder was written.
+  std::string repeat = {};            ///< It is a command.
+  std::string scenario = {};          ///< It is TOML.
+  std::uint64_t shard = 1;
+};
+
+/// What one shard has done besides the fixed tests.
+struct Part {
+  bool is_finished = false;
+  bool has_stopped = false;  ///< It ended at its first failure.
+  std::uint64_t rounds = 0;  ///< It has drawn this many runs. The next start goes on after them.
+  std::uint64_t work = 0;    ///< Those runs have used this much of its budget.
+  Duration spent = 0;        ///< It is the time by the wall clock, or 0 if that is not known.
+  Facts generated = {};
+
+  /// These count the runs of the shard with its fixed tests, and those with each signature. They tell a copy
+  /// of a finished part from a second search with the same identity.
+  std::uint64_t all_runs = 0;
+  std::map<std::string, std::uint64_t> found = {};
+};
+
+/// Parts belong to one search if they have the same identity.
+struct Identity {
+  std::string program = {};
+  std::string options = {};  ///< These are the options of `try`, as text.
+  std::uint64_t seed = 1;
+  std::string maker = {};  ///< It names the builds of Hearsay and of the program.
+  std::uint32_t shards = 1;
+
+  /// Returns how `other` differs, or an empty text if it is the same search.
+  std::string difference(const Identity& other) const;
+};
+
+struct Record {
+  Identity identity = {};
+
+  /// It is a checksum of all that decides what a run can show, except the seed and the build of the program.
+  /// It is empty if that is not known.
+  std::string conditions = {};
+
+  std::map<std::string, Test> tests = {};  ///< It also has those that never ran.
+  std::map<std::uint32_t, Part> parts = {};
+  std::map<Item, Wanted> wanted = {};
+  std::map<Item, Example> examples = {};
+
+  bool has_finished(std::uint32_t shard) const;
+
+  /// Returns the shards that have not finished.
+  std::vector<std::uint32_t> missing() const;
+
+  /// Returns the sum of the generated runs of all shards.
+  Facts generated() const;
+
+  /// Returns the sum of all runs.
+  Facts total() const;
+
+  /// Sets `all_runs` and `found` of the only part.
+  void count_own_runs();
+};
+
+void add(Facts& own, const Facts& other);
+void join(Test& own, const Test& other);
+void join(Wanted& own, const Wanted& other);
+
+/// Both must have the same identity.
+void join(Record& own, const Record& other);
+
+}  // namespace hearsay::record
