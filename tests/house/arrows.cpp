@@ -1,5 +1,6 @@
 #include "tests/house/arrows.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <regex>
@@ -86,7 +87,10 @@ class Inspection {
 
   void hold_to_arrows(const Source& source, const Include& include, const std::string& own) {
     const std::string room = room_of(source.path);
-    if (!reachable_from(room).contains(room_of(own))) report(source, include, room + " may not include");
+    if (!reachable_from(room).contains(room_of(own)))
+      report(source, include, room + " may not include");
+    else if (floor_of(own) > floor_of(source.path))
+      report(source, include, "an arrow runs upward to");
   }
 
   void hold_to_owners(const Source& source, const Include& include) {
@@ -149,7 +153,8 @@ const Arrows& designed_arrows() {
       {"verdict", {"base", "scenario", "measure", "checks"}},
       {"baseline", {"base", "scenario", "measure", "verdict"}},
       {"store", {"base", "measure"}},
-      {"report", {"base", "scenario", "measure", "checks", "verdict"}},
+      {"record", {"base", "verdict"}},
+      {"report", {"base", "scenario", "measure", "checks", "verdict", "record"}},
       {"page", {"base", "scenario", "measure", "faults", "engine", "report"}},
       {"runner", {"sim", "live", "programs", "verdict", "report"}},
       {"search", {"base", "scenario", "measure", "faults"}},
@@ -168,6 +173,15 @@ std::string room_of(const std::string& path) {
       R"(tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
   std::smatch match;
   return std::regex_match(path, match, folders) ? match[1].str() : "";
+}
+
+std::size_t floor_of(const std::string& path) {
+  static const std::vector<std::string> floors = {
+      "src/base/",    "src/scenario/", "src/measure/", "faults/",     "src/engine/",    "src/programs/",
+      "src/results/", "src/models/",   "src/runner/",  "src/search/", "src/questions/", "src/cli/"};
+  return static_cast<std::size_t>(
+      std::ranges::find_if(floors, [&](const std::string& each) { return path.starts_with(each); }) -
+      floors.begin());
 }
 
 std::vector<std::string> violations(const std::vector<Source>& sources) {

@@ -25,10 +25,13 @@ const Arrows& designed_arrows();
 /// tools/bench/, "study" for tools/study/.
 std::string room_of(const std::string& path);
 
-/// Every include that breaks the arrows, uses a library that another room owns, or brings Boost into a header
-/// or a second file: "src/engine/protocol/push.cpp:3: protocol may not include run/engine.hpp". `sources`
-/// must hold all files that could be included: any other include counts as one of a library. Also every file
-/// of `questions` that could print, or start a run without its runner.
+/// The place of the folder of a file, from the bottom. No file may include one of a higher folder.
+std::size_t floor_of(const std::string& path);
+
+/// Every include that breaks the arrows, runs upward, uses a library that another room owns, or brings Boost
+/// into a header or a second file: "src/engine/protocol/push.cpp:3: protocol may not include run/engine.hpp".
+/// `sources` must hold all files that could be included: any other include counts as one of a library. Also
+/// every file of `questions` that could print, or start a run without its runner.
 std::vector<std::string> violations(const std::vector<Source>& sources);
 
 /// The arrows in the room(...) lines of a CMakeLists.txt.

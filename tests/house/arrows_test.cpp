@@ -115,6 +115,17 @@ TEST(Arrows, AQuestionThatPrintsOrStartsRunsIsReported) {
   EXPECT_THAT(violations_with({"src/questions/good.cpp", "#include <fmt/format.h>"}), IsEmpty());
 }
 
+TEST(Arrows, NoneBetweenFoldersRunsUpward) {
+  std::map<std::string, std::size_t> floors;
+  for (const Source& source : tree()) {
+    const std::size_t floor = floor_of(source.path);
+    EXPECT_EQ(floors.try_emplace(room_of(source.path), floor).first->second, floor) << source.path;
+  }
+  for (const auto& [room, uses] : designed_arrows())
+    for (const std::string& used : uses)
+      EXPECT_LE(floors.at(used), floors.at(room)) << room << " uses " << used;
+}
+
 TEST(Arrows, AnUnknownRoomIsReported) {
   EXPECT_THAT(violations_with({"src/attic/box.cpp", ""}),
               ElementsAre("src/attic/box.cpp: no room of the design"));
