@@ -237,7 +237,7 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   };
   const Searched promised = tried(loses);
   ASSERT_FALSE(promised.failures.empty());
-  EXPECT_FALSE(promised.failures.at(0).beyond);
+  EXPECT_THAT(promised.example().thresholds, Not(Contains(HasSubstr("Maelstrom"))));
   plan_.subject = best_effort();
   const Searched trial = tried(loses);
   EXPECT_TRUE(trial.failures.empty());

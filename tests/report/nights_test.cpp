@@ -54,6 +54,13 @@ TEST(Nights, CountOnlyRunsThatCouldHaveShownABug) {
   for (const Night& night : {edited, crashed})
     EXPECT_THAT(trend_of({first, night}).text, HasSubstr("0 of them could"));
 
+  Night late = first;
+  late.record.parts[1].generated.bugs.begin()->second.drawn_before = 60;
+  EXPECT_THAT(trend_of({late, searched(2, 50, 0)}).text, HasSubstr("0 of them could"));
+  Night asserted = first;
+  asserted.record.examples[{Item::Of::failure, "bug"}].check = "assertions";
+  EXPECT_THAT(trend_of({asserted, searched(2, 5'000, 0)}).text, HasSubstr("0 of them could"));
+
   std::vector<Night> repeated = {first};
   for (int build = 0; build < 30; ++build) repeated.push_back(searched(2, 100, 0, std::to_string(build)));
   EXPECT_THAT(trend_of(repeated).text, HasSubstr("100 of them could"));

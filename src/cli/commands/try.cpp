@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -91,8 +92,9 @@ std::string conditions_of(const questions::Subject& subject, const TryOptions& o
   scenario::Table keys = subject.file.written ? *subject.file.written : scenario::Table();
   keys.erase("known");
   std::string command;
-  for (std::size_t i = 1; i < options.command.size(); ++i)
-    command += ' ' + std::filesystem::path(options.command[i]).filename().string();
+  std::istringstream words(tried_command(options.command));
+  for (std::string word; words >> word;)  // The folder of a program may change from night to night.
+    command += ' ' + (word.find('=') == std::string::npos ? word.substr(word.rfind('/') + 1) : word);
   return short_checksum(fmt::format("{}\n{} {} {} {} {}", scenario::to_toml(keys), command, subject.workload,
                                     subject.nodes.value_or(0), subject.crash, subject.from));
 }

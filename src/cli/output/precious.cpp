@@ -40,11 +40,11 @@ bool names_schema_of_baseline(std::string json) {
 bool names_schema_of_nights(const std::string& path, std::uintmax_t size) {
   if (size > kMostBytesOfSearch || !looks_like_search(path)) return false;
   const std::string json = bytes_at(path, 0, size);
-  const std::string_view schema = "\"hearsay/nights/";
-  for (std::size_t at = json.find(schema); at != std::string::npos; at = json.find(schema, at + 1))
-    if (const std::size_t end = json.find_first_not_of("0123456789", at + schema.size());
-        end != std::string::npos && json[end] == '"' && json[at - 1] != '\\')
-      return true;
+  for (const std::string_view schema : {R"("hearsay/nights/)", R"("hearsay\/nights\/)"})
+    for (std::size_t at = json.find(schema); at != std::string::npos; at = json.find(schema, at + 1))
+      if (const std::size_t end = json.find_first_not_of("0123456789", at + schema.size());
+          end != std::string::npos && json[end] == '"' && json[at - 1] != '\\')
+        return true;
   return false;
 }
 

@@ -65,7 +65,9 @@ std::string text_of_json(const std::string& path, std::string_view what) {
   std::error_code error;
   const std::uintmax_t size = std::filesystem::file_size(path, error);
   if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
-  if (!looks_like_search(path)) throw InputError(fmt::format("{}: is not {}", path, what));
+  if (!looks_like_search(path))
+    throw InputError(fmt::format(
+        "{}: is not {}, or is damaged: it does not begin with {{, as JSON in UTF-8 does", path, what));
   if (size > kMostBytesOfSearch)
     throw InputError(fmt::format("{}: {} has at most {} MiB", path, what, kMostBytesOfSearch >> 20));
   std::ostringstream text;  // Another process may have replaced the file since its size was read.

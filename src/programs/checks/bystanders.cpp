@@ -27,10 +27,10 @@ class Bystanders final : public Check {
       std::erase_if(troubled_, [&](NodeId node) { return node != link->one && node != link->other; });
       cut_ = link->is_cut ? cut_ + 1 : cut_ - 1;
     }
+    const bool is_half_cut = cut_ > 0 && cut_ + 1 < history_.nodes() && !troubled_.empty();
+    was_half_cut_ |= is_half_cut && std::holds_alternative<history::Step>(record);
     const auto* belief = std::get_if<history::Belief>(&record);
-    if (belief == nullptr || belief->is_alive || cut_ == 0 || cut_ + 1 >= history_.nodes() ||
-        !history_.is_up(belief->about))
-      return;
+    if (belief == nullptr || belief->is_alive || !is_half_cut || !history_.is_up(belief->about)) return;
     const auto cause = std::ranges::find_if(
         troubled_, [&](NodeId node) { return node != belief->node && node != belief->about; });
     if (cause == troubled_.end()) return;
@@ -38,6 +38,8 @@ class Bystanders final : public Check {
   }
 
   void finish(measure::Programs& found) const override {
+    if (!first_ && !was_half_cut_)
+      found.cannot_judge(kBystanders, "no node reached only a part of the cluster");
     if (!first_) return;
     const auto& [death, cause] = *first_;
     found.add(
@@ -56,6 +58,7 @@ class Bystanders final : public Check {
   const history::History& history_;
   std::set<NodeId> troubled_;  // the nodes that are an end of every link that was ever cut
   NodeId cut_ = 0;             // links
+  bool was_half_cut_ = false;
   std::uint64_t deaths_ = 0;
   std::optional<std::pair<history::Belief, NodeId>> first_;
 };

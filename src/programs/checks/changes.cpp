@@ -34,6 +34,10 @@ class Changes final : public Check {
          .at = asked});
   }
 
+  void finish(measure::Programs& found) const override {
+    if (asked_.empty()) found.cannot_judge(kOverdue, "no node was asked to leave");
+  }
+
  private:
   Context context_;
   std::map<NodeId, Tick> asked_;

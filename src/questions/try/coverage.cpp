@@ -149,6 +149,7 @@ void want_faults_of(const search::Menu& menu, Recorder& recorder) {
 void note_coverage(const Row& row, const TestResult& result, const Subject& subject, Recorder& recorder) {
   record::Facts& facts = recorder.facts();
   facts.runs = 1;
+  facts.fallen = result.found().has_fallen ? 1 : 0;
   note_checks(result, subject, recorder);
   for (const auto& [message, has_held] : result.found().sometimes) {
     recorder.want({Of::assertion, message}, {.place = kPlaceOfChecks});
@@ -171,6 +172,13 @@ void note_coverage(const Row& row, const TestResult& result, const Subject& subj
   }
   if (row.name == kSearch && row.is_extra && row.test.steps_end() > 15 * kMinute && !result.fails())
     facts.counts[{Of::feature, kMarathon}] = 1;
+}
+
+std::string check_of(const verdict::Failure& bug) {
+  for (const checks::Kind& kind : checks::kinds())
+    if (std::ranges::count(kind.figures, bug.finding.figure, &checks::Figure::name) > 0)
+      return std::string(kind.subject);
+  return "";
 }
 
 void note_survival(const TestResult& result, record::Facts& facts) {

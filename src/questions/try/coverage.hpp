@@ -22,6 +22,9 @@ void want_faults_of(const search::Menu& menu, Recorder& recorder);
 /// them.
 void note_coverage(const Row& row, const TestResult& result, const Subject& subject, Recorder& recorder);
 
+/// Returns the name under which the runs of the check of a failure are counted. It may be empty.
+std::string check_of(const verdict::Failure& bug);
+
 /// Notes the faults of a run that passed.
 void note_survival(const TestResult& result, record::Facts& facts);
 

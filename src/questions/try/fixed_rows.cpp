@@ -70,7 +70,10 @@ bool needs_aim(const Row& row, const TestResult& result) {
 std::optional<std::vector<Row>> FixedRows::begin() {
   const runner::Stopwatch stopwatch;
   constexpr std::uint64_t kWorkOfNode = 100'000;
-  std::vector<Row> rows = fixed_rows(subject_, tester_.plan.seed);
+  Subject seen = subject_;  // The first run may add rows for the names that nodes use.
+  seen.most_named.reset();
+  seen.seeds.clear();
+  std::vector<Row> rows = fixed_rows(seen, tester_.plan.seed);
   const std::uint64_t budget = kWorkOfNode * rows.front().test.nodes;
   rows.front().test.budget = budget;
   plan(rows);
@@ -81,7 +84,6 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   const Duration calm_time = stopwatch.passed();
   const std::uint64_t calm_size = rows.front().size();
 
-  Subject seen = subject_;
   seen.most_named = tester_.traffic.most_named;
   seen.seeds = tester_.traffic.seeds;
   rows = fixed_rows(seen, tester_.plan.seed);

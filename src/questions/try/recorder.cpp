@@ -49,6 +49,8 @@ void Recorder::end_test(const std::string& name, record::Test test) {
 
 void Recorder::end_generated_run(std::uint64_t rounds, std::uint64_t work) {
   if (drops_the_run()) return;
+  for (auto& [bug, sighting] : facts_.bugs)
+    sighting.drawn_before = Shard{shard_, record_.identity.shards}.piece(rounds - 1);
   record::add(part_.generated, facts_);
   part_.rounds = rounds;
   part_.work = work;

@@ -158,7 +158,7 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
   }
   example.scenario = toml_of(row, subject);
   const record::Example* const recorded = recorder.example_of(failure.bug);
-  failure.is_examined = recorded != nullptr && !recorded->story.empty();
+  failure.is_examined = recorded != nullptr && !recorded->story.empty() && !recorded->thresholds.empty();
   if (!failure.is_examined) recorder.explain(failure.bug, row, std::move(example));
   if (is_first)
     trial.failures.push_back(std::move(failure));
@@ -184,6 +184,7 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
     record::Example example = {.kind = bug.finding.flaw.kind,
                                .text = lead_of(row) + what_failed(bug, waited.result),
                                .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry)};
+    example.check = check_of(bug);
     const bool is_first = !has_seen(bug);
     if (is_first) {
       if (!subject.from.empty() && trial.failures.empty())

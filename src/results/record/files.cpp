@@ -28,8 +28,9 @@ struct Declared<Test::End> {
 template <>
 struct Declared<Sighting> {
   static constexpr std::tuple kFields = {
-      Field{"runs", &Sighting::runs}, Field{"at", &Sighting::at}, Field{"place", &Sighting::place},
-      Field{"headline", &Sighting::is_headline}, Field{"text", &Sighting::text}};
+      Field{"runs", &Sighting::runs},   Field{"at", &Sighting::at},
+      Field{"place", &Sighting::place}, Field{"headline", &Sighting::is_headline},
+      Field{"text", &Sighting::text},   Field{"drawn_before", &Sighting::drawn_before}};
 };
 
 template <>
@@ -47,7 +48,7 @@ struct Declared<Facts> {
   static constexpr std::tuple kFields = {Field{"runs", &Facts::runs},   Field{"passed", &Facts::passed},
                                          Field{"clean", &Facts::clean}, Field{"unjudged", &Facts::unjudged},
                                          Field{"bugs", &Facts::bugs},   Field{"counts", &Facts::counts},
-                                         Field{"reach", &Facts::reach}};
+                                         Field{"reach", &Facts::reach}, Field{"fallen", &Facts::fallen}};
 };
 
 template <>
@@ -72,7 +73,8 @@ struct Declared<Example> {
       Field{"known", &Example::why_known},     Field{"thresholds", &Example::thresholds},
       Field{"story", &Example::story},         Field{"log", &Example::log},
       Field{"folder", &Example::folder},       Field{"repeat", &Example::repeat},
-      Field{"scenario", &Example::scenario},   Field{"shard", &Example::shard}};
+      Field{"scenario", &Example::scenario},   Field{"shard", &Example::shard},
+      Field{"check", &Example::check}};
 };
 
 template <>

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <cmath>
 #include <filesystem>
+#include <limits>
 #include <set>
 #include <span>
 #include <sstream>
@@ -38,6 +39,18 @@ bool is_same_night(const Night& one, const Night& other) {
          });
 }
 
+/// A night of release 0.6 has only the sum of its shards. Returns whether these old parts have made it.
+bool is_in_old_night(const Record& search, const Record& night) {
+  Record sum = {search.identity};
+  sum.identity.shards = 1;
+  if (search.identity.shards == 1 || !search.conditions.empty() ||
+      !night.identity.difference(sum.identity).empty() || !night.has_finished(1))
+    return false;
+  sum.parts[1] = {.is_finished = search.missing().empty(), .generated = search.total()};
+  sum.count_own_runs();
+  return may_be_one_part(night.parts.at(1), sum.parts[1]);
+}
+
 /// A night, with the sums that all signatures need.
 struct Counted {
   std::size_t index;
@@ -52,12 +65,15 @@ struct Counted {
   }
 };
 
-std::uint64_t runs_with(const std::string& signature, const Facts& facts) {
-  std::uint64_t runs = 0;
+/// Sums the sightings of a signature as a failure, a known failure and a warning.
+Sighting sightings_of(const std::string& signature, const Facts& facts) {
+  Sighting all = {.runs = 0, .drawn_before = std::numeric_limits<std::uint64_t>::max()};
   for (const Item::Of standing : {Item::Of::failure, Item::Of::known_failure, Item::Of::warning})
-    if (const auto found = facts.bugs.find({standing, signature}); found != facts.bugs.end())
-      runs += found->second.runs;
-  return runs;
+    if (const auto found = facts.bugs.find({standing, signature}); found != facts.bugs.end()) {
+      all.runs += found->second.runs;
+      all.drawn_before = std::min(all.drawn_before, found->second.drawn_before);
+    }
+  return all;
 }
 
 /// What the later nights say about a signature that they have not shown.
@@ -66,31 +82,40 @@ struct Absence {
   double chance = 1;       ///< If nothing has changed, none of them shows it with at most this probability.
 };
 
-/// Only runs of a test that has shown the signature count, under the conditions under which it last came. A
-/// seed always draws the same runs, so each seed counts once, and not at all if it missed the signature
-/// before. If nothing had changed, each run would be as likely as any other to show it. So chance alone puts
-/// all sightings among the earlier runs with the probability (earlier runs / all runs) ^ sightings.
-void weigh(const std::string& signature, const std::string& test, std::span<const Counted> nights,
-           std::size_t last, Absence& absence) {
+/// Only runs of a test that has shown the signature count, under the conditions under which it last came, and
+/// only if its check judged them. Later runs of a search draw longer faults, so those before its earliest
+/// sighting do not count. A seed always draws the same runs, so each seed counts once, and not at all if it
+/// missed the signature before. If nothing had changed, each run would be as likely as any other to show it.
+/// So chance alone puts all sightings among the earlier runs with the probability (earlier runs / all runs) ^
+/// sightings.
+void weigh(const Example& bug, const std::string& test, std::span<const Counted> nights, std::size_t last,
+           Absence& absence) {
   struct OfSeed {
     std::uint64_t sightings = 0, before = 0, since = 0;
   };
   std::map<std::uint64_t, OfSeed> seeds;
   bool has_come = false;
+  std::uint64_t too_early = std::numeric_limits<std::uint64_t>::max();
   OfSeed all;
   for (std::size_t i = 0; i < nights.size(); ++i) {
     const Facts* const facts = nights[i].facts_of(test);
     if (facts == nullptr || nights[i].record->conditions != nights[last].record->conditions) continue;
     OfSeed& own = seeds[nights[i].record->identity.seed];
-    has_come |= runs_with(signature, nights[i].total) > 0;
-    own.sightings = std::max(own.sightings, runs_with(signature, *facts));
-    if (i > last) own.since = std::max(own.since, facts->clean);
+    has_come |= sightings_of(bug.signature, nights[i].total).runs > 0;
+    const Sighting seen = sightings_of(bug.signature, *facts);
+    own.sightings = std::max(own.sightings, seen.runs);
+    too_early = std::min(too_early, seen.drawn_before);
+    const Item check = {Item::Of::check, bug.check};
+    const std::uint64_t judged = bug.check.empty()               ? facts->runs
+                                 : facts->counts.contains(check) ? facts->counts.at(check)
+                                                                 : 0;
+    if (i > last) own.since = std::max(own.since, std::min({facts->clean, facts->runs, judged}));
     if (i <= last && has_come) own.before = std::max(own.before, facts->runs);
   }
   for (const auto& [seed, own] : seeds) {
     all.sightings += own.sightings;
     all.before += own.before;
-    all.since += own.since - (own.sightings > 0 ? 0 : std::min(own.since, own.before));
+    all.since += own.since - std::min(own.since, std::max(too_early, own.sightings > 0 ? 0 : own.before));
   }
   if (all.sightings == 0 || all.since == 0) return;
   absence.runs += all.since;
@@ -104,9 +129,9 @@ std::string text_of_absence(const Trend& trend, std::span<const Counted> nights,
   const Record& now = *nights.back().record;
   Absence absence;
   if (!then.conditions.empty()) {
-    weigh(trend.example.signature, std::string(kGenerated), nights, last, absence);
+    weigh(trend.example, std::string(kGenerated), nights, last, absence);
     for (const auto& [name, test] : then.tests)
-      if (name != kGenerated) weigh(trend.example.signature, name, nights, last, absence);
+      if (name != kGenerated) weigh(trend.example, name, nights, last, absence);
   }
   std::string text = fmt::format(
       "{} made since night {}{}. Until then it came in {} of {}",
@@ -192,6 +217,7 @@ std::uint64_t runs_without_news(std::span<const Counted> nights, const std::vect
 
 std::size_t Nights::add(Night night) {
   for (std::size_t i = all.size(); i-- > 0;) {
+    if (is_in_old_night(night.record, all[i].record)) return i;
     if (!is_same_night(all[i], night)) continue;
     join(night.record, all[i].record);
     all[i] = {std::move(night.record), all[i].record.missing().empty() ? all[i].date : night.date,
@@ -231,9 +257,9 @@ std::string history_of(const std::string& program) {
     std::erase(word, '\'');
     const std::filesystem::path path = word;
     const std::string ending = path.extension().string();
+    const bool is_setting = word.starts_with('-') || word.find('=') < word.find('/');
     const bool has_ending = ending.size() > 1 && std::isalpha(static_cast<unsigned char>(ending[1])) != 0;
-    if (word.find('=') == std::string::npos && (files.empty() || has_ending))
-      files.push_back(path.filename().string());
+    if (!is_setting && (files.empty() || has_ending)) files.push_back(path.filename().string());
   }
   return fmt::format("{}", fmt::join(files, " "));
 }

@@ -40,12 +40,13 @@ void combine(Reach& own, const Reach& other, Combine counts) {
 }
 
 void combine(Facts& own, const Facts& other, Combine counts) {
-  for (const auto count : {&Facts::runs, &Facts::passed, &Facts::clean, &Facts::unjudged})
+  for (const auto count : {&Facts::runs, &Facts::passed, &Facts::clean, &Facts::unjudged, &Facts::fallen})
     own.*count = counts(own.*count, other.*count);
   unite(own.counts, other.counts, [&](std::uint64_t& one, std::uint64_t two) { one = counts(one, two); });
   unite(own.bugs, other.bugs, [&](Sighting& one, const Sighting& two) {
     const Sighting& first = std::tie(two.at, two.place) < std::tie(one.at, one.place) ? two : one;
-    one = {counts(one.runs, two.runs), first.at, first.place, one.is_headline || two.is_headline, first.text};
+    one = {counts(one.runs, two.runs),         first.at,   first.place,
+           one.is_headline || two.is_headline, first.text, std::min(one.drawn_before, two.drawn_before)};
   });
   if (own.reach && other.reach) combine(*own.reach, *other.reach, counts);
   if (!own.reach) own.reach = other.reach;

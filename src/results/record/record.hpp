@@ -56,6 +56,8 @@ struct Sighting {
   std::uint64_t place = 0;   ///< It orders the signatures of that run. The gravest has 0.
   bool is_headline = false;  ///< It is the result of a fixed test, which shows it even if it has come before.
   std::string text = {};
+  std::uint64_t drawn_before =
+      0;  ///< All shards together had drawn this many runs before the first one with it.
 };
 
 /// How far the generated runs went that passed.
@@ -81,6 +83,7 @@ struct Facts {
   std::map<Item, Sighting> bugs = {};
   std::map<Item, std::uint64_t> counts = {};  ///< It says how many runs really tested or met each item.
   std::optional<Reach> reach = {};
+  std::uint64_t fallen = 0;  ///< In these runs, crashes left no cluster to judge.
 };
 
 /// A fixed test.
@@ -128,6 +131,7 @@ struct Example {
   std::string repeat = {};            ///< It is a command.
   std::string scenario = {};          ///< It is TOML.
   std::uint64_t shard = 1;
+  std::string check = {};  ///< It names the check that found the failure. It may be empty.
 };
 
 /// What one shard has done besides the fixed tests.

@@ -112,14 +112,17 @@ class Conclusions {
                 runs + (reach ? " with up to " + shown_count(reach->most_nodes, "node") : " passed") +
                     (unjudged == 0 ? "" : fmt::format("; {} more had no verdict", unjudged))});
     } else if (unjudged > 0) {
-      add_line({Line::End::untested, test, "no run came to a verdict; give it more time with --for"});
+      add_line({Line::End::untested, test,
+                generated_.fallen > 0 ? "no run came to a verdict: crashes left no cluster to judge"
+                                      : "no run came to a verdict; give it more time with --for"});
     }
   }
 
-  /// Lists the tests that never ran, and those that have no verdict. If known failures have left no cluster
-  /// to judge in any run, no test has one.
+  /// Lists the tests that never ran, and those that have no verdict. If known crashes have left no cluster to
+  /// judge after any fault, the tests with such crashes have none.
   void list_open_tests() {
-    const bool has_judged_nothing = total_.passed == 0 && summary_.first_new() == nullptr;
+    const bool has_judged_nothing = summary_.first_new() == nullptr &&
+                                    (total_.passed == 0 || counts_of(total_.counts, Of::fault).empty());
     const char* const why = count_parts(&Part::has_stopped) > 0 ? "not run: a failure ended the search"
                             : is_finished()                     ? "not run: the search ended before it"
                                                                 : "not run: the search is not finished";
@@ -130,7 +133,8 @@ class Conclusions {
       const bool is_covered =
           !test.stands_for.empty() &&
           std::ranges::all_of(test.stands_for, [this](auto& each) { return count_of(each) > 0; });
-      if ((test.end == Test::End::undecided && !is_covered) || (has_judged_nothing && test.facts.runs > 0))
+      if ((test.end == Test::End::undecided && !is_covered) ||
+          (has_judged_nothing && (name == kGenerated ? generated_ : test.facts).fallen > 0))
         summary_.undecided.push_back(name);
       if (test.end == Test::End::not_run &&
           (name != kGenerated || generated_.runs + generated_.unjudged == 0))
@@ -142,7 +146,8 @@ class Conclusions {
   void list_wanted() {
     std::multimap<std::uint64_t, std::pair<Item, Wanted>> by_place;
     for (const auto& each : record_.wanted) by_place.emplace(each.second.place, each);
-    const bool has_all_runs = is_finished() && count_parts(&Part::has_stopped) == 0;
+    const bool has_all_runs = (scope_ == Scope::own_part ? is_finished() : record_.missing().empty()) &&
+                              count_parts(&Part::has_stopped) == 0;
     std::vector<std::string> unmet;
     std::uint64_t assertions = 0;
     for (const auto& [item, wanted] : values_of(std::move(by_place))) {

@@ -61,7 +61,8 @@ std::vector<ListedTable> listed_tables(const Known& known) {
   add_parameters(known.keys_of_checks, "");
   add_table(declared<NodeGroupKeys>());
   for (DeclaredKey key : declared<NodesKeys>().all) {
-    key.about.meaning = "as in [nodes]; false takes it away";
+    key.about.meaning = key.about.fallback.empty() ? "as in [nodes]; a group that has only \"nodes\" needs it"
+                                                   : "as in [nodes]; false takes it away";
     key.about.fallback = "that of [nodes]";
     if (key.about.may_differ) add_to_list(key, "", context, tables.back().keys);
   }
