@@ -221,7 +221,8 @@ TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
   beliefs_.ready(2, 11 * kSecond);
   beliefs_.look(11 * kSecond);
   believes(2, 0, true, 14);
-  EXPECT_EQ(figure(kMerge).greatest, 3 * kSecond);
+  EXPECT_EQ(figure(kMerge).count, 0U) << "node 2 has not shown that it sees node 1";
+  EXPECT_TRUE(found_.unjudged.contains(kMerge));
   EXPECT_EQ(found_.count_of(kMistaken), 0U);
   believes(2, 1, false, 15);
   figure(kMistaken);

@@ -199,14 +199,14 @@ measure::Finding abort_in(const std::vector<std::string>& functions, const std::
   return crash;
 }
 
-TEST(Traces, OfAnAbortInAHelperHaveItsMessageOrItsCaller) {
+TEST(Traces, OfAnAbortInAHelperHaveItsCallerAndItsMessage) {
   const std::string in = "crash: was ended by signal 6 (Aborted) in ";
   EXPECT_EQ(signature_of(abort_in({"must", "merge", "main"}, "check failed: 3 peers")),
             in + "must, called by merge: check failed: # peers");
   EXPECT_EQ(signature_of(abort_in({"oops", "merge", "main"}, "a peer is back")),
             in + "oops, called by merge");
   EXPECT_EQ(signature_of(abort_in({"merge", "tick", "main"}, "error: no ring")),
-            in + "merge: error: no ring");
+            in + "merge, called by tick: error: no ring");
   const std::string old = in + "must";
   EXPECT_EQ(entry_for(abort_in({"must", "merge"}, "check failed"), {.known = {{old, "reported"}}}), old);
 }

@@ -255,6 +255,17 @@ TEST_F(OldFiles, ASearchOfRelease05KeepsItsFailuresAndItsUnfinishedPart) {
   }
 }
 
+TEST_F(OldFiles, PartsAndNightsWithAndWithoutARecordKeepTheirFailure) {
+  const std::string signature = "lost-version: it never arrives, without faults";
+  for (const char* part : {"search-3.json", "search-4.json"}) {
+    const Json merged = json_of({"merge", part, "--nights", "nights-2.json"});
+    EXPECT_EQ(merged["failure"]["signature"], signature) << part;
+    EXPECT_FALSE(merged["failure"]["story"].empty()) << part;
+    EXPECT_EQ(merged["nights"][0]["status"], "seen again") << part;
+  }
+  EXPECT_THAT(here({"merge", "--nights", "nights-2.json"}).out, HasSubstr("2 runs in 2 nights"));
+}
+
 TEST_F(OldFiles, ASweepKeepsWhatAProgramDidWrong) {
   const std::string program = "nodes.command=python3 " HEARSAY_SOURCE_DIR "/examples/flawed.py selfish";
   const Json swept = json_of({"sweep", "program.toml", "--set", program, "--loss", "0,10%"});

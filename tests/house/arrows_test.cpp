@@ -96,9 +96,8 @@ TEST(Arrows, AnArrowBackIsReported) {
 }
 
 TEST(Arrows, EveryWayToWriteAnIncludeIsReported) {
-  for (const char* text :
-       {"#include \"engine/engine.hpp\"", "  #  include <engine/engine.hpp>",
-        "#include\"../../engine/engine.hpp\"", "#include \"src/engine/engine.hpp\" // why"})
+  for (const char* text : {"#include \"engine/engine.hpp\"", "  #  include <engine/engine.hpp>",
+                           "#include\"../engine/engine.hpp\"", "#include \"src/engine/engine.hpp\" // why"})
     EXPECT_THAT(violations_with({"src/measure/bad.hpp", text}), SizeIs(1)) << text;
 }
 

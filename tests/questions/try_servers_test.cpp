@@ -274,9 +274,10 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
       return outcome;
     });
     EXPECT_EQ(!trial.failures.empty(), needed == kNever);
+    if (needed == kNever) continue;
+    EXPECT_THAT(lines_,
+                Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
   }
-  EXPECT_THAT(lines_,
-              Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
   EXPECT_THAT(lines_, Contains("x partition: they stay apart. Try again"));
 }
 
