@@ -154,6 +154,10 @@ auto parsed(const std::string& text, const std::string& refusal, Read read) {
     constexpr std::size_t kMostBytes = 300;
     return InputError(fmt::format("{}, or is damaged: {}", refusal, printable(why.substr(0, kMostBytes))));
   };
+  if (const std::size_t last = text.find_last_not_of(" \t\r\n");
+      last == std::string::npos || text[last] != '}')
+    throw refused(
+        fmt::format("it does not end with }}, so it may have been cut off after {} bytes", text.size()));
   try {
     return read(Json::parse(text));
   } catch (const Json::exception& error) {
