@@ -215,7 +215,7 @@ std::uint64_t Cluster::run(Listener& listener) {
 
 Stacks Cluster::dump_stacks(NodeId node) try {
   Stacks stacks = program(node).dump_stacks(clock_of(node));
-  log(node).remark(now(), "(the server no longer answers, so Hearsay takes its stacks)");
+  log(node).remark(now(), "(the server has fallen silent, so Hearsay takes its stacks)");
   for (const std::string& line : stacks.lines) log(node).remark(now(), line);
   return stacks;
 } catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned

@@ -45,6 +45,7 @@ struct Parts {
 struct Muteness {
   Tick since;          ///< When it last sent something to a peer.
   bool ignores_input;  ///< Connections or datagrams wait for it, or a request got no answer.
+  bool has_timed_out;  ///< A request got no answer.
 };
 
 class Transport : public history::Observer {

@@ -282,9 +282,12 @@ void World::note_silent_nodes() {
 void World::take_stacks(NodeId node) {
   constexpr std::size_t kMostInReport = 3;
   auto suspect = suspects_.extract(node);
-  if (!suspect || !cluster_.runs(node) || !transport_->muteness(node) || scenario_.programs.stop) return;
+  if (!suspect || !cluster_.runs(node) || scenario_.programs.stop) return;
+  const std::optional<Muteness> mute = transport_->muteness(node);
+  if (!mute) return;
   suspect.mapped().stacks = cluster_.dump_stacks(node);
-  if (inspector_.is_on() && silent_.size() < kMostInReport)
+  const bool is_stuck = mute->has_timed_out || !checks::blocked_in(suspect.mapped()).empty();
+  if (inspector_.is_on() && is_stuck && stacks_in_report_++ < kMostInReport)
     inspector_.add_stacks(node, suspect.mapped().stacks.lines);
   silent_.push_back(std::move(suspect.mapped()));
   cluster_.kill(node, false);

@@ -177,6 +177,7 @@ class World final : private Cluster::Listener, private history::Observer {
   std::set<std::string> programs_;        // the paths of those that got ready
   bool has_lost_a_node_ = false;          // by a crash
   Tick fell_at_ = kNever;
+  std::size_t stacks_in_report_ = 0;
   bool has_waited_ = false;                        // The quiet time was over when the run ended.
   std::map<NodeId, checks::SilentNode> suspects_;  // Their stacks are taken when they go down, or in the end.
   std::vector<checks::SilentNode> silent_;         // These have their stacks.

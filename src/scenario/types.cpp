@@ -174,7 +174,7 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
             const std::string_view meant = word_meant(text->text, words);
             return {{}, mismatch(allowed, node) + (meant.empty() ? "" : hint_for(text->text, words))};
           },
-          words};
+          std::move(words)};
 }
 
 ValueType<Text> placed_text(std::string_view example) {

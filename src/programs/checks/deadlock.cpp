@@ -154,7 +154,8 @@ std::string blocked_in(const SilentNode& silent) {
     functions = {own_frame_in(threads.front().frames)};
   functions.erase("");
   while (functions.size() > kMostFunctions) functions.erase(std::prev(functions.end()));
-  return printable(fmt::format("{}", fmt::join(functions, " and ")));
+  static const Pattern anonymous(R"(\(anonymous namespace\)::)");
+  return printable(anonymous.replaced(fmt::format("{}", fmt::join(functions, " and ")), ""));
 }
 
 void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,

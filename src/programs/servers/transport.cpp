@@ -89,7 +89,7 @@ class Packets final : public Transport {
     const bool ignores_input = client_.is_mute(node) || cluster_.stack(node).has_unread_input();
     if (client_.is_mute(node) ||
         (spoke_[node] < lately && (ignores_input || std::ranges::max(spoke_) >= lately)))
-      return Muteness{spoke_[node] - cluster_.began(), ignores_input};
+      return Muteness{spoke_[node] - cluster_.began(), ignores_input, client_.is_mute(node)};
     return {};
   }
 

@@ -14,7 +14,7 @@ using Texts = std::vector<std::string>;
 
 /// Later schemas added keys, so a key may be missing or null.
 template <typename Value = std::string>
-Value optional_in(const Json& object, const char* key, Value otherwise = {}) {
+Value optional_in(const Json& object, const char* key, const Value& otherwise = {}) {
   return object.contains(key) && !object[key].is_null() ? field_in<Value>(object, key) : otherwise;
 }
 
