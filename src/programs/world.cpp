@@ -35,7 +35,6 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
 
 }  // namespace
 
-using history::NodeChange;
 using history::Phase;
 using history::PhaseChange;
 
