@@ -125,6 +125,24 @@ while time(None) < end: pass
 print('done'))")));
 }
 
+// Each round stands for much computing. Python reads one clock without a system call, and the other with one.
+TEST(VirtualTime, NeedsFewRoundsOfALoopThatComputesUntilATimeHasCome) {
+  for (const std::string clock : {"time.CLOCK_MONOTONIC", "time.CLOCK_TAI"})
+    expect_at(100 * kMillisecond, written_by(python("import time\nclock = " + clock + R"(
+rounds, end = 0, time.clock_gettime(clock) + .1
+while time.clock_gettime(clock) < end: rounds += 1
+if rounds < 8000: print('done'))")));
+}
+
+TEST(VirtualTime, HardlyPassesForAThreadThatMakesCallsBetweenItsReadsOfTheClock) {
+  expect_at(0, written_by(python(R"(
+import os, time
+for _ in range(20):
+    for _ in range(500): time.monotonic()
+    os.getrandom(1)
+print('done'))")));
+}
+
 // Runs go in parallel, and all nodes of a program may ask for the same port.
 TEST(VirtualTime, HasAFreePortForEverybody) {
   expect_at(0, written_by(python(R"(

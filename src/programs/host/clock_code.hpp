@@ -21,5 +21,6 @@ struct Replacement {
 /// function whose old code is too short.
 std::vector<Replacement> clock_code(std::uint64_t address, std::int64_t date_of_boot);
 inline constexpr int kClockBits = 54;
+inline constexpr int kReadsToYield = 1 << (64 - kClockBits);
 
 }  // namespace hearsay::host

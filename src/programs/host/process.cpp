@@ -117,9 +117,14 @@ Nanos Process::clock() {
   return clock_;
 }
 
+bool Process::is_in_vdso(std::uint64_t address) const {
+  constexpr std::uint64_t kSizeOfCode = 8'192;
+  return vdso_ != 0 && address - vdso_ < kSizeOfCode;
+}
+
 bool Process::is_behind(Nanos time) {
   // After so many reads of its clock, a program makes a call in which we read the clock.
-  constexpr Nanos kMostUnseen = kToReadClock << (64 - kClockBits);
+  constexpr Nanos kMostUnseen = kToReadClock * kReadsToYield;
   return time > clock_ && (time - clock_ > kMostUnseen || time > clock());
 }
 

@@ -62,6 +62,9 @@ class Process {
   /// What its clock shows. Each read by the program moves it forward.
   Nanos clock();
 
+  /// Whether this address lies in the code that reads the clock.
+  bool is_in_vdso(std::uint64_t address) const;
+
   /// Call this before a thread of it goes on. The clock shows at least `time` then.
   void resume_at(Nanos time);
 

@@ -76,11 +76,13 @@ struct Thread {
   std::uint64_t moved = 0;        ///< bytes that its call on a virtual socket has sent or received so far
   std::uint64_t calls = 0;        ///< that it has made in this instant
   int polls = 0;                  ///< how often it had to wait because it polled, since its last real wait
-  bool has_signal = false;        ///< a signal handler runs when its call ends
-  bool is_late = false;           ///< it stalls until `wait.until`. No handler has seen its call
-  bool is_set_aside = false;      ///< see debugger.cpp
-  bool is_sysmon = false;         ///< it is Go's monitor thread
-  bool asks_for_sender = false;   ///< see calls/identity.cpp
+  std::uint64_t clock_reads = 0;  ///< It has read the clock so often in a row, up to this call.
+  std::uint64_t earlier_clock_reads = 0;  ///< It is that count up to the call before.
+  bool has_signal = false;                ///< a signal handler runs when its call ends
+  bool is_late = false;                   ///< it stalls until `wait.until`. No handler has seen its call
+  bool is_set_aside = false;              ///< see debugger.cpp
+  bool is_sysmon = false;                 ///< it is Go's monitor thread
+  bool asks_for_sender = false;           ///< see calls/identity.cpp
   Printing printing = {};
 };
 

@@ -25,12 +25,12 @@ std::uint64_t Call::pending_signals() const {
   return machine.has_had_signals ? status_of(thread.id).pending : 0;
 }
 
-std::optional<Nanos> Call::polled(Nanos takes) const {
+std::optional<Nanos> Call::polled(Nanos takes, Nanos pause) const {
   constexpr Nanos kMostAhead = 100'000;
   constexpr Nanos kLonger = 10'000;
   machine.now = now() + takes;
-  if (machine.now - machine.began < kMostAhead) return {};
-  return machine.now + ++thread.polls * kLonger;
+  if (pause == 0 && machine.now - machine.began < kMostAhead) return {};
+  return machine.now + std::max(++thread.polls * kLonger, pause);
 }
 
 Answer Call::wait_for(Wait wait, Nanos timeout) const {

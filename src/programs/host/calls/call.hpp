@@ -56,8 +56,8 @@ class Call {
 
   /// A thread that polls or reads the clock in a loop waits for something. Each such call `takes` some time,
   /// which moves the node's clock ahead. Returns nothing while the clock is only a little ahead. Else returns
-  /// until when the thread has to wait: a little longer each time.
-  std::optional<Nanos> polled(Nanos takes) const;
+  /// until when the thread has to wait: a little longer each time. With a `pause`, it waits at least so long.
+  std::optional<Nanos> polled(Nanos takes, Nanos pause = 0) const;
 
   /// Gives the process a descriptor for a file, and returns its number or a negative error. `flags` may have
   /// O_CLOEXEC. With `as`, the descriptor gets this number.

@@ -4,20 +4,36 @@
 #include <sys/times.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 
 #include "programs/host/calls/table.hpp"
+#include "programs/host/clock_code.hpp"
 #include "programs/host/go_runtime.hpp"
 
 namespace hearsay::host {
 namespace {
 
+/// Notes that a call stands for so many reads of the clock. Returns how long the thread then has to wait
+/// because it makes no other calls, or 0.
+///
+/// Such a thread may compute until a time has come, and each of its reads may cost much. So it first waits
+/// four times as long after each batch of reads, until about 0.1 s has passed. But it may also just have much
+/// work. So each further batch takes no longer than it might on a slow machine.
+Nanos pause_after_reads(Call& call, std::uint64_t reads) {
+  constexpr std::array<Nanos, 7> kMicroseconds = {0, 400, 1'600, 6'400, 25'600, 102'400, 4'000};
+  const std::uint64_t all = call.thread.clock_reads = call.thread.earlier_clock_reads + reads;
+  if (all % kReadsToYield >= reads) return 0;
+  return 1'000 * kMicroseconds[std::min(all / kReadsToYield, kMicroseconds.size()) - 1];
+}
+
+std::optional<Answer> wait_on(Call&) { return {}; }
+
 /// Ends a call that reads the clock, by `tell`. A thread that does so in a loop has to wait first.
 Answer read_clock(Call& call, Answer (*tell)(Call&)) {
-  const std::optional<Nanos> until = call.polled(kToReadClock);
-  if (!until) return tell(call);
-  return Answer::wait(
-      {.until = *until, .on_timeout = tell, .on_signal = [](Call&) { return std::optional<Answer>(); }});
+  const std::optional<Nanos> until = call.polled(kToReadClock, pause_after_reads(call, 1));
+  return until ? Answer::wait({.until = *until, .on_timeout = tell, .on_signal = wait_on}) : tell(call);
 }
 
 Answer on_clock_gettime(Call& asked) {
@@ -63,7 +79,13 @@ Answer on_sysinfo(Call& asked) {
   });
 }
 
-Answer on_sched_yield(Call& call) { return call.wait_for({}, 0); }
+/// The code that reads the clock makes this call after each batch of reads.
+Answer on_sched_yield(Call& call) {
+  const bool reads_clock = call.process.is_in_vdso(call.thread.call.data.instruction_pointer);
+  const Nanos pause = reads_clock ? pause_after_reads(call, kReadsToYield) : 0;
+  if (pause == 0) return call.wait_for({}, 0);
+  return Answer::wait({.until = call.polled(kToYield, pause).value(), .on_signal = wait_on});
+}
 
 /// A sleep that a signal ends tells how much of it is left, unless it is absolute.
 std::optional<Answer> interrupt_sleep(Call& call) {
