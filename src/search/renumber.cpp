@@ -70,8 +70,28 @@ void visit_groups(TestCase& test, const Visit& visit) {
   test.set("nodes", "group", std::move(groups));
 }
 
+/// Visits the sets of [cluster.groups], and drops those that have no node left. A random set gets at most
+/// `most` nodes.
+void visit_sets(TestCase& test, NodeId most, const Visit& visit) {
+  const scenario::Node* const written = test.find("cluster", "groups");
+  if (written == nullptr) return;
+  scenario::Table sets;
+  const scenario::Members any;
+  for (scenario::Member set : written->as<scenario::Table>()->members) {
+    if (std::optional<scenario::Selector> selector =
+            scenario::selector(scenario::Selects::group, any).read(set.node).value) {
+      visit_selector(*selector, visit);
+      selector->count = std::min(selector->count, most);
+      if (selector->kind == scenario::Selector::Kind::ids && selector->ranges.empty()) continue;
+      set.node = scenario::node_of(*selector);
+    }
+    sets.put(std::move(set));
+  }
+  sets.members.empty() ? test.erase("cluster", "groups") : test.set("cluster", "groups", std::move(sets));
+}
+
 /// The nodes that matter most come first: the first that each value names, and one that each step leaves
-/// alone.
+/// alone. Steps name the nodes of a set themselves, so the sets come last.
 std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Programs& program) {
   Nodes wanted;
   Nodes others;
@@ -90,6 +110,7 @@ std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Prog
   for (Step& step : test.steps) visit_step(step, test.nodes, program, note), note_other();
   visit_groups(test, note), note_other();
   wanted.insert(wanted.end(), others.begin(), others.end());
+  visit_sets(test, test.nodes, note);
   std::set<NodeId> kept;
   for (const NodeId node : wanted)
     if (kept.size() < count) kept.insert(node);
@@ -112,6 +133,7 @@ void keep_nodes(TestCase& test, NodeId count, const scenario::Programs& program)
   };
   for (Step& step : test.steps) visit_step(step, test.nodes, program, renumber);
   visit_groups(test, renumber);
+  visit_sets(test, count, renumber);
   test.nodes = count;
 }
 

@@ -12,6 +12,7 @@
 #include <set>
 
 #include "runner/load.hpp"
+#include "scenario/toml.hpp"
 #include "search/deaths.hpp"
 
 namespace hearsay::search {
@@ -151,6 +152,20 @@ TEST(Minimize, FindsThresholdsWithTheNodesThatTheUserHasAskedFor) {
       minimize(test, oracle, {.is_expensive = true, .keeps_nodes = true, .only_thresholds = true});
   EXPECT_EQ(found.test.nodes, 6U);
   EXPECT_EQ(found.test.steps.size(), 1U);
+}
+
+TEST(Minimize, RenumbersTheSetsOfTheCluster) {
+  TestCase test = with_pauses(1);
+  test.nodes = 6;
+  test.set(
+      "", "nodes",
+      scenario::parse_toml("command = 'it'\nport = 80\nmembers = { log = 'up (.+)', gone = 'no (.+)' }", ""));
+  test.set("cluster", "groups", scenario::parse_toml("own = [1, 5]\nlast = 5\nsome = { count = 5 }", ""));
+  FailsIf oracle([](const TestCase& each) {
+    runner::load_text(each.toml(), "it", {});  // It throws if a set has a node that is gone.
+    return !each.steps.empty() && each.nodes >= 3;
+  });
+  EXPECT_EQ(minimize(test, oracle, {.is_expensive = true}).test.nodes, 3U);
 }
 
 /// The bug needs the step and three nodes, whichever nodes the step names.
