@@ -44,13 +44,19 @@ void Heartbeat::advance(double share) {
     expected_ = static_cast<Duration>(static_cast<double>(since_start_.passed()) / share_);
 }
 
+void Heartbeat::advance_aside(std::optional<double> share) {
+  const std::lock_guard lock(mutex_);
+  aside_ = share ? std::optional(std::clamp(*share, aside_.value_or(0), 1.0)) : std::nullopt;
+}
+
 /// "[#####---------------]  25%  about 30 s left  trying loss"
 std::string Heartbeat::line_with_bar() const {
   constexpr int kWidth = 20;
   if (line_.empty()) return "";
-  const auto full = static_cast<std::size_t>(share_ * kWidth);
-  const double left = static_cast<double>(expected_ - since_start_.passed()) / kSecond;
-  return fmt::format("  [{:-<{}}] {:3.0f}%  {}{}", std::string(full, '#'), kWidth, std::floor(100 * share_),
+  const double share = aside_.value_or(share_);
+  const auto full = static_cast<std::size_t>(share * kWidth);
+  const double left = aside_ ? 0 : static_cast<double>(expected_ - since_start_.passed()) / kSecond;
+  return fmt::format("  [{:-<{}}] {:3.0f}%  {}{}", std::string(full, '#'), kWidth, std::floor(100 * share),
                      left > 0 ? fmt::format("about {} left  ", runner::in_words(left)) : "", line_);
 }
 
@@ -71,7 +77,8 @@ void Heartbeat::beat() {
     if (line_.empty()) continue;
     progress_line().progress(line_with_bar());
     if (takes_escape_codes(STDERR_FILENO) || since_output_.passed() < kInLog) continue;
-    tell(fmt::format("after {}, at {:.0f}%: {}\n", in_words(since_start_), std::floor(100 * share_), line_));
+    tell(fmt::format("after {}, at {:.0f}%: {}\n", in_words(since_start_),
+                     std::floor(100 * aside_.value_or(share_)), line_));
     since_output_ = {};
   }
 }

@@ -6,6 +6,7 @@
 #include <condition_variable>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 
@@ -26,6 +27,9 @@ class Heartbeat {
   /// This share of all work is done.
   void advance(double share);
 
+  /// The bar shows this share of a piece of work beside the plan. Without a share, it shows all work again.
+  void advance_aside(std::optional<double> share);
+
   /// Lets `print` write, while no line of progress is in its way.
   void between(const std::function<void()>& print);
 
@@ -38,6 +42,7 @@ class Heartbeat {
   bool is_over_ = false;
   std::string line_;
   double share_ = 0;
+  std::optional<double> aside_;
   Duration expected_ = 0;  // for all work, when that share was done
   runner::Stopwatch since_output_;
   runner::Stopwatch since_start_;

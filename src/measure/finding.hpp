@@ -75,6 +75,8 @@ struct Finding {
   Scope scope = {};
   std::uint64_t lacking = 0;          ///< its part of Programs::lacking
   std::set<Fate> blamed = {};         ///< the faults that its text names
+  bool has_untested_blame = false;    ///< Its text and its kind may name faults that it does not need.
+  bool has_new_kind = false;          ///< The test of its blame has changed its kind.
   std::string counts_as = {};         ///< findings that share this count as one; empty: it counts by itself
   std::string request = {};           ///< the name of the invariant that is broken
   std::optional<Ending> ending = {};  ///< of the process that crashed or hung

@@ -16,9 +16,10 @@ namespace hearsay::measure {
 struct Lesson {
   enum class Of : std::uint8_t {
     failure,
-    excuse,    ///< a second run has upheld it for this signature, so it needs no further test
-    ending,    ///< a full ending has had this finding, so no run need wait for it again
-    slowness,  ///< A run has needed more time than `beyond` to become right.
+    excuse,     ///< a second run has upheld it for this signature, so it needs no further test
+    no_excuse,  ///< A second run has shown this signature without that excuse, too.
+    ending,     ///< a full ending has had this finding, so no run need wait for it again
+    slowness,   ///< A run has needed more time than `beyond` to become right.
   };
 
   Of of;

@@ -251,6 +251,7 @@ struct Programs {
   // What a search learns from a run: see Lesson. Stores do not keep it.
   Waits waits = {};
   std::set<std::string> upheld = {};     ///< the excuses that a second run has upheld
+  std::set<std::string> refuted = {};    ///< A second run has shown that these excuses do not hold.
   std::set<std::string> concluded = {};  ///< the findings of a full ending
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.

@@ -171,7 +171,7 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .traps_files = options_.traps_files || options_.may_lose_power,
       .disk = machine.disk.get(),
       .clock_step = machine.clock_step,
-      .hangs_after = programs_.bound_of_hang(),
+      .hangs_after = programs_.bound_of_hang(node),
       .private_paths = machine.private_paths,
       .absent = programs_.absent,
       .stalls = is_client ? std::vector<Stall>() : machine.stalls,

@@ -182,7 +182,8 @@ class OneSeed {
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
     BufferedRun reported = pace_.reads_may_help ? timed_and_quiet() : quiet(scenario_, observer_, kNever);
     if (!reported.why_blind().empty()) check_description(reported);
-    if (!is_virtual_ || reported.outcome().interrupted) return reported.report(observer_);
+    if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run)
+      return reported.report(observer_);
     const bool is_first =
         reported.standing() && is_cheap(reported) && time_modes().is_first_failure(scenario_);
     const std::string logs = reported.has_logs() ? "" : scenario_.programs.logs;
@@ -195,11 +196,13 @@ class OneSeed {
  private:
   bool has_one_run() const { return pace_.is_watched && !pace_.reads_may_help; }
 
-  /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows.
+  /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows. A search
+  /// does not show it.
   bool is_cheap(BufferedRun& failed) const {
     constexpr std::uint64_t kMostWork = 50'000;
     const auto is_hang = [](const measure::Finding& each) { return each.flaw.kind == checks::kHang.kind; };
     return failed.found().work <= kMostWork && !scenario_.clients.budget &&
+           !scenario_.programs.haste.is_in_search &&
            (!scenario_.programs.server || std::ranges::none_of(failed.found().findings, is_hang));
   }
 

@@ -201,7 +201,7 @@ class Phases : private Stepper {
       step_until(now() + between_looks_);
       world_.note_wait_of_round();
       look(wait, began);
-      if (world_.has_fallen() || (!haste_.wanted.empty() && wait.repeats())) return false;
+      if (world_.has_fallen() || wait.repeats_wanted()) return false;
     } while (goes_on() && now() < began + wait.quiet() && !wait.is_right_for(stretch));
     if (!goes_on()) return false;
     wait.report(world_.found().waits);

@@ -42,7 +42,7 @@ Scenario without_faults(const Scenario& scenario) {
   calm.expectations.clear();
   calm.run = {};
   calm.programs.follows.reset();
-  calm.programs.haste = {.has_short_hangs = calm.programs.haste.has_short_hangs};
+  calm.programs.haste = {};
   calm.programs.checks.parameters.erase("check");
   return calm;
 }
@@ -201,6 +201,7 @@ void SecondRuns::add_stacks(std::vector<Finding>& findings) {
   };
   Scenario traced = again(scenario_);
   traced.programs.haste = scenario_.programs.haste;
+  traced.programs.haste.confirms_hang_of.reset();
   for (const Finding& finding : findings) {
     if (!needs_stack(finding)) continue;
     traced.programs.traced.push_back({finding.node, finding.at});

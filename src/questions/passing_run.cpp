@@ -80,7 +80,7 @@ class MilderRuns {
 
   /// Each way may make so many runs. Dear runs get fewer.
   std::uint64_t most_runs() const {
-    constexpr std::uint64_t kWorkOfOneWay = 200'000;
+    constexpr std::uint64_t kWorkOfOneWay = 100'000;
     return std::clamp<std::uint64_t>(kWorkOfOneWay / (outcome_.programs.value().work + 1), 4, 32);
   }
 
@@ -103,7 +103,8 @@ class MilderRuns {
     const Schedule& schedule = outcome_.programs.value().journal->schedule;
     scenario->programs.keeps_journal = true;
     scenario->programs.follows = schedule;
-    scenario->programs.haste.trusts_causes = true;
+    scenario->programs.is_second_run = true;
+    scenario->programs.haste = {.has_short_hangs = failure_.is_hang(), .ends_at_failure = true};
     runner::Watch watch;
     const runner::Runs runs = runner_.run({*scenario}, watch);
     const measure::Outcome* const outcome = runner::outcome_unless_refused(runs);

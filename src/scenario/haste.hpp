@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "base/ids.hpp"
 #include "base/time.hpp"
 
 namespace hearsay::scenario {
@@ -15,6 +16,11 @@ struct Haste {
   bool is_in_search = false;   ///< The run watches how long failures last, and notes what a search can learn.
   bool trusts_causes = false;  ///< no second run tests the faults that a finding names
   bool has_short_hangs = false;  ///< a twentieth of `hangs_after` stands in for it, but at least a second
+  std::optional<NodeId> confirms_hang_of = {};  ///< This node still gets all of `hangs_after`.
+
+  /// Second runs only test what decides a signature or its entry of [[known]]. The smallest run will test the
+  /// rest.
+  bool defers_blame = false;
 
   /// The run has a short ending: it ends as soon as the cluster has settled, as a round does. It misses what
   /// only comes later, and it neither warns of what nodes still lack, nor counts that.

@@ -100,8 +100,10 @@ struct Programs {
   };
   std::vector<Traced> traced = {};
 
-  Duration bound_of_hang() const {
-    return haste.has_short_hangs ? std::min(hangs_after, std::max(hangs_after / 20, kSecond)) : hangs_after;
+  Duration bound_of_hang(NodeId node) const {
+    return haste.has_short_hangs && haste.confirms_hang_of != node
+               ? std::min(hangs_after, std::max(hangs_after / 20, kSecond))
+               : hangs_after;
   }
 };
 

@@ -89,7 +89,9 @@ class Minimizer {
   Minimal run() {
     keep_last_rounds();
     remove_rounds();
+    oracle_.advanced(0.2);
     limits_.is_expensive ? make_cheaper() : make_simpler();
+    oracle_.advanced(0.8);
     Minimal found = {test_, thresholds_.found(), test_.steps};
     for (std::string before; !limits_.only_thresholds && std::exchange(before, test_.toml()) != test_.toml();)
       polish();
@@ -109,10 +111,12 @@ class Minimizer {
     stop_writing();
     remove_kinds();
     remove_steps();
+    oracle_.advanced(0.5);
     close_gaps();
     thresholds_.write_less();
     thresholds_.find_nodes();
     remove_steps();
+    oracle_.advanced(0.65);
     make_milder();
     thresholds_.try_defaults();
     thresholds_.shorten_steps();
@@ -122,6 +126,7 @@ class Minimizer {
   void make_simpler() {
     remove_kinds();
     remove_steps();
+    oracle_.advanced(0.4);
     if (!limits_.has_thresholds) return;
     begin_at_once();
     thresholds_.try_defaults();
@@ -330,7 +335,7 @@ class Minimizer {
 
   Candidates candidates_;
   const TestCase& test_ = candidates_.test();
-  const Oracle& oracle_;
+  Oracle& oracle_;
   Limits limits_;
   Thresholds thresholds_{candidates_, limits_};
   std::uint64_t too_few_versions_ = 0;

@@ -28,6 +28,9 @@ class Oracle {
 
   virtual bool is_spent() const { return false; }
 
+  /// Hears that about this share of the passes is done.
+  virtual void advanced(double /*share*/) {}
+
   /// The version that the latest failure is about; 0: none.
   virtual Version version() const { return 0; }
 };

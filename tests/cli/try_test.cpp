@@ -64,6 +64,15 @@ TEST(TryCommand, KeepsAFailureThatItHasToldAfterAnInterruption) {
   EXPECT_EQ(hearsay({"run", kept + "/scenario.toml", "--repeat", "1"}).exit_code, 1);
 }
 
+TEST(TryCommand, RunsOneTestByItsName) {
+  const Folder folder;
+  const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
+  const Ended tried = hearsay({"try", "--workload", "broadcast", "--only", "slow links", node});
+  EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
+  EXPECT_THAT(tried.out, ::testing::AllOf(HasSubstr("✓  slow links"), HasSubstr("Rows: 1 passed")));
+  EXPECT_THAT(hearsay({"try", "--only", "loss", "--runs", "5", node}).err, HasSubstr("add --only search"));
+}
+
 TEST(TryCommand, WarnsOfItsOptionsAfterTheProgram) {
   const Ended ended = hearsay({"try", "--nodes", "3", "false", "--crash", "-v", "--for", "1m", "--own"});
   EXPECT_THAT(ended.out, ::testing::StartsWith("! Your program gets --crash --for 1m"));

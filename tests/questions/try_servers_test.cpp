@@ -159,19 +159,6 @@ TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {
               Contains(StartsWith("! late join: the nodes take in only peers that they were started with")));
 }
 
-TEST_F(TryServers, AFailureIsToldBeforeTheNextRowRunsAndSparesTheDearOnes) {
-  std::vector<std::string> names;
-  const Searched trial = tried([&](const Scenario& scenario) {
-    if (scenario.name == "loss") {
-      EXPECT_THAT(lines_, Contains(StartsWith("x partition")));
-    }
-    names.push_back(scenario.name);
-    return server_outcome(scenario, longest_of(scenario, "partition") > 0 ? 1 : 0);
-  });
-  EXPECT_EQ(trial.failures.at(0).row.name, "partition");
-  EXPECT_THAT(names, ::testing::AllOf(Contains("loss"), Not(Contains("backlog"))));
-}
-
 TEST_F(TryServers, ARowThatSpendsItsBudgetIsNoPassAndGapsAreNamed) {
   plan_.rounds = 0;
   const Searched trial = tried([](const Scenario& scenario) {

@@ -303,24 +303,40 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
   std::vector<std::string> names;
   for (const Scenario& scenario : started_)
     if (names.empty() || names.back() != scenario.name) names.push_back(scenario.name);
-  EXPECT_THAT(std::vector(names.begin() + 3, names.begin() + 8),
-              ElementsAre("frozen node", "lost name", "search", "quick restart", "search"));
+  EXPECT_THAT(std::vector(names.begin(), names.begin() + 10),
+              ElementsAre("calm", "partition", "dead machine", "rolling restart", "loss", "leave",
+                          "frozen node", "search", "seed restart", "search"));
   EXPECT_THAT(std::vector(names.end() - 6, names.end()),
               ElementsAre("search", "backlog", "new address", "empty folder", "flapping", "search"));
 }
 
-TEST_F(Try, RunsTheOtherRowsAfterAFailureOfTheSearchAndShrinksTheSimplerOne) {
+TEST_F(Try, RunsAllCheapRowsFirstIfTheServerIsSlow) {
   plan_ = {.subject = a_server()};
-  const Searched trial = tried([](const Scenario& scenario) {
+  tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (scenario.name == "search" || scenario.name == "copies")
-      add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash", ""}});
+    outcome.programs->work = 20'000;
     return outcome;
   });
-  EXPECT_EQ(trial.rounds(), 1U);
-  EXPECT_THAT(lines_, Contains(::testing::StartsWith("+ mixed faults")));
-  EXPECT_EQ(trial.failures.at(0).row.name, "copies");
-  EXPECT_EQ(std::ranges::count(started_, "copies", &Scenario::name), trial.failures[0].smallest.value().runs);
+  EXPECT_LT(std::ranges::find(started_, "copies", &Scenario::name),
+            std::ranges::find(started_, kSearch, &Scenario::name));
+}
+
+TEST_F(Try, RunsOnlyTheChosenTests) {
+  plan_ = {.subject = a_server(), .rounds = 0, .only = {"leave", "loss"}};
+  const Searched trial =
+      tried([](const Scenario& scenario) { return outcome_with(scenario, scenario.name == "calm" ? 1 : 0); });
+  EXPECT_THAT(lines_, ElementsAre(::testing::StartsWith("+ loss"), ::testing::StartsWith("+ leave")));
+  EXPECT_EQ(started_.size(), 3U);
+  EXPECT_EQ(trial.summary.verdict, verdict::Verdict::pass);
+  plan_.only = {"los"};
+  EXPECT_THROW(tried([](const Scenario& scenario) { return outcome_with(scenario); }), InputError);
+}
+
+TEST_F(Try, IsInconclusiveIfAChosenTestDoesNotApply) {
+  plan_ = {.subject = a_server(), .rounds = 0, .only = {"loss"}};
+  plan_.subject.file.search.without = {"drop"};
+  EXPECT_EQ(tried([](const Scenario& scenario) { return outcome_with(scenario); }).summary.verdict,
+            verdict::Verdict::inconclusive);
 }
 
 TEST_F(Try, ConfirmsAFailureOfAShortEndingWithAFullOne) {
@@ -335,13 +351,6 @@ TEST_F(Try, ConfirmsAFailureOfAShortEndingWithAFullOne) {
   EXPECT_TRUE(std::ranges::any_of(
       started_, [](const Scenario& each) { return each.programs.haste.ends_once_settled; }));
   EXPECT_THAT(trial.failures, IsEmpty());
-}
-
-TEST_F(Try, ShrinksOnlyAfterTheSearchHasHadAsMuchWork) {
-  plan_.keeps_going = true;
-  tried(with_two_bugs);
-  const auto is_candidate = [](const Scenario& each) { return !each.programs.haste.wanted.empty(); };
-  EXPECT_EQ(search::number_of_run((std::ranges::find_if(started_, is_candidate) - 1)->seed), 32U);
 }
 
 TEST_F(Try, DoesNotSearchInRealTime) {

@@ -109,11 +109,12 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const questions::TryPlan plan = {subject,
                                    options.seed,
                                    options.time,
-                                   options.runs,
+                                   options.searches() ? options.runs : 0,
                                    options.keeps_going,
                                    shards.shard,
                                    options.warning,
-                                   conditions_of(subject, options)};
+                                   conditions_of(subject, options),
+                                   options.only};
   const std::vector commands = {command, subject.command, subject.from};
   const std::string description =
       subject.file.written ? scenario::to_toml(*subject.file.written) + subject.from : "";
@@ -150,8 +151,13 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
                   "Make this many runs of the search; default: as many as a fixed amount of work pays for")
       ->type_name("N")
       ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{999'999}).description(""));
+  command
+      .add_option("--only", options->only,
+                  "Run only the test with this name, such as partition; give it again for more")
+      ->type_name("TEST")
+      ->allow_extra_args(false);
   command.add_flag("--keep-going", options->keeps_going,
-                   "Search on after a failure, and keep a folder for each signature");
+                   "Search on after a failure; shrink each signature, and keep a folder for it");
   command
       .add_option(
           "--warning", options->warning,

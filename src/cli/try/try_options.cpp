@@ -59,7 +59,9 @@ std::string tried_command(const std::vector<std::string>& words) {
 }
 
 std::string options_of(const TryOptions& options) {
-  return options.subject.options() + (options.subject.crash ? " --crash" : "") +
+  std::string only;
+  for (const std::string& test : options.only) only += " --only " + shell_word(test);
+  return options.subject.options() + only + (options.subject.crash ? " --crash" : "") +
          (options.seed == 1 ? "" : fmt::format(" --seed {}", options.seed)) +
          (options.time ? " --for " + format_duration(*options.time) : "") +
          (options.runs ? fmt::format(" --runs {}", *options.runs) : "") +
@@ -70,6 +72,13 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   options.command = command.remaining();
   take_old_release(options);
   tried_command(options.command);
+  if (!options.searches() && (options.time || options.runs > 0U))
+    throw InputError(fmt::format("{} is for the generated runs, which --only leaves out; add --only {}",
+                                 options.time ? "--for" : "--runs", questions::kSearch));
+  if (!options.only.empty() && options.searches() && options.runs == 0U)
+    throw InputError(
+        fmt::format("--runs 0 leaves out the test {}, which --only asks for", quote(questions::kSearch)));
+  for (const std::string& test : options.only) options.subject.crash |= test.starts_with("crash");
   const ShardOptions& shards = options.shards;
   if (!options.store.empty() && !shards.shard && !shards.on_slurm)
     throw InputError("--store needs --shard or --on; for the result of one machine, use --json");

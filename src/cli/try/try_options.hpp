@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -12,6 +13,7 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/try/subject.hpp"
+#include "questions/try/row.hpp"
 #include "runner/local.hpp"
 
 namespace hearsay::cli {
@@ -22,13 +24,17 @@ struct TryOptions {
   std::optional<Duration> time;       // to look for failures
   std::optional<std::uint64_t> runs;  // of the search
   bool keeps_going = false;
-  std::string warning;  // to look into
+  std::vector<std::string> only;  // These tests run, and no others.
+  std::string warning;            // to look into
   std::vector<std::string> command;
   TrialOutputs outputs;
   std::uint32_t jobs = runner::processors();
   ShardOptions shards;
   std::string store;
   bool keeps_failure = true;
+
+  /// Whether the tests that run have the generated ones among them.
+  bool searches() const { return only.empty() || std::ranges::count(only, questions::kSearch) > 0; }
 };
 
 /// The command for the shell. Throws InputError.

@@ -78,7 +78,9 @@ void TryPrinter::save_part() try {
 
 void TryPrinter::found(const record::Item& bug, const questions::Row& row, record::Example& example) {
   if (example.scenario.empty()) return;
-  if (bug.of == record::Item::Of::warning)
+  if (bug.of == record::Item::Of::warning && row.name == questions::kShrinking)
+    example.repeat = command_to_repeat(row);  // A search for a warning shrinks nothing.
+  else if (bug.of == record::Item::Of::warning)
     example.repeat = command_of_search(options_.time ? rounds_until(row) : options_.runs, bug.name);
   else
     example.repeat =
@@ -140,7 +142,7 @@ std::uint64_t TryPrinter::rounds_until(const questions::Row& row) const {
 /// A command that writes the scenario of a fixed row, and runs it. The search draws from what it has seen of
 /// the program, so only `try` itself repeats one of its runs.
 std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
-  if (row.name == questions::kSearch) return command_of_search(rounds_until(row));
+  if (!row.is_fixed()) return command_of_search(rounds_until(row));
   const questions::Row written = questions::row_named(row.name, subject_, row.test.seed);
   std::string with = shell_word(row.name) + options_.subject.options();
   if (subject_.crash && row.name != "crash") with += " --crash";
@@ -191,6 +193,7 @@ runner::Run TryPrinter::playing(const runner::Run& world) {
 
 void TryPrinter::examined(const questions::Counterexample& failure, record::Example& told) {
   progress("");
+  heartbeat_.advance_aside({});
   save_part();
   outputs_.say(text_of_failure(told));
   Recorded played = std::exchange(played_, {});

@@ -33,6 +33,7 @@ class TryPrinter final : public questions::TryListener {
 
  private:
   void advanced(double share) override { heartbeat_.advance(share); }
+  void shrinks(double share) override { heartbeat_.advance_aside(share); }
   void found(const record::Item& bug, const questions::Row& row, record::Example& example) override;
   void recorded(bool has_news) override;
   void progress(const std::string& line) override;

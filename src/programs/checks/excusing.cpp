@@ -147,13 +147,18 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
     if (used.empty() || !is_mistake(finding)) continue;
     const scenario::Haste& haste = scenario.programs.haste;
     const measure::Lesson lesson = {measure::Lesson::Of::excuse, lesson_of(finding, valid)};
+    if (haste.ends_at_failure && lesson_on(finding, memory) &&
+        memory.recall({measure::Lesson::Of::no_excuse, lesson.signature}))
+      continue;
     const bool is_tested =
         failing.contains(finding.figure) &&
         (haste.wanted.empty() ? !memory.recall(lesson) : is_named_by(finding, haste.wanted));
     const std::vector<Finding>* const control = is_tested ? run_without(valid) : nullptr;
     if (control != nullptr &&
-        std::ranges::any_of(*control, [&](const Finding& each) { return are_alike(finding, each); }))
+        std::ranges::any_of(*control, [&](const Finding& each) { return are_alike(finding, each); })) {
+      found.refuted.insert(lesson.signature);
       continue;
+    }
     if (control != nullptr) found.upheld.insert(lesson.signature);
     excuse(finding, used, scenario);
   }

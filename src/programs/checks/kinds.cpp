@@ -1,9 +1,12 @@
 #include "programs/checks/kinds.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
 
 #include "base/text.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/workload/kinds.hpp"
 
 namespace hearsay::checks {
@@ -55,6 +58,18 @@ Tick shows_at(const measure::Finding& finding, Tick end) {
   const Figure* const figure = figure_named(finding.figure);
   return finding.at == kNever || (figure != nullptr && figure->may_mend) ? std::min(end, finding.scope.until)
                                                                          : finding.at;
+}
+
+std::string title_of(const measure::Finding& finding) {
+  const Figure* const figure = figure_named(finding.figure);
+  if (figure == nullptr) return "A warning: " + finding.flaw.kind;
+  if (finding.flaw.kind == kNeverJoins.kind) return fmt::format("Node {} never joins", finding.node);
+  const bool lacks_version = figure->story == Figure::Story::version && finding.version == 0;
+  const std::string title =
+      fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : figure->title),
+                  fmt::arg("node", finding.node), fmt::arg("version", finding.version));
+  const std::string nobody = fmt::format("Node {}", kInitiator);
+  return title.starts_with(nobody) ? "The cluster" + title.substr(nobody.size()) : title;
 }
 
 std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario) {

@@ -35,6 +35,9 @@ inline double share_of(const measure::Tally& tally) {
 /// its own moment is that of its cause.
 Tick shows_at(const measure::Finding& finding, Tick end);
 
+/// Says in a few words what is wrong, and names no cause: "Node 2 lacks version 7".
+std::string title_of(const measure::Finding& finding);
+
 /// Why the scenario cannot have an expectation on this figure. Empty: it can.
 std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario);
 

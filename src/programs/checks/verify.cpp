@@ -27,12 +27,17 @@ const Finding* one_like(const Finding& finding, const std::vector<Finding>* othe
 }
 
 /// Verifies one failure. The findings of the run with fewer faults may name other faults. Those are tested
-/// next, all in one run.
-void verify_cause(const Finding& failure, const std::set<Fate>& all, const RunWithoutFaults& run_without,
-                  std::vector<Finding>& findings) {
+/// next, all in one run, if the run `tests_blame`.
+void verify_cause(const Finding& failure, const std::set<Fate>& all, bool tests_blame,
+                  const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? one_like(failure, run_without(all)) : nullptr;
   if (without != nullptr && without->mark != failure.mark) without = nullptr;
   std::set<Fate> innocent = without == nullptr ? std::set<Fate>() : all;
+  if (!tests_blame && without == nullptr) {
+    for (Finding& finding : findings)
+      finding.has_untested_blame |= are_alike(finding, failure) && !finding.blamed.empty();
+    return;
+  }
   for (std::set<Fate> named = failure.blamed; !std::ranges::includes(innocent, named);) {
     named.insert(innocent.begin(), innocent.end());
     const std::vector<Finding>* const others = run_without(named);
@@ -51,6 +56,7 @@ void verify_cause(const Finding& failure, const std::set<Fate>& all, const RunWi
     if (std::ranges::none_of(finding.blamed, [&](Fate fault) { return innocent.contains(fault); })) continue;
     finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults fails alike",
                                without->text, innocent == all ? "without faults" : "with fewer faults");
+    finding.has_new_kind = finding.flaw.kind != without->flaw.kind;
     finding.flaw = without->flaw;
     finding.blamed = without->blamed;
   }
@@ -63,11 +69,13 @@ void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
   std::set<Fate> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
   const scenario::Haste& haste = scenario.programs.haste;
+  // The test may give a failure another kind, and an entry may accept that one.
+  const bool tests_blame = !haste.defers_blame || !scenario.search.known.empty();
   std::set<std::string> verified;
   for (const Ruling& ruling : judge(scenario, findings).all)
     if (ruling.standing <= Standing::known && !(haste.ends_at_failure && lesson_on(ruling.finding, memory)) &&
         verified.insert(stem_of(ruling.finding)).second)
-      verify_cause(ruling.finding, all, run_without, findings);
+      verify_cause(ruling.finding, all, tests_blame, run_without, findings);
 }
 
 }  // namespace hearsay::checks

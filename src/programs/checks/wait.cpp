@@ -35,16 +35,19 @@ void Wait::follow(const std::vector<Ruling>& failures) {
   if (!haste_.is_in_search) return;
   std::map<std::string, Duration> since;
   std::size_t repeated = 0;
+  repeats_wanted_ = false;
   for (const Ruling& each : failures) {
     const auto [own, is_first] = since.try_emplace(stem_of(each.finding), waited_);
     if (!is_first) continue;
     if (const auto earlier = open_since_.extract(own->first)) own->second = earlier.mapped();
-    if (haste_.ends_at_failure && lesson_on(each.finding, memory_).value_or(kNever) <= waited_ - own->second)
-      ++repeated;
+    if (!haste_.ends_at_failure || lesson_on(each.finding, memory_).value_or(kNever) > waited_ - own->second)
+      continue;
+    ++repeated;
+    repeats_wanted_ |= is_named_by(each.finding, haste_.wanted);
   }
   for (const auto& [stem, began] : std::exchange(open_since_, std::move(since)))
     mended_after_[stem] = waited_;
-  repeats_ = repeated > 0 && (!haste_.wanted.empty() || repeated == open_since_.size());
+  repeats_all_ = repeated > 0 && repeated == open_since_.size();
 }
 
 /// Waits longer for new failures, unless the run has one that no time mends.

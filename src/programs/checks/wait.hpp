@@ -42,7 +42,8 @@ class Wait {
 
   /// Whether failures of earlier runs have lasted long enough to count again: the wanted one, or all that are
   /// left.
-  bool repeats() const { return repeats_; }
+  bool repeats() const { return repeats_wanted_ || repeats_all_; }
+  bool repeats_wanted() const { return repeats_wanted_; }
 
   /// The work that the run may do beyond its budget. 0 until the wait is extended.
   std::uint64_t extra_budget() const { return patience_ ? patience_->budget() : 0; }
@@ -66,7 +67,8 @@ class Wait {
   std::map<std::string, Duration> mended_after_;
   std::optional<Patience> patience_;
 
-  bool repeats_ = false;
+  bool repeats_wanted_ = false;
+  bool repeats_all_ = false;
   bool is_outlasted_ = false;  // by a new failure, in spite of patience
 };
 

@@ -3,11 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "programs/checks/flaws.hpp"
+#include "programs/checks/excusing.hpp"
 #include "programs/checks/signature.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/story.hpp"
@@ -16,8 +17,6 @@
 
 namespace hearsay::questions {
 namespace {
-
-bool is_hang(const verdict::Failure& failure) { return failure.finding.flaw.kind == checks::kHang.kind; }
 
 /// Runs the test cases of the minimizer, several at the same time.
 class Runs final : public search::Oracle, private runner::Watch {
@@ -58,6 +57,48 @@ class Runs final : public search::Oracle, private runner::Watch {
   bool is_spent() const override { return runner_.interrupted() || (plan_.most && work_ >= *plan_.most); }
   Version version() const override { return target_.finding.version; }
 
+  void advanced(double share) override {
+    if (plan_.advanced)
+      plan_.advanced(plan_.most
+                         ? std::max(share, static_cast<double>(work_) / static_cast<double>(*plan_.most + 1))
+                         : share);
+  }
+
+  /// Returns the haste of the run that plays the result. It confirms a hang of a server on one node, and ends
+  /// there.
+  scenario::Haste haste_of_result() const {
+    if (!target_.is_hang() || !original_.programs.server) return {.is_in_search = true};
+    return {.is_in_search = true,
+            .has_short_hangs = true,
+            .confirms_hang_of = target_.finding.node,
+            .ends_at_failure = true,
+            .wanted = haste_.wanted};
+  }
+
+  /// Returns the failure in the run of the result. That run tests the blame, which may change the kind.
+  std::optional<verdict::Failure> same_in_result(const scenario::Scenario& scenario,
+                                                 const measure::Outcome& outcome) const {
+    if (std::optional<verdict::Failure> same = same_in(scenario, outcome)) return same;
+    for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
+      if (each.may_mend() && each.finding.has_new_kind && checks::are_alike(each.finding, target_.finding) &&
+          each.finding.mark == target_.finding.mark)
+        return each;
+    return {};
+  }
+
+  /// Notes the new failures of a run besides the one with this signature. If a run has ended early, time
+  /// might still have mended some.
+  void note_others(const search::TestCase& test, const std::vector<verdict::Failure>& bugs,
+                   const std::string& own, bool has_ended_early) const {
+    if (plan_.notes == nullptr) return;
+    std::vector<OtherFailure>& others = plan_.notes->others;
+    for (const verdict::Failure& bug : bugs)
+      if (const std::string signature = bug.signature();
+          bug.is_new() && signature != own && !(has_ended_early && bug.may_mend()) &&
+          std::ranges::count(others, signature, &OtherFailure::signature) == 0)
+        others.push_back({signature, test});
+  }
+
   /// The failure of a run, if it is the same bug.
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const measure::Outcome& outcome) const {
@@ -81,15 +122,22 @@ class Runs final : public search::Oracle, private runner::Watch {
       }
     std::vector<Result> results(tests.size(), Result::unknown);
     const auto take = [&](std::size_t i, const runner::Runs& run) {
-      progress_.say(fmt::format("run {}: {}, {} and {}", ++count_,
+      progress_.say(fmt::format("shrinking, run {}: {}, {} and {}", ++count_,
                                 shown_count(scenarios[i].cluster.nodes, "node"),
                                 shown_count(scenarios[i].publish.versions, "version"),
                                 shown_count(scenarios[i].faults.size(), "step")));
       const measure::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
+      std::uint64_t work = kWorkOfStart * scenarios[i].cluster.nodes;
       if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
-      work_ += kWorkOfStart * scenarios[i].cluster.nodes +
-               (outcome != nullptr && outcome->programs ? outcome->programs->work : 0);
-      if (haste_.has_short_hangs && results[places[i]] == Result::fails) work_ += kWorkOfHang;
+      if (outcome != nullptr && outcome->programs) {
+        const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenarios[i], *outcome);
+        note_others(tests[places[i]], bugs, haste_.wanted, results[places[i]] == Result::fails);
+        work += outcome->programs->work +
+                (std::ranges::any_of(bugs, &verdict::Failure::is_hang) ? kWorkOfHang : 0);
+      }
+      work_ += work;
+      if (plan_.notes != nullptr) plan_.notes->work += work;
+      advanced(0);
       return results[places[i]] != Result::fails && !is_spent();
     };
     runner_.run_each(scenarios, take, *this);
@@ -98,7 +146,9 @@ class Runs final : public search::Oracle, private runner::Watch {
 
  private:
   std::optional<Duration> recall(const measure::Lesson& lesson) override {
-    return lesson.signature == haste_.wanted ? std::optional(plan_.to_show) : std::nullopt;
+    if (lesson.of != measure::Lesson::Of::failure) return {};
+    if (lesson.signature == haste_.wanted) return plan_.to_show;
+    return plan_.seen.contains(lesson.signature) ? std::optional(kToShowAgain) : std::nullopt;
   }
 
   /// Whether versions are lost in another way than before. All losses share one signature, but not one
@@ -136,7 +186,7 @@ class Runs final : public search::Oracle, private runner::Watch {
   const ShrinkPlan& plan_;
   scenario::Haste haste_ = {.is_in_search = true,
                             .trusts_causes = true,
-                            .has_short_hangs = is_hang(target_),
+                            .has_short_hangs = plan_.has_short_hangs || target_.is_hang(),
                             .ends_at_failure = true,
                             .wanted = target_.signature()};
   runner::ProgressLine progress_;
@@ -160,6 +210,13 @@ search::TestCase without_idle_steps(const search::TestCase& test, const measure:
 Duration longer_to_show(Duration before, const verdict::Failure& target, const measure::Waits& waits) {
   const auto mended = waits.mended_after.find(checks::stem_of(target.finding));
   return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
+}
+
+/// The facts belong to the expectations of one scenario, and a journal takes much memory.
+std::shared_ptr<const measure::Outcome> bare_copy_of(measure::Outcome outcome) {
+  outcome.facts.clear();
+  if (outcome.programs) outcome.programs->journal.reset();
+  return std::make_shared<const measure::Outcome>(std::move(outcome));
 }
 
 }  // namespace
@@ -206,14 +263,14 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   };
   minimal.test = be_patient(minimal.test);
   scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
-  smallest.programs.haste.is_in_search = true;
+  smallest.programs.haste = runs.haste_of_result();
   Story story;
   runner::WithSink watch(&story);
   const runner::Runs played =
       runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
   if (runner.interrupted()) return {};
   if (played.thrown) std::rethrow_exception(played.thrown);
-  const std::optional<verdict::Failure> failure = runs.same_in(smallest, played.outcome.value());
+  const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
   if (!failure && (plan.patience || scenario.programs.server) &&
       plan.to_show != kNever) {  // what is left is only slow
     ShrinkPlan patient = plan;
@@ -226,9 +283,16 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (!failure) return {};
   found.toml = minimal.test.toml();
   found.story = story.of(smallest, *failure);
-  if (runs.is_spent())
-    found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
   found.runs = runs.count() + 1;
+  found.may_shrink = runs.is_spent();
+  if (found.may_shrink)
+    found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(smallest, *played.outcome);
+  runs.note_others(minimal.test, bugs, failure->signature(), false);
+  for (const verdict::Failure& bug : bugs) found.signatures.push_back(bug.signature());
+  found.test = std::move(minimal.test);
+  found.failure = *failure;
+  found.outcome = bare_copy_of(*played.outcome);
   return found;
 }
 

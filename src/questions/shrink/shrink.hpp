@@ -5,19 +5,36 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "results/verdict/failure.hpp"
 #include "runner/runner.hpp"
 #include "search/minimize.hpp"
 
 namespace hearsay::questions {
 
+/// A candidate of the minimizer that has shown another new failure. It had a short ending, so only a further
+/// run can confirm that.
+struct OtherFailure {
+  std::string signature;
+  search::TestCase test;
+};
+
 struct Smallest {
   std::string toml = {};                ///< the scenario
   std::vector<std::string> story = {};  ///< what happens in it, in lines of at most 76 characters
   std::uint32_t runs = 0;               ///< how many runs it took to find it
+
+  bool may_shrink = false;                   ///< The budget ran out before the minimizer came to its end.
+  search::TestCase test = {};                ///< It is the scenario as a value.
+  verdict::Failure failure = {};             ///< The run of the scenario has shown it.
+  std::vector<std::string> signatures = {};  ///< That run has these bugs.
+  std::shared_ptr<const measure::Outcome> outcome =
+      {};  ///< It is that of this run, without a journal and facts.
 
   // Only for programs.
   std::vector<search::Threshold> thresholds = {};
@@ -33,6 +50,12 @@ inline Duration to_show_again(Duration mended_after) {
   return std::max(kToShowAgain / 2, mended_after * 3 / 2);
 }
 
+/// What the candidates have cost and shown, whether or not a smaller run was found.
+struct ShrinkNotes {
+  std::uint64_t work = 0;
+  std::vector<OtherFailure> others = {};  ///< It has the first candidate with each signature.
+};
+
 struct ShrinkPlan {
   std::optional<std::uint64_t> most = {};  ///< steps of work; it stops then, even if a smaller run may exist
   bool keeps_nodes = false;                ///< while it finds the thresholds
@@ -47,6 +70,17 @@ struct ShrinkPlan {
   /// A candidate with servers fails once the failure has lasted for so long. The result must outlast its
   /// whole quiet time.
   Duration to_show = kToShowAgain;
+
+  /// The search has shown these signatures, so a candidate waits for them only kToShowAgain.
+  std::set<std::string> seen = {};
+
+  bool has_short_hangs = false;  ///< Candidates have them also if the failure is no hang.
+
+  /// If it is not null, the call adds its notes there.
+  ShrinkNotes* notes = nullptr;
+
+  /// Hears that about this share of the work is done.
+  std::function<void(double share)> advanced = {};
 
   /// Of the scenario, if it has run. It must outlive the call.
   const measure::Outcome* failed = nullptr;

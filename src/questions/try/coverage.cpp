@@ -90,7 +90,7 @@ void want_entries_of(const Subject& subject, Recorder& recorder) {
                                hearsay::shown(signature))});
 }
 
-void want_features_of(const Subject& subject, const std::set<Build>& builds, bool has_virtual_time,
+void want_features_of(const Subject& subject, const std::set<Build>& builds, bool searches,
                       Recorder& recorder) {
   const bool is_server = subject.server().has_value();
   const bool has_machines = is_server && !subject.has_one_process();
@@ -135,8 +135,8 @@ void want_features_of(const Subject& subject, const std::set<Build>& builds, boo
         fmt::format("node {} dies for good", node),
         R"(a second node in its group, which others name in "after")");
   add(has_machines && scenario::has_one_host(subject.file), "a new address", R"(no "one_host")");
-  add(has_virtual_time, kMarathon, kMoreRuns);
-  if (has_virtual_time) want_choices_of(subject, recorder);
+  add(searches, kMarathon, kMoreRuns);
+  if (searches) want_choices_of(subject, recorder);
 }
 
 void want_faults_of(const search::Menu& menu, Recorder& recorder) {

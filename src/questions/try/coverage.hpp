@@ -13,7 +13,7 @@ namespace hearsay::questions {
 void want_entries_of(const Subject& subject, Recorder& recorder);
 
 /// Wants what the description has, and names what it, the options or the build leave out.
-void want_features_of(const Subject& subject, const std::set<Build>& builds, bool has_virtual_time,
+void want_features_of(const Subject& subject, const std::set<Build>& builds, bool searches,
                       Recorder& recorder);
 
 void want_faults_of(const search::Menu& menu, Recorder& recorder);

@@ -1,4 +1,4 @@
-// Lets the shrinker examine what `hearsay try` has found, and puts its thresholds into words.
+#include "questions/try/examine.hpp"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,8 @@
 #include <vector>
 
 #include "base/units.hpp"
-#include "programs/checks/flaws.hpp"
 #include "questions/try/profile.hpp"
-#include "questions/try/tester.hpp"
+#include "questions/try/row_text.hpp"
 #include "scenario/fault_writer.hpp"
 
 namespace hearsay::questions {
@@ -71,11 +70,65 @@ std::vector<std::string> thresholds_in_words(const Smallest& found, const search
   return lines;
 }
 
-/// `beyond` is what the failing steps do that Maelstrom would not. `also` is another row that fails.
-std::string against_maelstrom(const std::string& beyond, const std::string& also) {
-  if (beyond.empty()) return "that is no more than Maelstrom can do";
-  return "that is more than Maelstrom would do: " + beyond +
-         (also.empty() ? "" : fmt::format("; but Maelstrom can do \"{}\"", also));
+/// `beyond` is what the failing steps do that Maelstrom would not.
+std::string against_maelstrom(const std::string& beyond) {
+  return beyond.empty() ? "that is no more than Maelstrom can do"
+                        : "that is more than Maelstrom would do: " + beyond;
+}
+
+/// One bug often has several signatures. If the smallest run of one shows another, that begins from there.
+void share_smallest_run(Tester& tester, const Smallest& smallest) {
+  for (Counterexample& other : tester.trial.failures) {
+    if (other.is_examined || other.row.test.steps.size() <= smallest.test.steps.size() ||
+        std::ranges::count(smallest.signatures, other.bug.name) == 0)
+      continue;
+    const search::TestCase before = std::exchange(other.row.test, smallest.test);
+    other.row.test.quiet = before.quiet;
+    other.row.test.expectations = before.expectations;
+    other.row.test.budget.reset();
+    other.outcome = smallest.outcome;
+  }
+}
+
+/// Whether a program may fail this candidate by design: it has fewer nodes than the program may need, or too
+/// few are left of them.
+bool may_be_too_small(const search::TestCase& candidate, const Row& failed, const Subject& subject) {
+  constexpr NodeId kLeastServers = 3;
+  const auto destroys = [](const search::Step& step) {
+    return step.is_death() || (step.has("state") && step.is("state", "wipe"));
+  };
+  return failed.only_warns || (candidate.nodes < failed.test.nodes &&
+                               (subject.nodes || (subject.server() && candidate.nodes < kLeastServers) ||
+                                std::ranges::any_of(candidate.steps, destroys)));
+}
+
+/// Runs a candidate as a test of its own, and notes the failures that it still shows.
+void confirm(Tester& tester, const OtherFailure& other, const Row& failed) {
+  if (tester.recorder.has({record::Item::Of::failure, other.signature})) return;
+  Row row = {std::string(kShrinking), "A run that `hearsay try` has made while it shrank another failure.",
+             other.test};
+  row.has_two_releases = failed.has_two_releases;
+  row.test.quiet = failed.test.quiet;
+  row.test.expectations = failed.test.expectations;
+  if (tester.subject.server()) row.test.budget = tester.budget_by_time(row);
+  runner::ProgressLine line(tester.listener);
+  line.say_now("confirming another failure");
+  const std::optional<TestResult> result = tester.run(row);
+  if (!result) return;
+  const bool only_warns = !result->is_grave() && may_be_too_small(row.test, failed, tester.subject);
+  if (only_warns && tester.recorder.has({record::Item::Of::warning, other.signature})) return;
+  Waited waited = tester.wait_for(row, *result);
+  if (tester.runner.interrupted()) return;
+  std::erase_if(waited.result.bugs,
+                [&](const verdict::Failure& bug) { return !bug.is_new() || tester.has_seen(bug); });
+  if (!only_warns)
+    tester.note_bugs(row, waited);
+  else
+    for (const verdict::Failure& bug : waited.result.bugs)
+      tester.warn(bug.signature(), row,
+                  fmt::format("{}{}. The program may need more nodes than that", lead_of(row),
+                              what_failed(bug, waited.result)));
+  if (!tester.recorder.facts().bugs.empty()) tester.recorder.end_test(row.name, {record::Test::End::flawed});
 }
 
 }  // namespace
@@ -83,10 +136,12 @@ std::string against_maelstrom(const std::string& beyond, const std::string& also
 /// The budget of a run keeps nodes that never rest from taking all the work.
 void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure,
              record::Example& example, TryListener& listener, std::uint64_t work) {
+  constexpr std::uint64_t kWorkToWaitAgain = 8'000;
   Row row = failure.row;
   row.test.quiet = row.quiet();
   if (failure.waited && !subject.server()) row.test.is_timed = false;  // else only the timed run may fail
   row.test.budget = 2 * failure.work + kWorkToWaitAgain;
+  listener.shrinks(0);
   if (failure.can_shrink)
     failure.smallest =
         shrink(runner, scenario_of(row, subject), listener,
@@ -95,6 +150,10 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
                 .signature = failure.bug.name,
                 .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
                 .to_show = failure.to_show,
+                .seen = failure.seen,
+                .has_short_hangs = failure.has_short_hangs,
+                .notes = &failure.notes,
+                .advanced = [&listener](double share) { listener.shrinks(share); },
                 .failed = failure.outcome.get(),
                 .wrap = [&listener](const runner::Run& world) { return listener.playing(world); }});
   if (runner.interrupted()) return;
@@ -106,14 +165,47 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
           row.test.nodes, kUsualNodes));
     example.thresholds.insert(example.thresholds.begin(), lines.begin(), lines.end());
     if (subject.profile().beyond != nullptr && subject.from.empty())
-      example.thresholds.push_back(
-          against_maelstrom(subject.profile().beyond(failure.smallest->steps), failure.also));
+      example.thresholds.push_back(against_maelstrom(subject.profile().beyond(failure.smallest->steps)));
     example.story = failure.smallest->story;
     example.scenario = failure.smallest->toml;
+    if (failure.has_untested_blame) {
+      example.text = failure.smallest->failure.text();
+      example.kind = failure.smallest->failure.finding.flaw.kind;
+    }
   }
+  example.may_shrink = failure.smallest && failure.smallest->may_shrink;
   failure.is_examined = true;
   failure.outcome.reset();
   listener.examined(failure, example);
+}
+
+Counterexample* next_to_examine(Tester& tester) {
+  if (!tester.plan.warning.empty() || tester.runner.interrupted()) return nullptr;
+  for (Counterexample& failure : tester.trial.failures) {
+    if (failure.is_new() && !failure.is_examined) return &failure;
+    if (failure.is_new() && !tester.plan.keeps_going) break;
+  }
+  return nullptr;
+}
+
+/// To confirm a failure adds to the list, so this works with copies then.
+bool examine_next_failure(Tester& tester) {
+  Counterexample* const failure = next_to_examine(tester);
+  if (failure == nullptr) return false;
+  failure->can_shrink &= tester.trial.has_virtual_time;
+  failure->to_show = tester.to_show(failure->stem);
+  for (const Counterexample& other : tester.trial.failures) failure->seen.insert(other.bug.name);
+  failure->has_short_hangs = tester.haste().has_short_hangs;
+  examine(tester.runner, tester.subject, *failure, *tester.recorder.example_of(failure->bug), tester.listener,
+          tester.plan.keeps_going ? kToExamine / 4 : kToExamine);
+  tester.work_of_shrinking += failure->notes.work;
+  if (failure->smallest) {
+    share_smallest_run(tester, *failure->smallest);
+    failure->smallest->outcome.reset();
+  }
+  const Row failed = failure->row;
+  for (const OtherFailure& other : std::exchange(failure->notes.others, {})) confirm(tester, other, failed);
+  return true;
 }
 
 /// This only explains a warning, so it gets less work, and none if that would not pay for two runs.

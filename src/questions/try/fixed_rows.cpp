@@ -77,7 +77,7 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   const std::uint64_t budget = kWorkOfNode * rows.front().test.nodes;
   rows.front().test.budget = budget;
   plan(rows);
-  want_entries_of(subject_, recorder_);
+  if (tester_.plan.only.empty()) want_entries_of(subject_, recorder_);
 
   const std::optional<measure::Outcome> calm = run_calm(rows.front());
   if (!calm) return {};
@@ -88,7 +88,7 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   seen.seeds = tester_.traffic.seeds;
   rows = fixed_rows(seen, tester_.plan.seed);
   plan(rows);
-  rows.erase(rows.begin());
+  keep_chosen(rows);
   if (trial_.has_virtual_time && is_slow_) tester_.quiet = 2 * kUsualDeadline;
   for (Row& row : rows) {
     row.test.budget = subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work;
@@ -101,11 +101,9 @@ std::optional<std::vector<Row>> FixedRows::begin() {
     }
   }
   for (const Row& row : rows)
-    if (!row.why_not.empty())
-      recorder_.end_test(row.name, {TestEnd::untested, "does not apply: " + row.why_not});
+    if (!row.why_not.empty()) end(row.name, {TestEnd::untested, "does not apply: " + row.why_not});
   if (!trial_.has_virtual_time && tester_.plan.rounds != 0U)
-    recorder_.end_test(std::string(kSearch),
-                       {TestEnd::untested, "does not apply: the program has no virtual time"});
+    end(std::string(kSearch), {TestEnd::untested, "does not apply: the program has no virtual time"});
   std::erase_if(rows, [](const Row& row) { return !row.why_not.empty(); });
 
   tell_time(calm_time, calm_size, rows);
@@ -116,8 +114,22 @@ void FixedRows::plan(const std::vector<Row>& rows) {
   std::vector<std::string> names;
   names.reserve(rows.size() + 1);
   for (const Row& row : rows) names.push_back(row.name);
-  if (tester_.plan.rounds != 0U) names.emplace_back(kSearch);
+  if (tester_.plan.rounds != 0U || !tester_.plan.only.empty()) names.emplace_back(kSearch);
   recorder_.plan(names);
+}
+
+/// Takes out the first row, which has run, and those that the plan leaves out.
+void FixedRows::keep_chosen(std::vector<Row>& rows) const {
+  for (const std::string& name : tester_.plan.only)
+    if (name != kSearch) row_among(rows, name);
+  rows.erase(rows.begin());
+  std::erase_if(rows, [this](const Row& row) { return !tester_.plan.has(row.name); });
+}
+
+/// A test that the user has chosen must come to a verdict.
+void FixedRows::end(const std::string& name, record::Test test) {
+  if (!tester_.plan.only.empty() && test.end == TestEnd::untested) test.end = TestEnd::undecided;
+  recorder_.end_test(name, std::move(test));
 }
 
 /// Returns nothing if the other rows are not worth a run.
@@ -125,17 +137,23 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
   runner::ProgressLine line(tester_.listener);
   line.say("trying " + row.name);
   scenario::Scenario scenario = scenario_of(row, subject_);
-  scenario.programs.haste = {.is_in_search = true, .patience = tester_.haste().patience};
+  scenario::Haste& haste = scenario.programs.haste = tester_.haste();
+  haste.trusts_causes = false;
   measure::Outcome outcome = runner::run_once(tester_.runner, scenario);
   if (outcome.interrupted) return {};
   trial_.has_virtual_time = !outcome.lag;
   if (tester_.plan.shard && !trial_.has_virtual_time)
     throw CannotRun("the program has no virtual time on this machine, and a search needs it");
-  const TestResult calm(row, subject_, outcome);
+  const std::optional<TestResult> confirmed =
+      tester_.with_true_hangs(row, haste, TestResult(row, subject_, std::move(outcome)));
+  if (!confirmed) return {};
+  const TestResult& calm = *confirmed;
+  outcome = calm.outcome;
   tester_.calm_work = calm.found().work;
   tester_.calm_phrases = calm.found().phrases;
   tester_.traffic = calm.found().traffic;
-  want_features_of(subject_, calm.found().builds, trial_.has_virtual_time, recorder_);
+  want_features_of(subject_, calm.found().builds, trial_.has_virtual_time && tester_.plan.has(kSearch),
+                   recorder_);
   recorder_.set_conditions(tester_.plan.conditions +
                            (calm.found().builds.contains(Build::with_detector) ? ", with a detector" : ""));
   tester_.work_of_second = tester_.calm_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
@@ -143,12 +161,13 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
     give_up(row, outcome);
     return {};
   }
+  if (!tester_.plan.has(row.name)) return outcome;
   const record::Test test = judge(row, calm);
   if (const std::string waste = waste_in(row, outcome);
       !waste.empty() && !subject_.server() && trial_.first_new() == nullptr)
     tester_.warn("many-messages", row, waste);
   is_slow_ = recorder_.facts().bugs.contains({record::Item::Of::warning, checks::kSlow.kind});
-  recorder_.end_test(row.name, test);
+  end(row.name, test);
   if (tester_.has_stopped_here()) return {};
   return outcome;
 }
@@ -180,16 +199,20 @@ void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vec
                     runner::in_words(one), shown_count(rows.size(), "row"), runner::in_words(one * runs)));
 }
 
-void FixedRows::take(const Row& row, runner::Runs run) {
-  if (!run.thrown)
-    recorder_.end_test(row.name, judge(row, TestResult(row, subject_, std::move(run.outcome).value())));
-  else if (row.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr)
-    recorder_.end_test(row.name, {TestEnd::untested,
-                                  "does not apply: the other nodes form no cluster without the late one"});
-  else if (recorder_.has_new_failure())
-    recorder_.end_test(row.name, {TestEnd::untested, "not tested: its cluster could not run"});
-  else
+void FixedRows::take(const Row& row, const scenario::Haste& haste, runner::Runs run) {
+  if (!run.thrown) {
+    const std::optional<TestResult> result =
+        tester_.with_true_hangs(row, haste, TestResult(row, subject_, std::move(run.outcome).value()));
+    end(row.name, result ? judge(row, *result)
+                         : record::Test{TestEnd::undecided, "not tested: its cluster could not run"});
+  } else if (row.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr) {
+    end(row.name,
+        {TestEnd::untested, "does not apply: the other nodes form no cluster without the late one"});
+  } else if (recorder_.has_new_failure()) {
+    end(row.name, {TestEnd::untested, "not tested: its cluster could not run"});
+  } else {
     judge_refused(row, run.thrown);
+  }
 }
 
 /// A program with a fixed list of peers is correct, though no stranger can join it.
@@ -251,7 +274,7 @@ record::Test FixedRows::judge(Row row, const TestResult& result) {
   tester_.note_rare_lines(row, last);
   note_coverage(row, last, subject_, recorder_);
   const bool has_only_state = std::ranges::none_of(
-      last.bugs, [](const verdict::Failure& bug) { return bug.is_new() && !may_mend(bug); });
+      last.bugs, [](const verdict::Failure& bug) { return bug.is_new() && !bug.may_mend(); });
   record::Test test = {TestEnd::flawed};
   if (!last.fails()) {
     test = judge_held(row, waited);

@@ -21,13 +21,15 @@ class FixedRows {
 
   /// Judges the run of a row. If it could not run, throws what it threw, unless the program has failed
   /// already.
-  void take(const Row& row, runner::Runs run);
+  void take(const Row& row, const scenario::Haste& haste, runner::Runs run);
 
   /// The steps of the rows so far.
   std::uint64_t work() const { return work_; }
 
  private:
   void plan(const std::vector<Row>& rows);
+  void keep_chosen(std::vector<Row>& rows) const;
+  void end(const std::string& name, record::Test test);
   std::optional<measure::Outcome> run_calm(const Row& row);
   void give_up(const Row& calm, const measure::Outcome& outcome);
   void tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Row>& rows);

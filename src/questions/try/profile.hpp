@@ -24,7 +24,10 @@ struct Profile {
       0;  ///< each counts for at least this, since starting its processes takes no steps
   std::uint64_t work_with_rows =
       0;  ///< if the fixed rows are cheap, the search goes on until both have done this
-  std::size_t runs_before_row = 0;  ///< of the search. 0: the rows are so cheap that all come first
+
+  /// The search makes as many runs before each later row as this work would pay for without faults. With 0,
+  /// all rows come first.
+  std::uint64_t work_before_row = 0;
 
   /// What failing steps do that the users' usual tool does not, as a sentence. Null: there is no such tool.
   std::string (*beyond)(const std::vector<search::Step>& steps) = nullptr;

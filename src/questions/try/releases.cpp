@@ -50,15 +50,15 @@ Row rolling(const char* name, const char* about, search::TestCase test, const Su
 
 void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
   const search::TestCase calm = rows.front().test;
-  rows.insert(
-      rows.begin() + 1,
-      {{std::string(kOldAndNew), "Nothing is wrong.", calm},
-       rolling("upgrade", "One node after the other gets the new release.", calm, subject, false, false),
-       rolling("graceful upgrade",
-               "The same, but each node is asked to leave, and the next waits until it is ready.", calm,
-               subject, false, true),
-       rolling("rollback", "One node after the other gets the old release back.", calm, subject, true,
-               false)});
+  std::vector<Row> own = {
+      {std::string(kOldAndNew), "Nothing is wrong.", calm},
+      rolling("upgrade", "One node after the other gets the new release.", calm, subject, false, false),
+      rolling("graceful upgrade",
+              "The same, but each node is asked to leave, and the next waits until it is ready.", calm,
+              subject, false, true),
+      rolling("rollback", "One node after the other gets the old release back.", calm, subject, true, false)};
+  for (Row& row : own) row.is_early = true;
+  rows.insert(rows.begin() + 1, own.begin(), own.end());
   for (Row& row : std::span(rows).subspan(1))
     if (row.name == kMixed) {
       roll(row.test, subject, false, subject.profile().scale().turn / 10, row.busy_until(), false);

@@ -12,8 +12,6 @@
 
 namespace hearsay::questions {
 
-/// So many rows follow the first one that have no fault but the two releases.
-inline constexpr std::ptrdiff_t kRowsOfReleases = 4;
 inline constexpr std::string_view kOldAndNew = "old and new";
 
 /// Turns the fixed rows for one release into those for two. The first keeps only the new release.

@@ -66,8 +66,6 @@ std::string noun_of(const search::Step& step) {
   return step.drawing == nullptr ? step.kind : std::string(step.drawing->noun);
 }
 
-bool may_mend(const verdict::Failure& bug) { return bug.figure != nullptr && bug.figure->may_mend; }
-
 std::string toml_of(const Row& row, const Subject& subject) {
   search::TestCase test = row.test;
   test.expectations = expectations_of(subject, !test.steps.empty(), test.versions > 0);
@@ -96,7 +94,7 @@ TestResult::TestResult(const Row& row, const Subject& subject, measure::Outcome 
 bool TestResult::is_grave() const {
   return std::ranges::any_of(bugs, [](const verdict::Failure& each) {
     const measure::Symptom symptom = each.finding.scope.symptoms.front();
-    return each.is_new() && each.figure != nullptr && !may_mend(each) &&
+    return each.is_new() && each.figure != nullptr && !each.may_mend() &&
            (symptom == measure::Symptom::crash || symptom == measure::Symptom::other);
   });
 }
@@ -124,7 +122,7 @@ std::uint64_t TestResult::lacking() const {
   std::uint64_t versions = 0;
   std::set<const checks::Figure*> others;
   for (const verdict::Failure& bug : bugs) {
-    if (!bug.is_new() || !may_mend(bug)) continue;
+    if (!bug.is_new() || !bug.may_mend()) continue;
     if (bug.is_loss)
       versions = std::max<std::uint64_t>(found().lacking, 1);
     else

@@ -23,6 +23,8 @@ inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row who
 inline constexpr std::string_view kHalfAttached =
     "half attached";  ///< a fixed row in which no node need be missed
 inline constexpr std::string_view kSearch = record::kGenerated;
+inline constexpr std::string_view kShrinking =
+    "shrinking";  ///< It names the candidates of the minimizer that fail in another way.
 
 struct Row {
   std::string name;
@@ -32,13 +34,16 @@ struct Row {
   std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
   std::string remark = {};   ///< for the end of its text
   std::string why_not = {};  ///< it does not apply to this description; empty: it may
-  bool is_early = false;     ///< it comes first, and the search learns rare lines of the log from it
+  bool is_early = false;     ///< The search learns rare lines of the log from it, and so begins after it.
   bool is_extra = false;     ///< it costs as much as many others, so it comes last
   bool has_two_releases = false;
   bool only_warns = false;     ///< its cluster may be larger than the program allows
   bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing
 
   Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
+
+  /// Whether it is one of the fixed tests. The search and the minimizer make the others.
+  bool is_fixed() const { return name != kSearch && name != kShrinking; }
 
   bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
 
@@ -58,9 +63,6 @@ search::Step drawn_step(std::string_view way, const search::TestCase& test, cons
 
 /// For sentences: "a one-way partition".
 std::string noun_of(const search::Step& step);
-
-/// Whether more time might mend a bug.
-bool may_mend(const verdict::Failure& bug);
 
 /// The text of its scenario file, with the expectations and a deadline that its faults need.
 std::string toml_of(const Row& row, const Subject& subject);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -136,9 +137,14 @@ std::string how_late(const measure::Overtime& overtime) {
 std::string what_failed(const verdict::Failure& failure, const TestResult& result) {
   const measure::Finding& first = failure.finding;
   if (!failure.is_mistake()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
+  if (first.has_untested_blame) {
+    std::string title = checks::title_of(first);
+    title.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(title.front())));
+    return title;
+  }
   std::set<std::string> different;
   for (const measure::Finding& finding : result.found().findings_of(first.figure))
-    if (may_mend(failure) || checks::signature_of(finding) == failure.signature())
+    if (failure.may_mend() || checks::signature_of(finding) == failure.signature())
       different.insert(finding.text);
   const bool advises = failure.figure->story == checks::Figure::Story::members;
   return first.text +
@@ -180,9 +186,7 @@ std::string in_short(const Row& row) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string lead_of(const Row& row) {
-  return row.name == kSearch ? fmt::format("with {}: ", in_short(row)) : "";
-}
+std::string lead_of(const Row& row) { return row.is_fixed() ? "" : fmt::format("with {}: ", in_short(row)); }
 
 Duration rounded_up(Duration time) {
   const Duration unit = time < kSecond ? kMillisecond : time < 10 * kSecond ? 100 * kMillisecond : kSecond;

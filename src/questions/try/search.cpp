@@ -6,7 +6,6 @@
 #include <limits>
 
 #include "base/errors.hpp"
-#include "programs/checks/flaws.hpp"
 #include "questions/try/coverage.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/row_text.hpp"
@@ -77,12 +76,12 @@ std::vector<Turn> Search::draw(std::size_t most) {
   return turns;
 }
 
-/// A drawn run ends at its first new failure, and has a short bound for a hang. The first runs only look for
-/// failures: a new warning takes the whole quiet time, and often a second run.
+/// A drawn run ends at its first new failure, and leaves the causes to the smallest run. The first runs only
+/// look for failures: a new warning takes the whole quiet time, and often a second run.
 scenario::Haste Search::haste_of(const Turn& turn) const {
   constexpr std::uint64_t kFirstRuns = 16;
   scenario::Haste haste = tester_.haste();
-  haste.has_short_hangs = tester_.subject.server() && !computes_long_;
+  haste.defers_blame = tester_.subject.server().has_value();
   haste.ends_once_settled = !turn.row.test.has_full_ending;
   haste.waits_for_news = turn.round >= kFirstRuns;
   haste.ends_at_failure = true;
@@ -114,7 +113,7 @@ bool Search::is_affordable(const Row& row, std::uint64_t round) const {
 
 /// If a run changes how the next ones are made, those are drawn again. A run that an interruption has left
 /// without a verdict is made again when a shard goes on.
-void Search::take(const Turn& turn, runner::Runs run) {
+void Search::take(const Turn& turn, const scenario::Haste& haste, runner::Runs run) {
   const bool has_ended = run.thrown || (run.outcome && !run.outcome->interrupted);
   if (!has_ended || has_done_enough()) is_held_ = true;
   if (is_held_) return;
@@ -123,10 +122,10 @@ void Search::take(const Turn& turn, runner::Runs run) {
   work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
                       usual_work() / profile.least_runs);
   const auto how_runs_are_made = [this] {
-    return std::pair(computes_long_, tester_.haste().patience ? 0 : tester_.quiet);
+    return std::pair(tester_.computes_long, tester_.haste().patience ? 0 : tester_.quiet);
   };
   const auto before = how_runs_are_made();
-  if (std::optional<TestResult> result = result_of(turn.row, std::move(run))) {
+  if (std::optional<TestResult> result = result_of(turn.row, haste, std::move(run))) {
     const bool is_old = result->fails() && std::ranges::all_of(result->bugs, [this](const auto& bug) {
                           return tester_.has_seen(bug);
                         });
@@ -139,7 +138,7 @@ void Search::take(const Turn& turn, runner::Runs run) {
 }
 
 /// Nothing if the run does not count. Without its late nodes, a cluster may not form.
-std::optional<TestResult> Search::result_of(const Row& row, runner::Runs run) {
+std::optional<TestResult> Search::result_of(const Row& row, const scenario::Haste& haste, runner::Runs run) {
   try {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
@@ -153,26 +152,18 @@ std::optional<TestResult> Search::result_of(const Row& row, runner::Runs run) {
   }
   if (!run.outcome) return {};
   std::optional<TestResult> result =
-      confirmed(row, TestResult(row, tester_.subject, *std::move(run.outcome)));
+      confirmed(row, haste, TestResult(row, tester_.subject, *std::move(run.outcome)));
   const bool has_not_formed = result && result->fails() && row.has_late_nodes() &&
                               result->outcome.duration == 0 && !result->is_grave();
   return has_not_formed ? std::nullopt : result;
 }
 
-/// Repeats a run with a full ending if its short one has shown a new signature, and with the full bound after
-/// the first hang. Nothing if that run has no result.
-std::optional<TestResult> Search::confirmed(const Row& row, TestResult result) {
+/// Repeats a run with a full ending if its short one has shown a new signature. Nothing if that run has no
+/// result.
+std::optional<TestResult> Search::confirmed(const Row& row, const scenario::Haste& haste, TestResult result) {
   const auto is_news = [this](const verdict::Failure& bug) { return !tester_.has_seen(bug); };
-  const auto hangs = [&](const TestResult& each) {
-    return tester_.subject.server() && std::ranges::any_of(each.bugs, [&](const verdict::Failure& bug) {
-             return bug.finding.flaw.kind == checks::kHang.kind && is_news(bug);
-           });
-  };
-  if (!hangs(result) && !(result.found().waits.is_short && std::ranges::any_of(result.bugs, is_news)))
-    return result;
-  std::optional<TestResult> whole = tester_.run(row);
-  computes_long_ |= hangs(result) && whole && !hangs(*whole);
-  return whole;
+  if (result.found().waits.is_short && std::ranges::any_of(result.bugs, is_news)) return tester_.run(row);
+  return tester_.with_true_hangs(row, haste, std::move(result));
 }
 
 /// A run that shows only known failures has passed, if they have left a cluster to judge. A run without a

@@ -48,7 +48,7 @@ class Search {
   /// Whether the drawn runs that are left are no longer needed. Runs call this from their threads.
   bool skips();
 
-  void take(const Turn& turn, runner::Runs run);
+  void take(const Turn& turn, const scenario::Haste& haste, runner::Runs run);
 
  private:
   std::uint64_t usual_work() const;
@@ -57,8 +57,8 @@ class Search {
 
   Row row_of(std::uint64_t round) const;
   bool is_affordable(const Row& row, std::uint64_t round) const;
-  std::optional<TestResult> result_of(const Row& row, runner::Runs run);
-  std::optional<TestResult> confirmed(const Row& row, TestResult result);
+  std::optional<TestResult> result_of(const Row& row, const scenario::Haste& haste, runner::Runs run);
+  std::optional<TestResult> confirmed(const Row& row, const scenario::Haste& haste, TestResult result);
   void note(const Row& row, const Waited& waited);
 
   Tester& tester_;
@@ -71,8 +71,6 @@ class Search {
   std::atomic<std::uint64_t> work_ = tester_.recorder.part().work;
   std::atomic<bool> is_held_ = false;  // the drawn runs that are left do not count
   std::uint64_t enough_work_ = usual_work();
-
-  bool computes_long_ = false;  // a node has outlasted the short bound of a hang, but not the full one
 };
 
 }  // namespace hearsay::questions

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
@@ -21,6 +22,15 @@ using search::step_of;
 constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
 constexpr Duration kHalfMinute = 30 * kSecond;
 constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // when a change comes: between two writes
+
+/// The cheap tests run in this order, which puts most failures for each processor second first.
+/// docs/benchmarks.md has the figures.
+constexpr std::array<std::string_view, 25> kOrderOfTests = {
+    "calm",        "partition",      "dead machine", "rolling restart", "loss",
+    "leave",       "dead node",      "restart",      "crash",           "old values",
+    "frozen node", "wrong clock",    "seed restart", "slow links",      "quick restart",
+    kMixed,        "double restart", "seeds down",   "lost name",       "timed actions",
+    "late join",   "slow threads",   "resets",       "copies",          "clock jump"};
 
 class ServerRows {
  public:
@@ -46,9 +56,9 @@ class ServerRows {
     add("loss", "One in five datagrams, packets of TCP or requests of HTTP is dropped.", kHalfMinute,
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
-    if (!is_one && blank_.nodes > 1 && subject_.most_named) add_lost_name(*subject_.most_named);
     if (subject_.is_map()) add_rows_of_maps();
     for (Row& row : rows_) row.is_early = true;
+    if (!is_one && blank_.nodes > 1 && subject_.most_named) add_lost_name(*subject_.most_named);
     if (!is_one && members_.size() > 1) add_quick_restarts();
     if (!is_one)
       add("slow threads", "Single threads of all nodes are late at their system calls.", kHalfMinute,
@@ -66,6 +76,8 @@ class ServerRows {
       add("clock jump", "The wall clock of one node jumps ahead.", 10 * kSecond,
           {step_of("step", "skew", any_node_ + "\nstep = \"90s\"", kSecond)}, 0);
     add_mixture();
+    std::ranges::stable_sort(rows_, {},
+                             [](const Row& row) { return std::ranges::find(kOrderOfTests, row.name); });
     if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
       add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
@@ -337,7 +349,7 @@ Profile server_profile() {
           .least_runs = 14,
           .work_of_run = 850,
           .work_with_rows = 200'000,
-          .runs_before_row = 5};
+          .work_before_row = 7'000};
 }
 
 }  // namespace hearsay::questions

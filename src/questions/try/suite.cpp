@@ -96,12 +96,16 @@ std::vector<std::string> row_names() {
 Row row_named(std::string_view name, Subject subject, std::uint64_t seed) {
   if (name == kSearch) return drawn_row(subject, menu_of(subject), seed);
   subject.crash |= name.starts_with("crash");
-  const std::vector<Row> rows = fixed_rows(subject, seed);
+  return row_among(fixed_rows(subject, seed), name);
+}
+
+Row row_among(const std::vector<Row>& rows, std::string_view name) {
   const auto found = std::ranges::find(rows, name, &Row::name);
   if (found != rows.end()) return *found;
   std::vector<std::string_view> names;
-  names.reserve(rows.size());
+  names.reserve(rows.size() + 1);
   for (const Row& row : rows) names.emplace_back(row.name);
+  names.push_back(kSearch);
   throw InputError(fmt::format("there is no test {} for this program and these options; there are {}",
                                quote(name), listed(names, "and")));
 }

@@ -26,4 +26,7 @@ std::vector<std::string> row_names();
 /// The fixed row of this name, or a run of the search. Throws InputError if the subject has no such row.
 Row row_named(std::string_view name, Subject subject, std::uint64_t seed);
 
+/// Returns the row with this name. Throws InputError if there is none.
+Row row_among(const std::vector<Row>& rows, std::string_view name);
+
 }  // namespace hearsay::questions

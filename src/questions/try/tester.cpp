@@ -21,7 +21,7 @@ namespace {
 constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Python program
 
 /// A fixed row explains more than a drawn run, and shrinks sooner.
-bool is_simpler(const Row& row, const Row& other) { return row.name != kSearch && other.name == kSearch; }
+bool is_simpler(const Row& row, const Row& other) { return row.is_fixed() && !other.is_fixed(); }
 
 record::Item item_of(const verdict::Failure& bug) {
   return {bug.is_new() ? record::Item::Of::failure : record::Item::Of::known_failure, bug.signature()};
@@ -31,13 +31,41 @@ record::Item item_of(const verdict::Failure& bug) {
 
 /// Other programs than servers wait longer in further runs, and those verify the causes.
 scenario::Haste Tester::haste() const {
-  return subject.server() ? scenario::Haste{.is_in_search = true, .patience = kWorkToWait}
+  return subject.server() ? scenario::Haste{.is_in_search = true,
+                                            .has_short_hangs = !computes_long,
+                                            .patience = kWorkToWait}
                           : scenario::Haste{.is_in_search = true, .trusts_causes = true};
 }
 
 std::optional<TestResult> Tester::run(const Row& row) {
+  scenario::Haste own = haste();
+  own.defers_blame = subject.server() && !row.is_fixed();
   Memory::Loan loan(memory);
-  return run_row(runner, subject, row, haste(), loan);
+  std::optional<TestResult> result = run_row(runner, subject, row, own, loan);
+  return result ? with_true_hangs(row, own, *std::move(result)) : std::nullopt;
+}
+
+std::optional<TestResult> Tester::with_true_hangs(const Row& row, const scenario::Haste& haste,
+                                                  TestResult result) {
+  for (const verdict::Failure& bug : result.bugs) {
+    if (!haste.has_short_hangs || !bug.is_hang() || has_seen(bug)) continue;
+    runner::ProgressLine line(listener);
+    line.say_now(row.name + ": confirming a hang");
+    scenario::Haste patient = haste;
+    patient.trusts_causes = true;
+    patient.confirms_hang_of = bug.finding.node;
+    Memory::Loan loan(memory);
+    const std::optional<TestResult> again = run_row(runner, subject, row, patient, loan);
+    if (runner.interrupted()) return {};
+    const auto is_same = [&bug](const measure::Finding& each) {
+      return each.flaw.kind == bug.finding.flaw.kind && each.node == bug.finding.node &&
+             each.at == bug.finding.at;
+    };
+    if (again && std::ranges::any_of(again->found().findings, is_same)) continue;
+    computes_long = true;
+    return run(row);
+  }
+  return result;
 }
 
 void Tester::learn(const TestResult& result) {
@@ -46,6 +74,7 @@ void Tester::learn(const TestResult& result) {
     mended_after[stem] = std::max(mended_after[stem], after);
   if (waits.needed) learn_slowness(waits.needed->quiet);
   for (const std::string& each : result.found().upheld) memory.add({measure::Lesson::Of::excuse, each});
+  for (const std::string& each : result.found().refuted) memory.add({measure::Lesson::Of::no_excuse, each});
   for (const std::string& each : result.found().concluded) memory.add({measure::Lesson::Of::ending, each});
 }
 
@@ -79,7 +108,7 @@ void Tester::warn(const std::string& signature, const Row& row, const std::strin
 /// A fixed row itself tells of lost versions.
 void Tester::warn(const Row& row, const TestResult& result) {
   for (const verdict::Failure& failure : result.failures)
-    if (failure.warns() && (!failure.is_loss || row.name == kSearch))
+    if (failure.warns() && (!failure.is_loss || !row.is_fixed()))
       warn(failure.signature(), row, lead_of(row) + failure.text());
   for (const measure::Finding& warning : result.found().findings_of(checks::kWarning))
     warn(checks::signature_of(warning), row, lead_of(row) + warning.text);
@@ -87,7 +116,7 @@ void Tester::warn(const Row& row, const TestResult& result) {
 
 Waited Tester::wait_for(const Row& row, const TestResult& failed) {
   const auto ends_trial = [this](const verdict::Failure& bug) {
-    return bug.is_new() && !may_mend(bug) && !plan.keeps_going;
+    return bug.is_new() && !bug.may_mend() && !plan.keeps_going;
   };
   learn(failed);
   if (failed.lacking() == 0 || !trial.has_virtual_time || std::ranges::any_of(failed.bugs, ends_trial))
@@ -95,9 +124,17 @@ Waited Tester::wait_for(const Row& row, const TestResult& failed) {
   runner::ProgressLine line(listener);
   line.say(row.name + ": waiting longer");
   Memory::Loan loan(memory);
-  Waited waited = wait_longer(runner, subject, row, failed,
-                              must_stop() && quiet == kUsualQuiet ? kWorkToWaitAgain : kWorkToWait,
-                              {.is_in_search = true}, loan);
+  scenario::Haste longer = {.is_in_search = true, .has_short_hangs = haste().has_short_hangs};
+  longer.defers_blame = subject.server() && !row.is_fixed();
+  Waited waited = wait_longer(runner, subject, row, failed, kWorkToWait, longer, loan);
+  const auto is_another_hang = [&](const verdict::Failure& bug) {
+    return bug.is_hang() && !has_seen(bug) &&
+           std::ranges::count(failed.bugs, bug.signature(), &verdict::Failure::signature) == 0;
+  };
+  if (longer.has_short_hangs && std::ranges::any_of(waited.result.bugs, is_another_hang)) {
+    longer.has_short_hangs = false;
+    waited = wait_longer(runner, subject, row, failed, kWorkToWait, longer, loan);
+  }
   learn(waited.result);
 
   if (waited.end == Waited::End::agrees) learn_slowness(waited.overtime.value().quiet);
@@ -112,7 +149,7 @@ void Tester::note_pass(const Row& row, const TestResult& result) {
 }
 
 void Tester::note_rare_lines(const Row& row, const TestResult& result) {
-  if (row.test.steps.size() != 1) return;
+  if (!row.is_early || row.test.steps.size() != 1) return;
   std::vector<std::string>& lines = rare_lines[row.test.steps.front().effect];
   for (const std::string& phrase : result.found().phrases)
     if (!calm_phrases.contains(phrase) && std::ranges::count(lines, phrase) == 0) lines.push_back(phrase);
@@ -128,13 +165,14 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row&
   Counterexample failure = {.row = row,
                             .bug = item_of(bug),
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
+                            .has_untested_blame = bug.finding.has_untested_blame,
                             .work = waited.result.found().work,
                             .outcome = std::make_shared<const measure::Outcome>(waited.result.outcome),
                             .stem = checks::stem_of(bug.finding)};
   if (const std::optional<measure::Overtime>& overtime = waited.overtime) {
-    if (overtime->has_progress || quiet > kUsualQuiet || !may_mend(bug))
+    if (overtime->has_progress || quiet > kUsualQuiet || !bug.may_mend())
       failure.row.test.quiet = overtime->quiet;
-    if (may_mend(bug)) failure.waited = overtime->quiet;
+    if (bug.may_mend()) failure.waited = overtime->quiet;
   }
 
   failure.row.test.budget.reset();
@@ -157,6 +195,7 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
                                       format_duration(*failure.waited))};
   }
   example.scenario = toml_of(row, subject);
+  example.may_shrink = failure.is_new() && failure.can_shrink && trial.has_virtual_time;
   const record::Example* const recorded = recorder.example_of(failure.bug);
   failure.is_examined = recorded != nullptr && !recorded->story.empty() && !recorded->thresholds.empty();
   if (!failure.is_examined) recorder.explain(failure.bug, row, std::move(example));
@@ -171,17 +210,12 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
   std::vector<verdict::Failure> bugs = waited.result.bugs;
   const bool has_waited = waited.end == Waited::End::fails || !trial.has_virtual_time;
   std::erase_if(bugs, [&](const verdict::Failure& bug) {
-    return may_mend(bug) && bug.is_new() && !has_seen(bug) && !has_waited;
+    return bug.may_mend() && bug.is_new() && !has_seen(bug) && !has_waited;
   });
-  const auto beyond = subject.profile().beyond;
-  if (Counterexample* const first = trial.first_new(); first != nullptr && waited.result.fails() &&
-                                                       first->also.empty() && beyond != nullptr &&
-                                                       beyond(row.test.steps).empty())
-    first->also = row.name;
   const bool are_all_old = std::ranges::all_of(bugs, [this](const auto& bug) { return has_seen(bug); });
   for (const verdict::Failure& bug : bugs) {
     Counterexample failure = counterexample_of(bug, row, waited);
-    record::Example example = {.kind = bug.finding.flaw.kind,
+    record::Example example = {.kind = bug.is_loss && failure.has_untested_blame ? "" : bug.finding.flaw.kind,
                                .text = lead_of(row) + what_failed(bug, waited.result),
                                .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry)};
     example.check = check_of(bug);
@@ -199,23 +233,9 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
     }
     if (!bug.is_new()) recorder.facts().counts[{record::Item::Of::entry, bug.entry}] = 1;
     note_failure(std::move(failure), std::move(example),
-                 row.name != kSearch && (is_first || (are_all_old && &bug == &bugs.front())));
+                 row.is_fixed() && (is_first || (are_all_old && &bug == &bugs.front())));
   }
   return std::ranges::any_of(bugs, &verdict::Failure::is_new);
-}
-
-void Tester::examine_new_failures(std::uint64_t work) {
-  if (!plan.warning.empty()) return;
-  const std::uint64_t of_each = plan.keeps_going ? kToExamine / 4 : kToExamine;
-  for (Counterexample& failure : trial.failures) {
-    if (!failure.is_new() || (!plan.keeps_going && &failure != trial.first_new())) continue;
-    if (work < of_each || runner.interrupted()) return;
-    work -= of_each;
-    if (failure.is_examined) continue;
-    failure.can_shrink &= trial.has_virtual_time;
-    failure.to_show = to_show(failure.stem);
-    examine(runner, subject, failure, *recorder.example_of(failure.bug), listener, of_each);
-  }
 }
 
 }  // namespace hearsay::questions

@@ -2,8 +2,6 @@
 
 // What the steps of `hearsay try` share: what they know of the program, and how they tell it.
 
-#include <functional>
-#include <limits>
 #include <map>
 #include <set>
 #include <string>
@@ -17,9 +15,6 @@
 #include "search/menu.hpp"
 
 namespace hearsay::questions {
-
-/// Steps of work that waiting may add to a run, once the program has failed.
-inline constexpr std::uint64_t kWorkToWaitAgain = 8'000;
 
 struct Tester {
   runner::Runner& runner;
@@ -40,6 +35,8 @@ struct Tester {
   search::RareLines rare_lines = {};
   Memory memory = {};
   std::map<std::string, Duration> mended_after = {};  ///< in all runs: see measure::Waits
+  bool computes_long = false;  ///< A node has outlasted the short bound of a hang, but not the full one.
+  std::uint64_t work_of_shrinking = 0;
 
   bool has_its_warning() const {
     return !plan.warning.empty() && recorder.has({record::Item::Of::warning, plan.warning});
@@ -56,6 +53,10 @@ struct Tester {
 
   /// Runs a row now, with a full ending. Nothing if it could not run, or was interrupted.
   std::optional<TestResult> run(const Row& row);
+
+  /// Servers run with a short bound for a hang. This repeats a run for each new hang, with the full bound for
+  /// one node. If that node does not hang, it returns a run with the full bound for all.
+  std::optional<TestResult> with_true_hangs(const Row& row, const scenario::Haste& haste, TestResult result);
 
   /// Notes what a run has shown of waits and of excuses.
   void learn(const TestResult& result);
@@ -91,17 +92,10 @@ struct Tester {
   /// whether one that counts is new.
   bool note_bugs(const Row& row, const Waited& waited);
 
-  /// Examines the first new failure. If the search keeps going, it examines the new failures in their order,
-  /// as long as that takes at most `work` steps for all of them together.
-  void examine_new_failures(std::uint64_t work = std::numeric_limits<std::uint64_t>::max());
-
   /// Notes a failure of the present run. The first or the simplest run with a signature explains it.
   void note_failure(Counterexample failure, record::Example example, bool is_headline);
 
   Counterexample counterexample_of(const verdict::Failure& bug, const Row& row, const Waited& waited) const;
 };
-
-/// Finds how much it takes to lose versions, for a program that may.
-void examine_loss(Tester& tester, Loss& loss);
 
 }  // namespace hearsay::questions

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "questions/try/examine.hpp"
 #include "questions/try/tester.hpp"
 #include "questions/try/turns.hpp"
 
@@ -20,9 +21,11 @@ Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& r
   Trial& trial = tester.trial;
   take_turns(tester);
   listener.advanced(1);
-  if (tester.must_stop() || !runner.interrupted()) recorder.finish(tester.must_stop());
+  const bool is_finished = tester.must_stop() || !runner.interrupted();
+  while (examine_next_failure(tester)) {
+  }
+  if (is_finished) recorder.finish(tester.must_stop());
   if (recorder.has_new_failure() || !plan.warning.empty()) trial.loss.reset();
-  tester.examine_new_failures();
   if (trial.loss && trial.has_virtual_time && !runner.interrupted()) examine_loss(tester, *trial.loss);
   return std::move(trial);
 }

@@ -2,9 +2,12 @@
 
 // Which faults a user's program survives.
 
+#include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/shard.hpp"
@@ -30,7 +33,10 @@ struct TryPlan {
   std::optional<Shard> shard = {};
   /// The signature of a warning. The trial then passes over failures, and ends as soon as that has come.
   std::string warning = {};
-  std::string conditions = {};  ///< See record::Record.
+  std::string conditions = {};         ///< See record::Record.
+  std::vector<std::string> only = {};  ///< If it is not empty, only the tests with these names run.
+
+  bool has(std::string_view test) const { return only.empty() || std::ranges::count(only, test) > 0; }
 };
 
 /// What it takes to examine the first run with a signature. The record has its example.
@@ -39,16 +45,19 @@ struct Counterexample {
   record::Item bug = {};
   bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
-  std::string also = {};                ///< a later row that fails, too, and that Maelstrom can do
+  bool has_untested_blame = false;      ///< The smallest run then gives the example its text and its kind.
   std::uint64_t work = 0;               ///< of the run that failed
   std::shared_ptr<const measure::Outcome> outcome = {};  ///< of that run, until the failure is examined
   std::string stem = {};                                 ///< of the signature
   Duration to_show = kToShowAgain;                       ///< see ShrinkPlan
+  std::set<std::string> seen = {};                       ///< See ShrinkPlan.
+  bool has_short_hangs = false;                          ///< See ShrinkPlan.
   bool can_shrink = true;
   bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
 
   bool is_examined = false;
   std::optional<Smallest> smallest = {};
+  ShrinkNotes notes = {};
 
   bool is_new() const { return bug.of == record::Item::Of::failure; }
 };
@@ -82,6 +91,9 @@ class TryListener : public runner::Listener {
 
   /// This share of the planned work is done.
   virtual void advanced(double /*share*/) {}
+
+  /// About this share of the shrinking of one failure is done. `examined` ends that.
+  virtual void shrinks(double /*share*/) {}
 };
 
 /// What this process knows besides the record.
@@ -96,7 +108,8 @@ struct Trial {
 
 /// Runs the program on each fixed row, and searches in between, until a new failure comes or the budget is
 /// spent. It adds each run to the record as a whole, or not at all. The record may have the part of this
-/// shard from an earlier start, and no other part. Throws what the run of a fixed row threw.
+/// shard from an earlier start, and no other part. Throws what the run of a fixed row threw, and InputError
+/// if `only` names no test of this program.
 Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record, TryListener& listener);
 
 inline constexpr std::uint64_t kToExamine = 400'000;  // steps of work

@@ -5,14 +5,15 @@
 #include <algorithm>
 #include <atomic>
 #include <deque>
+#include <iterator>
 #include <optional>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "questions/try/examine.hpp"
 #include "questions/try/fixed_rows.hpp"
 #include "questions/try/profile.hpp"
-#include "questions/try/releases.hpp"
 #include "questions/try/search.hpp"
 
 namespace hearsay::questions {
@@ -26,15 +27,12 @@ class Turns final : private runner::Watch {
     const std::optional<std::vector<Row>> rows = rows_.begin();
     if (!rows) return;
     for (const Row& row : *rows) size_of_rows_ += row.size();
-    const auto early = rows->begin() + (tester_.subject.from.empty() ? 0 : kRowsOfReleases);
     const auto dear = std::ranges::find(*rows, true, &Row::is_extra);
-    const auto later = std::find_if_not(early, dear, std::mem_fn(&Row::is_early));
-    run_rows({rows->begin(), early});
-    if (tester_.has_stopped_here()) return;  // all others would fail for the same reason
-
-    run_rows({early, later});
-    if (tester_.trial.has_virtual_time) search_.emplace(tester_);
-    run_rows({later, dear}, tester_.subject.profile().runs_before_row);
+    const auto later =
+        std::find_if(std::reverse_iterator(dear), rows->rend(), std::mem_fn(&Row::is_early)).base();
+    run_rows({rows->begin(), later});
+    if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
+    run_rows({later, dear}, runs_before_row());
     if (search_) search_->grant_half_time();
     search();
     if (!tester_.must_stop()) run_rows({dear, rows->end()});
@@ -44,6 +42,13 @@ class Turns final : private runner::Watch {
   }
 
  private:
+  /// The dearer a run of the program is, the fewer generated runs keep a simple test waiting.
+  std::size_t runs_before_row() const {
+    constexpr std::uint64_t kMost = 5;
+    return std::min(
+        kMost, tester_.subject.profile().work_before_row / std::max<std::uint64_t>(tester_.calm_work, 1));
+  }
+
   /// Runs these rows, and so many runs of the search before each.
   void run_rows(std::span<const Row> rows, std::size_t before_each = 0) {
     const std::vector<Turn> drawn = search_ ? search_->draw(before_each * rows.size()) : std::vector<Turn>();
@@ -56,19 +61,31 @@ class Turns final : private runner::Watch {
     run_all(std::move(turns));
   }
 
-  /// If the search keeps going after a failure, shrinking gets at most as much work as the search has had.
   void search() {
     constexpr std::size_t kAtATime = 64;
-    while (search_ && search_->goes_on()) {
-      run_all(search_->draw(kAtATime));
-      if (tester_.plan.keeps_going) tester_.examine_new_failures(search_->work());
+    while (search_ && search_->goes_on()) run_all(search_->draw(kAtATime));
+  }
+
+  /// If the search keeps going, a failure is shrunk at once, unless shrinking has had more work than the
+  /// tests.
+  bool is_time_to_shrink() {
+    return tester_.plan.keeps_going && tester_.work_of_shrinking <= work_ &&
+           next_to_examine(tester_) != nullptr;
+  }
+
+  void run_all(std::vector<Turn> turns) {
+    turns_ = std::move(turns);
+    for (;;) {
+      while (is_time_to_shrink()) examine_next_failure(tester_);
+      if (turns_.empty() || tester_.has_stopped_here() || tester_.runner.interrupted()) return;
+      const std::size_t taken = run_until_a_pause();
+      turns_.erase(turns_.begin(), turns_.begin() + static_cast<std::ptrdiff_t>(taken));
     }
   }
 
   /// A turn is judged and told as soon as it and those before it have ended. Meanwhile the next ones run.
-  void run_all(std::vector<Turn> turns) {
-    if (tester_.has_its_warning()) return;
-    turns_ = std::move(turns);
+  /// Returns how many were judged.
+  std::size_t run_until_a_pause() {
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
     loans_.clear();
@@ -78,20 +95,28 @@ class Turns final : private runner::Watch {
       loans_.emplace_back(tester_.memory);
     }
     runner::ProgressLine line(tester_.listener);
-    const auto take = [&](std::size_t i, runner::Runs run) {
+    std::size_t taken = 0;
+    const auto take = [&, computed_long = tester_.computes_long](std::size_t i, runner::Runs run) {
       if (loans_[i].is_outdated()) run = skips(i) ? runner::Runs() : run_again(scenarios[i]);
       if (tester_.runner.interrupted()) return false;
+      taken = i + 1;
+      const bool is_needed = !skips(i);
+      if (is_needed && run.outcome && run.outcome->programs) work_ += run.outcome->programs->work;
+      const scenario::Haste& haste = scenarios[i].programs.haste;
       if (!turns_[i].round)
-        rows_.take(turns_[i].row, std::move(run));
+        rows_.take(turns_[i].row, haste, std::move(run));
       else if (!has_failed_)
-        search_.value().take(turns_[i], std::move(run));
+        search_.value().take(turns_[i], haste, std::move(run));
       if (!turns_[i].round) size_done_ += turns_[i].row.size();
       has_failed_ = tester_.must_stop();
+      if (tester_.has_stopped_here() || is_time_to_shrink() || tester_.computes_long != computed_long)
+        return false;
       announce(i + 1, line);
-      return !tester_.has_its_warning();
+      return true;
     };
     announce(0, line);
     tester_.runner.run_each(scenarios, take, *this);
+    return taken;
   }
 
   runner::Runs run_again(scenario::Scenario scenario) {
@@ -123,6 +148,7 @@ class Turns final : private runner::Watch {
   std::optional<Search> search_;
   std::uint64_t size_of_rows_ = 0;
   std::uint64_t size_done_ = 0;
+  std::uint64_t work_ = 0;                     // The turns so far have taken this work.
   std::vector<Turn> turns_;                    // that run now
   std::deque<questions::Memory::Loan> loans_;  // Each of those turns has one.
   std::atomic<bool> has_failed_ = false;       // so that the search ends. Runs read it from their threads

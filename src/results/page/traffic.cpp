@@ -18,7 +18,6 @@
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
 #include "measure/journal.hpp"
-#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 
 namespace hearsay::page {
@@ -106,17 +105,6 @@ Json line_rows(const std::vector<Journal::Line>& lines) {
   return rows;
 }
 
-std::string title_of(const measure::Finding& finding, const checks::Figure* figure) {
-  if (figure == nullptr) return "A warning: " + finding.flaw.kind;
-  if (finding.flaw.kind == checks::kNeverJoins.kind) return fmt::format("Node {} never joins", finding.node);
-  const bool lacks_version = figure->story == checks::Figure::Story::version && finding.version == 0;
-  const std::string title =
-      fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : figure->title),
-                  fmt::arg("node", finding.node), fmt::arg("version", finding.version));
-  const std::string nobody = fmt::format("Node {}", kInitiator);
-  return title.starts_with(nobody) ? "The cluster" + title.substr(nobody.size()) : title;
-}
-
 /// The gravest come first, and at most twenty of each figure.
 Json finding_objects(const measure::Programs& found, Tick end) {
   constexpr std::size_t kMost = 20;
@@ -133,7 +121,7 @@ Json finding_objects(const measure::Programs& found, Tick end) {
           {{"figure", finding.figure},
            {"is_mistake", figure != nullptr && figure->counts_findings()},
            {"story", figure == nullptr ? "moment" : kStories.at(static_cast<std::size_t>(figure->story))},
-           {"title", title_of(finding, figure)},
+           {"title", checks::title_of(finding)},
            {"text", finding.text},
            {"should", finding.flaw.should},
            {"version", finding.version},

@@ -74,7 +74,7 @@ struct Declared<Example> {
       Field{"story", &Example::story},         Field{"log", &Example::log},
       Field{"folder", &Example::folder},       Field{"repeat", &Example::repeat},
       Field{"scenario", &Example::scenario},   Field{"shard", &Example::shard},
-      Field{"check", &Example::check}};
+      Field{"check", &Example::check},         Field{"may_shrink", &Example::may_shrink}};
 };
 
 template <>

@@ -131,7 +131,8 @@ struct Example {
   std::string repeat = {};            ///< It is a command.
   std::string scenario = {};          ///< It is TOML.
   std::uint64_t shard = 1;
-  std::string check = {};  ///< It names the check that found the failure. It may be empty.
+  std::string check = {};   ///< It names the check that found the failure. It may be empty.
+  bool may_shrink = false;  ///< The minimizer has not come to its end, so a smaller run may fail, too.
 };
 
 /// What one shard has done besides the fixed tests.

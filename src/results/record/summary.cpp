@@ -124,7 +124,7 @@ class Conclusions {
     const bool has_judged_nothing = summary_.first_new() == nullptr &&
                                     (total_.passed == 0 || counts_of(total_.counts, Of::fault).empty());
     const char* const why = count_parts(&Part::has_stopped) > 0 ? "not run: a failure ended the search"
-                            : is_finished()                     ? "not run: the search ended before it"
+                            : is_finished()                     ? "not run: the search left it out"
                                                                 : "not run: the search is not finished";
     std::multimap<std::uint64_t, std::string> by_place;
     for (const auto& [name, test] : record_.tests) by_place.emplace(test.place, name);

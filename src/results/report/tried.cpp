@@ -75,7 +75,8 @@ nlohmann::ordered_json failure_object(const record::Bug& bug) {
           {"text", failure.text},
           {"count", bug.runs},
           {"known", text_or_null(failure.why_known)},
-          {"scenario", failure.scenario}};
+          {"scenario", failure.scenario},
+          {"may_shrink", failure.may_shrink}};
 }
 
 nlohmann::ordered_json line_object(const record::Line& line, const record::Summary& summary) {

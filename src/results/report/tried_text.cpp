@@ -52,6 +52,7 @@ std::string table_of_signatures(std::vector<record::Bug> bugs, const TextStyle& 
         coloured(bug.is_new() ? Verdict::fail : Verdict::inconclusive, word_of(bug.standing), style),
         bug.runs, printable(bug.example.signature));
     if (!where.empty()) text += line_of_command(std::string(15, ' '), printable(where), style);
+    if (bug.example.may_shrink) text += std::string(15, ' ') + "`hearsay shrink` may find a smaller run\n";
   }
   return text;
 }

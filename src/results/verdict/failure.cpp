@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
@@ -50,6 +51,8 @@ measure::Finding finding_for(const Condition& condition, const measure::Outcome&
 }
 
 }  // namespace
+
+bool Failure::is_hang() const { return finding.flaw.kind == checks::kHang.kind; }
 
 bool Failure::is_mistake() const {
   return !finding.text.empty() && (figure == nullptr || figure->counts_findings());

@@ -27,6 +27,11 @@ struct Failure {
   bool is_new() const { return entry.empty(); }
   bool warns() const { return expectation.severity == scenario::Severity::warn; }
 
+  bool is_hang() const;
+
+  /// Whether more time might mend it.
+  bool may_mend() const { return figure != nullptr && figure->may_mend; }
+
   /// Whether the finding is a mistake by itself, and not only a figure beyond a bound.
   bool is_mistake() const;
 

@@ -1,0 +1,173 @@
+// What `hearsay try` does after a failure, with servers that a script stands for.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "runner/load.hpp"
+#include "tests/questions/searching.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+class AfterAFailure : public Searching {
+ protected:
+  using Outcome = measure::Outcome;
+  using Scenario = scenario::Scenario;
+
+  AfterAFailure() {
+    plan_ = {.subject = subject_of(runner::load_text("[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = "
+                                                     "'put {version}' }\nread = { log = 'got (.+)' }",
+                                                     "it", {})),
+             .rounds = 12};
+  }
+
+  static bool has(const Scenario& scenario, const char* kind) {
+    return std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0;
+  }
+  static bool is_candidate(const Scenario& scenario) { return !scenario.programs.haste.wanted.empty(); }
+
+  static void crash(Outcome& outcome, const char* mark, const char* kind = "crash") {
+    add_finding(outcome, "crashes",
+                {.text = "it ended",
+                 .flaw = {kind, ""},
+                 .node = 1,
+                 .scope = {{measure::Symptom::crash}},
+                 .mark = mark});
+  }
+
+  /// A partition crashes a node. So does a cluster of two, which only the minimizer tries.
+  static Outcome with_a_hidden_crash(const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (scenario.cluster.nodes == 2)
+      crash(outcome, "pair");
+    else if (has(scenario, "partition"))
+      crash(outcome, "split");
+    return outcome;
+  }
+
+  static std::vector<std::string> failures_in(const Searched& searched) {
+    std::vector<std::string> all;
+    for (const record::Bug& bug : searched.summary.bugs)
+      if (bug.is_new()) all.push_back(bug.example.signature);
+    return all;
+  }
+
+  void shrinks(double share) override { shares_.push_back(share); }
+
+  std::vector<double> shares_;
+};
+
+TEST_F(AfterAFailure, NoOtherTestRuns) {
+  const Searched searched = tried(
+      [](const Scenario& scenario) { return outcome_with(scenario, has(scenario, "partition") ? 1 : 0); });
+  const auto failed = std::ranges::find(started_, "partition", &Scenario::name);
+  EXPECT_TRUE(
+      std::all_of(failed, started_.end(), [](const Scenario& each) { return each.name == "partition"; }));
+  EXPECT_THAT(searched.example().story, ::testing::Not(::testing::IsEmpty()));
+  EXPECT_FALSE(searched.example().may_shrink);
+  EXPECT_THAT(shares_, ::testing::Contains(::testing::Gt(0.5)));
+}
+
+TEST_F(AfterAFailure, ASearchThatKeepsGoingShrinksItAtOnce) {
+  plan_.keeps_going = true;
+  EXPECT_EQ(tried(with_a_hidden_crash).rounds(), 12U);
+  EXPECT_TRUE(is_candidate(std::ranges::find(started_, "partition", &Scenario::name)[1]));
+}
+
+TEST_F(AfterAFailure, ShrinkingLeavesTheTestsTheirShareAndSaysWhatIsLeft) {
+  plan_.keeps_going = true;
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (is_candidate(scenario)) outcome.programs->work = 1'000'000;
+    if (has(scenario, "partition")) crash(outcome, "split");
+    if (has(scenario, "drop")) crash(outcome, "loss");
+    return outcome;
+  });
+  const auto second = std::ranges::find_if(started_, [&](const Scenario& each) {
+    return each.programs.haste.wanted == searched.failures.at(1).bug.name;
+  });
+  EXPECT_GT(second, std::ranges::find(started_, "flapping", &Scenario::name));
+  for (const std::size_t i : {0U, 1U}) {
+    EXPECT_TRUE(searched.failures[i].smallest.has_value());
+    EXPECT_TRUE(searched.example(i).may_shrink);
+  }
+}
+
+TEST_F(AfterAFailure, AnotherOneThatTheMinimizerMeetsIsReported) {
+  const Searched plain = tried(with_a_hidden_crash);
+  EXPECT_THAT(failures_in(plain), ::testing::ElementsAre("crash: split", "crash: pair"));
+  EXPECT_TRUE(plain.example(1).may_shrink);
+  plan_.keeps_going = true;
+  const Searched all = tried(with_a_hidden_crash);
+  EXPECT_EQ(all.example(1).test, kShrinking);
+  EXPECT_THAT(all.failures.at(1).smallest.value().steps, ::testing::IsEmpty());
+}
+
+TEST_F(AfterAFailure, WhatOnlyACandidateShowsIsNoFailure) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (has(scenario, "partition")) crash(outcome, "split");
+    if (is_candidate(scenario)) crash(outcome, "haste");
+    return outcome;
+  });
+  EXPECT_THAT(failures_in(searched), ::testing::ElementsAre("crash: split"));
+}
+
+TEST_F(AfterAFailure, ALossInTooSmallAClusterOnlyWarns) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario, scenario.cluster.nodes == 2 ? 1 : 0);
+    if (scenario.cluster.nodes > 2 && has(scenario, "partition")) crash(outcome, "split");
+    return outcome;
+  });
+  EXPECT_THAT(failures_in(searched), ::testing::ElementsAre("crash: split"));
+  EXPECT_THAT(lines_, ::testing::Contains(::testing::StartsWith("! shrinking: with 2 nodes")));
+}
+
+TEST_F(AfterAFailure, AHangIsConfirmedOnOneNode) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (has(scenario, "partition")) crash(outcome, "loop", "hang");
+    return outcome;
+  });
+  EXPECT_THAT(failures_in(searched), ::testing::ElementsAre("hang: loop"));
+  const auto waits_for = [this](NodeId node) {
+    return std::ranges::count_if(started_, [node](const Scenario& each) {
+      return each.programs.bound_of_hang(node) == each.programs.hangs_after;
+    });
+  };
+  EXPECT_EQ(waits_for(0), 0);
+  EXPECT_EQ(waits_for(1), 2) << "before the verdict, and for the smallest run";
+}
+
+TEST_F(AfterAFailure, ALongComputationIsNoHang) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (has(scenario, "partition") && scenario.programs.bound_of_hang(1) < 5 * kSecond)
+      crash(outcome, "work", "hang");
+    return outcome;
+  });
+  EXPECT_THAT(failures_in(searched), ::testing::IsEmpty());
+  EXPECT_EQ(searched.rounds(), 12U);
+  EXPECT_FALSE(started_.back().programs.haste.has_short_hangs);
+}
+
+TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario, scenario.name == kSearch && !scenario.faults.empty() ? 1 : 0);
+    for (measure::Finding& finding : outcome.programs->findings) {
+      finding.text = "a fault took it";
+      finding.has_untested_blame = scenario.programs.haste.defers_blame;
+    }
+    return outcome;
+  });
+  EXPECT_THAT(lines_, ::testing::Contains(::testing::AllOf(::testing::StartsWith("x search"),
+                                                           ::testing::EndsWith("node 0 lacks version 1"))));
+  EXPECT_EQ(searched.example().text, "a fault took it");
+}
+
+}  // namespace
+}  // namespace hearsay::questions
