@@ -188,7 +188,7 @@ Counterexample* next_to_examine(Tester& tester) {
   return nullptr;
 }
 
-/// To confirm a failure adds to the list, so this works with copies then.
+/// `confirm` may add failures to the list, which moves its entries. So it gets copies.
 bool examine_next_failure(Tester& tester) {
   Counterexample* const failure = next_to_examine(tester);
   if (failure == nullptr) return false;

@@ -23,7 +23,7 @@ constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a
 constexpr Duration kHalfMinute = 30 * kSecond;
 constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // when a change comes: between two writes
 
-/// The cheap tests run in this order, which puts most failures for each processor second first.
+/// The cheap tests run in this order, which puts those first that find most bugs for their work.
 /// docs/benchmarks.md has the figures.
 constexpr std::array<std::string_view, 25> kOrderOfTests = {
     "calm",        "partition",      "dead machine", "rolling restart", "loss",
