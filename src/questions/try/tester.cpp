@@ -45,10 +45,9 @@ std::optional<TestResult> Tester::run(const Row& row) {
   return result ? with_true_hangs(row, own, *std::move(result)) : std::nullopt;
 }
 
-std::optional<TestResult> Tester::with_true_hangs(const Row& row, const scenario::Haste& haste,
-                                                  TestResult result) {
+bool Tester::are_hangs_true(const Row& row, const scenario::Haste& haste, const TestResult& result) {
   for (const verdict::Failure& bug : result.bugs) {
-    if (!haste.has_short_hangs || !bug.is_hang() || has_seen(bug)) continue;
+    if (!haste.has_short_hangs || !bug.is_hang() || true_hangs.contains(bug.signature())) continue;
     runner::ProgressLine line(listener);
     line.say_now(row.name + ": confirming a hang");
     scenario::Haste patient = haste;
@@ -56,16 +55,23 @@ std::optional<TestResult> Tester::with_true_hangs(const Row& row, const scenario
     patient.confirms_hang_of = bug.finding.node;
     Memory::Loan loan(memory);
     const std::optional<TestResult> again = run_row(runner, subject, row, patient, loan);
-    if (runner.interrupted()) return {};
     const auto is_same = [&bug](const measure::Finding& each) {
       return each.flaw.kind == bug.finding.flaw.kind && each.node == bug.finding.node &&
              each.at == bug.finding.at;
     };
-    if (again && std::ranges::any_of(again->found().findings, is_same)) continue;
-    computes_long = true;
-    return run(row);
+    if (!again || std::ranges::none_of(again->found().findings, is_same)) {
+      computes_long = true;
+      return false;
+    }
+    true_hangs.insert(bug.signature());
   }
-  return result;
+  return true;
+}
+
+std::optional<TestResult> Tester::with_true_hangs(const Row& row, const scenario::Haste& haste,
+                                                  TestResult result) {
+  if (are_hangs_true(row, haste, result)) return result;
+  return runner.interrupted() ? std::nullopt : run(row);
 }
 
 void Tester::learn(const TestResult& result) {
@@ -127,11 +133,10 @@ Waited Tester::wait_for(const Row& row, const TestResult& failed) {
   scenario::Haste longer = {.is_in_search = true, .has_short_hangs = haste().has_short_hangs};
   longer.defers_blame = subject.server() && !row.is_fixed();
   Waited waited = wait_longer(runner, subject, row, failed, kWorkToWait, longer, loan);
-  const auto is_another_hang = [&](const verdict::Failure& bug) {
-    return bug.is_hang() && !has_seen(bug) &&
-           std::ranges::count(failed.bugs, bug.signature(), &verdict::Failure::signature) == 0;
-  };
-  if (longer.has_short_hangs && std::ranges::any_of(waited.result.bugs, is_another_hang)) {
+  Row as_waited = row;
+  if (waited.overtime) as_waited.test.quiet = waited.overtime->quiet;
+  as_waited.test.budget.reset();
+  if (!are_hangs_true(as_waited, longer, waited.result)) {
     longer.has_short_hangs = false;
     waited = wait_longer(runner, subject, row, failed, kWorkToWait, longer, loan);
   }

@@ -36,6 +36,7 @@ struct Tester {
   Memory memory = {};
   std::map<std::string, Duration> mended_after = {};  ///< in all runs: see measure::Waits
   bool computes_long = false;  ///< A node has outlasted the short bound of a hang, but not the full one.
+  std::set<std::string> true_hangs = {};  ///< The hangs with these signatures have outlasted the full bound.
   std::uint64_t work_of_shrinking = 0;
 
   bool has_its_warning() const {
@@ -55,7 +56,10 @@ struct Tester {
   std::optional<TestResult> run(const Row& row);
 
   /// Servers run with a short bound for a hang. This repeats a run for each new hang, with the full bound for
-  /// one node. If that node does not hang, it returns a run with the full bound for all.
+  /// one node. If that node does not hang, all later runs get the full bound.
+  bool are_hangs_true(const Row& row, const scenario::Haste& haste, const TestResult& result);
+
+  /// Returns the result if its hangs are true, and else that of a run with the full bound.
   std::optional<TestResult> with_true_hangs(const Row& row, const scenario::Haste& haste, TestResult result);
 
   /// Notes what a run has shown of waits and of excuses.
