@@ -81,7 +81,8 @@ class MilderRuns {
   /// Each way may make so many runs. Dear runs get fewer.
   std::uint64_t most_runs() const {
     constexpr std::uint64_t kWorkOfOneWay = 100'000;
-    return std::clamp<std::uint64_t>(kWorkOfOneWay / (outcome_.programs.value().work + 1), 4, 32);
+    const std::uint64_t work = outcome_.programs.value().work + 1;
+    return std::clamp<std::uint64_t>(kWorkOfOneWay / work, work > kWorkOfOneWay ? 1 : 4, 32);
   }
 
   /// The ends of rounds stay, since the writes wait for them. No set of steps is tried twice.

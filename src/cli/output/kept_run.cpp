@@ -124,6 +124,9 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
               const std::vector<search::Threshold>& thresholds) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
   std::map<std::string, std::string> files;
+  // The report comes first, since its runs need much memory, and so do the other files.
+  if (std::string report = report_of_run(result, *recorded.outcome, told, thresholds); !report.empty())
+    files["report.md"] = std::move(report);
   files[kScenarioFile] = toml;
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
@@ -133,8 +136,6 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
   files[kEnvironmentFile] = digest_of_environment();
   files["result.json"] = report::to_json({result});
   files["page.html"] = page_of(result, recorded);
-  if (std::string report = report_of_run(result, *recorded.outcome, told, thresholds); !report.empty())
-    files["report.md"] = std::move(report);
   fill_own_folder(folder, std::move(files));
   if (!journal.is_whole)
     tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",

@@ -195,14 +195,21 @@ class Runs final : public search::Oracle, private runner::Watch {
 };
 
 /// The failing test case without the steps that hit nothing, or that follow the failure, if it still fails
-/// so.
+/// so. Even an idle step can shift the timing of a run, so the second try drops only those at the end.
 search::TestCase without_idle_steps(const search::TestCase& test, const measure::Outcome& outcome,
                                     Runs& runs) {
-  search::TestCase busy = test;
-  std::erase_if(busy.steps, [&](const search::Step& step) {
+  const auto is_idle = [&](const search::Step& step) {
     return std::ranges::find(outcome.faults, step.name, &measure::Evidence::name)->eligible == 0;
-  });
-  return busy != test && runs.run({busy}).front() == search::Oracle::Result::fails ? busy : test;
+  };
+  const auto fails = [&](const search::TestCase& fewer) {
+    return fewer != test && runs.run({fewer}).front() == search::Oracle::Result::fails;
+  };
+  search::TestCase busy = test;
+  std::erase_if(busy.steps, is_idle);
+  if (fails(busy)) return busy;
+  search::TestCase shorter = test;
+  while (!shorter.steps.empty() && is_idle(shorter.steps.back())) shorter.steps.pop_back();
+  return shorter != busy && fails(shorter) ? shorter : test;
 }
 
 /// How long candidates must show the target, now that time has mended the result of the minimizer. kNever:
@@ -210,13 +217,6 @@ search::TestCase without_idle_steps(const search::TestCase& test, const measure:
 Duration longer_to_show(Duration before, const verdict::Failure& target, const measure::Waits& waits) {
   const auto mended = waits.mended_after.find(checks::stem_of(target.finding));
   return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
-}
-
-/// The facts belong to the expectations of one scenario, and a journal takes much memory.
-std::shared_ptr<const measure::Outcome> bare_copy_of(measure::Outcome outcome) {
-  outcome.facts.clear();
-  if (outcome.programs) outcome.programs->journal.reset();
-  return std::make_shared<const measure::Outcome>(std::move(outcome));
 }
 
 }  // namespace

@@ -58,6 +58,12 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
   return {};
 }
 
+std::shared_ptr<const measure::Outcome> bare_copy_of(measure::Outcome outcome) {
+  outcome.facts.clear();
+  if (outcome.programs) outcome.programs->journal.reset();
+  return std::make_shared<const measure::Outcome>(std::move(outcome));
+}
+
 std::vector<Expectation> expectations_for(const verdict::Failure& target,
                                           const scenario::Scenario& scenario) {
   std::vector<Expectation> all;

@@ -2,6 +2,7 @@
 
 // Which failure must remain while a scenario changes.
 
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -15,6 +16,9 @@ namespace hearsay::questions {
 /// none.
 std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, const measure::Outcome& outcome,
                                           const std::string& signature = "");
+
+/// Returns an outcome that other expectations can judge. It has neither facts nor a journal.
+std::shared_ptr<const measure::Outcome> bare_copy_of(measure::Outcome outcome);
 
 /// What a scenario must expect to fail by this failure, and to allow what the old one allowed.
 std::vector<scenario::Expectation> expectations_for(const verdict::Failure& target,
