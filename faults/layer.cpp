@@ -150,12 +150,13 @@ std::vector<std::size_t> Layer::open_at(Tick at) const {
   return open;
 }
 
-Tick Layer::last_open(Tick at) const {
-  Tick last = kEver;
+std::set<Fate> Layer::lasting_at(Tick at) const {
+  std::set<Fate> open;
   for (const scenario::Fault& fault : in_force_)
-    if (const Window window(fault.window); is_lasting(fault) && !evidence_[find_evidence(fault.name)].off)
-      last = std::max(last, window.opening(at) ? at : window.changed(at));
-  return last;
+    if (Window(fault.window).opening(at) && is_lasting(fault))
+      if (const std::size_t index = find_evidence(fault.name); !evidence_[index].off)
+        open.insert(static_cast<Fate>(index + 1));
+  return open;
 }
 
 std::vector<std::size_t> Layer::replace(const std::vector<scenario::Fault>& faults, Tick since,

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -103,8 +104,8 @@ class Layer {
   Tick last_opened(Tick at) const { return last_change(at, true); }
   Tick last_closed(Tick at) const { return last_change(at, false); }
 
-  /// The last instant, at `at` or before, at which the window of any lasting fault was open; kEver: none was.
-  Tick last_open(Tick at) const;
+  /// Returns the lasting faults whose windows are open at `at`.
+  std::set<Fate> lasting_at(Tick at) const;
 
   /// Whether a fault may still take nodes down.
   bool may_kill() const;

@@ -61,7 +61,7 @@ struct Finding {
       {};  ///< the end of the log at a crash, or a detector's report. Stores do not keep it
 
   /// The figure that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
-  /// expectation judges. A run has at most one of those for each kind of flaw.
+  /// expectation judges. A run has at most one of those for each kind of flaw and each request.
   std::string figure = {};
 
   /// The message to `node` that the text quotes. Stores do not keep it.
@@ -78,7 +78,7 @@ struct Finding {
   bool has_untested_blame = false;    ///< Its text and its kind may name faults that it does not need.
   bool has_new_kind = false;          ///< The test of its blame has changed its kind.
   std::string counts_as = {};         ///< findings that share this count as one; empty: it counts by itself
-  std::string request = {};           ///< the name of the invariant that is broken
+  std::string request = {};           ///< It names the invariant that is broken, or the late action.
   std::optional<Ending> ending = {};  ///< of the process that crashed or hung
 
   // The parts of its signature: see programs/checks/signature.hpp.

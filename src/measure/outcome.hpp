@@ -258,6 +258,10 @@ struct Programs {
   std::map<std::string, bool> sometimes = {};
   std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
 
+  /// It says why the run did not judge a bound, such as `the time of the action "sync"`. The reason is empty
+  /// if it did. Stores do not keep it.
+  std::map<std::string, std::string> bounds = {};
+
   /// The findings of a figure; with "", the plain warnings.
   std::vector<Finding> findings_of(std::string_view figure) const;
   std::uint64_t count_of(std::string_view figure) const;

@@ -9,6 +9,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "programs/checks/printed.hpp"
+#include "programs/coverage.hpp"
 #include "programs/host/own_files.hpp"
 #include "programs/host/virtual_clock.hpp"
 
@@ -176,6 +177,9 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .absent = programs_.absent,
       .stalls = is_client ? std::vector<Stall>() : machine.stalls,
       .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr};
+  if (!programs_.coverage.empty())
+    std::ranges::copy(variables_for_coverage(folder_.path(), node, machine.started),
+                      std::back_inserter(setup.command.environment));
   for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;
@@ -256,6 +260,12 @@ void Cluster::kill(NodeId node, bool wipe) {
   const host::Writable of_run(folder_.path());
   host::remove_tree(machine.folder);
   machine.disk.reset();
+}
+
+void Cluster::collect_coverage() {
+  if (programs_.coverage.empty()) return;
+  stop(programs_.stop_within);
+  collect_counters(folder_.path(), programs_.coverage);
 }
 
 std::string Cluster::power_off(NodeId node) {

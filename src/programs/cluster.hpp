@@ -210,6 +210,9 @@ class Cluster {
   /// Throws CannotRun if a log that the scenario keeps could not be written.
   void check_logs() const;
 
+  /// If the scenario asks for coverage, stops all programs, and moves their counters to its folder.
+  void collect_coverage();
+
   /// The processor time that all programs have used.
   Duration work() const;
 

@@ -214,7 +214,8 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
                        .what = way.wipe ? NodeChange::What::wiped : NodeChange::What::killed,
                        .by = departure.by,
                        .was_up = is_up(node),
-                       .moves = way.moves};
+                       .moves = way.moves,
+                       .comes_back = way.comes_back};
   if (way.how == How::kill) {
     cluster_.log(node).remark(cluster_.now(), way.wipe ? "(a fault kills the server, and wipes its folder)"
                                                        : "(a fault kills the server)");

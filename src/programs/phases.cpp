@@ -10,6 +10,7 @@
 #include "faults/heal.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/new_writes.hpp"
 #include "programs/checks/wait.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/second_runs.hpp"
@@ -58,6 +59,13 @@ class Phases : private Stepper {
     return world_.last_writes().takers();
   }
 
+  /// In place of `run`: which last writes do not arrive.
+  std::optional<history::Misses> measure_misses(Duration wait) {
+    run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::write_once});
+    await_arrivals(wait);
+    return goes_on() ? std::optional(world_.history().arrivals().misses()) : std::nullopt;
+  }
+
   /// In place of `run`, for a scenario without faults.
   std::optional<history::Calm> measure_calm() {
     idle_ = history::Calm::kWindow;  // a write among the first greetings is a fault of its own
@@ -71,10 +79,13 @@ class Phases : private Stepper {
       for (NodeId node = 0; node < holdings.nodes(); ++node)
         if (const Tick seen = holdings.trail(slot, node).seen; seen != kNever)
           calm.spread = std::max(calm.spread, seen - holdings.write(slot).asked);
+    calm.is_connected = true;
     for (const Tick end = now() + kMinute; goes_on() && now() < end;) {
       const std::uint64_t before = world_.ledger().messages().sent;
       step_until(now() + history::Calm::kWindow);
       calm.packets = std::max(calm.packets, world_.ledger().messages().sent - before);
+      if (now() == end || now() == end - kMinute / 2)
+        calm.is_connected &= world_.history().islands_since(now() - kMinute / 2).empty();
     }
     calm.usage = std::move(usages_.all);
     return goes_on() ? std::optional(calm) : std::nullopt;
@@ -96,8 +107,7 @@ class Phases : private Stepper {
 
     measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
     const measure::Programs& found = world_.found();
-    if (!world_.has_lost_a_node() && !found.busy && !haste_.ends_once_settled && !has_ended_early_ &&
-        why_blind.empty() && !scenario_.faults.empty())
+    if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
       run_phases({&Phases::rest, &Phases::write_again});
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
     world_.finish(why_broken_off(), second_runs_);
@@ -311,8 +321,7 @@ class Phases : private Stepper {
   /// worth a run with the same writes, and of the same age.
   void rest() {
     constexpr Duration kMost = 5 * kMinute;
-    if (checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()).has_new_failure())
-      return;
+    if (haste_.ends_once_settled || has_ended_early_ || scenario_.faults.empty() || has_new_failure()) return;
     NodeId up = 0;
     for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
       up += world_.history().is_up(node) ? 1U : 0U;
@@ -329,21 +338,71 @@ class Phases : private Stepper {
     }
   }
 
+  bool has_new_failure() {
+    return checks::judge(scenario_, world_.found().findings, world_.history().excuses().all())
+        .has_new_failure();
+  }
+
+  /// A short ending has the last writes, too, unless the run wants another failure. Without faults, only an
+  /// expectation asks for them.
+  bool needs_last_writes() {
+    if (!scenario::has_last_writes(scenario_)) return false;
+    if (scenario_.faults.empty())
+      return scenario_.programs.server && expectation_on(checks::kUndelivered, scenario_) != nullptr;
+    if (!has_ended_early_) return true;
+    return world_.found().waits.is_short &&
+           (haste_.wanted.empty() || haste_.wanted == checks::kReadOnly.kind ||
+            haste_.wanted == checks::kNeverDelivers.kind);
+  }
+
+  /// Returns how long the last writes may show this flaw. A search waits less for one that it has seen.
+  Duration patience_with(const measure::Flaw& flaw) {
+    const Duration full =
+        std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline);
+    if (!haste_.ends_at_failure) return full;
+    return std::min(full, observer_.recall({measure::Lesson::Of::failure, flaw.kind}).value_or(full));
+  }
+
+  void write_again() {
+    if (!needs_last_writes()) return;
+    run_phases({&Phases::write_once, &Phases::await_writers});
+    if (!scenario_.programs.server || (has_new_failure() && haste_.wanted != checks::kNeverDelivers.kind))
+      return;
+    const Duration wait = patience_with(checks::kNeverDelivers);
+    await_arrivals(wait);
+    if (!goes_on() || scenario_.faults.empty() || world_.history().arrivals().misses().empty()) return;
+    if (std::optional<history::Misses> calm = second_runs_.misses(wait))
+      world_.history().add(history::CalmMisses{*std::move(calm)});
+  }
+
+  void write_once() {
+    world_.history().add(history::PhaseChange{now(), history::Phase::after});
+    step_until(kNever, [this] { return world_.last_writes().tries() > 0 ? 0 : kNever; });
+  }
+
   /// Some programs take writes only at a leader. So if a node refuses, a run without faults shows how many
   /// must take them.
-  void write_again() {
-    history::History& history = world_.history();
-    if (scenario_.publish.versions == 0) return;
-
+  void await_writers() {
     const workload::LastWrites& writes = world_.last_writes();
-    history.add(history::PhaseChange{now(), history::Phase::after});
-    step_until(kNever, [&] { return writes.tries() > 0 ? 0 : kNever; });
-    if (!goes_on() || writes.takers() == writes.nodes()) return;
+    if (writes.takers() >= writes.nodes() || scenario_.faults.empty()) return;
     const NodeId writers = second_runs_.writers();
-    history.add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
-    step_until(
-        now() + std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline),
-        [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
+    world_.history().add(
+        history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
+    step_until(now() + patience_with(checks::kReadOnly),
+               [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
+  }
+
+  /// Lets clients write until each node has shown a new write of each other one. This wait has a budget of
+  /// its own.
+  void await_arrivals(Duration wait) {
+    if (!goes_on()) return;
+    history::History& history = world_.history();
+    extra_budget_ += scenario_.clients.budget.value_or(0);
+    history.add(
+        history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait});
+    step_until(kNever, [&, until = now() + wait] {
+      return history.arrivals().misses().empty() ? 0 : world_.last_writes().needs_more() ? kNever : until;
+    });
   }
 
   const scenario::Haste& haste_ = scenario_.programs.haste;
@@ -370,6 +429,12 @@ OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, 
 std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, engine::Observer& observer) {
   Transcript unused;
   return Phases(scenario, observer, &unused, kNever).measure_calm();
+}
+
+std::optional<history::Misses> measure_misses(const scenario::Scenario& scenario, engine::Observer& observer,
+                                              Duration wait) {
+  Transcript unused;
+  return Phases(scenario, observer, &unused, kNever).measure_misses(wait);
 }
 
 NodeId count_writers(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) {

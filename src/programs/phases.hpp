@@ -29,10 +29,15 @@ struct OneRun {
 OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
                 Tick open_until = kNever);
 
-// These two are for a scenario without faults.
+// These are for a scenario without faults.
 
 /// What the cluster does at rest, in virtual time. Nothing if the run is interrupted or broken off.
 std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, engine::Observer& observer);
+
+/// Returns which last writes of servers do not arrive within `wait`. It returns nothing if the run is broken
+/// off.
+std::optional<history::Misses> measure_misses(const scenario::Scenario& scenario, engine::Observer& observer,
+                                              Duration wait);
 
 /// How many nodes take a write.
 NodeId count_writers(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);

@@ -126,6 +126,14 @@ NodeId SecondRuns::writers() {
   return once<NodeId>(calm, count).value_or(0);
 }
 
+std::optional<history::Misses> SecondRuns::misses(Duration wait) try {
+  Scenario calm = without_faults(scenario_);
+  calm.run.length = length_with_faults(scenario_);
+  return measure_misses(calm, unseen_, wait);
+} catch (const CannotRun&) {
+  return {};
+}
+
 std::string SecondRuns::why_blind() {
   constexpr std::uint64_t kEnough = 3;
   Scenario calm = without_faults(scenario_);

@@ -83,6 +83,7 @@ void World::begin() {
   cues_.replace(scenario_.faults);
   add_windows();
   if (scenario::has_members(scenario_)) next_cuts_ = 0;
+  note_windows();
 }
 
 // ---- Time passes.
@@ -92,12 +93,13 @@ void World::step(Tick until) {
   faults::Layer& faults = network_.faults();
   const bool has_begun = history_.has_begun();
   if (has_begun)
-    until =
-        std::min({until, faults.next_action(), control_.next(), next_cuts_, inspector_.next(), cues_.next()});
+    until = std::min({until, faults.next_action(), control_.next(), next_cuts_, next_window_,
+                      inspector_.next(), cues_.next()});
   until = std::min({until, transport_->next(), generator_.next(), last_writes_.next(), client().next()});
   cluster_.wait(std::min(cluster_.began() + until, control_.orchestrator().next()));
   transport_->advance();
   open_cued();
+  if (next_window_ <= now()) note_windows();
   for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
     faults.act(faults.next_action(), control_, true);
   if (next_cuts_ <= now()) note_cuts();
@@ -132,6 +134,7 @@ void World::open_cued() {
     cuts_.add(rule, scenario_);
     if (scenario::has_members(scenario_)) next_cuts_ = now();
     history_.add(history::Cue{now(), step.fault});
+    note_windows();
     events_.add_windows(rule.window, step.fault, std::max(deadline_, cued_until()),
                         faults::narration_of(rule, scenario_));
     inspector_.add(step);
@@ -168,6 +171,14 @@ void World::note_cuts() {
   next_cuts_ = network_.faults().next_window(now());
 }
 
+/// Only the checks of servers need to know when faults act.
+void World::note_windows() {
+  if (!scenario_.programs.server) return;
+  next_window_ = network_.faults().next_window(now());
+  if (const std::set<Fate> open = network_.faults().lasting_at(now()); std::exchange(open_, open) != open)
+    history_.add(history::OpenFaults{now(), open});
+}
+
 void World::heal() {
   generator_.stop();
   note_done();
@@ -181,6 +192,7 @@ void World::replace_faults(const std::vector<scenario::Fault>& faults) {
   cuts_.replace(faults, scenario_);
   network_.faults().replace(faults, now(), control_);
   if (scenario::has_members(scenario_)) note_cuts();
+  note_windows();
   history_.add(history::Step{now()});
 }
 
@@ -308,6 +320,7 @@ void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
   found_.journal = inspector_.finish(lines_ ? &*lines_ : nullptr);
   if (!checks::mistakes_in(found_).empty()) cluster_.check_room();
   if (why_broken_off.empty()) transport_->stop_programs(found_);
+  cluster_.collect_coverage();
   cluster_.check_logs();
 }
 

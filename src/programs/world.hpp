@@ -80,7 +80,8 @@ class World final : private Cluster::Listener, private history::Observer {
 
   /// Whether clients still work, or some node is starting, leaving or silent.
   bool is_busy() const {
-    return !generator_.is_idle() || misses_a_node() || transport_->client().is_timing();
+    return !generator_.is_idle() || misses_a_node() || transport_->client().is_timing() ||
+           checks_.are_timing();
   }
 
   /// From when on all is well, unless something changes; kNever: it is not.
@@ -114,6 +115,7 @@ class World final : private Cluster::Listener, private history::Observer {
   void note(const history::NodeChange& change);
   void ask_checker(bool& interrupted);
   void note_cuts();
+  void note_windows();
   void note_done();
   void replace_faults(const std::vector<scenario::Fault>& faults);
   void add_windows();
@@ -165,7 +167,9 @@ class World final : private Cluster::Listener, private history::Observer {
   Cues cues_{scenario_};
   std::set<std::pair<NodeId, NodeId>> cut_;
   Tick next_cuts_ = kNever;  // when partitions may next change
-  Tick last_acted_ = 0;      // a fault on nodes
+  std::set<Fate> open_;      // These lasting faults were open when a window last changed.
+  Tick next_window_ = kNever;
+  Tick last_acted_ = 0;  // a fault on nodes
   std::vector<scenario::Fault> ahead_ =
       scenario_.faults;  // of this round and of later ones, with their times in the run
   Tick round_ended_ = 0;

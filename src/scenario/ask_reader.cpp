@@ -10,6 +10,7 @@
 #include "scenario/declared/requests.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/values_reader.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -19,8 +20,10 @@ constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or {
 /// Reads one request, such as `write` or an action.
 class AskReader {
  public:
-  AskReader(std::string_view key, Node& node, std::vector<Problem>& problems, bool is_effect = false)
+  AskReader(std::string_view key, Node& node, Fields& nodes, std::vector<Problem>& problems,
+            bool is_effect = false)
       : key_(key),
+        nodes_(nodes),
         is_effect_(is_effect),
         table_(std::get<Table>(node.value)),
         problems_(problems),
@@ -92,15 +95,28 @@ class AskReader {
     if (std::string on; read_own(keys_.on, on)) ask_.on_first = on == "first";
   }
 
+  void read_within() {
+    if (!keys_.within.is_in(kind()) || fields_.take(keys_.within) == nullptr) return;
+    const Member* const knobs = nodes_.find("knobs");
+    Bound bound;
+    fields_.read_as(keys_.within,
+                    bound_with(valid_values(nodes_), knobs == nullptr ? nullptr : knobs->node.as<Table>()),
+                    bound);
+    ask_.within = bound.time;
+    ask_.text_of_within = std::move(bound.text);
+  }
+
   void read_bound() {
-    read_own(keys_.within, ask_.within);
+    read_within();
+    read_own(keys_.calm, ask_.calm);
+    read_own(keys_.except, ask_.except);
     if (std::string severity; read_own(keys_.severity, severity)) ask_.only_warns = severity == "warn";
     Member* const effect = keys_.effect.is_in(kind()) ? fields_.take(keys_.effect) : nullptr;
     if (effect != nullptr && effect->node.as<Table>() == nullptr)
       fields_.refuse(*effect, mismatch(std::string(kAnAsk), effect->node));
     else if (effect != nullptr)
       ask_.effect = std::make_shared<Ask>(
-          AskReader(fmt::format("{}.effect", key_), effect->node, problems_, true).read());
+          AskReader(fmt::format("{}.effect", key_), effect->node, nodes_, problems_, true).read());
   }
 
   void read_headers() {
@@ -140,9 +156,7 @@ class AskReader {
                   "cannot be combined with \"every\": a node that an answer lacks is gone");
     refuse_unless("own", ask_.every == 0,
                   "cannot be combined with \"every\": each answer is all that a node has");
-    for (const std::string_view key : {"effect", "severity"})
-      refuse_unless(key, ask_.within != 0,
-                    "needs \"within\": the time in which the action must succeed, such as \"5s\"");
+    check_bound();
     if (is_effect_ && ask_.every == 0) ask_.every = (ask_.form == Ask::Form::run ? 500 : 100) * kMillisecond;
     if (ask_.form == Ask::Form::wire)
       ask_.shows_own = false;  // the write of a client never passes the network
@@ -165,6 +179,22 @@ class AskReader {
               : R"(needs "gone": a pattern for lines which say that a node is dead, such as 'failed: (\S+)'; or "match", if one line lists all members)");
   }
 
+  void check_bound() {
+    if (!is_invariant()) {
+      for (const std::string_view key : {"effect", "severity", "calm"})
+        refuse_unless(key, ask_.within != 0,
+                      "needs \"within\": the time in which the action must succeed, such as \"5s\"");
+      return;
+    }
+    refuse_unless("severity", ask_.within != 0 || ask_.is_always,
+                  R"(needs "within", such as "20s", or always = true)");
+    refuse_unless("except", ask_.is_always,
+                  "needs always = true: other invariants need not hold during any fault");
+    refuse_unless(
+        "within", !ask_.is_always || !ask_.except.empty(),
+        R"(cannot be combined with always = true, unless "except" names steps that may break the invariant)");
+  }
+
   void refuse_unless(std::string_view key, bool is_right, const std::string& why) {
     if (const Member* member = table_.find(key); member != nullptr && !is_right) fields_.refuse(*member, why);
   }
@@ -175,6 +205,7 @@ class AskReader {
 
   const RequestKeys& keys_ = declared<RequestKeys>();
   std::string_view key_;
+  Fields& nodes_;
   bool is_effect_;
   Table& table_;
   std::vector<Problem>& problems_;
@@ -188,7 +219,7 @@ class AskReader {
 std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
   Member* member = nodes.take(*declared<NodesKeys>().find(key));
   if (member == nullptr) return {};
-  if (member->node.as<Table>() != nullptr) return AskReader(key, member->node, problems).read();
+  if (member->node.as<Table>() != nullptr) return AskReader(key, member->node, nodes, problems).read();
   nodes.refuse(*member, mismatch(std::string(kAnAsk), member->node));
   return {};
 }
@@ -220,7 +251,7 @@ Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, s
     else if (each.node.as<Table>() == nullptr)
       refuse(mismatch(std::string(kAnAsk), each.node));
     else
-      asks[each.key] = AskReader(fmt::format("{}.{}", key, each.key), each.node, problems).read();
+      asks[each.key] = AskReader(fmt::format("{}.{}", key, each.key), each.node, nodes, problems).read();
   }
   return asks;
 }

@@ -78,6 +78,8 @@ struct Programs {
   std::vector<std::string> absent = {};  ///< the paths of files that no node can open
   bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
 
+  std::string coverage = {};  ///< This folder collects the counters of coverage, unless it is empty.
+
   // Of servers as they are deployed.
   bool groups_differ = false;            ///< in more than their commands. Then their nodes are fixed
   std::optional<Server> ungrouped = {};  ///< if they do: the server of all other nodes
@@ -118,6 +120,7 @@ struct Clients {
   std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
   std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
   std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short
+  bool last_writes = false;  ///< Clients write after the faults even in a run without versions.
 };
 
 }  // namespace hearsay::scenario

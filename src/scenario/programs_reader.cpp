@@ -48,6 +48,22 @@ void check_owners(const Programs& programs, Fields& fields) {
                   R"(needs "every" in "read": only a whole answer shows what a node no longer serves)");
 }
 
+/// Reports a word of an `except` that names no step.
+void check_exceptions(const Programs& programs, const Known& known, std::vector<Problem>& problems) {
+  std::vector<std::string_view> steps = names_of(known.faults, &FaultKind::name);
+  for (const Server* server : servers_in(programs))
+    for (const auto& [name, action] : server->actions) steps.emplace_back(name);
+  const auto is_unknown = [&](std::string_view word) { return std::ranges::count(steps, word) == 0; };
+  for (const Server* server : servers_in(programs))
+    for (const auto& [name, ask] : server->invariants)
+      if (const auto word = std::ranges::find_if(ask.except, is_unknown);
+          word != ask.except.end() && problems.empty())
+        problems.push_back(
+            {ask.where, fmt::format("\"except\" of the invariant {} has {}, which is neither a kind of "
+                                    "fault nor an action{}",
+                                    quote(name), quote(*word), suggestion(*word, steps))});
+}
+
 /// Reports keys of [nodes] that servers cannot follow.
 void refuse_what_is_maelstroms(const Programs& programs, Fields& fields) {
   for (const std::string_view key : {"speaks", "workload", "topology"})
@@ -115,6 +131,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   fields.read(keys.hangs_after, programs.hangs_after);
   fields.read(keys.absent, programs.absent);
   fields.read(keys.expires, programs.expires);
+  if (fields.read(keys.coverage, programs.coverage)) programs.stop_within = 10 * kSecond;
   fields.read(keys.stop_within, programs.stop_within);
   fields.read(keys.owned, programs.owned);
   // A group accepts only those keys of [nodes] that are known by now.
@@ -122,6 +139,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   if (programs.server) {
     complete_servers(programs, members.nodes.value_or(0), fields.where(), problems);
     read_addresses(fields, members, programs, problems);
+    check_exceptions(programs, known, problems);
   }
   if (programs.owned && problems.empty()) check_owners(programs, fields);
   check_placeholders(programs, fields, top, problems);
@@ -142,6 +160,9 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   if (fields.read(keys.recheck, clients.recheck) && !scenario.programs.server)
     fields.refuse(*fields.find("recheck"),
                   "is only for servers: other programs are read only once in the end");
+  if (fields.read(keys.last_writes, clients.last_writes) &&
+      !(scenario.programs.server && scenario.programs.server->write))
+    fields.refuse(*fields.find("last_writes"), R"(needs a server with "write" and "read" in [nodes])");
   fields.read(keys.timed, clients.timed);
   fields.read(keys.precision, clients.precision);
   fields.read(keys.deltas, clients.deltas);

@@ -154,6 +154,14 @@ bool knows_only_listed_peers(const Programs& programs) {
          (starts_with_placeholder(programs, "peer") || starts_with_placeholder(programs, "count"));
 }
 
+Duration quiet_for_bounds(const Programs& programs, Duration usual) {
+  constexpr Duration kToAnswer = 10 * kSecond;
+  for (const Server* server : servers_in(programs))
+    for (const Asks* asks : {&server->actions, &server->invariants})
+      for (const auto& [name, ask] : *asks) usual = std::max(usual, ask.within + kToAnswer);
+  return usual;
+}
+
 bool has_restart_policy(const Programs& programs) {
   return std::ranges::any_of(servers_in(programs),
                              [](const Server* each) { return each->restart != Restart::never; });

@@ -279,6 +279,15 @@ bool has_members(const Scenario& scenario);
 /// Whether the nodes are servers, and some fault has `every`.
 bool repeats_faults_on_servers(const Scenario& scenario);
 
+/// Whether clients write after the last read.
+inline bool has_last_writes(const Scenario& scenario) {
+  return scenario.publish.versions > 0 || scenario.clients.last_writes;
+}
+
+/// Returns the usual quiet time of servers, or a longer one if a bound of an action or an invariant needs
+/// that.
+Duration quiet_for_bounds(const Programs& programs, Duration usual);
+
 /// Whether clients overwrite the keys of a server.
 inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }
 Duration period_of_members(const Scenario& scenario);

@@ -52,10 +52,16 @@ struct Ask {
   std::string until = {};  ///< a pattern for the last line of an answer that has no other end
   std::string role = {};   ///< of an action: its node must have this role
 
-  // Of an action with a bound.
-  Duration within = 0;  ///< it must succeed in this time, and so must its effect; 0: it has no bound
+  // These belong to actions and invariants.
+  /// An action and its effect must succeed in this time. An invariant must hold so long after the faults.
+  /// With 0, there is no bound.
+  Duration within = 0;
   std::shared_ptr<const Ask> effect = {};
-  bool only_warns = false;  ///< if it misses its bound
+  bool only_warns = false;
+  std::string text_of_within = {};    ///< It may have placeholders.
+  std::optional<Duration> calm = {};  ///< It takes the place of kCalmBeforeAction.
+  std::vector<std::string> except =
+      {};  ///< These kinds of fault, and these actions, may break the invariant.
 };
 
 using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name

@@ -57,6 +57,7 @@ class PlaceholderCheck {
     look_at(ask->text, key, ask->where, ask->form == Ask::Form::run);
     look_at(ask->body, key, ask->where, false);
     look_at(ask->names, key, ask->where, false);
+    look_at(ask->text_of_within, key, ask->where, false);
     for (const auto& [name, value] : ask->headers) look_at(value, key, ask->where, false);
   }
 
@@ -162,8 +163,18 @@ void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, 
 
 }  // namespace
 
-Values read_values(Fields& nodes, std::vector<Problem>& problems) {
+Values valid_values(const Fields& nodes) {
   Values values;
+  for (const TableOfValues& kind : kTablesOfValues)
+    if (const Member* const member = nodes.find(kind.key);
+        member != nullptr && member->node.as<Table>() != nullptr)
+      for (const Member& each : member->node.as<Table>()->members)
+        if (Reading<std::string> text = kind.read(each.node); text.value && why_no_name(each.key).empty())
+          values[each.key] = *std::move(text.value);
+  return values;
+}
+
+Values read_values(Fields& nodes, std::vector<Problem>& problems) {
   for (const auto& [key, noun, form, read] : kTablesOfValues) {
     const Member* member = nodes.take(*declared<NodesKeys>().find(key));
     const Table* table = member == nullptr ? nullptr : member->node.as<Table>();
@@ -173,14 +184,12 @@ Values read_values(Fields& nodes, std::vector<Problem>& problems) {
     for (const Member& each : table->members) {
       const std::string of_name = why_no_name(each.key);
       const Reading<std::string> text = read(each.node);
-      if (of_name.empty() && text.value)
-        values[each.key] = *text.value;
-      else
+      if (!of_name.empty() || !text.value)
         problems.push_back({each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key,
                                                     of_name.empty() ? text.why : of_name)});
     }
   }
-  return values;
+  return valid_values(nodes);
 }
 
 void check_placeholders(Programs& programs, Fields& nodes, Fields& top, std::vector<Problem>& problems) {

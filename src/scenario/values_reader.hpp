@@ -12,6 +12,9 @@ namespace hearsay::scenario {
 /// Reads [nodes.values].
 Values read_values(Fields& nodes, std::vector<Problem>& problems);
 
+/// Returns the same values, and reports nothing.
+Values valid_values(const Fields& nodes);
+
 /// Reports placeholders that are misspelled or out of place, and values that no text uses. An inherited value
 /// or knob may be unused. It is then removed from `programs` and from the tree, so a saved scenario lacks it.
 void check_placeholders(Programs& programs, Fields& nodes, Fields& top, std::vector<Problem>& problems);

@@ -41,6 +41,27 @@ TEST(Server, WithOnlyMembersHasNoVersions) {
   EXPECT_EQ(last_deadline(scenario), 60 * kSecond);
 }
 
+TEST(Server, ABoundFollowsAKnob) {
+  const std::string keys =
+      "knobs.wait = [1500, 100]\ninvariants.up = { run = 'it', within = '2 * {wait}ms + 1s' }";
+  EXPECT_EQ(with_server(keys).programs.server.value().invariants.at("up").within, 4 * kSecond);
+  EXPECT_EQ(with_server(keys, {"nodes.values.wait=500"}).programs.server.value().invariants.at("up").within,
+            2 * kSecond);
+}
+
+TEST(Server, RefusesBoundsAndExceptionsThatMeanNothing) {
+  const std::vector<std::pair<std::string, std::string>> all = {
+      {"within = '{wait}s' }\nknobs.wait = [1, 'long']", "which gives \"longs\""},
+      {"within = '1s * 1s' }", "a sum with values"},
+      {"within = '1s', always = true }", "cannot be combined with always"},
+      {"severity = 'warn' }", "needs \"within\""},
+      {"except = ['kill'] }", "needs always = true"},
+      {"always = true, except = ['kil'] }", "neither a kind of fault nor an action"}};
+  for (const auto& each : all)
+    EXPECT_THAT([&] { with_server("invariants.up = { run = 'it', " + each.first); },
+                ::testing::ThrowsMessage<InputError>(HasSubstr(each.second)));
+}
+
 TEST(Server, WaitsForItsFaults) {
   EXPECT_EQ(last_deadline(with_server(fault_x("kind = 'drop'\nprobability = 1\nat = '1m..2m'\nfor = '3m'"))),
             330 * kSecond);

@@ -6,7 +6,9 @@
 #include <set>
 
 #include "base/shown.hpp"
+#include "programs/checks/bounds.hpp"
 #include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::checks {
@@ -15,23 +17,31 @@ namespace {
 constexpr std::string_view kLateActions = "late_actions";
 constexpr std::string_view kSlowActions = "slow_actions";
 
-/// Whether some step asks for an action with a bound of this severity.
-template <bool kWarns>
-bool has_bounds(const scenario::Scenario& scenario) {
+/// Returns the actions with a bound of this severity that some step asks for.
+std::set<std::string> timed_actions_in(const scenario::Scenario& scenario, bool warns) {
+  std::set<std::string> names;
   for (const scenario::Fault& step : scenario.faults)
     for (const scenario::Server* server : scenario::servers_in(scenario.programs))
       if (const auto action = step.effect == scenario::Effect::asks
                                   ? server->actions.find(scenario::action_of(step))
                                   : server->actions.end();
-          action != server->actions.end() && action->second.within > 0 && action->second.only_warns == kWarns)
-        return true;
-  return false;
+          action != server->actions.end() && action->second.within > 0 && action->second.only_warns == warns)
+        names.insert(action->first);
+  return names;
+}
+
+template <bool kWarns>
+bool has_bounds(const scenario::Scenario& scenario) {
+  return !timed_actions_in(scenario, kWarns).empty();
 }
 
 template <bool kWarns>
 class Actions final : public Check {
  public:
-  explicit Actions(const Context& context) : context_(context) {}
+  explicit Actions(const Context& context) : context_(context) {
+    for (const std::string& name : timed_actions_in(context.scenario, kWarns))
+      bounds_.miss(bound_of_action(name), "no node was told " + shown(name));
+  }
 
   void observe(const history::Record& record) override {
     using Is = history::BoundAction::Is;
@@ -42,38 +52,43 @@ class Actions final : public Check {
     if (ask.only_warns != kWarns) return;
     const std::string told =
         fmt::format("node {} was told {} at {}", action->node, shown(action->name), shown_time(action->at));
-    has_judged_ |= action->is != Is::not_judged;
-    if (action->is == Is::not_judged) why_not_ = fmt::format("{}, but {}", told, action->why);
+    const std::string bound = bound_of_action(action->name);
+    if (action->is == Is::not_judged)
+      bounds_.miss(bound, fmt::format("{}, but {}", told, action->why));
+    else if (action->overlaps && action->is != Is::in_time)
+      bounds_.miss(bound, told + ", but another action overlapped it");
+    else
+      bounds_.judge(bound);
     if (action->is != Is::late && action->is != Is::without_effect) return;
 
     const bool is_late = action->is == Is::late;
     const std::string mark = (is_late ? "" : "the effect of ") + std::string(action->name);
-    if (marks_.emplace(mark, action->node).second)
+    if (marks_.emplace(mark, action->overlaps ? kInitiator : action->node).second)
       context_.found.add(
-          kFigure, {.text = fmt::format("{}, while no fault acted, and {} within {}: {}", told,
-                                        is_late ? "did not succeed" : "its effect did not show",
-                                        format_duration(ask.within), action->why),
-                    .flaw = {"late-action",
-                             "an action should succeed, and take effect, in the time that \"within\" allows"},
-                    .node = action->node,
-                    .at = action->at,
-                    .scope = {.symptoms = {measure::Symptom::silence},
-                              .since = action->at,
-                              .until = action->at + ask.within},
-                    .mark = mark});
+          action->overlaps ? kWarning : kFigure,
+          {.text = fmt::format("{}, {}, and {} within {}: {}", told,
+                               action->overlaps ? "beside another action" : "while no fault acted",
+                               is_late ? "did not succeed" : "its effect did not show",
+                               format_duration(ask.within), action->why),
+           .flaw = {action->overlaps ? "late-overlap" : "late-action",
+                    "an action should succeed, and take effect, in the time that \"within\" allows"},
+           .node = action->node,
+           .at = action->at,
+           .scope = {.symptoms = {measure::Symptom::silence},
+                     .since = action->at,
+                     .until = action->at + ask.within},
+           .request = std::string(action->name),
+           .mark = mark});
   }
 
-  void finish(measure::Programs& found) const override {
-    if (!has_judged_) found.cannot_judge(kFigure, why_not_);
-  }
+  void finish(measure::Programs& found) const override { bounds_.report(kFigure, context_.scenario, found); }
 
  private:
   static constexpr std::string_view kFigure = kWarns ? kSlowActions : kLateActions;
 
   Context context_;
   std::set<std::pair<std::string, NodeId>> marks_;
-  bool has_judged_ = false;
-  std::string why_not_ = "no node was told an action with \"within\"";
+  JudgedBounds bounds_;
 };
 
 }  // namespace

@@ -23,6 +23,10 @@ class Check : public history::Observer {
   /// goes on until the check has been content for a stretch of time.
   virtual Tick settles() const { return 0; }
 
+  /// Whether it waits for a bound to pass. Neither a round nor the run then ends before its quiet time is
+  /// over.
+  virtual bool is_timing() const { return false; }
+
   /// Adds what is wrong in the end, and the figures that only measure. A run that was broken off does not
   /// call it. `found` has the findings of the checks before it in the table.
   virtual void conclude(measure::Programs& /*found*/) const {}

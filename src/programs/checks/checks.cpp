@@ -28,6 +28,10 @@ Tick Checks::settles() const {
   return latest;
 }
 
+bool Checks::are_timing() const {
+  return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_timing(); });
+}
+
 void Checks::look(Tick now) {
   for (Entry& entry : all_)
     if (entry.check->settles() != kNever)
@@ -162,13 +166,16 @@ void Checks::count() {
     if (count > 0 || (figure->counts_findings() && is_declared && !found_.unjudged.contains(figure->name)))
       found_.measure(figure->name).add(static_cast<std::int64_t>(count));
   }
-  std::set<std::string> told;
-  for (const measure::Finding& warning : found_.findings_of(kWarning)) told.insert(warning.flaw.kind);
+  std::set<std::pair<std::string, std::string>> told;
+  const auto is_news = [&told](const measure::Finding& each) {
+    return told.emplace(each.flaw.kind, each.excused ? "" : each.request).second;
+  };
+  for (const measure::Finding& warning : found_.findings_of(kWarning)) is_news(warning);
   for (const measure::Finding& finding : std::vector(found_.findings)) {
     if (!finding.excused) found_.lacking += finding.lacking;
     if (const Figure* figure = figure_named(finding.figure);
         figure != nullptr && figure->zero == Figure::Zero::wished &&
-        expectation_on(figure->name, scenario_) == nullptr && told.insert(finding.flaw.kind).second)
+        expectation_on(figure->name, scenario_) == nullptr && is_news(finding))
       found_.add(kWarning, finding);
   }
 }

@@ -27,6 +27,9 @@ class Checks {
   /// From when on all checks let the run end; kNever: some check does not yet.
   Tick settles() const;
 
+  /// Whether some check waits for a bound to pass.
+  bool are_timing() const;
+
   // ---- Stretches of time.
 
   /// Notes which checks are content now. A complaint begins the stretch of its check anew.

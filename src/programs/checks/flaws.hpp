@@ -29,6 +29,9 @@ inline constexpr std::string_view kObjections = "objections";
 inline constexpr std::string_view kForbidden = "forbidden";
 inline constexpr std::string_view kReports = "reports";
 inline constexpr std::string_view kRestless = "restless";
+inline constexpr std::string_view kUndelivered = "undelivered";
+inline constexpr std::string_view kForgotten = "forgotten";
+inline constexpr std::string_view kOrphans = "orphans";
 inline constexpr std::string_view kWarning;  ///< no figure
 
 inline const measure::Flaw kNotKept = {"not-kept",
@@ -82,6 +85,8 @@ inline const measure::Flaw kTruncates = {"truncates",
                                          "a node should have a buffer for the largest datagram of its peers"};
 inline const measure::Flaw kReadOnly = {"read-only",
                                         "a node should take writes again once the faults are over"};
+inline const measure::Flaw kNeverDelivers = {"never-delivers",
+                                             "new writes should reach the other nodes while no fault acts"};
 inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
 inline const measure::Flaw kDeadlock = {"deadlock", "a thread should not wait for ever"};

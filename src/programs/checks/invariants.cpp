@@ -14,20 +14,20 @@
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/invariants.hpp"
 #include "programs/checks/old_signature.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
-namespace {
 
 const scenario::Asks& invariants_of(const scenario::Scenario& scenario, NodeId node) {
   return scenario::server_of(scenario.programs, node).invariants;
 }
 
-bool has_invariants(const scenario::Scenario& scenario, bool always) {
+bool has_invariants(const scenario::Scenario& scenario, bool (*is_such)(const scenario::Ask& ask)) {
   for (NodeId node = 0; scenario.programs.server && node < scenario.cluster.nodes; ++node)
     for (const auto& [name, ask] : invariants_of(scenario, node))
-      if (ask.is_always == always) return true;
+      if (is_such(ask)) return true;
   return false;
 }
 
@@ -64,6 +64,20 @@ std::string why_unanswered(const history::Inquiry& inquiry) {
                      inquiry.failure);
 }
 
+namespace {
+
+constexpr std::string_view kLapses = "lapses";
+
+/// An exception does not last beyond the end of a run.
+bool must_hold_in_the_end(const scenario::Ask& ask) {
+  return !ask.only_warns && (!ask.is_always || !ask.except.empty());
+}
+
+template <bool kWarns>
+bool must_always_hold(const scenario::Ask& ask) {
+  return ask.is_always && ask.only_warns == kWarns;
+}
+
 /// The invariants that must hold when the cluster has settled.
 class Settled final : public Check {
  public:
@@ -85,7 +99,7 @@ class Settled final : public Check {
     std::size_t wanted = 0;
     for (NodeId node = 0; node < history_.nodes(); ++node)
       for (const auto& [name, ask] : invariants_of(scenario_, node))
-        wanted += !ask.is_always && history_.is_up(node) ? 1U : 0U;
+        wanted += must_hold_in_the_end(ask) && history_.is_up(node) ? 1U : 0U;
     const auto holds = [](const auto& each) { return !each.second.broken && each.second.why_not.empty(); };
     return last_.size() == wanted && std::ranges::all_of(last_, holds) ? 0 : kNever;
   }
@@ -109,11 +123,11 @@ class Settled final : public Check {
 
   void take(const history::Inquiry& inquiry) {
     const auto& [name, ask] = *invariants_of(scenario_, inquiry.node).find(inquiry.invariant);
-    if (ask.is_always) return;
+    if (!must_hold_in_the_end(ask)) return;
     Last& last = last_[{name, inquiry.node}] = {};
     if (!inquiry.holds)
       last.why_not = why_unanswered(inquiry);
-    else if (!*inquiry.holds)
+    else if (!*inquiry.holds && (!ask.is_always || inquiry.is_excepted))
       last.broken = finding_of(inquiry, ask, "in the end");
   }
 
@@ -123,12 +137,13 @@ class Settled final : public Check {
 };
 
 /// The invariants with `always`.
+template <bool kWarns>
 class Always final : public Check {
  public:
   explicit Always(const Context& context) : context_(context) {
     for (NodeId node = 0; node < context.scenario.cluster.nodes; ++node)
       for (const auto& [name, ask] : invariants_of(context.scenario, node))
-        if (ask.is_always)
+        if (must_always_hold<kWarns>(ask))
           unjudged_[name] = fmt::format("no node could be asked for the invariant {}", quote(name));
   }
 
@@ -140,7 +155,13 @@ class Always final : public Check {
     const auto* inquiry = std::get_if<history::Inquiry>(&record);
     if (inquiry == nullptr) return;
     const auto& [name, ask] = *invariants_of(context_.scenario, inquiry->node).find(inquiry->invariant);
-    if (!ask.is_always) return;
+    if (!must_always_hold<kWarns>(ask)) return;
+    if (inquiry->is_excepted && inquiry->holds == false) {
+      silent_[{name, inquiry->node}] =
+          fmt::format("node {} has broken the invariant {} ever since a step that \"except\" names",
+                      inquiry->node, quote(name));
+      return;
+    }
     if (inquiry->holds)
       unjudged_.erase(name);
     else if (unjudged_.contains(name))
@@ -152,21 +173,22 @@ class Always final : public Check {
         finding_of(*inquiry, ask, has_begun ? "at " + shown_time(inquiry->at) : "before clients began");
     if (!has_begun) finding.at = 0;
     if (have_broken_.size() < kMost && have_broken_.emplace(finding.mark, inquiry->node).second)
-      context_.found.add(kBreaches, std::move(finding));
+      context_.found.add(kFigure, std::move(finding));
   }
 
   /// A node that is up, and no longer answers, has not shown that the invariant holds.
   void conclude(measure::Programs& found) const override {
     for (const auto& [key, why] : silent_)
-      if (!why.empty() && context_.history.is_up(key.second)) found.cannot_judge(kBreaches, why);
+      if (!why.empty() && context_.history.is_up(key.second)) found.cannot_judge(kFigure, why);
   }
 
   void finish(measure::Programs& found) const override {
-    for (const auto& [name, why] : unjudged_) found.cannot_judge(kBreaches, why);
+    for (const auto& [name, why] : unjudged_) found.cannot_judge(kFigure, why);
   }
 
  private:
   static constexpr std::size_t kMost = 1'000;
+  static constexpr std::string_view kFigure = kWarns ? kLapses : kBreaches;
 
   Context context_;
   std::map<std::string_view, std::string> unjudged_;                   // why, by name
@@ -177,17 +199,19 @@ class Always final : public Check {
 }  // namespace
 
 Kind invariants() {
-  return {.name = "invariants",
-          .figures = {{.name = kBroken,
-                       .meaning = "invariants that a node breaks in the end, once for each node",
-                       .gravity = 2,
-                       .may_mend = true,
-                       .title = "Node {node} breaks an invariant",
-                       .state = Figure::State::asked}},
-          .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, false); },
-          .needs = "nobody asks the nodes; this needs a server with [nodes.invariants]",
-          .make = make<Settled>,
-          .subject = "invariants"};
+  return {
+      .name = "invariants",
+      .figures = {{.name = kBroken,
+                   .meaning = "invariants that a node breaks in the end, once for each node",
+                   .gravity = 2,
+                   .may_mend = true,
+                   .title = "Node {node} breaks an invariant",
+                   .state = Figure::State::asked}},
+      .applies =
+          [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_hold_in_the_end); },
+      .needs = "nobody asks the nodes; this needs a server with [nodes.invariants]",
+      .make = make<Settled>,
+      .subject = "invariants"};
 }
 
 Kind lasting_invariants() {
@@ -198,10 +222,26 @@ Kind lasting_invariants() {
                    .gravity = 5,
                    .title = "Node {node} breaks an invariant",
                    .state = Figure::State::asked}},
-      .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, true); },
+      .applies =
+          [](const scenario::Scenario& scenario) {
+            return has_invariants(scenario, must_always_hold<false>);
+          },
       .needs = "nobody asks the nodes; this needs a server with \"always\" in one of [nodes.invariants]",
-      .make = make<Always>,
+      .make = make<Always<false>>,
       .subject = "invariants at any time"};
+}
+
+Kind warning_lasting_invariants() {
+  Figure figure = wished(kLapses, "the same as \"breaches\", for invariants with severity = \"warn\"",
+                         "Node {node} breaks an invariant", "no invariant with \"always\" only warns");
+  figure.state = Figure::State::seen;
+  return {
+      .name = "lasting invariants that warn",
+      .figures = {figure},
+      .applies =
+          [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_always_hold<true>); },
+      .make = make<Always<true>>,
+      .subject = "invariants that only warn"};
 }
 
 }  // namespace hearsay::checks

@@ -5,11 +5,10 @@
 
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {
 namespace {
-
-constexpr std::string_view kOrphans = "orphans";
 
 class Owners final : public Check {
  public:

@@ -44,6 +44,7 @@ class Writes final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
+    if (context_.scenario.publish.versions == 0) return;
     const std::uint64_t taken = history_.holdings().acknowledged();
     found.unanswered = context_.scenario.publish.versions - taken;
     const std::uint64_t all =
@@ -73,7 +74,8 @@ class Writes final : public Check {
 
   /// Another node may have become the one that takes writes, so only their number counts.
   void finish(measure::Programs& found) const override {
-    if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short) {
+    if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short ||
+        context_.scenario.faults.empty()) {
       for (const std::string_view figure : {kStaysReadOnly, kFewerWriters})
         found.cannot_judge(figure, found.cut_short ? "\"budget\" in [clients] cut a run short"
                                    : context_.scenario.faults.empty() ? "the run has no faults"
@@ -139,7 +141,7 @@ Kind writes() {
                    .is_optional = true},
                   wished(kFewerWriters, "the same, if that is only so while a node is down for good",
                          "Node {node} takes no writes beside a dead node")},
-      .applies = [](const scenario::Scenario& scenario) { return scenario.publish.versions > 0; },
+      .applies = scenario::has_last_writes,
       .make = make<Writes>,
       .subject = "writes after the faults"};
 }

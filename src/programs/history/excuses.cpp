@@ -26,7 +26,7 @@ bool Excuse::explains(measure::Symptom symptom) const {
   };
   switch (cause) {
     case Cause::lost_data:
-      return is_among({failed_start, lack, order, refusal, silence});
+      return is_among({failed_start, lack, order, belief, refusal, silence});
     case Cause::outsider:
       return is_among({exit, lack, order, belief, refusal, silence});
     case Cause::failed_join:

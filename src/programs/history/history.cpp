@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/shown.hpp"
+#include "programs/history/views.hpp"
 
 namespace hearsay::history {
 
@@ -38,6 +39,12 @@ void History::add(const Record& record) {
   if (const auto* hint = std::get_if<Hint>(&record)) hints_.push_back(*hint);
   if (const auto* operation = std::get_if<Operation>(&record))
     operations_ = std::max(operations_, operation->number);
+  if (const auto* packet = std::get_if<Message>(&record);
+      packet != nullptr && packet->what == Message::What::delivered && has_begun() &&
+      std::max(packet->from, packet->to) < nodes())
+    delivered_[std::size_t{packet->from} * nodes() + packet->to] = packet->at;
+  arrivals_.observe(record);
+  disturbances_.observe(record);
   holdings_.observe(record);
   entries_.observe(record);
   outages_.observe(record);
@@ -69,6 +76,17 @@ std::vector<NodeId> History::witnesses() const {
   for (NodeId node = 0; node < nodes(); ++node)
     if (serves_versions(node) && holdings_.holder(node).blind_until != kNever) all.push_back(node);
   return all;
+}
+
+std::vector<NodeId> History::islands_since(Tick since) const {
+  std::vector<bool> up(nodes());
+  for (NodeId node = 0; node < nodes(); ++node) up[node] = is_up(node);
+  const std::vector<bool> apart = apart_from_most(
+      up, [&](NodeId from, NodeId to) { return delivered_[std::size_t{from} * nodes() + to] >= since; });
+  std::vector<NodeId> members;
+  for (NodeId node = 0; node < nodes(); ++node)
+    if (apart[node] && duties_[node].is_member) members.push_back(node);
+  return members;
 }
 
 std::string History::logged(NodeId node, Tick from, Tick to) const {

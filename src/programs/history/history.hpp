@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "programs/history/arrivals.hpp"
 #include "programs/history/debts.hpp"
+#include "programs/history/disturbances.hpp"
 #include "programs/history/entries.hpp"
 #include "programs/history/excuses.hpp"
 #include "programs/history/holdings.hpp"
@@ -71,6 +73,12 @@ class History {
   /// Before time 0: whether all members that have joined are believed alive by all that tell.
   bool do_all_believe_all() const { return believed_ == tellers_ * (members_ - 1); }
 
+  /// Returns the members that are up, and that no chain of delivered packets has connected with most nodes
+  /// since this time.
+  std::vector<NodeId> islands_since(Tick since) const;
+
+  const Arrivals& arrivals() const { return arrivals_; }
+  const Disturbances& disturbances() const { return disturbances_; }
   const Holdings& holdings() const { return holdings_; }
   const Entries& entries() const { return entries_; }
   const Outages& outages() const { return outages_; }
@@ -117,6 +125,10 @@ class History {
   Quotes quotes_;
   std::vector<LastLines> last_lines_{states_.size(), LastLines(crash_within())};
   std::vector<Hint> hints_;
+  Arrivals arrivals_{nodes(), duties_};
+  Disturbances disturbances_;
+  std::vector<Tick> delivered_ =
+      std::vector<Tick>(beliefs_.size(), kEver);  // It has the last packet of each link.
 };
 
 }  // namespace hearsay::history

@@ -59,6 +59,8 @@ void Holdings::show(Slot slot, const Sample& sample) {
     own.unseen = std::max(sample.unchanged_until, writes_[slot].asked);
   }
   change_.is_news |= !own.held;
+  if (!own.held) own.changed = sample.at;
+  if (own.lacked != kNever) change_.regained[slot] = own.lacked;
   own.had = std::min(own.had, sample.at);
   own.kept = std::max(sample.asked, own.seen);
   own.lacked = kNever;
@@ -76,7 +78,7 @@ void Holdings::take(const Sample& sample) {
   for (const Slot slot : std::exchange(held_[sample.node], sample.versions)) {
     if (shown_in_[slot] == samples_ || !trail(slot, sample.node).held) continue;
     change_.lost = std::min(change_.lost.value_or(slot), slot);
-    at(slot, sample.node).lacked = sample.at;
+    at(slot, sample.node).lacked = at(slot, sample.node).changed = sample.at;
     set_held(slot, sample.node, false);
   }
 }

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -38,6 +39,7 @@ class Holdings {
     Tick lacked = kNever;  ///< when a read first lacked it after that, though the node had stayed up
     Tick had = kNever;     ///< when the node first showed or acknowledged it
     Tick killed = kNever;  ///< when a fault first killed the node after that
+    Tick changed = 0;      ///< A read last changed `held` at this time.
     bool held = false;     ///< at the last read
 
     // Hints:
@@ -71,6 +73,8 @@ class Holdings {
   struct Change {
     bool is_news = false;
     std::optional<Slot> lost = {};  ///< a version that the node's sample before it showed
+    std::map<Slot, Tick> regained =
+        {};  ///< The node shows these again, and had lacked them since these times.
   };
 
   explicit Holdings(NodeId nodes) : holders_(nodes), held_(nodes) {}

@@ -10,6 +10,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -108,7 +109,8 @@ struct BoundAction {
   NodeId node;
   std::string_view name;
   Is is;
-  std::string why = {};  ///< unless it is in time
+  std::string why = {};   ///< unless it is in time
+  bool overlaps = false;  ///< Another step told an action meanwhile, or just before.
 };
 
 /// What a node answered to `agree`.
@@ -126,6 +128,8 @@ struct Inquiry {
   std::optional<bool> holds;  ///< nothing: no answer came
   std::string_view answer = {};
   std::string_view failure = {};  ///< of the request
+  Tick asked = at;
+  bool is_excepted = false;  ///< The cluster is not yet right after a step that "except" names.
 };
 
 /// A fault that waited for a line of a log, or for roles, opens at this time.
@@ -149,6 +153,34 @@ struct Calm {
   std::uint64_t packets = 0;  ///< in the busiest window of a minute at rest
   Duration spread = kNever;   ///< the longest time from a write until a node showed it
   std::vector<measure::Usage> usage = {};
+  bool is_connected = false;  ///< Packets connect all members in each half of that minute.
+};
+
+/// The lasting faults that are open have changed.
+struct OpenFaults {
+  Tick at;
+  std::set<Fate> faults;
+};
+
+/// A node shows one of the writes that came after the last read.
+struct Arrival {
+  NodeId node;
+  Version version;
+};
+
+/// Clients now repeat the last writes, until these nodes show those of each other.
+struct ArrivalWait {
+  Tick at;
+  std::set<NodeId> nodes;
+  Duration length;  ///< They do not give up sooner.
+};
+
+/// Each pair has a writer, and a node that shows none of its last writes.
+using Misses = std::set<std::pair<NodeId, NodeId>>;
+
+/// The same seed has these misses without faults.
+struct CalmMisses {
+  Misses misses;
 };
 
 struct NodeChange {
@@ -191,6 +223,7 @@ struct NodeChange {
 
   std::optional<NodeId> removes = {};  ///< of an action: the node that it is told to remove
   std::string words = {};              ///< for people, unless `what` says all: "is asked to leave"
+  bool comes_back = false;             ///< The fault that took it down will start it again.
 
   bool is_killed() const { return what == What::killed || what == What::wiped; }
   bool is_supervised_exit() const { return is_killed() && ending; }
@@ -300,10 +333,10 @@ struct Step {
 };
 
 /// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
-using Record =
-    std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message, LogLine,
-                 Hint, PhaseChange, Step, measure::Finding, Statement, Assertion, measure::Usage, Calm,
-                 FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction, Printed>;
+using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
+                            LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
+                            measure::Usage, Calm, FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction,
+                            Printed, OpenFaults, Arrival, ArrivalWait, CalmMisses>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const Record& record, Phase phase) {

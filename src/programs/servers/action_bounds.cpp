@@ -11,50 +11,72 @@ namespace hearsay::programs {
 
 using Verdict = history::BoundAction::Is;
 
-ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
-                           const faults::Layer& faults, std::function<bool()> is_right)
+ActionBounds::ActionBounds(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
+                           history::History& history, const faults::Layer& faults,
+                           std::function<bool()> is_right)
     : cluster_(cluster),
       requests_(requests),
       history_(history),
       faults_(faults),
-      is_right_(std::move(is_right)) {}
+      is_right_(std::move(is_right)) {
+  for (const scenario::Server* server : scenario::servers_in(scenario.programs))
+    for (const auto& [name, ask] : server->actions)
+      for (const scenario::Fault& step : scenario.faults)
+        needs_calm_ |= ask.calm && step.effect == scenario::Effect::asks && scenario::action_of(step) == name;
+}
 
-/// A new round has none of the earlier faults in force, so its beginning stands for their end.
+/// One step may tell an action to several nodes, or again and again. That is no overlap.
 void ActionBounds::observe(const history::Record& record) {
   if (!history_.has_begun()) return;
-  if (const auto* change = std::get_if<history::NodeChange>(&record))
-    disturb(change->what == history::NodeChange::What::asked ? change->by : kGoesOn);
-  if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
-    disturb(kGoesOn);
+  const auto* const change = std::get_if<history::NodeChange>(&record);
+  if (change != nullptr && change->what == history::NodeChange::What::asked)
+    for (auto& [number, timed] : timed_) timed.overlaps |= timed.by != change->by;
+  else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record))
+    give_up("a fault acted meanwhile");
+  if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling) {
+    round_began_ = now();
+    give_up("the quiet time was over before its bound");
+  }
+  if (history::enters(record, history::Phase::end)) give_up("the run was over before its bound");
 }
 
-/// One step may tell an action to several nodes, or again and again. That does not disturb itself.
-void ActionBounds::disturb(Fate by) {
-  disturbed_[by] = now();
-  for (auto each = timed_.begin(); each != timed_.end();)
-    if (const auto& [number, timed] = *each++; timed.by != by)
-      end(number, Verdict::not_judged, "a fault acted meanwhile");
+void ActionBounds::give_up(const std::string& why) {
+  while (!timed_.empty()) end(timed_.begin()->first, Verdict::not_judged, why);
 }
 
-/// Empty if an action that is told now can be judged.
-std::string ActionBounds::why_not_judged() const {
-  Tick last = faults_.last_open(now());
-  for (const auto& [by, at] : disturbed_)
-    if (by != faults_.acting()) last = std::max(last, at);
+/// Looking costs time, so this looks twice a second, and only between steps.
+void ActionBounds::watch_the_calm() {
+  const history::Disturbances& steps = history_.disturbances();
+  if (!needs_calm_ || !steps.has_any() || steps.has_open_window() || history_.is_waiting() ||
+      looked_ > now() - kSecond / 2)
+    return;
+  looked_ = now();
+  if (!is_right_()) wrong_at_ = now();
+}
+
+/// Returns an empty text if an action that is told now can be judged. The beginning of a round counts as a
+/// step.
+std::string ActionBounds::why_not_judged(const scenario::Ask& ask) const {
+  const history::Disturbances& steps = history_.disturbances();
+  const Duration calm = ask.calm.value_or(scenario::kCalmBeforeAction);
+  const Tick last =
+      std::max(round_began_, steps.last_change([this](Fate step) { return step != faults_.acting(); }));
   if (last == kEver) return "";
-  if (last > now() - scenario::kCalmBeforeAction)
-    return fmt::format("a fault had acted less than {} before", format_duration(scenario::kCalmBeforeAction));
-  return is_right_() ? "" : "the cluster had not settled";
+  if (steps.has_open_window() || last > now() - calm)
+    return fmt::format("a fault had acted less than {} before", format_duration(calm));
+  return is_right_() && !(ask.calm && wrong_at_ > now() - calm) ? "" : "the cluster had not settled";
 }
 
 Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const scenario::Ask& ask,
                                    const Cluster::Details& details) {
   const std::uint64_t number = ++count_;
   if (ask.within > 0) {
-    timed_.emplace(number, Timed{node, name, &ask, details, faults_.acting(), now()});
+    Timed timed = {node, name, &ask, details, faults_.acting(), now()};
+    timed.overlaps = std::ranges::any_of(timed_, [](const auto& each) { return each.second.overlaps; });
+    timed_.emplace(number, timed);
     if (details.target && name != scenario::kRemove && !history_.is_up(*details.target))
       end(number, Verdict::not_judged, "its target was down");
-    else if (std::string why = why_not_judged(); !why.empty())
+    else if (std::string why = timed.overlaps ? "" : why_not_judged(ask); !why.empty())
       end(number, Verdict::not_judged, std::move(why));
   }
   return [this, number](const std::string& failure) { take_answer(number, failure); };
@@ -83,11 +105,10 @@ Tick ActionBounds::next() const {
 }
 
 void ActionBounds::work() {
+  watch_the_calm();
   for (auto each = timed_.begin(); each != timed_.end();) {
     auto& [number, timed] = *each++;
-    if (faults_.last_open(now()) >= timed.asked) {
-      end(number, Verdict::not_judged, "a fault acted meanwhile");
-    } else if (now() > timed.deadline()) {
+    if (now() > timed.deadline()) {
       end(number, timed.has_succeeded ? Verdict::without_effect : Verdict::late, timed.why);
     } else if (timed.next_look <= now()) {
       timed.next_look = kNever;
@@ -101,7 +122,7 @@ void ActionBounds::work() {
 void ActionBounds::end(std::uint64_t number, Verdict is, std::string why) {
   const auto timed = timed_.extract(number);
   history_.add(history::BoundAction{timed.mapped().asked, timed.mapped().node, timed.mapped().name, is,
-                                    std::move(why)});
+                                    std::move(why), timed.mapped().overlaps});
 }
 
 }  // namespace hearsay::programs

@@ -1,7 +1,7 @@
 #pragma once
 
 // Times the actions that have `within`, and asks for their effects. A bound is judged only if the cluster had
-// settled, and no fault acts meanwhile.
+// settled, and no fault acts meanwhile. Actions that overlap on such a cluster are timed, too.
 
 #include <functional>
 #include <map>
@@ -17,8 +17,8 @@ namespace hearsay::programs {
 class ActionBounds {
  public:
   /// `is_right` says whether no check has a complaint now. All arguments must outlive this object.
-  ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
-               const faults::Layer& faults, std::function<bool()> is_right);
+  ActionBounds(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
+               history::History& history, const faults::Layer& faults, std::function<bool()> is_right);
 
   void observe(const history::Record& record);
 
@@ -43,13 +43,15 @@ class ActionBounds {
     bool has_succeeded = false;
     Tick next_look = kNever;  // for its effect
     std::string why = "no answer came";
+    bool overlaps = false;
 
     Tick deadline() const { return asked + ask->within; }
   };
 
   Tick now() const { return cluster_.run_time(); }
-  std::string why_not_judged() const;
-  void disturb(Fate by);
+  std::string why_not_judged(const scenario::Ask& ask) const;
+  void give_up(const std::string& why);
+  void watch_the_calm();
   void take_answer(std::uint64_t number, const std::string& failure);
   void end(std::uint64_t number, history::BoundAction::Is is, std::string why);
 
@@ -60,7 +62,10 @@ class ActionBounds {
   std::function<bool()> is_right_;
   std::map<std::uint64_t, Timed> timed_;
   std::uint64_t count_ = 0;
-  std::map<Fate, Tick> disturbed_;  // when each action was last told; kGoesOn stands for all other changes
+  Tick round_began_ = kEver;
+  bool needs_calm_ = false;  // Some step has an action with "calm".
+  Tick looked_ = kEver;      // It last asked whether the cluster is right at this time.
+  Tick wrong_at_ = kEver;    // The last look that found it wrong came at this time.
 };
 
 }  // namespace hearsay::programs

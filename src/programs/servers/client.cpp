@@ -16,26 +16,28 @@
 namespace hearsay::programs {
 
 ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-                           Inspector& inspector, const faults::Layer& faults, std::function<bool()> is_right)
+                           Inspector& inspector, const faults::Layer& faults,
+                           const std::function<bool()>& is_right)
     : programs_(scenario.programs),
       server_(programs_.server.value()),
       cluster_(cluster),
       history_(history),
       requests_(cluster, inspector),
-      bounds_(cluster, requests_, history, faults, std::move(is_right)),
+      bounds_(scenario, cluster, requests_, history, faults, is_right),
       operator_(scenario, cluster, requests_, history, bounds_),
       roles_(server_, cluster, requests_, history),
       startup_(programs_, cluster, requests_, history, [this](NodeId node) {
         history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
         return operator_.welcome(node);
       }) {
-  if (scenario.publish.versions > 0)
+  if (Versions::are_needed(scenario))
     watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
   if (server_.members)
     watchers_.push_back(&members_.emplace(*server_.members, cluster, requests_, history).watcher());
   if (server_.agree) watchers_.push_back(&statements_.emplace(cluster, requests_, history).watcher());
   for (const auto& [name, ask] : server_.invariants)
-    watchers_.push_back(&invariants_.emplace_back(name, cluster, requests_, history).watcher());
+    watchers_.push_back(
+        &invariants_.emplace_back(name, scenario, cluster, requests_, history, is_right).watcher());
 }
 
 void ServerClient::observe(const history::Record& record) {
@@ -95,12 +97,14 @@ void ServerClient::take(const history::NodeChange& change) {
 Tick ServerClient::next() const {
   Tick next = std::min({requests_.next(), startup_.next(), operator_.next(), bounds_.next()});
   for (const Watcher* watcher : watchers_) next = std::min(next, watcher->next());
+  for (const Invariant& invariant : invariants_) next = std::min(next, invariant.next());
   return next == kNever ? kNever : next - cluster_.began();
 }
 
 std::uint64_t ServerClient::work() {
   operator_.repeat_joins();
   bounds_.work();
+  for (Invariant& invariant : invariants_) invariant.work();
   for (Watcher* watcher : watchers_) watcher->act();
   return requests_.work();
 }
@@ -206,7 +210,8 @@ void ServerClient::ask_all() {
 }
 
 void ServerClient::ask_again() {
-  for (Watcher* watcher : watchers_) watcher->ask_again();
+  for (Watcher* watcher : watchers_)
+    if (!versions_ || has_load() || watcher != &versions_->watcher()) watcher->ask_again();
 }
 
 void ServerClient::ask_last() {

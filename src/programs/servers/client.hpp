@@ -25,7 +25,7 @@ class ServerClient final : public workload::Client {
   /// The scenario must describe a server. All arguments must outlive the client. See ActionBounds for the
   /// last two.
   ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-               Inspector& inspector, const faults::Layer& faults, std::function<bool()> is_right);
+               Inspector& inspector, const faults::Layer& faults, const std::function<bool()>& is_right);
 
   /// Bytes that the network delivered to a node.
   void hear_wire(NodeId node, std::string_view bytes);
@@ -63,10 +63,11 @@ class ServerClient final : public workload::Client {
   void ask_last() override;
   bool has_last_answers() const override;
   void end_last_read() override;
-  bool is_blind() const override { return versions_ && !versions_->has_read(); }
+  bool is_blind() const override { return has_load() && !versions_.value().has_read(); }
   std::string why_blind() const override;
 
  private:
+  bool has_load() const { return versions_ && versions_->has_load(); }
   void take(const history::NodeChange& change);
   void refuse_start(const history::NodeChange& crash) const;
   void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);

@@ -1,18 +1,38 @@
 #include "programs/servers/invariants.hpp"
 
+#include <algorithm>
 #include <string_view>
 
 #include "base/text.hpp"
 
 namespace hearsay::programs {
 
-Invariant::Invariant(const std::string& name, const Cluster& cluster, Requests& requests,
-                     history::History& history)
+namespace {
+
+/// A node that ends by itself counts as killed.
+std::set<Fate> steps_excepted_by(const scenario::Ask& ask, const scenario::Scenario& scenario) {
+  const auto has = [&ask](std::string_view word) { return std::ranges::count(ask.except, word) > 0; };
+  std::set<Fate> steps;
+  if (has("kill")) steps.insert(kGoesOn);
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
+    if (const scenario::Fault& step = scenario.faults[i];
+        has(step.kind) || (step.effect == scenario::Effect::asks && has(scenario::action_of(step))))
+      steps.insert(static_cast<Fate>(i + 1));
+  return steps;
+}
+
+}  // namespace
+
+Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario, const Cluster& cluster,
+                     Requests& requests, history::History& history, std::function<bool()> is_right)
     : name_(name),
       key_("invariants." + name),
       cluster_(cluster),
       history_(history),
       paused_(cluster.nodes(), -1),
+      is_right_(std::move(is_right)),
+      deadlines_(cluster.nodes(), kNever),
+      excepted_(cluster.nodes()),
       watcher_(key_,
                [&name](const scenario::Server& server) {
                  const auto own = server.invariants.find(name);
@@ -21,7 +41,45 @@ Invariant::Invariant(const std::string& name, const Cluster& cluster, Requests& 
                cluster, requests,
                {.wants = [this](NodeId node) { return wants(node); },
                 .answered = [this](NodeId node, Tick asked,
-                                   const Requests::Answer& answer) { take(node, asked, answer); }}) {}
+                                   const Requests::Answer& answer) { take(node, asked, answer); },
+                .least_period = [this](NodeId node) { return is_excepted(node) ? 2 * kSecond : 0; }}) {
+  for (NodeId node = 0; node < cluster.nodes(); ++node)
+    if (watcher_.watches(node)) excepted_[node] = steps_excepted_by(watcher_.ask(node), scenario);
+}
+
+/// Returns a time of the cluster, or kNever if no bound runs.
+Tick Invariant::deadline(NodeId node) const {
+  const Tick since = history_.disturbances().calm_since();
+  if (since == kNever || !watcher_.watches(node) || watcher_.ask(node).within == 0) return kNever;
+  return cluster_.began() + since + watcher_.ask(node).within;
+}
+
+Tick Invariant::next() const {
+  Tick next = kNever;
+  for (NodeId node = 0; node < deadlines_.size(); ++node)
+    if (const Tick due = deadline(node); due != deadlines_[node]) next = std::min(next, due);
+  return next;
+}
+
+void Invariant::work() {
+  for (NodeId node = 0; node < deadlines_.size(); ++node)
+    if (const Tick due = deadline(node); due <= cluster_.now() && std::exchange(deadlines_[node], due) != due)
+      watcher_.stir(node, 0);
+}
+
+bool Invariant::is_excepted(NodeId node) const {
+  return history_.disturbances().last_change([&](Fate step) { return excepted_[node].contains(step); }) >
+         right_again_;
+}
+
+/// An exception ends as an excuse does: the cluster has been right for a stretch of time.
+void Invariant::follow_exception(NodeId node, bool holds) {
+  const auto is_named = [&](Fate step) { return excepted_[node].contains(step); };
+  const history::Disturbances& steps = history_.disturbances();
+  const Tick now = cluster_.run_time();
+  if (!holds || steps.is_acting(is_named) || !is_right_()) wrong_at_ = now;
+  if (now >= std::max(wrong_at_, steps.last_change(is_named)) + history::Excuses::kToEnd) right_again_ = now;
+}
 
 /// A command may exit with 1 only because its node does not answer.
 bool Invariant::can_answer(NodeId node) const {
@@ -30,8 +88,9 @@ bool Invariant::can_answer(NodeId node) const {
 
 bool Invariant::wants(NodeId node) const {
   if (!history_.has_formed() || !can_answer(node)) return false;
-  return watcher_.ask(node).is_always || (history_.phase().phase < history::Phase::end &&
-                                          (history_.is_waiting() || history_.excuses().may_end()));
+  return watcher_.ask(node).is_always ||
+         (history_.phase().phase < history::Phase::end &&
+          (history_.is_waiting() || history_.excuses().may_end() || deadline(node) <= cluster_.now()));
 }
 
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
@@ -44,7 +103,10 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
                        .invariant = name_,
                        .holds = answer.is == Is::missing ? std::nullopt : std::optional(answer.is == Is::yes),
                        .answer = text,
-                       .failure = answer.failure});
+                       .failure = answer.failure,
+                       .asked = asked - cluster_.began(),
+                       .is_excepted = is_excepted(node)});
+  if (is_excepted(node)) follow_exception(node, answer.is == Is::yes);
 }
 
 }  // namespace hearsay::programs

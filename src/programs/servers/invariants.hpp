@@ -1,8 +1,10 @@
 #pragma once
 
 // Asks servers whether an invariant holds. One without `always` is asked only when the faults are over, or an
-// excuse may end.
+// excuse may end. One with `within` is also asked from the moment at which that bound runs out.
 
+#include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,8 +15,14 @@ namespace hearsay::programs {
 
 class Invariant {
  public:
-  /// All arguments must outlive this object.
-  Invariant(const std::string& name, const Cluster& cluster, Requests& requests, history::History& history);
+  /// `is_right` says whether no check has a complaint now. All arguments must outlive this object.
+  Invariant(const std::string& name, const scenario::Scenario& scenario, const Cluster& cluster,
+            Requests& requests, history::History& history, std::function<bool()> is_right);
+
+  /// Returns when a bound next runs out, in the time of the cluster. Call `work` then, before the watcher
+  /// acts.
+  Tick next() const;
+  void work();
 
   Watcher& watcher() { return watcher_; }
 
@@ -23,6 +31,9 @@ class Invariant {
 
  private:
   bool can_answer(NodeId node) const;
+  Tick deadline(NodeId node) const;
+  bool is_excepted(NodeId node) const;
+  void follow_exception(NodeId node, bool holds);
   bool wants(NodeId node) const;
   void take(NodeId node, Tick asked, const Requests::Answer& answer);
 
@@ -31,6 +42,11 @@ class Invariant {
   const Cluster& cluster_;
   history::History& history_;
   std::vector<Tick> paused_;  // when a pause of each node last began or ended
+  std::function<bool()> is_right_;
+  std::vector<Tick> deadlines_;           // Each node was last asked for this deadline.
+  std::vector<std::set<Fate>> excepted_;  // "except" names these steps for each node.
+  Tick wrong_at_ = 0;                     // An answer last came while the cluster was not right.
+  Tick right_again_ = kEver;              // The last exception ended at this time.
   Watcher watcher_;
 };
 

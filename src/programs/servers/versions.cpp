@@ -24,26 +24,34 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
       history_(history),
       watcher_("read", Watcher::single(&scenario::Server::read), cluster, requests,
                {.saw = [this](const Matches& matches) { see(matches); },
-                .wants =
-                    [this, may_lose =
-                               scenario::is_map(scenario) || scenario::asks_recovery(scenario)](NodeId node) {
-                      const history::Holdings& holdings = history_.holdings();
-                      const history::Phase phase = history_.phase().phase;
-                      const bool is_watched =
-                          may_lose || history_.is_waiting() || history_.excuses().may_end();
-                      return (is_watched && holdings.versions() > 0 && phase < history::Phase::end) ||
-                             holdings.holder(node).held < holdings.versions() ||
-                             answered_[node] < last_from_ || needs_first_read(node);
-                    },
+                .wants = [this](NodeId node) { return wants_read(node); },
                 .follows =
                     [this](NodeId node) {
                       history_.add(history::Subscription{node, followed_from(node)});
                     }}),
       answered_(cluster.nodes(), -1) {}
 
+bool Versions::are_needed(const scenario::Scenario& scenario) {
+  const auto subscribes = [](const scenario::Server* each) {
+    return each->read && each->read->every == 0 && !each->read->text.empty();
+  };
+  return scenario::has_last_writes(scenario) ||
+         (scenario.programs.server.value().read &&
+          std::ranges::any_of(scenario::servers_in(scenario.programs), subscribes));
+}
+
+bool Versions::wants_read(NodeId node) const {
+  const history::Holdings& holdings = history_.holdings();
+  const bool is_watched = may_lose_ || history_.is_waiting() || history_.excuses().may_end() ||
+                          history_.disturbances().calm_since() != kNever;
+  return (is_watched && holdings.versions() > 0 && history_.phase().phase < history::Phase::end) ||
+         holdings.holder(node).held < holdings.versions() || answered_[node] < last_from_ ||
+         needs_first_read(node) || history_.arrivals().misses_at(node);
+}
+
 bool Versions::needs_first_read(NodeId node) const {
-  return !history_.has_formed() && !watcher_.follows(node) && !watcher_.ask(node).takes_any_number &&
-         answered_[node] < 0 && watcher_.failure(node).empty();
+  return has_load() && !history_.has_formed() && !watcher_.follows(node) &&
+         !watcher_.ask(node).takes_any_number && answered_[node] < 0 && watcher_.failure(node).empty();
 }
 
 Tick Versions::followed_from(NodeId node) const {
@@ -66,9 +74,13 @@ Tick Versions::may_begin() const {
 // ---- Writes.
 
 void Versions::write(const Operation& operation) {
+  constexpr Duration kToSpread = 900 * kMillisecond;  // A read then often saves the next of the last writes.
   history_.add(open_[operation.number] = operation);
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (watcher_.is_stirred(node)) stir(node);
+    if (operation.purpose == history::Purpose::after && !watcher_.follows(node))
+      watcher_.stir(node, cluster_.now() - watcher_.last_asked(node) + kToSpread);
+    else if (watcher_.is_stirred(node))
+      stir(node);
   const scenario::Server& server = cluster_.server(operation.node);
   if (operation.deletes && !server.erase)
     return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
@@ -135,6 +147,7 @@ Duration Versions::gap_of_reads(Duration age) const {
 
 void Versions::see(const Matches& matches) {
   history::Sample sample = {cluster_.run_time(), matches.node, {}, matches.is_whole};
+  std::set<Version> last_writes;
   for (std::size_t i = 0; i < matches.found.size(); ++i) {
     const std::string& text = matches.found[i];
     Version version = 0;
@@ -143,10 +156,13 @@ void Versions::see(const Matches& matches) {
     const std::string key = i < matches.keys.size() ? matches.keys[i] : "";
     if (was_written(version, key))
       sample.versions.push_back(static_cast<Slot>(version - 1));
+    else if (history_.arrivals().has(version))
+      last_writes.insert(version);
     else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
       note_stray(matches.node, key.empty() ? shortened(text)
                                            : fmt::format("{} under the key {}", shortened(text), shown(key)));
   }
+  for (const Version version : last_writes) history_.add(history::Arrival{matches.node, version});
   has_read_ |= !sample.versions.empty();
   if (matches.is_whole) {
     sample.asked = matches.asked - cluster_.began();
@@ -167,7 +183,7 @@ bool Versions::was_written(Version version, std::string_view key) const {
 void Versions::note_stray(NodeId node, const std::string& number) {
   const scenario::Ask& read = watcher_.ask(node);
   const std::size_t most = read.takes_any_number ? 1 : 20;
-  if (history_.phase().phase >= history::Phase::end || strays_.size() == most ||
+  if (!has_load() || history_.phase().phase >= history::Phase::end || strays_.size() == most ||
       !strays_.insert(number).second)
     return;
   if (!read.takes_any_number && history_.holdings().versions() == 0 &&
@@ -197,13 +213,13 @@ void Versions::note_stray(NodeId node, const std::string& number) {
 }
 
 void Versions::ask_last() {
-  if (last_from_ < 0) last_from_ = cluster_.now();
+  if (last_from_ < 0 && has_load()) last_from_ = cluster_.now();
 }
 
 std::vector<NodeId> Versions::mute() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (history_.serves_versions(node) &&
+    if (has_load() && history_.serves_versions(node) &&
         (watcher_.follows(node) ? followed_from(node) == kNever : answered_[node] < last_from_))
       nodes.push_back(node);
   return nodes;

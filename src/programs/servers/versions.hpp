@@ -19,6 +19,13 @@ class Versions {
   Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
            history::History& history);
 
+  /// Whether clients write or subscribe. A subscription stays open in a run without writes, since a node may
+  /// take part only while it has one.
+  static bool are_needed(const scenario::Scenario& scenario);
+
+  /// Whether clients write before the last read. If not, no read is judged before the last writes.
+  bool has_load() const { return scenario_.publish.versions > 0; }
+
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
 
@@ -54,11 +61,13 @@ class Versions {
   void note_stray(NodeId node, const std::string& number);
   Duration gap_of_reads(Duration age) const;
   bool needs_first_read(NodeId node) const;
+  bool wants_read(NodeId node) const;
   Tick followed_from(NodeId node) const;
 
   const scenario::Scenario& scenario_;
   const Cluster& cluster_;
   bool has_deletes_;
+  bool may_lose_ = scenario::is_map(scenario_) || scenario::asks_recovery(scenario_);
   Requests& requests_;
   history::History& history_;
   Watcher watcher_;

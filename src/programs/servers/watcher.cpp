@@ -168,7 +168,8 @@ void Watcher::ended(NodeId node, const std::string& failure) {
   Watched& watched = nodes_[node];
   watched.is_open = false;
   watched.is_stale &= watched.answer.asked < asked_again_;
-  const Duration period = has_formed_ ? ask(node).every : std::min(ask(node).every, kMostWhileForming);
+  const Duration every = std::max(ask(node).every, hooks_.least_period ? hooks_.least_period(node) : 0);
+  const Duration period = has_formed_ ? every : std::min(every, kMostWhileForming);
   watched.due = cluster_.now() + (follows(node) ? kToFollowAgain : watched.is_stale ? 0 : period);
   follow(node, kNever);
   watched.failure = failure;

@@ -38,6 +38,7 @@ class Watcher {
 
     /// In place of `saw`: the ask is a question, and this gets each answer, with the time of the question.
     std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
+    std::function<Duration(NodeId)> least_period = {};  ///< It may lengthen "every" for a while.
   };
 
   /// The request of a node; null: it has none, and is not watched. Some node must have one.

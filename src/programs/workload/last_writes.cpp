@@ -17,9 +17,38 @@ LastWrites::LastWrites(const scenario::Scenario& scenario, const history::Histor
     : scenario_(scenario),
       history_(history),
       asked_(nodes_with_clients(scenario)),
-      nodes_(scenario.cluster.nodes, Node{kNever}),
-      version_(static_cast<Version>(scenario.publish.versions)) {
-  for (const NodeId node : asked_) nodes_[node].due = 0;
+      nodes_(scenario.cluster.nodes),
+      version_(static_cast<Version>(scenario.publish.versions)) {}
+
+NodeId LastWrites::takers() const {
+  return static_cast<NodeId>(std::ranges::count_if(asked_, [this](NodeId node) { return has_taken(node); }));
+}
+
+/// Returns 0 unless the server is a map. Nodes share a key only if the map has too few.
+std::uint32_t LastWrites::key_of(NodeId node) const {
+  return scenario::is_map(scenario_) ? 1 + node % scenario_.publish.keys : 0;
+}
+
+/// Nodes that share a key would overwrite each other, so they take turns.
+bool LastWrites::repeats(NodeId node) const {
+  const history::Arrivals& arrivals = history_.arrivals();
+  return arrivals.misses_from(node) && (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
+                                          return other < node && key_of(other) == key_of(node) &&
+                                                 arrivals.misses_from(other);
+                                        }));
+}
+
+/// A node may refuse some of its writes, so it gets up to twice as many.
+bool LastWrites::needs_more() const {
+  const history::Arrivals& arrivals = history_.arrivals();
+  return std::ranges::any_of(asked_, [&](NodeId node) {
+    return repeats(node) && arrivals.taken(node) <= arrivals.enough() &&
+           arrivals.sent(node) <= 2 * arrivals.enough();
+  });
+}
+
+Tick LastWrites::due(NodeId node) const {
+  return history_.is_up(node) && (!has_taken(node) || repeats(node)) ? nodes_[node].due : kNever;
 }
 
 NodeId LastWrites::nodes() const {
@@ -30,29 +59,27 @@ NodeId LastWrites::nodes() const {
 
 Tick LastWrites::next() const {
   Tick next = kNever;
-  for (NodeId node = 0; history_.phase().phase == history::Phase::after && node < nodes_.size(); ++node)
-    if (history_.is_up(node)) next = std::min(next, nodes_[node].due);
+  if (history_.phase().phase == history::Phase::after)
+    for (const NodeId node : asked_) next = std::min(next, due(node));
   return next;
 }
 
 std::optional<Operation> LastWrites::take(Tick now) {
   if (next() > now) return {};
-  NodeId node = 0;
-  while (!history_.is_up(node) || nodes_[node].due > now) ++node;
+  const NodeId node = *std::ranges::find_if(asked_, [&](NodeId each) { return due(each) <= now; });
   Node& own = nodes_[node];
   own = {now + kClientWaits + kMillisecond, history_.operations() + 1, own.tries + (own.open == 0 ? 0 : 1)};
   const Kind& kind = kind_of(scenario_);
   ++version_;
-  Operation write = {.function = Operation::Function::write,
-                     .node = node,
-                     .purpose = history::Purpose::after,
-                     .client = node,
-                     .number = own.open,
-                     .version = version_,
-                     .value = kind.is_sum() ? 1 : value_of(kind, scenario_, version_),
-                     .invoked = now};
-  give_key(scenario_, write);
-  return write;
+  return Operation{.function = Operation::Function::write,
+                   .node = node,
+                   .purpose = history::Purpose::after,
+                   .client = node,
+                   .number = own.open,
+                   .version = version_,
+                   .value = kind.is_sum() ? 1 : value_of(kind, scenario_, version_),
+                   .invoked = now,
+                   .key = key_of(node)};
 }
 
 void LastWrites::observe(const history::Record& record) {
@@ -61,16 +88,18 @@ void LastWrites::observe(const history::Record& record) {
       write->result == Operation::Result::open)
     return;
   Node& own = nodes_[write->node];
-  if (write->result == Operation::Result::ok && std::exchange(own.due, kNever) != kNever) ++takers_;
-  if (own.due == kNever || own.open != write->number) return;
+  if (own.open != write->number) return;
+  const std::optional<history::ArrivalWait>& wait = history_.arrivals().wait();
+  const Duration longest =
+      wait ? std::max(kSecond, wait->length / history::Arrivals::kLeastWrites) : kClientWaits;
   own.open = 0;
-  own.due = write->completed + std::min<Duration>(++own.tries * kSecond, kClientWaits);
+  own.due = write->completed + std::min<Duration>(++own.tries * kSecond, longest);
 }
 
 std::uint32_t LastWrites::tries() const {
   std::uint32_t least = std::numeric_limits<std::uint32_t>::max();
-  for (NodeId node = 0; node < nodes_.size(); ++node)
-    if (nodes_[node].due != kNever && history_.is_up(node)) least = std::min(least, nodes_[node].tries);
+  for (const NodeId node : asked_)
+    if (!has_taken(node) && history_.is_up(node)) least = std::min(least, nodes_[node].tries);
   return least;
 }
 

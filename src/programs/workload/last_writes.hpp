@@ -1,6 +1,7 @@
 #pragma once
 
-// After the last read, clients write again: a node that a fault has left read-only shows no other sign.
+// After the last read, clients write again: a node that a fault has left read-only or mute shows no other
+// sign.
 
 #include <cstdint>
 #include <optional>
@@ -11,7 +12,8 @@
 
 namespace hearsay::workload {
 
-/// Each node that has a client gets one write after the other, until it takes one.
+/// Each node that has a client gets one write after the other, until it takes one. During an ArrivalWait, it
+/// gets more until each other node has shown one of them.
 class LastWrites final : public history::Observer {
  public:
   /// Both must outlive it.
@@ -25,23 +27,30 @@ class LastWrites final : public history::Observer {
 
   /// How many nodes have a client, and are up.
   NodeId nodes() const;
-  NodeId takers() const { return takers_; }
+  NodeId takers() const;
+
+  /// Whether some node whose writes do not arrive has had too few to tell.
+  bool needs_more() const;
 
   /// How many writes have ended at each node that has taken none, at least.
   std::uint32_t tries() const;
 
  private:
   struct Node {
-    Tick due = 0;  // of the next write; kNever: it has taken one, or has no client
+    Tick due = 0;  // Its next write comes no sooner.
     std::uint64_t open = 0;
     std::uint32_t tries = 0;
   };
+
+  bool has_taken(NodeId node) const { return history_.arrivals().taken(node) > 0; }
+  std::uint32_t key_of(NodeId node) const;
+  bool repeats(NodeId node) const;
+  Tick due(NodeId node) const;
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
   std::vector<NodeId> asked_;
   std::vector<Node> nodes_;
-  NodeId takers_ = 0;
   Version version_;
 };
 

@@ -7,8 +7,7 @@ namespace hearsay::workload {
 
 Kind map() { return {.name = scenario::kWorkloadOfMaps, .usual_versions = 40, .first_value = 1}; }
 
-/// The first versions and those after the last read never delete: they show that the description is right,
-/// and that nodes take writes.
+/// The first versions never delete: they show that the description is right.
 Access access_of(const scenario::Scenario& scenario, Version version) {
   constexpr Version kOnlyWrite = 4;
   const auto drawn = [key = Key(scenario.seed, "keys")](Version of) {

@@ -261,7 +261,10 @@ struct NodesKeys : KeysOfTable {
   TypedKey<Duration> stop_within =
       add("stop_within", duration(0, "1s"),
           {"how long a node may run on after its input has ended or SIGTERM, before it is killed",
-           format_duration(plain().programs.stop_within)});
+           format_duration(plain().programs.stop_within) + "; 10s with \"coverage\""});
+  TypedKey<std::string> coverage =
+      add("coverage", plain_text("coverage"),
+          {"the folder that collects the coverage counters of all runs; nodes then end gracefully", "none"});
   TypedKey<bool> owned = add("owned", yes_or_no(),
                              {"a version belongs to the node that acknowledged it: in the end, all serve "
                               "exactly those that their owners serve",

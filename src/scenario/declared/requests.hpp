@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "scenario/bound.hpp"
 #include "scenario/declared/key.hpp"
+#include "scenario/deployment_reader.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::scenario {
@@ -104,14 +106,29 @@ struct RequestKeys : KeysOfTable {
                                    {.meaning = "the action is only for nodes that have this role",
                                     .fallback = "none",
                                     .only_in = {"actions"}});
-  TypedKey<Duration> within = add("within", duration(kMillisecond, "5s"),
-                                  {.meaning = "the action must succeed in this time, and so must its effect",
-                                   .fallback = "none",
-                                   .only_in = {"actions", "remove"}});
-  TypedKey<std::string> severity = add("severity", choice({"fail", "warn"}),
-                                       {.meaning = "warn: an action that misses \"within\" only warns",
-                                        .fallback = "fail",
-                                        .only_in = {"actions", "remove"}});
+  TypedKey<std::vector<std::string>> except = add(
+      "except", one_or_more(plain_text("kill")),
+      {.meaning = "kinds of fault, or actions; after such a step, an invariant with \"always\" is not judged "
+                  "until the cluster is right again",
+       .fallback = "none",
+       .only_in = {"invariants"}});
+  TypedKey<Bound> within = add("within", bound_with({}, nullptr),
+                               {.meaning = "an action must succeed in this time, and so must its effect; an "
+                                           "invariant must hold again so long after the faults",
+                                .fallback = "none",
+                                .only_in = {"actions", "remove", "invariants"}});
+  TypedKey<Duration> calm = add(
+      "calm", duration(0, "3s"),
+      {.meaning = "the time of an action is judged only if the cluster has been right for so long, with no "
+                  "other step; needs \"within\"",
+       .fallback = "30s",
+       .only_in = {"actions", "remove"}});
+  TypedKey<std::string> severity =
+      add("severity", choice({"fail", "warn"}),
+          {.meaning = "warn: the action or the invariant never fails a run; needs "
+                      "\"within\" or \"always\"",
+           .fallback = "fail",
+           .only_in = {"actions", "remove", "invariants"}});
   DeclaredKey effect = add("effect", "a table, such as { run = \"COMMAND\" } or { http = \"GET /path\" }",
                            {.meaning = "a request that must succeed after the action; needs \"within\"",
                             .fallback = "none",

@@ -154,6 +154,10 @@ struct ClientsKeys : KeysOfTable {
                                    {"how soon Hearsay asks servers again while it waits for them; a round "
                                     "ends once they have been right for so long",
                                     "by \"every\"; a round needs 3s"});
+  TypedKey<bool> last_writes =
+      add("last_writes", yes_or_no(),
+          {"true: the clients of servers write after the faults even if \"versions\" in [publish] is 0",
+           "false"});
   TypedKey<bool> timed = add("timed", yes_or_no(),
                              {"measure latency with more reads: of a server with \"every\" in \"read\", soon "
                               "after it has worked; of a Maelstrom program, in a second run of each seed",

@@ -1,0 +1,199 @@
+// Data recovers in time. This measures how long data stays wrong after the faults. It warns of two things
+// that the last read no longer shows: a version that was gone for long, and a deleted one that was back.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/shown.hpp"
+#include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kDataRecovery = "data_recovery";
+constexpr std::string_view kSlowData = "slow_data";
+
+class DataRecovery final : public Check {
+ public:
+  explicit DataRecovery(const Context& context)
+      : scenario_(context.scenario), history_(context.history), holdings_(history_.holdings()) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
+      spread_ = calm->spread;
+    if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
+    if (const auto* belief = std::get_if<history::Belief>(&record)) last_belief_ = belief->at;
+    if (const auto* change = history::going_down(record))
+      std::erase_if(back_, [&](const auto& each) {
+        return each.first.second == change->node || holdings_.write(each.first.first).node == change->node;
+      });
+    if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_whole)
+      take(*sample);
+  }
+
+  void conclude(measure::Programs& found) const override {
+    if (calm_since() == kNever) return found.cannot_judge(kDataRecovery, "no fault has ended");
+    if (holdings_.acknowledged() == 0 || holdings_.write(0).asked >= calm_since())
+      return found.cannot_judge(kDataRecovery, "no node acknowledged a version before the faults ended");
+    const bool stays_wrong = std::ranges::any_of(found.findings, [](const measure::Finding& each) {
+      return each.figure == kGone || each.figure == kMissing || each.figure == kOrphans ||
+             each.figure == kDiverged || each.figure == kUndone;
+    });
+    if (stays_wrong) return found.measure(kDataRecovery).add(kNever);
+    const Tick right = scenario::is_map(scenario_) ? keys_agreed_ : last_repair();
+    found.measure(kDataRecovery).add(std::max<Duration>(right - calm_since(), 0));
+  }
+
+  bool is_in_doubt() const override { return gone_ && !spread_; }
+
+  /// A program that spreads news slowly may also repair slowly.
+  void finish(measure::Programs& found) const override {
+    if (!has_whole_reads_) found.cannot_judge(kSlowData, R"(this needs a fault, and a "read" with "every")");
+    if (came_back_) found.add(kSlowData, *came_back_);
+    if (gone_ && spread_ && *spread_ <= longest_gap_ / 3) found.add(kSlowData, *gone_);
+  }
+
+ private:
+  Tick calm_since() const { return history_.disturbances().calm_since(); }
+
+  /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
+  Tick last_repair() const {
+    Tick last = 0;
+    for (const NodeId node : history_.witnesses())
+      for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < calm_since(); ++slot)
+        if (const history::Holdings::Trail& trail = holdings_.trail(slot, node);
+            trail.held || history_.debts().is_orphan(slot))
+          last = std::max(last, trail.changed);
+    return last;
+  }
+
+  /// Whether nodes differ in a key that nobody has written since the end of the faults.
+  bool old_keys_differ() const {
+    const std::vector<NodeId> nodes = history_.witnesses();
+    for (const auto& [name, key] : history_.entries().keys())
+      if (const Slot last = key.writes.back(); holdings_.write(last).asked < calm_since())
+        for (const NodeId node : nodes)
+          if (history::Entries::served(key, node) != history::Entries::served(key, nodes.front()))
+            return true;
+    return false;
+  }
+
+  void take(const history::Sample& sample) {
+    has_whole_reads_ = true;
+    if (scenario::is_map(scenario_) && calm_since() != kNever &&
+        std::exchange(keys_differ_, old_keys_differ()) && !keys_differ_)
+      keys_agreed_ = sample.at;
+    for (const auto& [slot, lacked] : holdings_.change().regained) {
+      if (lacked < history_.lives().of(sample.node).started) continue;
+      if (const Tick deleted = deleted_at(slot); deleted <= lacked)
+        back_[{slot, sample.node}] = sample.at;
+      else if (deleted == kNever)
+        note_gap(slot, lacked, sample);
+    }
+    std::erase_if(back_, [&](const auto& each) {
+      const auto [slot, node] = each.first;
+      if (holdings_.trail(slot, node).held) return false;
+      note_return(slot, node, each.second);
+      return true;
+    });
+  }
+
+  /// Returns when a client deleted the value, or when its owner went down and lost it. Else it returns
+  /// kNever.
+  Tick deleted_at(Slot value) const {
+    const history::Holdings::Write& write = holdings_.write(value);
+    if (history_.debts().is_orphan(value)) return history_.lives().last_end(write.node).at;
+    if (write.key == 0) return kNever;
+    for (const Slot later : history_.entries().keys().at(write.key).writes)
+      if (later > value && holdings_.write(later).deletes && holdings_.is_acknowledged(later) &&
+          history_.entries().shown_before(value, later) != kNever)
+        return holdings_.write(later).asked;
+    return kNever;
+  }
+
+  /// Only the time after the faults counts, and only as far as reads have shown the gap.
+  void note_gap(Slot slot, Tick lacked, const history::Sample& sample) {
+    constexpr Duration kLong = 20 * kSecond;
+    if (calm_since() == kNever) return;
+    const Duration of_members = std::max<Duration>(last_belief_ - calm_since(), 0);
+    const Duration gap = sample.unchanged_until - std::max(lacked, calm_since());
+    if (gap < kLong + 2 * of_members || gap <= longest_gap_) return;
+    longest_gap_ = gap;
+    gone_ = finding_of(
+        slot, sample.node, lacked, sample.at,
+        {"slow-recovery", "a node should get the data of a peer back as soon as it sees that peer again"});
+    gone_->text = fmt::format(
+        "data recovers slowly: node {} had served version {}, but lacked it from {} to {}. The "
+        "faults ended at {}{}",
+        sample.node, slot + 1, shown_time(lacked), shown_time(sample.at), shown_time(calm_since()),
+        scenario::has_members(scenario_) ? ", and the members needed " + shown_time(of_members) : "");
+  }
+
+  /// A value that only one read has shown again may have crossed its delete on the way.
+  void note_return(Slot slot, NodeId node, Tick from) {
+    const history::Holdings::Trail& trail = holdings_.trail(slot, node);
+    if (came_back_ || trail.kept < from + history::Entries::kToTakeIn || deleted_at(slot) == kNever) return;
+    came_back_ =
+        finding_of(slot, node, from, trail.lacked,
+                   {"back-for-a-while", "a node should remember what it has dropped, and not take it again"});
+    came_back_->text = fmt::format(
+        "version {} is back for a while: {} at {}, and node {} dropped it, but served it again "
+        "from {} to {}",
+        slot + 1, scenario_.programs.owned ? "its owner went down" : "a client deleted it",
+        shown_time(deleted_at(slot)), node, shown_time(from), shown_time(trail.lacked));
+  }
+
+  measure::Finding finding_of(Slot slot, NodeId node, Tick from, Tick until, measure::Flaw flaw) const {
+    return {.flaw = std::move(flaw),
+            .version = Version{slot} + 1,
+            .node = node,
+            .at = until,
+            .scope = {{measure::Symptom::lack}, {{holdings_.write(slot).node}, {node}}, from, until}};
+  }
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  const history::Holdings& holdings_;
+  bool has_whole_reads_ = false;
+  Tick last_belief_ = 0;
+  bool keys_differ_ = false;
+  Tick keys_agreed_ = 0;
+  std::map<std::pair<Slot, NodeId>, Tick> back_;  // A node has served a deleted value again since this time.
+  std::optional<measure::Finding> came_back_;
+  std::optional<measure::Finding> gone_;
+  Duration longest_gap_ = 0;
+  std::optional<Duration> spread_;  // News takes so long without faults.
+};
+
+}  // namespace
+
+Kind data_recovery() {
+  constexpr std::string_view kNone = "this needs a server with versions, and faults";
+  Figure slow =
+      wished(kSlowData,
+             "1 for a version that was gone far longer than the members needed, and 1 for a deleted "
+             "one that was back for a while",
+             "Node {node} is wrong about version {version} for a while", kNone);
+  slow.is_optional = true;
+  return {.name = "data recovery",
+          .figures = {{.name = kDataRecovery,
+                       .meaning =
+                           "the time from the end of the last fault until the reads of all nodes are right",
+                       .unit = Figure::Unit::time,
+                       .total = Figure::Total::greatest,
+                       .zero = Figure::Zero::never,
+                       .in_row = "data is right",
+                       .none = kNone},
+                      slow},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty();
+              },
+          .make = make<DataRecovery>,
+          .subject = "data that recovers slowly"};
+}
+
+}  // namespace hearsay::checks

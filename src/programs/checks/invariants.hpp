@@ -1,0 +1,22 @@
+#pragma once
+
+// What the checks of invariants share.
+
+#include <string>
+
+#include "programs/checks/check.hpp"
+
+namespace hearsay::checks {
+
+const scenario::Asks& invariants_of(const scenario::Scenario& scenario, NodeId node);
+
+/// Whether some node has such an invariant.
+bool has_invariants(const scenario::Scenario& scenario, bool (*is_such)(const scenario::Ask& ask));
+
+/// Returns the finding for an answer that breaks its invariant. `when` is a part of the sentence.
+measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask& ask,
+                            const std::string& when);
+
+std::string why_unanswered(const history::Inquiry& inquiry);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,138 @@
+// An invariant with `within` holds again on each node that is up, at most so long after the last fault has
+// ended. servers/invariants.hpp asks the nodes at that moment.
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+#include "base/shown.hpp"
+#include "programs/checks/bounds.hpp"
+#include "programs/checks/invariants.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kLateInvariants = "late_invariants";
+constexpr std::string_view kSlowInvariants = "slow_invariants";
+
+template <bool kWarns>
+bool is_timed_invariant(const scenario::Ask& ask) {
+  return ask.within > 0 && ask.only_warns == kWarns;
+}
+
+template <bool kWarns>
+class TimedInvariants final : public Check {
+ public:
+  explicit TimedInvariants(const Context& context) : context_(context), history_(context.history) {
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      for (const auto& [name, ask] : invariants_of(context.scenario, node))
+        if (is_timed_invariant<kWarns>(ask)) decided_[{name, node}] = kEver;
+  }
+
+  void observe(const history::Record& record) override {
+    if (const auto* inquiry = std::get_if<history::Inquiry>(&record)) take(*inquiry);
+    if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
+      end_wait();
+    if (history::enters(record, history::Phase::end)) end_wait();
+  }
+
+  bool is_timing() const override {
+    return history_.is_waiting() && start() != kNever &&
+           std::ranges::any_of(decided_, [this](const auto& each) { return is_open(each.first); });
+  }
+
+  void finish(measure::Programs& found) const override {
+    bounds_.report(kFigure, context_.scenario, found);
+    if (!why_unsure_.empty()) found.cannot_judge(kFigure, why_unsure_);
+  }
+
+ private:
+  using Asked = std::pair<std::string_view, NodeId>;
+  static constexpr std::string_view kFigure = kWarns ? kSlowInvariants : kLateInvariants;
+
+  /// Returns when the bounds began to run, or kNever. No other check looks at an invariant that only warns,
+  /// so its bound also runs from time 0.
+  Tick start() const {
+    return kWarns && !history_.disturbances().has_any() ? 0 : history_.disturbances().calm_since();
+  }
+
+  bool is_open(const Asked& asked) const {
+    return history_.is_up(asked.second) && decided_.at(asked) < start();
+  }
+
+  void take(const history::Inquiry& inquiry) {
+    const auto own = decided_.find({inquiry.invariant, inquiry.node});
+    if (own == decided_.end() || !history_.has_begun() || inquiry.asked < start()) return;
+    const scenario::Ask& ask = invariants_of(context_.scenario, inquiry.node).find(inquiry.invariant)->second;
+    const bool is_due = inquiry.asked >= start() + ask.within;
+    own->second = is_due || inquiry.holds == true ? inquiry.asked : kEver;
+    if (is_due && !inquiry.holds) why_unsure_ = why_unanswered(inquiry);
+    if (!is_due || inquiry.holds != false || (ask.is_always && !inquiry.is_excepted)) return;
+    measure::Finding finding = finding_of(
+        inquiry, ask,
+        fmt::format("at {}, though it must hold within {} after {}", shown_time(inquiry.at),
+                    format_duration(ask.within),
+                    history_.disturbances().has_any() ? "the faults, which ended at " + shown_time(start())
+                                                      : "the start"));
+    finding.flaw = {"late-invariant", "the invariant should hold again in the time that \"within\" allows"};
+    finding.old_mark.reset();
+    if (late_.emplace(own->first, start()).second) context_.found.add(kFigure, std::move(finding));
+  }
+
+  /// Notes which bounds the wait of a round, or the last one, has judged.
+  void end_wait() {
+    for (const auto& [asked, at] : decided_) {
+      const std::string bound = bound_of_invariant(asked.first);
+      if (start() == kNever || !history_.is_up(asked.second)) {
+        bounds_.miss(bound, start() == kNever ? "no fault has ended" : "its nodes are down");
+      } else if (is_open(asked)) {
+        why_unsure_ =
+            fmt::format("the quiet time was over before the bound of the invariant {}", quote(asked.first));
+        bounds_.miss(bound, why_unsure_);
+      } else if (why_unsure_.empty()) {
+        bounds_.judge(bound);
+      }
+    }
+  }
+
+  Context context_;
+  const history::History& history_;
+  std::map<Asked, Tick> decided_;  // The last question came then, if it held or was due. Else this is kEver.
+  std::set<std::pair<Asked, Tick>> late_;  // Each wait gives one finding for each node and invariant.
+  JudgedBounds bounds_;
+  std::string why_unsure_;
+};
+
+template <bool kWarns>
+bool has_timed_invariants(const scenario::Scenario& scenario) {
+  return has_invariants(scenario, is_timed_invariant<kWarns>);
+}
+
+}  // namespace
+
+Kind timed_invariants() {
+  return {
+      .name = "timed invariants",
+      .figures = {{.name = kLateInvariants,
+                   .meaning = "invariants that did not hold again \"within\" their time, once for each node",
+                   .gravity = 1,
+                   .title = "Node {node} breaks an invariant for too long",
+                   .is_optional = true}},
+      .applies = has_timed_invariants<false>,
+      .needs = "this needs a server with \"within\" in one of [nodes.invariants]",
+      .make = make<TimedInvariants<false>>};
+}
+
+Kind warning_timed_invariants() {
+  Figure figure =
+      wished(kSlowInvariants, "the same for invariants with severity = \"warn\"",
+             "Node {node} breaks an invariant for too long", "no invariant with \"within\" only warns");
+  figure.state = Figure::State::seen;
+  return {.name = "timed invariants that warn",
+          .figures = {figure},
+          .applies = has_timed_invariants<true>,
+          .make = make<TimedInvariants<true>>};
+}
+
+}  // namespace hearsay::checks

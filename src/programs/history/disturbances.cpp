@@ -1,0 +1,47 @@
+#include "programs/history/disturbances.hpp"
+
+#include <algorithm>
+
+namespace hearsay::history {
+
+void Disturbances::observe(const Record& record) {
+  has_begun_ |= enters(record, Phase::load);
+  if (const auto* change = std::get_if<NodeChange>(&record); change != nullptr && has_begun_) take(*change);
+  if (const auto* windows = std::get_if<OpenFaults>(&record)) {
+    for (const Fate step : open_) note(step, windows->at);
+    open_ = windows->faults;
+    for (const Fate step : open_) note(step, windows->at);
+  }
+  if (!enters(record, Phase::wait)) return;
+  for (const NodeId node : down_)  // No fault starts a node any more.
+    if (away_.erase(node) > 0) note(causes_[node], std::get<PhaseChange>(record).at);
+}
+
+/// A pause has a window. A change that no step has made, such as getting ready, belongs to the step before
+/// it.
+void Disturbances::take(const NodeChange& change) {
+  using What = NodeChange::What;
+  if (change.what == What::paused || change.what == What::resumed) return;
+  if (change.by != kGoesOn || change.ending) causes_[change.node] = change.by;
+  note(causes_[change.node], change.at);
+  if (change.goes_down()) down_.insert(change.node);
+  if (change.what == What::starts) down_.erase(change.node);
+  if (change.what == What::starts || change.what == What::leaves || change.comes_back || change.is_restarted)
+    away_.insert(change.node);
+  else if (change.what == What::ready || change.goes_down())
+    away_.erase(change.node);
+}
+
+bool Disturbances::is_acting(const Which& which) const {
+  return std::ranges::any_of(open_, which) ||
+         std::ranges::any_of(away_, [&](NodeId node) { return which(causes_.at(node)); });
+}
+
+Tick Disturbances::last_change(const Which& which) const {
+  Tick last = kEver;
+  for (const auto& [step, at] : changed_)
+    if (at > last && which(step)) last = at;
+  return last;
+}
+
+}  // namespace hearsay::history

@@ -1,0 +1,109 @@
+// New writes arrive, and data recovers in time.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+scenario::Scenario with_a_cut(const std::string& workload = "versions") {
+  scenario::Scenario scenario = written_server(workload);
+  scenario.faults.emplace_back().name = "cut";
+  return scenario;
+}
+
+void cut_until_20s(Written& run) {
+  run.add(history::OpenFaults{10 * kSecond, {1}});
+  run.add(history::OpenFaults{20 * kSecond, {}});
+}
+
+/// Node 0 takes so many last writes. Node 1 shows the one with the number `first_shown`, and node 2 shows
+/// none.
+measure::Programs after_new_writes(Version writes, Version first_shown, const history::Misses& calm = {}) {
+  Written run(with_a_cut());
+  run.conclude();
+  run.add(history::ArrivalWait{kMinute, {0, 1, 2}, kMinute});
+  for (Version version = 1; version <= writes; ++version)
+    for (const auto result : {history::Operation::Result::open, history::Operation::Result::ok})
+      run.add(history::Operation{.function = history::Operation::Function::write,
+                                 .node = 0,
+                                 .purpose = history::Purpose::after,
+                                 .version = version,
+                                 .result = result});
+  run.add(history::Arrival{1, first_shown});
+  run.add(history::CalmMisses{calm});
+  return run.finish();
+}
+
+TEST(NewWrites, AMissCountsOnlyAfterManyWrites) {
+  EXPECT_THAT(after_new_writes(20, 1).findings_of(kUndelivered).at(0).text,
+              ::testing::HasSubstr("node 2 showed none"));
+  EXPECT_FALSE(after_new_writes(19, 1).tally_of(kUndelivered));
+}
+
+TEST(NewWrites, AProtocolThatLosesMuchNeedsMoreOfThem) {
+  EXPECT_FALSE(after_new_writes(40, 7).tally_of(kUndelivered));
+  EXPECT_EQ(after_new_writes(50, 7).count_of(kUndelivered), 1U);
+}
+
+TEST(NewWrites, NeedNotArriveWhereTheyDoNotWithoutFaults) {
+  EXPECT_EQ(after_new_writes(20, 1, {{0, 2}}).tally_of(kUndelivered).value().sum, 0);
+  EXPECT_EQ(after_new_writes(20, 1, {{2, 0}}).tally_of(kUndelivered).value().sum, 0)
+      << "the two have swapped roles";
+}
+
+/// Node 1 drops a version in a partition, and has it again a minute after that.
+measure::Programs after_a_gap(Duration of_members, Duration of_news) {
+  Written run(with_a_cut());
+  run.read_all(2 * kSecond, {run.write(kSecond, 0)});
+  cut_until_20s(run);
+  run.read(20 * kSecond, 1, {});
+  run.add(history::Belief{20 * kSecond + of_members, 1, 0, true});
+  run.read(80 * kSecond, 1, {0});
+  run.conclude(2 * kMinute);
+  run.add(history::Calm{.has_writes = true, .spread = of_news});
+  return run.finish();
+}
+
+TEST(DataRecovery, IsHeldAgainstTheMembersAndTheSpeedOfNews) {
+  const measure::Programs slow = after_a_gap(2 * kSecond, kSecond);
+  EXPECT_EQ(slow.tally_of("data_recovery").value().greatest, kMinute);
+  EXPECT_EQ(signature_of(slow.findings_of("slow_data").at(0)), "slow-recovery");
+  EXPECT_EQ(after_a_gap(40 * kSecond, kSecond).tally_of("slow_data").value().sum, 0);
+  EXPECT_EQ(after_a_gap(2 * kSecond, 30 * kSecond).tally_of("slow_data").value().sum, 0);
+}
+
+TEST(DataRecovery, ADeletedValueMustNotBeBackForAWhile) {
+  for (const NodeId stale : {0U, 2U}) {
+    Written run(with_a_cut("map"));
+    run.read_all(2 * kSecond, {run.write(kSecond, 0, 1)});
+    run.write(10 * kSecond, 0, 1, true);
+    run.read(10 * kSecond, 0, {});
+    cut_until_20s(run);
+    for (const Tick at : {21 * kSecond, 29 * kSecond}) run.read(at, stale, {0});
+    run.read_all(30 * kSecond, {});
+    EXPECT_EQ(run.end().count_of("slow_data"), stale == 0 ? 1U : 0U) << "node 2 had never dropped it";
+  }
+}
+
+TEST(DurableOwners, MustKeepTheirVersionsUnlessTheyAreWiped) {
+  using What = history::NodeChange::What;
+  for (const What end : {What::killed, What::wiped}) {
+    scenario::Scenario scenario = with_a_cut();
+    scenario.programs.owned = true;
+    scenario.expectations = {scenario::expectation_of_none(*figure_named(kForgotten))};
+    Written run(scenario);
+    run.read_all(2 * kSecond, {run.write(kSecond, 0)});
+    for (const What what : {end, What::starts, What::ready})
+      run.add(history::NodeChange{5 * kSecond, 0, what, 1});
+    run.read_all(9 * kSecond, {});
+    EXPECT_EQ(run.end().count_of(kForgotten), end == What::killed ? 1U : 0U);
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::checks
