@@ -35,12 +35,12 @@ class Action final : public Momentary {
   std::optional<Selection> targets_;
 };
 
-/// `must_be_in_time`: only those that fail a run if they are late.
+/// `must_be_in_time`: only those that fail a run if they are late, or that have their own "calm".
 std::vector<std::string_view> plain_actions(const Stage& stage, bool must_be_in_time = false) {
   std::vector<std::string_view> names;
   if (stage.program.server)
     for (const auto& [name, ask] : stage.program.server->actions)
-      if (name != scenario::kRemove && (!must_be_in_time || (ask.within > 0 && !ask.only_warns)))
+      if (name != scenario::kRemove && (!must_be_in_time || ask.calm || (ask.within > 0 && !ask.only_warns)))
         names.emplace_back(name);
   return names;
 }

@@ -64,7 +64,7 @@ set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/Pus
          MaelstromCommand.GivesUpOnNodes* Threads.TrySaysHowToBuild* TryWithServers.AnUnknownServer*
          TryCommand.KeepsAFailureThatItHasTold* ForbiddenLines.AreKeptInAStore* With256MiB.ACostThatDoesNotGrow*
          With256MiB.AFaultOnMillions* TooLarge.IsToldByOther* UserInput.APathOfAProgram*
-         OneMachine.KeepsSixtyFour* MachinesThatSend.TooManyPackets*)
+         OneMachine.KeepsSixtyFour* MachinesThatSend.TooManyPackets* Liveness.TrySavesItsDemand*)
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
 if(NOT HEARSAY_SANITIZE)

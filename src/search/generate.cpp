@@ -124,15 +124,21 @@ class Generator {
     end_ = test_.steps_end();
   }
 
-  /// May add a step that needs a settled cluster, after all others.
+  /// May add actions that need a settled cluster, after all others.
   void draw_step_at_rest() {
     const Ways all = placed(Place::at_rest);
     const Draw draw = draw_.of("at rest");
     if (all.empty() || !odds().step_at_rest.comes(draw, "comes")) return;
     const auto focus = static_cast<NodeId>(draw.number("focus", 0, members_ - 1));
-    sketch_.add(any_of(all, draw, "way")
-                    ->step(draw, sketch_.stage(focus, 0),
-                           test_.steps_end() + scenario::kCalmBeforeAction + scale_.turn));
+    for (std::uint64_t i = 0; i < odds().steps_at_rest.drawn(draw, "steps"); ++i) {
+      const Draw own = i == 0 ? draw : draw.of(std::to_string(i));
+      Step step = any_of(all, own, "way")->step(own, sketch_.stage(focus, 0), 0);
+      const std::optional<Duration> calm =
+          menu_.program.programs.server.value().actions.at(scenario::action_of(step)).calm;
+      if (i > 0 && !calm) return;
+      sketch_.add(step.set_at(test_.steps_end() + calm.value_or(scenario::kCalmBeforeAction) +
+                              (i == 0 ? scale_.turn : sketch_.exchange)));
+    }
   }
 
   /// Each knob that the description leaves open gets one of its choices.

@@ -125,7 +125,8 @@ struct Odds {
   std::uint64_t gentle_runs = 6;  ///< the first ones have no step that crashes many programs
   std::vector<DurationModel> latencies;
 
-  Chance step_at_rest = {2};  ///< a run ends with an action whose time is judged
+  Chance step_at_rest = {2};       ///< a run ends with an action whose time is judged
+  Between steps_at_rest = {1, 4};  ///< So many follow each other, if they need less calm than usual.
 
   // Of a step.
   Chance one_end = {3};      ///< a fault on messages hits only one sender, or one receiver

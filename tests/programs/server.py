@@ -33,6 +33,8 @@ def stop(*_):
 
 
 def tell(told):
+    if "mutes" in quirks and has_seen_a_death or "fumbles" in quirks and os.urandom(1)[0] % 2:
+        told = []
     for peer in [] if "shares" in quirks or "shy" in quirks and time.monotonic() < born + 3 else peers:
         if "shuns" not in quirks or peer in alive or peer not in heard:
             udp.sendto(" ".join(map(str, told)).encode(), (peer, 8000))
@@ -116,6 +118,10 @@ def answer(client, text):
         stop()
     elif words[0] == "SAY":
         log(" ".join(words[1:]))
+    elif words[0] == "REPAIR":
+        repairs.append(max(time.monotonic(), *repairs) + float(words[1]))
+    elif words[0] == "STATUS":
+        client.send(b"ok\n" if time.monotonic() >= max(repairs) else b"repairing\n")
     elif words[0] == "MEMBERS":
         client.send("".join(f"{peer}:8000 alive\n" for peer in sorted(alive)).encode())
     return True
@@ -135,6 +141,7 @@ if "stale" in quirks:
     learn(7)
 born = due = time.monotonic()
 has_seen_a_death = False
+repairs = [0]  # Each ends at this time.
 while True:
     for ready in select.select([udp, listener] + clients, [], [], max(due - time.monotonic(), 0))[0]:
         if ready is udp:
@@ -169,3 +176,4 @@ while True:
                 alive.remove(peer)
                 log(f"{peer} is dead")
                 has_seen_a_death = True
+                repairs.append(time.monotonic() + float(os.environ.get("REPAIR", 0)))

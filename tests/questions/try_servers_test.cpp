@@ -97,6 +97,17 @@ TEST_F(TryServers, AFaultThatNoMemberNoticesLastsLonger) {
   EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^- frozen node: .*no node noticed the fault")));
 }
 
+TEST_F(TryServers, ASecondStepComesHalfwayToTheDetection) {
+  plan_.only = {"death and join"};
+  Duration gap = 0;
+  tried([&gap](const Scenario& scenario) {
+    if (scenario.name == "death and join")
+      gap = scenario.faults.at(1).window.at - scenario.faults.at(0).window.at;
+    return server_outcome(scenario);
+  });
+  EXPECT_EQ(gap, 3'076 * kMillisecond);
+}
+
 TEST_F(TryServers, ARowDoesNotClaimALongerFaultThatHadNoResult) {
   plan_ = {.subject = server_with(kMembersByLog), .time = kHour, .rounds = 0};
   tried([](const Scenario& scenario) {

@@ -112,6 +112,19 @@ std::optional<std::string> known_description(const std::string& command, bool ne
   return fmt::format("name = \"{}\"\n{}", known->program, scenario::to_toml(tree));
 }
 
+bool is_known_server(const scenario::Programs& programs) {
+  const scenario::Server own = programs.server.value_or(scenario::Server());
+  const std::string program = std::filesystem::path(program_in(programs.command).program).filename();
+  return own.write && own.read && std::ranges::any_of(kKnownServers, [&](const KnownServer& known) {
+           if (program == known.runs) return true;
+           const scenario::Server shipped =
+               runner::load_text(scenario::to_toml(shipped_tree(known.like)), std::string(known.like), {})
+                   .programs.server.value();
+           return shipped.write && shipped.read && shipped.write->text == own.write->text &&
+                  shipped.read->match == own.read->match;
+         });
+}
+
 const scenario::Known& known_with_servers() {
   static const scenario::Known all = [] {
     scenario::Known known = runner::known();

@@ -25,6 +25,9 @@ bool is_common_name(std::string_view word);
 /// CannotRun if the server is not installed.
 std::optional<std::string> known_description(const std::string& command, bool needs_program = true);
 
+/// Whether the nodes run a known server, or clients write and read as those of a known server do.
+bool is_known_server(const scenario::Programs& programs);
+
 /// All that a scenario file may name. Its `extends` may name a known server.
 const scenario::Known& known_with_servers();
 

@@ -22,13 +22,19 @@ namespace {
 
 bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
 
+questions::Subject subject_of_description(const scenario::Scenario& scenario) {
+  questions::Subject subject = questions::subject_of(scenario);
+  subject.is_known_server = is_known_server(scenario.programs);
+  return subject;
+}
+
 questions::Subject subject_of_file(const std::string& path, const std::vector<std::string>& settings) {
   const scenario::Scenario scenario = load({own_or_example(path)}, settings).front();
   if (scenario.programs.command.empty())
     throw InputError(
         fmt::format("{0} has no [nodes], so there is no program to try; to run its model: {1} run {0}",
                     shell_word(path), program_name()));
-  return questions::subject_of(scenario);
+  return subject_of_description(scenario);
 }
 
 }  // namespace
@@ -57,7 +63,7 @@ std::optional<questions::Subject> described_subject(const std::string& command,
   if (!is_common_name(written.program) || !is_installed(written.program)) text = known_description(command);
   if (!text && is_plain_node(command)) text = plain_description(command);
   if (!text) return {};
-  return questions::subject_of(runner::load_text(*text, written.program, settings));
+  return subject_of_description(runner::load_text(*text, written.program, settings));
 }
 
 std::string why_undescribed(const std::string& command, const programs::Listening& seen) {

@@ -153,11 +153,13 @@ std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
   };
   set("publish.deadline", row.test.deadline, written.test.deadline);
   set("clients.quiet", row.quiet(), written.quiet());
+  set("publish.interval", row.test.interval, written.test.interval);
   if (subject_.is_polled() && !row.test.is_timed) settings += " --set clients.timed=false";
   for (std::size_t i = 0; i < row.test.steps.size(); ++i) {
     const search::Step& step = row.test.steps[i];
     set(fmt::format("fault.{}.{}", step.name, faults::kind_named(step.kind).length_key), step.length(),
         written.test.steps.at(i).length());
+    set(fmt::format("fault.{}.at", step.name), step.at(), written.test.steps.at(i).at());
   }
   const std::string command = tried_command(options_.command);
   std::string file = "hearsay-repeat.toml";  // the shell empties it, so it must not be an input

@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "faults/drawing.hpp"
 #include "faults/kinds.hpp"
+#include "programs/checks/bounds.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/row_text.hpp"
@@ -51,6 +52,16 @@ void want_choices_of(const Subject& subject, Recorder& recorder) {
     for (const scenario::Node& choice : knob.choices)
       if (blank.choice_of(knob) == nullptr)
         recorder.want({Of::knob, text_of(knob, choice)}, {text_of(knob, choice), kMoreRuns, kPlaceOfUnused});
+}
+
+void want_bounds_of(const Subject& subject, Recorder& recorder) {
+  for (const scenario::Server* server : scenario::servers_in(subject.file.programs))
+    for (const auto& [asks, name_of] : {std::pair(&server->actions, &checks::bound_of_action),
+                                        std::pair(&server->invariants, &checks::bound_of_invariant)})
+      for (const auto& [name, ask] : *asks)
+        if (ask.within > 0)
+          recorder.want({Of::feature, name_of(name)},
+                        {name_of(name), "a run that judges it on a calm cluster", kPlaceOfUnused});
 }
 
 /// A check of the state of a cluster has judged nothing if most nodes had crashed.
@@ -137,6 +148,7 @@ void want_features_of(const Subject& subject, const std::set<Build>& builds, boo
   add(has_machines && scenario::has_one_host(subject.file), "a new address", R"(no "one_host")");
   add(searches, kMarathon, kMoreRuns);
   if (searches) want_choices_of(subject, recorder);
+  want_bounds_of(subject, recorder);
 }
 
 void want_faults_of(const search::Menu& menu, Recorder& recorder) {
@@ -155,6 +167,8 @@ void note_coverage(const Row& row, const TestResult& result, const Subject& subj
     recorder.want({Of::assertion, message}, {.place = kPlaceOfChecks});
     if (has_held) facts.counts[{Of::assertion, message}] = 1;
   }
+  for (const auto& [bound, why_not] : result.found().bounds)
+    if (why_not.empty()) facts.counts[{Of::feature, bound}] = 1;
   if (!result.has_judged_a_cluster()) return;
 
   facts.passed = result.fails() ? 0 : 1;

@@ -15,6 +15,7 @@
 #include "base/shown.hpp"
 #include "base/units.hpp"
 #include "programs/checks/beliefs.hpp"
+#include "programs/checks/bounds.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
 #include "questions/try/coverage.hpp"
@@ -44,9 +45,25 @@ bool misses(const Row& row, const TestResult& result) {
 }
 
 /// Whether the row shows nothing, only because the server takes longer to miss a node than the fault lasts.
+/// A quick restart among writes is meant to go unnoticed.
 bool is_too_short(const Row& row, const TestResult& result) {
+  constexpr Duration kQuick = 10 * kSecond;
   return !row.is_extra && row.test.steps.size() == 1 && row.test.steps[0].length() && result.is_judged() &&
-         result.outcome.versions.empty() && goes_unnoticed(row, result);
+         (result.outcome.versions.empty() || row.test.steps[0].length() > kQuick) &&
+         goes_unnoticed(row, result);
+}
+
+/// Returns why a test of actions has judged none of their bounds. The text is empty if it has judged one.
+std::string why_no_bound(const Row& row, const TestResult& result) {
+  const std::map<std::string, std::string>& bounds = result.found().bounds;
+  std::string why;
+  for (const search::Step& step : row.test.steps) {
+    if (!row.times_actions || step.effect != scenario::Effect::asks) continue;
+    if (const auto own = bounds.find(checks::bound_of_action(scenario::action_of(step))); own != bounds.end())
+      why = own->second;
+    if (why.empty()) break;
+  }
+  return why;
 }
 
 /// That of the first version that a run has lost, though that is no failure.
@@ -88,6 +105,7 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   seen.seeds = tester_.traffic.seeds;
   rows = fixed_rows(seen, tester_.plan.seed);
   plan(rows);
+  if (const auto death = std::ranges::find(rows, kDeadNode, &Row::name); death != rows.end()) death_ = *death;
   keep_chosen(rows);
   if (trial_.has_virtual_time && is_slow_) tester_.quiet = 2 * kUsualDeadline;
   for (Row& row : rows) {
@@ -108,6 +126,29 @@ std::optional<std::vector<Row>> FixedRows::begin() {
 
   tell_time(calm_time, calm_size, rows);
   return rows;
+}
+
+/// A poll shows a change half a period late, on average.
+void FixedRows::note_detection(const TestResult& result) {
+  death_.reset();
+  if (const auto times = result.found().tally_of(checks::kDetection);
+      times && times->count > 0 && times->greatest != kNever)
+    detection_ =
+        std::max(times->greatest - scenario::period_of_members(subject_.file) / 2, times->greatest / 2);
+}
+
+/// Half of that time after the death, the node has been silent for a while, but is not yet believed dead.
+void FixedRows::aim(std::span<Row> rows) {
+  for (Row& row : rows) {
+    if (!row.races_detection || tester_.has_stopped_here()) continue;
+    if (death_) {
+      death_->test.budget = tester_.budget_by_time(*death_);
+      if (const std::optional<TestResult> result = tester_.run(*death_)) note_detection(*result);
+    }
+    if (detection_)
+      row.test.steps.back().set_at(row.test.steps.front().at() +
+                                   (*detection_ / 2 / kMillisecond + 1) * kMillisecond);
+  }
 }
 
 void FixedRows::plan(const std::vector<Row>& rows) {
@@ -219,7 +260,7 @@ void FixedRows::take(const Row& row, const scenario::Haste& haste, runner::Runs 
 bool FixedRows::passes_if_listed(const Row& row) {
   if (!row.has_late_nodes() || !scenario::knows_only_listed_peers(subject_.file.programs)) return false;
   Row listed = row;
-  listed.test.steps.front().set("peers", "all");
+  std::ranges::find(listed.test.steps, scenario::Effect::joins, &search::Step::effect)->set("peers", "all");
   const std::optional<TestResult> result = tester_.run(listed);
   if (!result || result->outcome.duration == 0) return true;  // it does not even start without all of them
   return !result->fails() || !tester_.wait_for(listed, *result).result.fails();
@@ -251,6 +292,9 @@ std::optional<TestResult> FixedRows::run_aimed(Row& original, const TestResult& 
   if (is_too_short(row, missed)) {
     constexpr Duration kLongTimeout = 3 * kMinute;
     length = std::max(length, kLongTimeout);
+    const Duration more = std::max<Duration>(length - row.test.steps[0].length().value_or(0), 0);
+    if (row.test.versions > 0)
+      row.test.interval += more / static_cast<Duration>(row.test.versions) / kMillisecond * kMillisecond;
     row.remark +=
         fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
                     format_duration(row.test.steps[0].length().value_or(0)));
@@ -271,6 +315,7 @@ record::Test FixedRows::judge(Row row, const TestResult& result) {
       waited = tester_.wait_for(row, *aimed);
   if (tester_.runner.interrupted()) return {};  // more time might have mended it
   const TestResult& last = waited.result;
+  if (row.name == kDeadNode) note_detection(result);
   tester_.note_rare_lines(row, last);
   note_coverage(row, last, subject_, recorder_);
   const bool has_only_state = std::ranges::none_of(
@@ -322,6 +367,8 @@ record::Test FixedRows::judge_held(Row row, const Waited& waited) {
     tester_.note_pass(row, result);
     return {TestEnd::flawed};
   }
+  if (const std::string why = why_no_bound(row, result); !why.empty())
+    return {TestEnd::untested, "not tested: " + why};
   if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
     const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
     return {TestEnd::untested, result.outcome.messages.sent == 0

@@ -4,6 +4,7 @@
 
 #include <exception>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -23,11 +24,16 @@ class FixedRows {
   /// already.
   void take(const Row& row, const scenario::Haste& haste, runner::Runs run);
 
+  /// Gives each test that races the detection of a death its moment. It measures that time, unless a test
+  /// has.
+  void aim(std::span<Row> rows);
+
   /// The steps of the rows so far.
   std::uint64_t work() const { return work_; }
 
  private:
   void plan(const std::vector<Row>& rows);
+  void note_detection(const TestResult& result);
   void keep_chosen(std::vector<Row>& rows) const;
   void end(const std::string& name, record::Test test);
   std::optional<measure::Outcome> run_calm(const Row& row);
@@ -45,7 +51,9 @@ class FixedRows {
   const Subject& subject_;
   Recorder& recorder_ = tester_.recorder;
   std::uint64_t work_ = 0;
-  bool is_slow_ = false;  // Even without faults, the nodes agree only after a longer wait.
+  std::optional<Row> death_;           // This test measures the detection, and has not run yet.
+  std::optional<Duration> detection_;  // The nodes needed about so long to detect a kill.
+  bool is_slow_ = false;               // Even without faults, the nodes agree only after a longer wait.
 };
 
 }  // namespace hearsay::questions

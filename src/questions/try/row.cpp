@@ -35,7 +35,7 @@ search::TestCase blank_test(const Subject& subject, std::uint64_t seed) {
       .set_text("nodes", "command", subject.command)
       .set_text("cluster", "commit", "alive");
   if (subject.server())
-    test.quiet = subject.profile().quiet;
+    test.quiet = scenario::quiet_for_bounds(subject.file.programs, subject.profile().quiet);
   else
     test.set_text("nodes", "speaks", "maelstrom").set_text("nodes", "workload", subject.workload);
 
@@ -74,6 +74,8 @@ std::string toml_of(const Row& row, const Subject& subject) {
                              [&](const auto& each) { return each.condition.figure == own.condition.figure; }))
       test.expectations.push_back(own);
 
+  if (subject.server() && subject.has_versions() && test.versions == 0)
+    test.set("clients", "last_writes", true);
   if (!subject.server())
     test.deadline =
         std::max(test.deadline.value_or(0), ((test.steps_end() - test.writes_end()) / kSecond + 2) * kSecond);
@@ -81,7 +83,12 @@ std::string toml_of(const Row& row, const Subject& subject) {
 }
 
 scenario::Scenario scenario_of(const Row& row, const Subject& subject) {
-  return runner::load_text(toml_of(row, subject), row.name, {});
+  scenario::Scenario scenario = runner::load_text(toml_of(row, subject), row.name, {});
+  for (const checks::Figure* figure : demands_of(subject, !row.test.steps.empty()))
+    if (scenario::has_last_writes(scenario) && expectation_on(figure->name, scenario) == nullptr)
+      scenario.expectations.emplace_back(scenario::expectation_of_none(*figure)).source =
+          scenario::Expectation::Source::optional;
+  return scenario;
 }
 
 TestResult::TestResult(const Row& row, const Subject& subject, measure::Outcome of_run)

@@ -22,6 +22,8 @@ inline constexpr DurationModel kSlowLinks = {.low = 100 * kMillisecond, .high = 
 inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
 inline constexpr std::string_view kHalfAttached =
     "half attached";  ///< a fixed row in which no node need be missed
+inline constexpr std::string_view kDeadNode =
+    "dead node";  ///< This test measures how soon nodes detect a kill.
 inline constexpr std::string_view kSearch = record::kGenerated;
 inline constexpr std::string_view kShrinking =
     "shrinking";  ///< It names the candidates of the minimizer that fail in another way.
@@ -39,6 +41,10 @@ struct Row {
   bool has_two_releases = false;
   bool only_warns = false;     ///< its cluster may be larger than the program allows
   bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing
+
+  bool races_detection =
+      false;  ///< Its last step must come before the nodes detect the death in its first one.
+  bool times_actions = false;  ///< It shows nothing unless it judges a bound.
 
   Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
 
@@ -67,6 +73,7 @@ std::string noun_of(const search::Step& step);
 /// The text of its scenario file, with the expectations and a deadline that its faults need.
 std::string toml_of(const Row& row, const Subject& subject);
 
+/// Returns that scenario with the demands of `try`. Each counts only if the run can judge it.
 scenario::Scenario scenario_of(const Row& row, const Subject& subject);
 
 /// A run of a row, and what the judge says of it.

@@ -93,12 +93,11 @@ std::string what_held(const Row& row, const TestResult& result) {
               result.found().count_of(checks::kUnsynced) ==
           0)
     parts.emplace_back("all agree");
-  const auto is_excused_invariant = [](const measure::Finding& each) {
-    return each.excused && each.excused->kind == "invariant";
+  const auto breaks_an_invariant = [&result](const measure::Finding& each) {
+    return result.scenario.programs.server.value().invariants.contains(each.request);
   };
   if ((result.found().tally_of(checks::kBroken) || result.found().tally_of(checks::kBreaches)) &&
-      result.found().count_of(checks::kBroken) + result.found().count_of(checks::kBreaches) == 0 &&
-      std::ranges::none_of(result.found().findings, is_excused_invariant))
+      std::ranges::none_of(result.found().findings, breaks_an_invariant))
     parts.emplace_back("the invariants hold");
   if (goes_unnoticed(row, result))
     parts.emplace_back(row.test.versions == 0 ? "no node noticed the fault"

@@ -9,9 +9,9 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/try/profile.hpp"
+#include "questions/try/simple_tests.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
-#include "search/deaths.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -21,16 +21,18 @@ using search::step_of;
 
 constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
 constexpr Duration kHalfMinute = 30 * kSecond;
-constexpr Duration kAt = 5 * kSecond + 100 * kMillisecond;  // when a change comes: between two writes
 
 /// The cheap tests run in this order, which puts those first that find most bugs for their work.
-/// docs/benchmarks.md has the figures.
-constexpr std::array<std::string_view, 25> kOrderOfTests = {
-    "calm",        "partition",      "dead machine", "rolling restart", "loss",
-    "leave",       "dead node",      "restart",      "crash",           "old values",
-    "frozen node", "wrong clock",    "seed restart", "slow links",      "quick restart",
-    kMixed,        "double restart", "seeds down",   "lost name",       "timed actions",
-    "late join",   "slow threads",   "resets",       "copies",          "clock jump"};
+/// docs/benchmarks.md has the figures. A variant follows the test that it varies. The expensive tests come
+/// last.
+constexpr auto kOrderOfTests = std::to_array<std::string_view>(
+    {"calm",           "partition",     "dead machine",  "rolling restart", "loss",           "leave",
+     kDeadNode,        "restart",       "crash",         "old values",      "frozen node",    "wrong clock",
+     "seed restart",   "slow links",    "quick restart", "late restart",    "late stop",      kMixed,
+     "double restart", "seeds down",    "seeds stopped", "lost name",       "timed actions",  "action series",
+     "role swaps",     "late news",     "late join",     "death and join",  "death and kill", "slow threads",
+     "resets",         "copies",        "clock jump",    "backlog",         kHalfAttached,    "new address",
+     "empty folder",   "empty founder", "slow actions",  "action overlap"});
 
 class ServerRows {
  public:
@@ -59,11 +61,13 @@ class ServerRows {
     if (subject_.is_map()) add_rows_of_maps();
     for (Row& row : rows_) row.is_early = true;
     if (!is_one && blank_.nodes > 1 && subject_.most_named) add_lost_name(*subject_.most_named);
-    if (!is_one && members_.size() > 1) add_quick_restarts();
+    if (!is_one) {
+      std::ranges::move(outage_tests(subject_, blank_, members_), std::back_inserter(rows_));
+      std::ranges::move(action_tests(subject_, blank_), std::back_inserter(rows_));
+    }
     if (!is_one)
       add("slow threads", "Single threads of all nodes are late at their system calls.", kHalfMinute,
           {step_of("stalls", "stall", "", 0, kHalfMinute)});
-    add_timed_actions(false);
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
         .if_idle = "nothing over TCP";
@@ -76,8 +80,7 @@ class ServerRows {
       add("clock jump", "The wall clock of one node jumps ahead.", 10 * kSecond,
           {step_of("step", "skew", any_node_ + "\nstep = \"90s\"", kSecond)}, 0);
     add_mixture();
-    std::ranges::stable_sort(rows_, {},
-                             [](const Row& row) { return std::ranges::find(kOrderOfTests, row.name); });
+
     if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
       add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
@@ -90,9 +93,9 @@ class ServerRows {
                    kSecond, 3 * kMinute)},
           0)
           .is_extra = true;
-    if (!is_one && blank_.nodes > 2) add_outsiders();
-    add_timed_actions(true);
     if (blank_.nodes > 1) add_repeats();
+    std::ranges::stable_sort(rows_, {},
+                             [](const Row& row) { return std::ranges::find(kOrderOfTests, row.name); });
     // All fixed rows share one calm run, so it costs little to hold each against it.
     scenario::Expectation no_storm = scenario::expectation_of_none(*checks::figure_named(checks::kRestless));
     no_storm.severity = scenario::Severity::warn;
@@ -105,23 +108,7 @@ class ServerRows {
   /// Clients spread their writes over `during`.
   Row& add(std::string_view name, const char* about, Duration during, std::vector<Step> steps = {},
            Duration writes = 20) {
-    search::TestCase& test = rows_.emplace_back(Row{std::string(name), about, blank_}).test;
-    test.is_timed = !subject_.is_polled();  // those reads cost time
-    test.length = during;
-    test.steps = std::move(steps);
-    test.versions = subject_.has_versions() ? static_cast<std::uint64_t>(writes) : 0;
-    test.interval = during / std::max<Duration>(writes, 1) / kMillisecond * kMillisecond;
-    return rows_.back();
-  }
-
-  /// Returns those of these nodes that may die for good. If none may, it returns all, and the test does not
-  /// apply.
-  std::vector<NodeId> mortal(const std::vector<NodeId>& nodes) const {
-    std::vector<NodeId> some = nodes;
-    std::erase_if(some, [this](NodeId node) {
-      return search::lost_group(subject_.file.programs, blank_.nodes, {node}).has_value();
-    });
-    return some.empty() ? nodes : some;
+    return rows_.emplace_back(server_test(subject_, blank_, name, about, during, std::move(steps), writes));
   }
 
   /// One process has no senders, so it cannot be split.
@@ -133,13 +120,13 @@ class ServerRows {
   void add_faults_on_nodes() {
     const std::string keep = fmt::format("state = \"keep\"\n{}\n", any_node_);
     if (subject_.has_members() && blank_.nodes > 1) {
-      const std::vector<NodeId> victims = mortal(members_);
+      const std::vector<NodeId> victims = mortal_among(members_, subject_, blank_.nodes);
       const std::string death = victims == members_
                                     ? keep
                                     : fmt::format("state = \"keep\"\nnodes = {}",
                                                   victims[draw_.number("victim", 0, victims.size() - 1)]);
-      add("dead node", "One node is killed for good.", 2 * kSecond,
-          {step_of("death", "kill", death, kSecond)}, subject_.file.programs.owned ? 20 : 0);
+      add(kDeadNode, "One node is killed for good.", 2 * kSecond, {step_of("death", "kill", death, kSecond)},
+          subject_.file.programs.owned ? 20 : 0);
       add("restart", "One node is killed, and starts again with its folder.", kHalfMinute,
           {step_of("outage", "kill", keep, kSecond, kHalfMinute)}, 0);
     }
@@ -156,10 +143,10 @@ class ServerRows {
         fmt::format("{}", fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \""));
     Row& row = add(
         "lost name", "A machine loses power for good, and lookups of its name are slow to fail.", kHalfMinute,
-        {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kAt),
+        {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kEarly),
          step_of("lost name", "dns",
                  fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true", names),
-                 kAt)});
+                 kEarly)});
     row.may_not_apply = true;
     if (!subject_.crash) row.test.is_durable = false;
   }
@@ -186,84 +173,15 @@ class ServerRows {
     return row;
   }
 
-  /// A node may stay outside after these. That takes the whole quiet time, and a second run to test the
-  /// excuse.
-  void add_outsiders() {
-    const std::string last = fmt::format("nodes = {}\n", members_.back());
-    if (!scenario::has_one_host(subject_.file))
-      change("new address", "The last node is killed, and comes back at another address.",
-             step_of("move", "kill", last + "state = \"keep\"\naddress = \"new\"", kAt, 2 * kSecond),
-             15 * kSecond)
-          .is_extra = true;
-    if (can_join())
-      change("empty folder", "The last machine loses power, and comes back with an empty folder.",
-             step_of("replace", "power-off", last + "state = \"wipe\"", kAt, 2 * kSecond), 15 * kSecond)
-          .is_extra = true;
-  }
-
   void add_changes() {
     const std::string last = fmt::format("nodes = {}", members_.back());
-    const std::vector<NodeId> victims = mortal(members_);
-    const bool spares_first =
-        scenario::has_one_contact(subject_.file.programs) && victims.front() == 0 && victims.size() > 1;
-    const NodeId victim = victims[faults::Draw(Key(blank_.seed, "changes"))
-                                      .number("victim", spares_first ? 1 : 0, victims.size() - 1)];
-    change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kAt)).why_not =
+    change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kEarly))
+        .why_not =
         can_join() ? ""
                    : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
-    change("leave", "One node is asked to leave, and stays away.",
-           step_of("leave", "stop", fmt::format("nodes = {}", victim), kAt));
     change("rolling restart", "One node after the other is stopped, and starts again.",
-           drawn_step("rolling restart", blank_, subject_, kAt, 0),
-           kAt + 7 * kSecond * blank_.nodes + 20 * kSecond);
-    change("dead machine", "The last machine loses power for good, and falls silent.",
-           step_of("dead machine", "power-off", fmt::format("nodes = {}", victims.back()), kAt));
-    change("seed restart", "The first node is stopped, and starts again with its folder.",
-           step_of("restart", "stop", "nodes = 0", kAt, 10 * kSecond));
-    if (const std::vector<NodeId>& seeds = subject_.seeds;
-        !seeds.empty() && !std::ranges::includes(seeds, members_))
-      change("seeds down", "All nodes that the others name are down for a minute.",
-             step_of("outage", "kill", fmt::format("nodes = [{}]\nstate = \"keep\"", fmt::join(seeds, ", ")),
-                     kAt, kMinute),
-             kAt + kMinute + 20 * kSecond);
-  }
-
-  /// A supervisor starts a node again before any peer has missed it.
-  void add_quick_restarts() {
-    const auto restart = [](const std::string& nodes) {
-      return step_of("restart", "kill", fmt::format("nodes = [{}]\nstate = \"keep\"", nodes), kAt, kSecond);
-    };
-    change("quick restart", "The last node is killed, and is back after a second.",
-           restart(std::to_string(members_.back())), 15 * kSecond);
-    if (members_.size() > 2)
-      change("double restart", "The last two nodes are killed, and are back after a second.",
-             restart(fmt::format("{}, {}", members_.end()[-2], members_.back())), 15 * kSecond);
-  }
-
-  /// Each action with a bound of this severity comes once, when the cluster has had time to settle.
-  void add_timed_actions(bool only_warn) {
-    std::vector<Step> steps;
-    Duration at = kSecond;
-    for (const auto& [name, action] : subject_.server().value().actions) {
-      if (action.within == 0 || action.only_warns != only_warn || name == scenario::kRemove ||
-          subject_.has_one_process())
-        continue;
-      NodeId node = blank_.nodes - 1;
-      while (node > 0 && !scenario::server_of(subject_.file.programs, node).actions.contains(name)) --node;
-      std::string keys =
-          fmt::format("do = \"{}\"\nnodes = {}", name,
-                      action.role.empty() ? std::to_string(node)
-                                          : fmt::format("{{ role = \"{}\", count = 1 }}", action.role));
-      if (scenario::has_target(action, subject_.file.programs.values))
-        keys += fmt::format("\ntarget = {}", node == 0 ? blank_.nodes - 1 : 0);
-      steps.push_back(step_of(name, "action", keys, at, {}, subject_.file.programs));
-      at += std::max(scenario::kCalmBeforeAction, action.within) + 2 * kSecond;
-    }
-    if (steps.empty()) return;
-    Row& row = add(only_warn ? "slow actions" : "timed actions",
-                   "Each action with a bound comes once, without any fault.", kSecond, std::move(steps), 0);
-    row.is_extra = only_warn;
-    row.may_not_apply = true;
+           drawn_step("rolling restart", blank_, subject_, kEarly, 0),
+           kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);
   }
 
   bool can_join() const { return faults::Stage{subject_.file.programs, blank_.nodes, 0, 0}.can_join(); }
@@ -337,6 +255,17 @@ std::string title_of_server(const Subject& subject) {
 }
 
 }  // namespace
+
+Row server_test(const Subject& subject, const search::TestCase& blank, std::string_view name,
+                const char* about, Duration during, std::vector<Step> steps, Duration writes) {
+  Row row = {std::string(name), about, blank};
+  row.test.is_timed = !subject.is_polled();  // Those reads cost time.
+  row.test.length = during;
+  row.test.steps = std::move(steps);
+  row.test.versions = subject.has_versions() ? static_cast<std::uint64_t>(writes) : 0;
+  row.test.interval = during / std::max<Duration>(writes, 1) / kMillisecond * kMillisecond;
+  return row;
+}
 
 Profile server_profile() {
   return {.title = title_of_server,

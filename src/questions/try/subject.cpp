@@ -6,6 +6,7 @@
 #include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/workload/kinds.hpp"
 #include "questions/try/profile.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -17,6 +18,11 @@ using Zero = checks::Figure::Zero;
 const scenario::Table* table_in(const scenario::Table& table, std::string_view key) {
   const scenario::Member* member = table.find(key);
   return member == nullptr ? nullptr : member->node.as<scenario::Table>();
+}
+
+/// The sum of a counter does not show whose writes have arrived, so a counter must deliver all.
+bool may_lose_without_faults(const Subject& subject) {
+  return !subject.is_known_server && !workload::kind_named(subject.workload).is_sum();
 }
 
 void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
@@ -66,9 +72,19 @@ std::vector<scenario::Expectation> expectations_of(const Subject& subject, bool 
   std::erase_if(all, [&](const scenario::Expectation& each) {
     const checks::Figure& figure = *each.condition.figure;
     if (!has_versions && (figure.story == checks::Figure::Story::version)) return true;
-    if (figure.is_loss) return !has_faults && each.severity == scenario::Severity::warn;
+    if (figure.is_loss)
+      return !has_faults && each.severity == scenario::Severity::warn && !may_lose_without_faults(subject);
     return has_faults && figure.zero == Zero::without_faults;
   });
+  return all;
+}
+
+std::vector<const scenario::Figure*> demands_of(const Subject& subject, bool has_faults) {
+  std::vector<const scenario::Figure*> all;
+  if (has_faults ? subject.server().has_value()
+                 : !subject.promises_delivery() && may_lose_without_faults(subject))
+    all.push_back(checks::figure_named(checks::kUndelivered));
+  if (subject.crash && subject.file.programs.owned) all.push_back(checks::figure_named(checks::kForgotten));
   return all;
 }
 

@@ -31,6 +31,8 @@ struct Subject {
 
   std::vector<NodeId> seeds = {0};  ///< the nodes that the others name, as far as a run has shown
 
+  bool is_known_server = false;  ///< Hearsay ships its description, or one that it was copied from.
+
   const Profile& profile() const;
   const std::optional<scenario::Server>& server() const { return file.programs.server; }
   bool has_versions() const { return file.publish.versions > 0; }
@@ -48,9 +50,12 @@ struct Subject {
 /// The program of a scenario.
 Subject subject_of(const scenario::Scenario& scenario);
 
-/// What a run expects besides what all programs must hold. Without faults, even best effort must deliver, and
-/// no node may seem dead.
+/// Returns what a run expects besides what all programs must hold. Without faults, no node may seem dead, and
+/// a known server must deliver each version.
 std::vector<scenario::Expectation> expectations_of(const Subject& subject, bool has_faults,
                                                    bool has_versions);
+
+/// Returns the figures by which only `try` fails a run, unless the description has an expectation on them.
+std::vector<const scenario::Figure*> demands_of(const Subject& subject, bool has_faults);
 
 }  // namespace hearsay::questions

@@ -51,7 +51,7 @@ search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
   search::Menu menu = {
       blank_test(subject, 1), subject.file,  subject.profile().scale(),
       subject.nodes,          subject.crash, !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
-  menu.blank.quiet = subject.profile().quiet;
+  menu.blank.quiet = menu.blank.quiet.value_or(subject.profile().quiet);
   if (!subject.server() || subject.is_polled()) menu.blank.is_timed = false;
   if (!subject.server() && subject.keys.find("time") == nullptr)
     menu.blank.set_text("nodes", "time", "virtual");
@@ -74,6 +74,8 @@ Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t se
   row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
   if (!subject.crash && row.test.has(scenario::Effect::stops)) row.test.is_durable = false;
   if (!subject.from.empty()) mix_releases(row, subject);
+  if (subject.server() && !row.test.knobs().empty())  // A bound may follow a knob.
+    row.test.quiet = scenario::quiet_for_bounds(scenario_of(row, subject).programs, subject.profile().quiet);
   return row;
 }
 
@@ -83,8 +85,11 @@ std::vector<std::string> row_names() {
   server.workload = scenario::kWorkloadOfMaps;
   server.file.programs.transport = scenario::Transport::packets;
   server.file.programs.server.emplace().members.emplace();
-  server.file.programs.server->actions = {{"one", {.within = kSecond}},
-                                          {"other", {.within = kSecond, .only_warns = true}}};
+  server.file.programs.server->actions = {
+      {"one",
+       {.role = "any", .within = kSecond, .effect = std::make_shared<scenario::Ask>(), .calm = kSecond}},
+      {"other", {.within = kSecond, .only_warns = true}}};
+  server.file.programs.server->roles = {{"any", {.match = "(.+)"}}};
   std::vector<std::string> names;
   for (const Subject& subject : {maelstrom, server})
     for (const Row& row : fixed_rows(subject, 1))

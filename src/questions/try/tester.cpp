@@ -8,6 +8,7 @@
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
+#include "questions/shrink/target.hpp"
 #include "questions/try/coverage.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/releases.hpp"
@@ -172,7 +173,7 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row&
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
                             .has_untested_blame = bug.finding.has_untested_blame,
                             .work = waited.result.found().work,
-                            .outcome = std::make_shared<const measure::Outcome>(waited.result.outcome),
+                            .outcome = bare_copy_of(waited.result.outcome),
                             .stem = checks::stem_of(bug.finding)};
   if (const std::optional<measure::Overtime>& overtime = waited.overtime) {
     if (overtime->has_progress || quiet > kUsualQuiet || !bug.may_mend())
@@ -180,6 +181,8 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row&
     if (bug.may_mend()) failure.waited = overtime->quiet;
   }
 
+  if (std::ranges::count(demands_of(subject, !row.test.steps.empty()), bug.figure) > 0)
+    failure.row.test.expectations.push_back(bug.expectation);
   failure.row.test.budget.reset();
   return failure;
 }

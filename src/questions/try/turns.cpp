@@ -24,13 +24,14 @@ class Turns final : private runner::Watch {
   explicit Turns(Tester& tester) : tester_(tester), rows_(tester) {}
 
   void run() {
-    const std::optional<std::vector<Row>> rows = rows_.begin();
+    std::optional<std::vector<Row>> rows = rows_.begin();
     if (!rows) return;
     for (const Row& row : *rows) size_of_rows_ += row.size();
     const auto dear = std::ranges::find(*rows, true, &Row::is_extra);
     const auto later =
         std::find_if(std::reverse_iterator(dear), rows->rend(), std::mem_fn(&Row::is_early)).base();
     run_rows({rows->begin(), later});
+    rows_.aim({later, rows->end()});
     if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
     run_rows({later, dear}, runs_before_row());
     if (search_) search_->grant_half_time();

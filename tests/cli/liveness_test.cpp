@@ -1,0 +1,123 @@
+// The cluster must work again, and in time.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <string>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class Liveness : public WithServers {
+ protected:
+  static constexpr const char* kBestEffort =
+      "[[expect]]\nthat = 'missing == 0'\nseverity = 'warn'\n[[expect]]\nthat = 'gone == 0'\nseverity = "
+      "'warn'\n";
+
+  static std::string cut() { return fault("cut", "partition", "between = [0, '*']\nat = '1s'\nfor = '5s'"); }
+
+  static std::string serving(const std::string& keys) {
+    return "invariants.serving = { send = 'STATUS', match = '^ok', " + keys + " }\n";
+  }
+
+  /// A repair takes two seconds, and waits for an earlier one.
+  static std::string repair(const std::string& keys) {
+    return "actions.repair = { send = 'REPAIR 2', effect = { send = 'STATUS', match = '^ok' }, " + keys +
+           " }\n";
+  }
+
+  static std::string told(const std::string& at) {
+    return fault("at " + at, "action", "do = 'repair'\nnodes = 0\nat = '" + at + "'");
+  }
+
+  Ended run(const std::string& scenario) const { return command("run", scenario, {"--repeat", "1"}); }
+};
+
+TEST_F(Liveness, NewWritesThatNeverArriveWarnInRun) {
+  const Ended mute = run(server("once mutes", kFromLog + cut() + kBestEffort));
+  EXPECT_EQ(mute.code, 0);
+  EXPECT_THAT(mute.out, HasSubstr("new writes do not arrive"));
+  EXPECT_EQ(run(server("once fumbles", kFromLog + cut() + kBestEffort + expect("undelivered == 0"))).code, 0);
+}
+
+TEST_F(Liveness, TrySavesItsDemandWithTheFailure) {
+  const Ended tried =
+      command("try", server("once mutes", std::string(kFromLog) + kBestEffort), {"--only", "partition"});
+  EXPECT_EQ(tried.code, 1);
+  EXPECT_THAT(tried.out, HasSubstr("signature = \"never-delivers\""));
+  EXPECT_EQ(
+      hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.folder = folder_.path("")}).code,
+      1);
+}
+
+TEST_F(Liveness, BestEffortMayLoseWritesWithoutFaults) {
+  EXPECT_EQ(
+      command("try", server("once fumbles", std::string(kFromLog) + kBestEffort), {"--only", "calm"}).code,
+      0);
+}
+
+TEST_F(Liveness, ASplitShowsWithoutMembers) {
+  EXPECT_THAT(run(server("shuns", serving("every = '5s'") + cut())).out,
+              HasSubstr("the cluster stays split"));
+  EXPECT_EQ(run(server("", serving("every = '5s'") + cut() + expect("islands == 0"))).code, 0);
+}
+
+TEST_F(Liveness, AnInvariantMustHoldAgainInTime) {
+  const auto with = [&](const std::string& keys) {
+    return run(server("", "env.REPAIR = '8'\nknobs.unit = [2]\n" + serving(keys) + cut()));
+  };
+  const Ended late = with("within = '{unit}s + 1s'");
+  EXPECT_EQ(late.code, 1);
+  EXPECT_THAT(late.out,
+              HasSubstr("at 9s, though it must hold within 3s after the faults, which ended at 6s"));
+  EXPECT_EQ(with("within = '4 * {unit}s'").code, 0);
+  const Ended warned = with("within = '{unit}s', severity = 'warn'");
+  EXPECT_EQ(warned.code, 0);
+  EXPECT_THAT(warned.out, HasSubstr("must hold within 2s"));
+}
+
+TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
+  const auto with = [&](const std::string& seconds, const std::string& steps) {
+    return run(server("", "env.REPAIR = '" + seconds + "'\n" +
+                              serving("always = true, except = ['partition']") + repair("within = '5s'") +
+                              cut() + steps));
+  };
+  EXPECT_EQ(with("5", "").code, 0);
+  EXPECT_THAT(with("5", told("50s")).out, HasSubstr("✗ breaches == 0"));
+  EXPECT_THAT(with("1000", "").out, HasSubstr("✗ broken == 0"));
+}
+
+TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {
+  const auto with = [&](const std::string& calm) {
+    return run(server("", kMembers + repair("within = '1s', calm = '" + calm + "'") + cut() + told("11s")))
+        .code;
+  };
+  EXPECT_EQ(with("3s"), 1);
+  EXPECT_EQ(with("6s"), 2);
+}
+
+TEST_F(Liveness, ActionsThatOverlapOnlyWarn) {
+  const Ended ended = run(server("", kMembers + repair("within = '3s'") + told("1s") + told("1.1s")));
+  EXPECT_THAT(ended.out, HasSubstr("beside another action"));
+  EXPECT_THAT(ended.out, Not(HasSubstr("✓ late_actions")));
+  EXPECT_NE(ended.code, 1);
+}
+
+TEST_F(Liveness, CoverageKeepsTheCountersOfEachNodeAndRun) {
+  const std::string node = folder_.write(
+      "node.sh", "trap 'echo 1 >$GOCOVERDIR/covcounters.ab.1.1; exit' TERM\nsleep 1000 & wait\n");
+  const std::string scenario =
+      "cluster.nodes = 2\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 0\ncommand = 'sh " + node +
+      "'\ncoverage = 'counters'\ninvariants.well = { run = 'true' }\n";
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(run(scenario).code, 0);
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("counters")), {}), 4);
+}
+
+}  // namespace
+}  // namespace hearsay::cli
