@@ -87,7 +87,7 @@ shard_at() {
 
 # create LAYOUT ADDRESS...: the first three nodes become primaries, and the others their replicas.
 create() {
-  local layout=$1 everyone=("${@:2}") count=$(($# - 1)) i j address
+  local layout=$1 everyone=("${@:2}") count=$(($# - 1)) replicas='{replicas}' i j address
   local ranges=('0 0 3 5460' '1 2 5461 10922' '10923 16383') shards=$((count < 3 ? count : 3))
   [[ $layout == tiny ]] && ranges=('0 0' '1 2' '3 16383')
   for i in 0 1 2; do tell "${everyone[i % shards]}" "CLUSTER ADDSLOTSRANGE ${ranges[i]}" || return; done
@@ -99,7 +99,8 @@ create() {
   sleep 1
   for address in "${everyone[@]}"; do soon knows "$address" "$count" || return; done
   for ((i = 3; i < count; i++)); do
-    shard_at "${everyone[i % 3]}" || return
+    [[ $replicas == pairs ]] && j=$(((i - 3) / 2)) || j=$i
+    shard_at "${everyone[j % 3]}" || return
     tell "${everyone[i]}" "CLUSTER REPLICATE $found" || return
   done
   sleep 2
@@ -110,6 +111,13 @@ create() {
 failover() {
   ask "$self" 'INFO replication' && [[ $answer == *down_since_seconds:-1* ]] && return
   tell "$self" "CLUSTER FAILOVER $1"
+}
+
+# Stores keys in the shard of this node. One of each three belongs to each shard, and none to the slots that move.
+store() {
+  look "$self" || return
+  shard_at "$self" || return
+  ask "${ip[$found]}" "SET a $self" "SET b $self" "SET c $self" "SET d $self EX 5" "SET f $self EX 5" "SET g $self EX 5"
 }
 
 # Makes this node a replica in the shard of another one. A primary with slots stays what it is.
