@@ -91,7 +91,8 @@ void visit_sets(TestCase& test, NodeId most, const Visit& visit) {
 }
 
 /// The nodes that matter most come first: the first that each value names, and one that each step leaves
-/// alone. Steps name the nodes of a set themselves, so the sets come last.
+/// alone. Steps name the nodes of a set themselves, so the sets come last, and only if another key may name
+/// them.
 std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Programs& program) {
   Nodes wanted;
   Nodes others;
@@ -110,7 +111,9 @@ std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Prog
   for (Step& step : test.steps) visit_step(step, test.nodes, program, note), note_other();
   visit_groups(test, note), note_other();
   wanted.insert(wanted.end(), others.begin(), others.end());
-  visit_sets(test, test.nodes, note);
+  if (test.find("network", "group") != nullptr || test.find("nodes", "group") != nullptr ||
+      test.find("nodes", "names") != nullptr || test.find("publish", "writers") != nullptr)
+    visit_sets(test, test.nodes, note);
   std::set<NodeId> kept;
   for (const NodeId node : wanted)
     if (kept.size() < count) kept.insert(node);

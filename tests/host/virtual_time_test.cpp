@@ -134,6 +134,15 @@ while time.clock_gettime(clock) < end: rounds += 1
 if rounds < 8000: print('done'))")));
 }
 
+TEST(VirtualTime, HardlyPassesForManyReadsOfTheClockAfterTheStart) {
+  expect_at(2 * kSecond, written_by(python(R"(
+import time
+time.sleep(2)
+began = time.monotonic()
+for _ in range(7000): time.monotonic()
+if time.monotonic() - began < .01: print('done'))")));
+}
+
 TEST(VirtualTime, HardlyPassesForAThreadThatMakesCallsBetweenItsReadsOfTheClock) {
   expect_at(0, written_by(python(R"(
 import os, time

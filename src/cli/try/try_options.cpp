@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -71,6 +73,7 @@ std::string options_of(const TryOptions& options) {
 void complete_options(TryOptions& options, const CLI::App& command) {
   options.command = command.remaining();
   take_old_release(options);
+  std::ranges::sort(options.only);  // Their order changes nothing, and must not keep shards apart.
   tried_command(options.command);
   if (!options.searches() && (options.time || options.runs > 0U))
     throw InputError(fmt::format("{} is for the generated runs, which --only leaves out; add --only {}",

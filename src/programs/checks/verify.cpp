@@ -69,13 +69,15 @@ void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
   std::set<Fate> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
   const scenario::Haste& haste = scenario.programs.haste;
-  // The test may give a failure another kind, and an entry may accept that one.
-  const bool tests_blame = !haste.defers_blame || !scenario.search.known.empty();
+  // The test may give a failure another kind. Only the signature of a loss does not have the kind.
+  const auto tests_blame = [&](const Ruling& ruling) {
+    return !haste.defers_blame || !ruling.figure->is_loss;
+  };
   std::set<std::string> verified;
   for (const Ruling& ruling : judge(scenario, findings).all)
     if (ruling.standing <= Standing::known && !(haste.ends_at_failure && lesson_on(ruling.finding, memory)) &&
         verified.insert(stem_of(ruling.finding)).second)
-      verify_cause(ruling.finding, all, tests_blame, run_without, findings);
+      verify_cause(ruling.finding, all, tests_blame(ruling), run_without, findings);
 }
 
 }  // namespace hearsay::checks

@@ -84,8 +84,9 @@ struct Machine {
   std::set<std::string> own_sockets =
       {};  ///< the abstract names and the files of the sockets that the node bound
 
-  Nanos now = 0;    ///< polling moves it a little ahead of `began`
-  Nanos began = 0;  ///< the time that the caller of the supervisor gave last
+  Nanos now = 0;                   ///< polling moves it a little ahead of `began`
+  Nanos began = 0;                 ///< the time that the caller of the supervisor gave last
+  std::optional<Nanos> born = {};  ///< The program made its first trapped call at this time.
   std::uint64_t calls = 0;
   bool has_new_signals = false;  ///< since the supervisor last looked at the threads
   bool has_had_signals = false;

@@ -162,6 +162,7 @@ void Supervisor::hear(const seccomp_notif& call) {
   thread.state = Thread::State::unhandled;
   thread.has_signal = thread.is_late = false;
   ++thread.calls;
+  if (!machine_.born) machine_.born = machine_.now;
   thread.earlier_clock_reads = std::exchange(thread.clock_reads, 0);
   if (spinner_ == &thread) spinner_ = nullptr;
   mind_loops();

@@ -69,7 +69,7 @@ class Runs final : public search::Oracle, private runner::Watch {
   scenario::Haste haste_of_result() const {
     if (!target_.is_hang() || !original_.programs.server) return {.is_in_search = true};
     return {.is_in_search = true,
-            .has_short_hangs = true,
+            .has_short_hangs = !plan_.computes_long,
             .confirms_hang_of = target_.finding.node,
             .ends_at_failure = true,
             .wanted = haste_.wanted};
@@ -184,11 +184,12 @@ class Runs final : public search::Oracle, private runner::Watch {
   const scenario::Scenario& original_;
   verdict::Failure target_;
   const ShrinkPlan& plan_;
-  scenario::Haste haste_ = {.is_in_search = true,
-                            .trusts_causes = true,
-                            .has_short_hangs = plan_.has_short_hangs || target_.is_hang(),
-                            .ends_at_failure = true,
-                            .wanted = target_.signature()};
+  scenario::Haste haste_ = {
+      .is_in_search = true,
+      .trusts_causes = true,
+      .has_short_hangs = plan_.has_short_hangs || (target_.is_hang() && !plan_.computes_long),
+      .ends_at_failure = true,
+      .wanted = target_.signature()};
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;

@@ -75,6 +75,7 @@ struct ShrinkPlan {
   std::set<std::string> seen = {};
 
   bool has_short_hangs = false;  ///< Candidates have them also if the failure is no hang.
+  bool computes_long = false;    ///< A healthy node outlasts the short bound of a hang, so no run has that.
 
   /// If it is not null, the call adds its notes there.
   ShrinkNotes* notes = nullptr;

@@ -113,14 +113,15 @@ void confirm(Tester& tester, const OtherFailure& other, const Row& failed) {
   if (tester.subject.server()) row.test.budget = tester.budget_by_time(row);
   runner::ProgressLine line(tester.listener);
   line.say_now("confirming another failure");
-  const std::optional<TestResult> result = tester.run(row);
+  std::optional<TestResult> result = tester.run(row);
   if (!result) return;
+  const auto is_old = [&](const verdict::Failure& bug) { return !bug.is_new() || tester.has_seen(bug); };
+  std::erase_if(result->bugs, is_old);
   const bool only_warns = !result->is_grave() && may_be_too_small(row.test, failed, tester.subject);
   if (only_warns && tester.recorder.has({record::Item::Of::warning, other.signature})) return;
   Waited waited = tester.wait_for(row, *result);
   if (tester.runner.interrupted()) return;
-  std::erase_if(waited.result.bugs,
-                [&](const verdict::Failure& bug) { return !bug.is_new() || tester.has_seen(bug); });
+  std::erase_if(waited.result.bugs, is_old);
   if (!only_warns)
     tester.note_bugs(row, waited);
   else
@@ -152,6 +153,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
                 .to_show = failure.to_show,
                 .seen = failure.seen,
                 .has_short_hangs = failure.has_short_hangs,
+                .computes_long = failure.computes_long,
                 .notes = &failure.notes,
                 .advanced = [&listener](double share) { listener.shrinks(share); },
                 .failed = failure.outcome.get(),
@@ -196,6 +198,7 @@ bool examine_next_failure(Tester& tester) {
   failure->to_show = tester.to_show(failure->stem);
   for (const Counterexample& other : tester.trial.failures) failure->seen.insert(other.bug.name);
   failure->has_short_hangs = tester.haste().has_short_hangs;
+  failure->computes_long = tester.computes_long;
   examine(tester.runner, tester.subject, *failure, *tester.recorder.example_of(failure->bug), tester.listener,
           tester.plan.keeps_going ? kToExamine / 4 : kToExamine);
   tester.work_of_shrinking += failure->notes.work;

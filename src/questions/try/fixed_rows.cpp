@@ -202,7 +202,7 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
     give_up(row, outcome);
     return {};
   }
-  if (!tester_.plan.has(row.name)) return outcome;
+  if (!tester_.plan.has(row.name) && calm.bugs.empty()) return outcome;
   const record::Test test = judge(row, calm);
   if (const std::string waste = waste_in(row, outcome);
       !waste.empty() && !subject_.server() && trial_.first_new() == nullptr)

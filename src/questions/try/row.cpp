@@ -101,7 +101,7 @@ TestResult::TestResult(const Row& row, const Subject& subject, measure::Outcome 
 bool TestResult::is_grave() const {
   return std::ranges::any_of(bugs, [](const verdict::Failure& each) {
     const measure::Symptom symptom = each.finding.scope.symptoms.front();
-    return each.is_new() && each.figure != nullptr && !each.may_mend() &&
+    return each.is_new() && each.figure != nullptr && each.is_mistake() && !each.may_mend() &&
            (symptom == measure::Symptom::crash || symptom == measure::Symptom::other);
   });
 }

@@ -52,6 +52,7 @@ struct Counterexample {
   Duration to_show = kToShowAgain;                       ///< see ShrinkPlan
   std::set<std::string> seen = {};                       ///< See ShrinkPlan.
   bool has_short_hangs = false;                          ///< See ShrinkPlan.
+  bool computes_long = false;                            ///< See ShrinkPlan.
   bool can_shrink = true;
   bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
 

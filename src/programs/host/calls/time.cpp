@@ -18,13 +18,15 @@ namespace {
 /// Notes that a call stands for so many reads of the clock. Returns how long the thread then has to wait
 /// because it makes no other calls, or 0.
 ///
-/// Such a thread may compute until a time has come, and each of its reads may cost much. So it first waits
-/// four times as long after each batch of reads, until about 0.1 s has passed. But it may also just have much
-/// work. So each further batch takes no longer than it might on a slow machine.
+/// Such a thread may compute until a time has come, and each of its reads may cost much. While its program
+/// starts, it therefore waits four times as long after each batch of reads, until about 0.1 s has passed. But
+/// it may also just have much work, and later its peers would miss it. So any other batch takes no longer
+/// than it might on a slow machine.
 Nanos pause_after_reads(Call& call, std::uint64_t reads) {
-  constexpr std::array<Nanos, 7> kMicroseconds = {0, 400, 1'600, 6'400, 25'600, 102'400, 4'000};
+  constexpr std::array<Nanos, 7> kMicroseconds = {0, 400, 1'600, 6'400, 25'600, 102'400, 1'000};
   const std::uint64_t all = call.thread.clock_reads = call.thread.earlier_clock_reads + reads;
-  if (all % kReadsToYield >= reads) return 0;
+  if (all % kReadsToYield >= reads || all / kReadsToYield < 2) return 0;
+  if (call.machine.now > call.machine.born.value_or(0) + kNanosInSecond) return 1'000 * kMicroseconds.back();
   return 1'000 * kMicroseconds[std::min(all / kReadsToYield, kMicroseconds.size()) - 1];
 }
 
