@@ -154,12 +154,25 @@ bool knows_only_listed_peers(const Programs& programs) {
          (starts_with_placeholder(programs, "peer") || starts_with_placeholder(programs, "count"));
 }
 
-Duration quiet_for_bounds(const Programs& programs, Duration usual) {
+std::vector<const Asks::value_type*> told_actions(const Scenario& scenario) {
+  std::vector<const Asks::value_type*> all;
+  for (const Server* server : servers_in(scenario.programs))
+    for (const Asks::value_type& action : server->actions)
+      if (std::ranges::any_of(scenario.faults, [&](const Fault& step) {
+            return step.effect == Effect::asks && action_of(step) == action.first;
+          }))
+        all.push_back(&action);
+  return all;
+}
+
+Duration quiet_for_bounds(const Scenario& scenario, Duration usual) {
   constexpr Duration kToAnswer = 10 * kSecond;
-  for (const Server* server : servers_in(programs))
-    for (const Asks* asks : {&server->actions, &server->invariants})
-      for (const auto& [name, ask] : *asks) usual = std::max(usual, ask.within + kToAnswer);
-  return usual;
+  Duration longest = 0;
+  for (const Asks::value_type* action : told_actions(scenario))
+    longest = std::max(longest, action->second.within);
+  for (const Server* server : servers_in(scenario.programs))
+    for (const auto& [name, ask] : server->invariants) longest = std::max(longest, ask.within);
+  return std::clamp(longest + kToAnswer, usual, kLongest);
 }
 
 bool has_restart_policy(const Programs& programs) {

@@ -284,9 +284,12 @@ inline bool has_last_writes(const Scenario& scenario) {
   return scenario.publish.versions > 0 || scenario.clients.last_writes;
 }
 
-/// Returns the usual quiet time of servers, or a longer one if a bound of an action or an invariant needs
-/// that.
-Duration quiet_for_bounds(const Programs& programs, Duration usual);
+/// Returns the actions that some step tells, of each group that has them.
+std::vector<const Asks::value_type*> told_actions(const Scenario& scenario);
+
+/// Returns the usual quiet time of servers, or a longer one if the bound of an invariant or of one of those
+/// actions needs that.
+Duration quiet_for_bounds(const Scenario& scenario, Duration usual);
 
 /// Whether clients overwrite the keys of a server.
 inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }

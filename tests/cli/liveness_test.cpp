@@ -41,31 +41,32 @@ class Liveness : public WithServers {
 
 TEST_F(Liveness, NewWritesThatNeverArriveWarnInRun) {
   const Ended mute = run(server("once mutes", kFromLog + cut() + kBestEffort));
-  EXPECT_EQ(mute.code, 0);
+  EXPECT_EQ(mute.exit_code, 0);
   EXPECT_THAT(mute.out, HasSubstr("new writes do not arrive"));
-  EXPECT_EQ(run(server("once fumbles", kFromLog + cut() + kBestEffort + expect("undelivered == 0"))).code, 0);
+  EXPECT_EQ(
+      run(server("once fumbles", kFromLog + cut() + kBestEffort + expect("undelivered == 0"))).exit_code, 0);
 }
 
 TEST_F(Liveness, TrySavesItsDemandWithTheFailure) {
   const Ended tried =
       command("try", server("once mutes", std::string(kFromLog) + kBestEffort), {"--only", "partition"});
-  EXPECT_EQ(tried.code, 1);
+  EXPECT_EQ(tried.exit_code, 1);
   EXPECT_THAT(tried.out, HasSubstr("signature = \"never-delivers\""));
-  EXPECT_EQ(
-      hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.folder = folder_.path("")}).code,
-      1);
+  EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.folder = folder_.path("")})
+                .exit_code,
+            1);
 }
 
 TEST_F(Liveness, BestEffortMayLoseWritesWithoutFaults) {
-  EXPECT_EQ(
-      command("try", server("once fumbles", std::string(kFromLog) + kBestEffort), {"--only", "calm"}).code,
-      0);
+  EXPECT_EQ(command("try", server("once fumbles", std::string(kFromLog) + kBestEffort), {"--only", "calm"})
+                .exit_code,
+            0);
 }
 
 TEST_F(Liveness, ASplitShowsWithoutMembers) {
   EXPECT_THAT(run(server("shuns", serving("every = '5s'") + cut())).out,
               HasSubstr("the cluster stays split"));
-  EXPECT_EQ(run(server("", serving("every = '5s'") + cut() + expect("islands == 0"))).code, 0);
+  EXPECT_EQ(run(server("", serving("every = '5s'") + cut() + expect("islands == 0"))).exit_code, 0);
 }
 
 TEST_F(Liveness, AnInvariantMustHoldAgainInTime) {
@@ -73,12 +74,12 @@ TEST_F(Liveness, AnInvariantMustHoldAgainInTime) {
     return run(server("", "env.REPAIR = '8'\nknobs.unit = [2]\n" + serving(keys) + cut()));
   };
   const Ended late = with("within = '{unit}s + 1s'");
-  EXPECT_EQ(late.code, 1);
+  EXPECT_EQ(late.exit_code, 1);
   EXPECT_THAT(late.out,
               HasSubstr("at 9s, though it must hold within 3s after the faults, which ended at 6s"));
-  EXPECT_EQ(with("within = '4 * {unit}s'").code, 0);
+  EXPECT_EQ(with("within = '4 * {unit}s'").exit_code, 0);
   const Ended warned = with("within = '{unit}s', severity = 'warn'");
-  EXPECT_EQ(warned.code, 0);
+  EXPECT_EQ(warned.exit_code, 0);
   EXPECT_THAT(warned.out, HasSubstr("must hold within 2s"));
 }
 
@@ -88,7 +89,7 @@ TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
                               serving("always = true, except = ['partition']") + repair("within = '5s'") +
                               cut() + steps));
   };
-  EXPECT_EQ(with("5", "").code, 0);
+  EXPECT_EQ(with("5", "").exit_code, 0);
   EXPECT_THAT(with("5", told("50s")).out, HasSubstr("✗ breaches == 0"));
   EXPECT_THAT(with("1000", "").out, HasSubstr("✗ broken == 0"));
 }
@@ -96,7 +97,7 @@ TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
 TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {
   const auto with = [&](const std::string& calm) {
     return run(server("", kMembers + repair("within = '1s', calm = '" + calm + "'") + cut() + told("11s")))
-        .code;
+        .exit_code;
   };
   EXPECT_EQ(with("3s"), 1);
   EXPECT_EQ(with("6s"), 2);
@@ -106,7 +107,7 @@ TEST_F(Liveness, ActionsThatOverlapOnlyWarn) {
   const Ended ended = run(server("", kMembers + repair("within = '3s'") + told("1s") + told("1.1s")));
   EXPECT_THAT(ended.out, HasSubstr("beside another action"));
   EXPECT_THAT(ended.out, Not(HasSubstr("✓ late_actions")));
-  EXPECT_NE(ended.code, 1);
+  EXPECT_NE(ended.exit_code, 1);
 }
 
 TEST_F(Liveness, CoverageKeepsTheCountersOfEachNodeAndRun) {
@@ -115,7 +116,7 @@ TEST_F(Liveness, CoverageKeepsTheCountersOfEachNodeAndRun) {
   const std::string scenario =
       "cluster.nodes = 2\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 0\ncommand = 'sh " + node +
       "'\ncoverage = 'counters'\ninvariants.well = { run = 'true' }\n";
-  for (int i = 0; i < 2; ++i) EXPECT_EQ(run(scenario).code, 0);
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(run(scenario).exit_code, 0);
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("counters")), {}), 4);
 }
 

@@ -20,13 +20,8 @@ constexpr std::string_view kSlowActions = "slow_actions";
 /// Returns the actions with a bound of this severity that some step asks for.
 std::set<std::string> timed_actions_in(const scenario::Scenario& scenario, bool warns) {
   std::set<std::string> names;
-  for (const scenario::Fault& step : scenario.faults)
-    for (const scenario::Server* server : scenario::servers_in(scenario.programs))
-      if (const auto action = step.effect == scenario::Effect::asks
-                                  ? server->actions.find(scenario::action_of(step))
-                                  : server->actions.end();
-          action != server->actions.end() && action->second.within > 0 && action->second.only_warns == warns)
-        names.insert(action->first);
+  for (const scenario::Asks::value_type* action : scenario::told_actions(scenario))
+    if (action->second.within > 0 && action->second.only_warns == warns) names.insert(action->first);
   return names;
 }
 
@@ -55,7 +50,8 @@ class Actions final : public Check {
     const std::string bound = bound_of_action(action->name);
     if (action->is == Is::not_judged)
       bounds_.miss(bound, fmt::format("{}, but {}", told, action->why));
-    else if (action->overlaps && action->is != Is::in_time)
+    else if (action->overlaps &&
+             (action->is != Is::in_time || !context_.scenario.programs.haste.is_in_search))
       bounds_.miss(bound, told + ", but another action overlapped it");
     else
       bounds_.judge(bound);

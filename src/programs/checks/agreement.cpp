@@ -178,7 +178,7 @@ class Agreement final : public Check {
 
   /// Nodes are asked only after the faults, or to end an excuse.
   Tick settles() const override {
-    if (!history_.is_waiting() && !history_.excuses().may_end()) return 0;
+    if (!history_.needs_state()) return 0;
     return std::ranges::all_of(circles_, &Circle::is_right) ? 0 : kNever;
   }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"
@@ -25,6 +26,8 @@ class DataRecovery final : public Check {
     if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
       spread_ = calm->spread;
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
+    if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
+      longest_ = longest_recovery();
     if (const auto* belief = std::get_if<history::Belief>(&record)) last_belief_ = belief->at;
     if (const auto* change = history::going_down(record))
       std::erase_if(back_, [&](const auto& each) {
@@ -42,9 +45,7 @@ class DataRecovery final : public Check {
       return each.figure == kGone || each.figure == kMissing || each.figure == kOrphans ||
              each.figure == kDiverged || each.figure == kUndone;
     });
-    if (stays_wrong) return found.measure(kDataRecovery).add(kNever);
-    const Tick right = scenario::is_map(scenario_) ? keys_agreed_ : last_repair();
-    found.measure(kDataRecovery).add(std::max<Duration>(right - calm_since(), 0));
+    found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
   }
 
   bool is_in_doubt() const override { return gone_ && !spread_; }
@@ -70,22 +71,32 @@ class DataRecovery final : public Check {
     return last;
   }
 
-  /// Whether nodes differ in a key that nobody has written since the end of the faults.
-  bool old_keys_differ() const {
+  Duration longest_recovery() const {
+    if (calm_since() == kNever) return longest_;
+    return std::max(longest_, (scenario::is_map(scenario_) ? keys_agreed_ : last_repair()) - calm_since());
+  }
+
+  /// A key is wrong if nodes differ in it before its first write after the faults. It is right again when
+  /// they agree, or all serve such a write.
+  void follow_keys(Tick now) {
     const std::vector<NodeId> nodes = history_.witnesses();
-    for (const auto& [name, key] : history_.entries().keys())
-      if (const Slot last = key.writes.back(); holdings_.write(last).asked < calm_since())
-        for (const NodeId node : nodes)
-          if (history::Entries::served(key, node) != history::Entries::served(key, nodes.front()))
-            return true;
-    return false;
+    const auto is_new = [this](Slot write) { return holdings_.write(write).asked >= calm_since(); };
+    for (const auto& [name, key] : history_.entries().keys()) {
+      bool are_equal = true;
+      bool are_new = true;
+      for (const NodeId node : nodes) {
+        const std::vector<Slot>& values = history::Entries::served(key, node);
+        are_equal &= values == history::Entries::served(key, nodes.front());
+        are_new &= std::ranges::any_of(values, is_new);
+      }
+      if (!are_equal && !is_new(key.writes.back())) wrong_keys_.insert(name);
+      if ((are_equal || are_new) && wrong_keys_.erase(name) > 0) keys_agreed_ = now;
+    }
   }
 
   void take(const history::Sample& sample) {
     has_whole_reads_ = true;
-    if (scenario::is_map(scenario_) && calm_since() != kNever &&
-        std::exchange(keys_differ_, old_keys_differ()) && !keys_differ_)
-      keys_agreed_ = sample.at;
+    if (scenario::is_map(scenario_) && calm_since() != kNever) follow_keys(sample.at);
     for (const auto& [slot, lacked] : holdings_.change().regained) {
       if (lacked < history_.lives().of(sample.node).started) continue;
       if (const Tick deleted = deleted_at(slot); deleted <= lacked)
@@ -159,7 +170,8 @@ class DataRecovery final : public Check {
   const history::Holdings& holdings_;
   bool has_whole_reads_ = false;
   Tick last_belief_ = 0;
-  bool keys_differ_ = false;
+  Duration longest_ = 0;  // An earlier round has needed so long.
+  std::set<std::uint32_t> wrong_keys_;
   Tick keys_agreed_ = 0;
   std::map<std::pair<Slot, NodeId>, Tick> back_;  // A node has served a deleted value again since this time.
   std::optional<measure::Finding> came_back_;

@@ -37,15 +37,13 @@ class DurableOwners final : public Check {
       has_judged = true;
       if (!history_.debts().is_orphan(slot)) continue;
       const history::Holdings::Write& write = holdings_.write(slot);
-      const Tick went_down = history_.lives().last_end(write.node).at;
       found.add(kForgotten,
-                {.text = fmt::format(
-                     "node {} acknowledged version {} at {}, went down at {}, and came back without it",
-                     write.node, slot + 1, shown_time(write.acknowledged), shown_time(went_down)),
+                {.text = fmt::format("node {} acknowledged version {} at {}, and lacks it after a restart",
+                                     write.node, slot + 1, shown_time(write.acknowledged)),
                  .flaw = {"forgets-its-own", kAnswersEarly.should},
                  .version = Version{slot} + 1,
                  .node = write.node,
-                 .at = went_down,
+                 .at = history_.lives().last_end(write.node).at,
                  .scope = {{measure::Symptom::lack}}});
     }
     if (!has_judged) found.cannot_judge(kForgotten, "no owner of a version came back with its folder");

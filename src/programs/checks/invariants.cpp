@@ -59,12 +59,12 @@ measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask
       .old_mark = mark_by(old_mark_of_line)};
 }
 
+namespace {
+
 std::string why_unanswered(const history::Inquiry& inquiry) {
   return fmt::format("node {} gave no answer to the invariant {}: {}", inquiry.node, quote(inquiry.invariant),
                      inquiry.failure);
 }
-
-namespace {
 
 constexpr std::string_view kLapses = "lapses";
 
@@ -93,9 +93,8 @@ class Settled final : public Check {
       last_.clear();
   }
 
-  /// Nodes are asked only after the faults, or to end an excuse.
   Tick settles() const override {
-    if (!history_.is_waiting() && !history_.excuses().may_end()) return 0;
+    if (!history_.needs_state()) return 0;
     std::size_t wanted = 0;
     for (NodeId node = 0; node < history_.nodes(); ++node)
       for (const auto& [name, ask] : invariants_of(scenario_, node))
@@ -156,7 +155,10 @@ class Always final : public Check {
     if (inquiry == nullptr) return;
     const auto& [name, ask] = *invariants_of(context_.scenario, inquiry->node).find(inquiry->invariant);
     if (!must_always_hold<kWarns>(ask)) return;
+    excepted_.erase({name, inquiry->node});
     if (inquiry->is_excepted && inquiry->holds == false) {
+      if (kWarns && ask.within == 0)
+        excepted_[{name, inquiry->node}] = finding_of(*inquiry, ask, "in the end");
       silent_[{name, inquiry->node}] =
           fmt::format("node {} has broken the invariant {} ever since a step that \"except\" names",
                       inquiry->node, quote(name));
@@ -176,8 +178,19 @@ class Always final : public Check {
       context_.found.add(kFigure, std::move(finding));
   }
 
+  /// No other check waits for an invariant that only warns.
+  bool is_timing() const override {
+    return context_.history.phase().phase == history::Phase::wait &&
+           std::ranges::any_of(
+               excepted_, [this](const auto& each) { return context_.history.is_up(each.first.second); });
+  }
+
   /// A node that is up, and no longer answers, has not shown that the invariant holds.
   void conclude(measure::Programs& found) const override {
+    for (auto [key, finding] : excepted_) {
+      finding.mark += ", in the end";
+      if (context_.history.is_up(key.second)) found.add(kFigure, std::move(finding));
+    }
     for (const auto& [key, why] : silent_)
       if (!why.empty() && context_.history.is_up(key.second)) found.cannot_judge(kFigure, why);
   }
@@ -194,6 +207,8 @@ class Always final : public Check {
   std::map<std::string_view, std::string> unjudged_;                   // why, by name
   std::map<std::pair<std::string_view, NodeId>, std::string> silent_;  // why the last request got no answer
   std::set<std::pair<std::string, NodeId>> have_broken_;               // by mark
+  std::map<std::pair<std::string_view, NodeId>, measure::Finding>
+      excepted_;  // These only warn, and are broken now.
 };
 
 }  // namespace

@@ -17,6 +17,4 @@ bool has_invariants(const scenario::Scenario& scenario, bool (*is_such)(const sc
 measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask& ask,
                             const std::string& when);
 
-std::string why_unanswered(const history::Inquiry& inquiry);
-
 }  // namespace hearsay::checks

@@ -61,6 +61,8 @@ class Islands final : public Check {
     if (is_silent_at_rest_) return "even without faults, packets do not connect all nodes at rest";
     if (std::ranges::count(context_.found.findings, kMistaken, &measure::Finding::figure) > 0)
       return "nodes are wrong about who is alive";
+    if (history_.is_any_down() && history_.islands_since(0) == apart_)
+      return "only a node that is down had connected them";
     if (std::ranges::all_of(apart_,
                             [this](NodeId node) { return history_.lives().of(node).may_stay_outside; }))
       return fmt::format("node {} has changed, and may stay outside", apart_.front());

@@ -79,6 +79,9 @@ class NewWrites final : public Check {
         .flaw = kNeverDelivers,
         .node = writer,
         .scope = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began, now_}};
+    if (history_.is_any_down() &&
+        !history_.islands_since(began).empty())  // The dead node may have been a relay.
+      finding.scope.symptoms.push_back(measure::Symptom::refusal);
     return calm_ ? finding : without_faults(finding);
   }
 
@@ -92,7 +95,7 @@ class NewWrites final : public Check {
   /// Nobody reads a Maelstrom program after its last read. So only a run without faults is judged, by its
   /// versions.
   void judge_versions(measure::Programs& found) const {
-    constexpr std::uint32_t kSeveral = 3;
+    constexpr std::uint32_t kSeveral = 5;
     const history::Holdings& holdings = history_.holdings();
     if (!scenario_.faults.empty() || history_.witnesses().size() < 2)
       return found.cannot_judge(kUndelivered,
@@ -106,7 +109,9 @@ class NewWrites final : public Check {
         if (node != writer && holdings.trail(slot, node).seen != kNever) heard.insert(writer);
     }
     for (const auto& [writer, count] : taken)
-      if (count >= kSeveral && !heard.contains(writer))
+      if (count < kSeveral && !heard.contains(writer))
+        found.cannot_judge(kUndelivered, fmt::format("node {} took too few writes", writer));
+      else if (!heard.contains(writer))
         found.add(kUndelivered,
                   without_faults(
                       {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them",

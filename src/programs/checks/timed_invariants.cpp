@@ -45,10 +45,14 @@ class TimedInvariants final : public Check {
   void finish(measure::Programs& found) const override {
     bounds_.report(kFigure, context_.scenario, found);
     if (!why_unsure_.empty()) found.cannot_judge(kFigure, why_unsure_);
+    for (const auto& [asked, finding] : silences_)
+      found.cannot_judge(kFigure, fmt::format("node {} gave no answer to the invariant {}", asked.second,
+                                              quote(asked.first)));
   }
 
  private:
   using Asked = std::pair<std::string_view, NodeId>;
+  using Findings = std::map<Asked, measure::Finding>;
   static constexpr std::string_view kFigure = kWarns ? kSlowInvariants : kLateInvariants;
 
   /// Returns when the bounds began to run, or kNever. No other check looks at an invariant that only warns,
@@ -61,14 +65,25 @@ class TimedInvariants final : public Check {
     return history_.is_up(asked.second) && decided_.at(asked) < start();
   }
 
+  /// Without "members", only the invariant shows that a node has noticed a death.
+  bool may_break_later(const Asked& asked) const {
+    return history_.is_any_down() && !scenario::has_members(context_.scenario) &&
+           !(broken_.contains(asked) && broken_.at(asked) >= start());
+  }
+
+  /// A node that gives no answer at the bound is late, once an answer has shown that the request can work.
   void take(const history::Inquiry& inquiry) {
     const auto own = decided_.find({inquiry.invariant, inquiry.node});
     if (own == decided_.end() || !history_.has_begun() || inquiry.asked < start()) return;
     const scenario::Ask& ask = invariants_of(context_.scenario, inquiry.node).find(inquiry.invariant)->second;
     const bool is_due = inquiry.asked >= start() + ask.within;
-    own->second = is_due || inquiry.holds == true ? inquiry.asked : kEver;
-    if (is_due && !inquiry.holds) why_unsure_ = why_unanswered(inquiry);
-    if (!is_due || inquiry.holds != false || (ask.is_always && !inquiry.is_excepted)) return;
+    if (inquiry.holds == false) broken_[own->first] = inquiry.asked;
+    own->second = is_due || (inquiry.holds == true && !may_break_later(own->first)) ? inquiry.asked : kEver;
+    if (auto silence = inquiry.holds ? silences_.extract(own->first) : typename Findings::node_type())
+      context_.found.add(kFigure, std::move(silence.mapped()));
+    if (!is_due || inquiry.holds == true || (ask.is_always && !inquiry.is_excepted) ||
+        !late_.emplace(own->first, start()).second)
+      return;
     measure::Finding finding = finding_of(
         inquiry, ask,
         fmt::format("at {}, though it must hold within {} after {}", shown_time(inquiry.at),
@@ -77,7 +92,10 @@ class TimedInvariants final : public Check {
                                                       : "the start"));
     finding.flaw = {"late-invariant", "the invariant should hold again in the time that \"within\" allows"};
     finding.old_mark.reset();
-    if (late_.emplace(own->first, start()).second) context_.found.add(kFigure, std::move(finding));
+    if (inquiry.holds)
+      context_.found.add(kFigure, std::move(finding));
+    else
+      silences_.emplace(own->first, std::move(finding));
   }
 
   /// Notes which bounds the wait of a round, or the last one, has judged.
@@ -90,7 +108,7 @@ class TimedInvariants final : public Check {
         why_unsure_ =
             fmt::format("the quiet time was over before the bound of the invariant {}", quote(asked.first));
         bounds_.miss(bound, why_unsure_);
-      } else if (why_unsure_.empty()) {
+      } else if (why_unsure_.empty() && silences_.empty()) {
         bounds_.judge(bound);
       }
     }
@@ -100,6 +118,8 @@ class TimedInvariants final : public Check {
   const history::History& history_;
   std::map<Asked, Tick> decided_;  // The last question came then, if it held or was due. Else this is kEver.
   std::set<std::pair<Asked, Tick>> late_;  // Each wait gives one finding for each node and invariant.
+  std::map<Asked, Tick> broken_;           // The last question that found it broken came at this time.
+  Findings silences_;
   JudgedBounds bounds_;
   std::string why_unsure_;
 };

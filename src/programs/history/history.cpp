@@ -20,6 +20,15 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       quotes_(nodes()) {
   for (NodeId node = 0; node < nodes(); ++node)
     duties_.push_back(scenario::duties_of(scenario.programs, node));
+  for (const scenario::Asks::value_type* action : scenario::told_actions(scenario))
+    has_calm_actions_ |= action->second.calm.has_value();
+}
+
+bool History::is_any_down() const {
+  for (NodeId node = 0; node < nodes(); ++node)
+    if (states_[node] == State::down && lives_.of(node).has_joined && !lives_.of(node).has_finished)
+      return true;
+  return false;
 }
 
 void History::add(const Record& record) {

@@ -45,6 +45,12 @@ class History {
   /// Whether the faults have ended, for this round or for good.
   bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
 
+  /// Whether some step has an action with "calm", and no fault acts now.
+  bool watches_calm() const { return has_calm_actions_ && disturbances_.calm_since() != kNever; }
+
+  /// Whether something depends on the cluster being right now. Nodes are then asked for all their state.
+  bool needs_state() const { return is_waiting() || excuses_.may_end() || watches_calm(); }
+
   /// How many operations have been invoked.
   std::uint64_t operations() const { return operations_; }
 
@@ -61,6 +67,8 @@ class History {
     return is_up(node) && !lives_.of(node).is_leaving && !lives_.of(node).is_joining;
   }
   bool is_starting(NodeId node) const { return states_[node] == State::starting; }
+  /// Whether a node has gone down, and has not started again.
+  bool is_any_down() const;
   bool is_any_starting() const { return std::ranges::find(states_, State::starting) != states_.end(); }
 
   /// The nodes that are up, and whose versions are known.
@@ -127,6 +135,7 @@ class History {
   std::vector<Hint> hints_;
   Arrivals arrivals_{nodes(), duties_};
   Disturbances disturbances_;
+  bool has_calm_actions_ = false;
   std::vector<Tick> delivered_ =
       std::vector<Tick>(beliefs_.size(), kEver);  // It has the last packet of each link.
 };

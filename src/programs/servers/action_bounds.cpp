@@ -11,19 +11,13 @@ namespace hearsay::programs {
 
 using Verdict = history::BoundAction::Is;
 
-ActionBounds::ActionBounds(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
-                           history::History& history, const faults::Layer& faults,
-                           std::function<bool()> is_right)
+ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
+                           const faults::Layer& faults, std::function<bool()> is_right)
     : cluster_(cluster),
       requests_(requests),
       history_(history),
       faults_(faults),
-      is_right_(std::move(is_right)) {
-  for (const scenario::Server* server : scenario::servers_in(scenario.programs))
-    for (const auto& [name, ask] : server->actions)
-      for (const scenario::Fault& step : scenario.faults)
-        needs_calm_ |= ask.calm && step.effect == scenario::Effect::asks && scenario::action_of(step) == name;
-}
+      is_right_(std::move(is_right)) {}
 
 /// One step may tell an action to several nodes, or again and again. That is no overlap.
 void ActionBounds::observe(const history::Record& record) {
@@ -46,10 +40,7 @@ void ActionBounds::give_up(const std::string& why) {
 
 /// Looking costs time, so this looks twice a second, and only between steps.
 void ActionBounds::watch_the_calm() {
-  const history::Disturbances& steps = history_.disturbances();
-  if (!needs_calm_ || !steps.has_any() || steps.has_open_window() || history_.is_waiting() ||
-      looked_ > now() - kSecond / 2)
-    return;
+  if (!history_.watches_calm() || history_.is_waiting() || looked_ > now() - kSecond / 2) return;
   looked_ = now();
   if (!is_right_()) wrong_at_ = now();
 }
@@ -61,8 +52,9 @@ std::string ActionBounds::why_not_judged(const scenario::Ask& ask) const {
   const Duration calm = ask.calm.value_or(scenario::kCalmBeforeAction);
   const Tick last =
       std::max(round_began_, steps.last_change([this](Fate step) { return step != faults_.acting(); }));
+  if (ask.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
   if (last == kEver) return "";
-  if (steps.has_open_window() || last > now() - calm)
+  if (steps.has_open_window() || (ask.calm && steps.calm_since() == kNever) || last > now() - calm)
     return fmt::format("a fault had acted less than {} before", format_duration(calm));
   return is_right_() && !(ask.calm && wrong_at_ > now() - calm) ? "" : "the cluster had not settled";
 }

@@ -17,8 +17,8 @@ namespace hearsay::programs {
 class ActionBounds {
  public:
   /// `is_right` says whether no check has a complaint now. All arguments must outlive this object.
-  ActionBounds(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
-               history::History& history, const faults::Layer& faults, std::function<bool()> is_right);
+  ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
+               const faults::Layer& faults, std::function<bool()> is_right);
 
   void observe(const history::Record& record);
 
@@ -63,9 +63,8 @@ class ActionBounds {
   std::map<std::uint64_t, Timed> timed_;
   std::uint64_t count_ = 0;
   Tick round_began_ = kEver;
-  bool needs_calm_ = false;  // Some step has an action with "calm".
-  Tick looked_ = kEver;      // It last asked whether the cluster is right at this time.
-  Tick wrong_at_ = kEver;    // The last look that found it wrong came at this time.
+  Tick looked_ = kEver;    // It last asked whether the cluster is right at this time.
+  Tick wrong_at_ = kEver;  // The last look that found it wrong came at this time.
 };
 
 }  // namespace hearsay::programs

@@ -51,6 +51,7 @@ std::vector<Causes::Shared> Causes::shared() const {
   for (const auto paths : {&host::net::Remarks::bound, &host::net::Remarks::written})
     for (const host::net::Stack* stack : cluster_.stacks())
       for (const std::string& path : stack->remarks.*paths) {
+        if (path.ends_with(".gcda")) continue;  // gcov adds the counters of all processes to one file.
         if (scenario::is_private(cluster_.server(static_cast<NodeId>(stack->machine())), path)) continue;
         if (const std::size_t first = users.try_emplace(path, stack->machine()).first->second;
             first != stack->machine() && is_in_a_folder(path))

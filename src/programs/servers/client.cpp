@@ -23,7 +23,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       cluster_(cluster),
       history_(history),
       requests_(cluster, inspector),
-      bounds_(scenario, cluster, requests_, history, faults, is_right),
+      bounds_(cluster, requests_, history, faults, is_right),
       operator_(scenario, cluster, requests_, history, bounds_),
       roles_(server_, cluster, requests_, history),
       startup_(programs_, cluster, requests_, history, [this](NodeId node) {

@@ -72,12 +72,14 @@ bool Invariant::is_excepted(NodeId node) const {
          right_again_;
 }
 
-/// An exception ends as an excuse does: the cluster has been right for a stretch of time.
+/// An exception ends as an excuse does: the cluster has been right for a stretch of time. Without "members",
+/// nothing shows that a node has noticed a death.
 void Invariant::follow_exception(NodeId node, bool holds) {
   const auto is_named = [&](Fate step) { return excepted_[node].contains(step); };
   const history::Disturbances& steps = history_.disturbances();
   const Tick now = cluster_.run_time();
-  if (!holds || steps.is_acting(is_named) || !is_right_()) wrong_at_ = now;
+  const bool hides_a_death = history_.is_any_down() && !cluster_.server(node).members;
+  if (!holds || hides_a_death || steps.is_acting(is_named) || !is_right_()) wrong_at_ = now;
   if (now >= std::max(wrong_at_, steps.last_change(is_named)) + history::Excuses::kToEnd) right_again_ = now;
 }
 
@@ -88,9 +90,8 @@ bool Invariant::can_answer(NodeId node) const {
 
 bool Invariant::wants(NodeId node) const {
   if (!history_.has_formed() || !can_answer(node)) return false;
-  return watcher_.ask(node).is_always ||
-         (history_.phase().phase < history::Phase::end &&
-          (history_.is_waiting() || history_.excuses().may_end() || deadline(node) <= cluster_.now()));
+  return watcher_.ask(node).is_always || (history_.phase().phase < history::Phase::end &&
+                                          (history_.needs_state() || deadline(node) <= cluster_.now()));
 }
 
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {

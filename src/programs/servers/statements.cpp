@@ -14,8 +14,7 @@ Statements::Statements(const Cluster& cluster, Requests& requests, history::Hist
                     },
                 .wants =
                     [this](NodeId) {
-                      return history_.phase().phase < history::Phase::end &&
-                             (history_.is_waiting() || history_.excuses().may_end());
+                      return history_.phase().phase < history::Phase::end && history_.needs_state();
                     }}) {}
 
 void Statements::went_down(NodeId node) {

@@ -225,8 +225,7 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
 Pace pace_of_servers(const scenario::Scenario& scenario) {
-  const Duration quiet =
-      scenario.clients.quiet.value_or(scenario::quiet_for_bounds(scenario.programs, 180 * kSecond));
+  const Duration quiet = scenario.clients.quiet.value_or(scenario::quiet_for_bounds(scenario, 180 * kSecond));
   return {.is_watched = true, .quiet = quiet, .stays_right = std::min(30 * kSecond, quiet / 2)};
 }
 

@@ -45,9 +45,8 @@ class ActionSteps {
     if (scenario::Pattern(programs_.server.value().roles.at(action.role).match).groups() == 0) return;
     nodes_ = larger_;
     const std::string related = fmt::format("{{ role = \"{}\", of = 0, count = 1 }}", action.role);
-    wait_for_calm(name);
     for (int turn = 0; turn < 4; ++turn) {
-      if (turn > 0) at_ += action.within + action.calm.value();
+      wait_for_calm(name);
       tell_nodes(name, turn == 1 ? "0" : related, turn == 1 ? nodes_ - 1 : 0);
     }
   }
@@ -104,9 +103,13 @@ class ActionSteps {
     at_ += kSecond / 4;
   }
 
+  /// A cluster that has just formed may need longer than a short calm until its nodes agree.
   void wait_for_calm(const std::string& name) {
-    end_round();
-    at_ += steps.empty() ? kSecond : ask(name).calm.value_or(scenario::kCalmBeforeAction);
+    if (steps.empty() && ask(name).calm)
+      add("settle", "settle", "");
+    else
+      end_round();
+    at_ += steps.empty() ? kSecond : ask(name).calm.value_or(scenario::kCalmBeforeAction) + kSecond / 4;
   }
 
   void tell(const std::string& name, std::size_t place = 0) {
@@ -127,7 +130,7 @@ class ActionSteps {
   const scenario::Programs& programs_;
   NodeId nodes_;
   NodeId larger_;
-  Duration at_ = 0;
+  Duration at_ = kSecond / 2;
 };
 
 struct ActionTest {

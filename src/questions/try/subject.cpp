@@ -25,6 +25,12 @@ bool may_lose_without_faults(const Subject& subject) {
   return !subject.is_known_server && !workload::kind_named(subject.workload).is_sum();
 }
 
+bool expects_only_a_warning(const Subject& subject, std::string_view figure) {
+  return std::ranges::any_of(subject.expectations, [figure](const scenario::Expectation& each) {
+    return each.severity == scenario::Severity::warn && each.condition.figure->name == figure;
+  });
+}
+
 void sort_expectations(const scenario::Scenario& scenario, Subject& subject) {
   std::vector<const checks::Figure*> of_calm = checks::figures_that_are(Zero::without_faults, scenario);
   for (const scenario::Expectation& each : scenario.expectations) {
@@ -45,11 +51,7 @@ const Profile& Subject::profile() const {
   return table.at(static_cast<std::size_t>(file.programs.transport));
 }
 
-bool Subject::promises_delivery() const {
-  return std::ranges::none_of(expectations, [](const scenario::Expectation& each) {
-    return each.severity == scenario::Severity::warn && each.condition.figure->name == checks::kMissing;
-  });
-}
+bool Subject::promises_delivery() const { return !expects_only_a_warning(*this, checks::kMissing); }
 
 Subject subject_of(const scenario::Scenario& scenario) {
   const scenario::Programs& programs = scenario.programs;
@@ -80,9 +82,10 @@ std::vector<scenario::Expectation> expectations_of(const Subject& subject, bool 
 }
 
 std::vector<const scenario::Figure*> demands_of(const Subject& subject, bool has_faults) {
+  const bool allows_losses =
+      !subject.promises_delivery() || expects_only_a_warning(subject, checks::kDiverged);
   std::vector<const scenario::Figure*> all;
-  if (has_faults ? subject.server().has_value()
-                 : !subject.promises_delivery() && may_lose_without_faults(subject))
+  if (has_faults ? subject.server().has_value() : allows_losses && may_lose_without_faults(subject))
     all.push_back(checks::figure_named(checks::kUndelivered));
   if (subject.crash && subject.file.programs.owned) all.push_back(checks::figure_named(checks::kForgotten));
   return all;

@@ -16,6 +16,12 @@
 namespace hearsay::questions {
 namespace {
 
+/// `program` has the values of this run, since a bound may follow a knob.
+void wait_for_bounds(Row& row, scenario::Scenario program) {
+  program.faults.assign(row.test.steps.begin(), row.test.steps.end());
+  row.test.quiet = scenario::quiet_for_bounds(program, row.quiet());
+}
+
 /// Returns why the description leaves a fixed row out, or an empty text if it does not.
 std::string why_left_out(const Row& row, const scenario::Scenario& file) {
   if (const std::optional<std::string> group = search::lost_group(file.programs, row.test))
@@ -39,8 +45,10 @@ std::string why_left_out(const Row& row, const scenario::Scenario& file) {
 std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
   std::vector<Row> rows = subject.profile().fixed_rows(subject, seed);
   if (!subject.from.empty()) add_both_releases(rows, subject);
-  for (Row& row : rows)
+  for (Row& row : rows) {
     if (row.why_not.empty()) row.why_not = why_left_out(row, subject.file);
+    if (subject.server()) wait_for_bounds(row, subject.file);
+  }
   return rows;
 }
 
@@ -51,7 +59,7 @@ search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
   search::Menu menu = {
       blank_test(subject, 1), subject.file,  subject.profile().scale(),
       subject.nodes,          subject.crash, !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
-  menu.blank.quiet = menu.blank.quiet.value_or(subject.profile().quiet);
+  menu.blank.quiet = subject.profile().quiet;
   if (!subject.server() || subject.is_polled()) menu.blank.is_timed = false;
   if (!subject.server() && subject.keys.find("time") == nullptr)
     menu.blank.set_text("nodes", "time", "virtual");
@@ -74,8 +82,8 @@ Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t se
   row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
   if (!subject.crash && row.test.has(scenario::Effect::stops)) row.test.is_durable = false;
   if (!subject.from.empty()) mix_releases(row, subject);
-  if (subject.server() && !row.test.knobs().empty())  // A bound may follow a knob.
-    row.test.quiet = scenario::quiet_for_bounds(scenario_of(row, subject).programs, subject.profile().quiet);
+  if (subject.server())
+    wait_for_bounds(row, row.test.knobs().empty() ? subject.file : scenario_of(row, subject));
   return row;
 }
 
