@@ -76,6 +76,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   group_commands(app, "Start here");
   add_explain(app, exit_code);
   add_shrink(app, exit_code);
+  add_keep_command(app, exit_code);
   group_commands(app, "Find the cause of a failure");
   add_compare(app, exit_code);
   add_limit(app, exit_code);

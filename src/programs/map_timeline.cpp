@@ -51,7 +51,11 @@ class KeyTimeline {
       for (const auto& [read, slot] : shown) {
         if (!held.empty() && stamps_[slot] <= stamps_[held.back()]) continue;
         held.push_back(slot);
-        const Tick earliest = std::max(read == 0 ? 0 : reads[read - 1].asked, holdings_.write(slot).asked);
+        // A delete of an absent key changes nothing, so no finer read could show it sooner.
+        const bool is_invisible = holdings_.write(slot).deletes && (read > first || i == 0);
+        const Tick earliest = is_invisible
+                                  ? reads[read].at
+                                  : std::max(reads[read].unchanged_until, holdings_.write(slot).asked);
         all.push_back({reads[read].at, Happening::What::learns, node, slot, holdings_.teller(slot, node),
                        earliest, true});
       }

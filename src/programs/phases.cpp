@@ -108,7 +108,7 @@ class Phases : private Stepper {
     measure::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
     const measure::Programs& found = world_.found();
     if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
-      run_phases({&Phases::rest, &Phases::write_again});
+      run_phases({&Phases::watch, &Phases::rest, &Phases::write_again});
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
     world_.finish(why_broken_off(), second_runs_);
 
@@ -244,6 +244,7 @@ class Phases : private Stepper {
   /// Waits until all has been well for the last stretch, at most for the quiet time.
   void wait_and_watch() {
     const Tick began = now();
+    watched_until_ = began + scenario_.clients.watch.value_or(0);
     world_.history().add(history::PhaseChange{began, history::Phase::wait});
     world_.begin_stretch();
     const auto may_end = [&] {
@@ -315,6 +316,10 @@ class Phases : private Stepper {
     step_until(now() + pace_.stays_right, [&, relapses = checks.relapses()] {
       return checks.relapses() > relapses ? 0 : checks.content_since() + pace_.stays_right;
     });
+  }
+
+  void watch() {
+    if (now() < watched_until_) step_until(watched_until_);
   }
 
   /// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
@@ -414,6 +419,7 @@ class Phases : private Stepper {
   Duration idle_ = workload::idle_time(scenario_);
   Duration between_looks_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);  // of a wait
   Tick round_began_ = 0;
+  Tick watched_until_ = 0;
   std::uint64_t work_before_round_ = 0;
   bool has_ended_early_ = false;
   Usages usages_;

@@ -9,6 +9,7 @@
 
 #include "base/units.hpp"
 #include "faults/kinds.hpp"
+#include "programs/checks/after_load.hpp"
 #include "scenario/keys.hpp"
 
 namespace hearsay::questions {
@@ -103,9 +104,16 @@ std::vector<Change> changes_since(const verdict::Figures& before, const Keys& ke
     const std::string text = verdict::text_of(judged.that, judged.during);
     if (fails && !is_known(text, before, keys))
       all.push_back(
-          {.subject = text, .of = Change::Of::expectation, .worse = true, .seed = failing_seed(now, i)});
+          {.subject = text, .of = Change::Of::expectation, .worse = true, .seeds = {failing_seed(now, i)}});
   }
   return all;
+}
+
+std::vector<std::string> watch_traffic(scenario::Scenario& scenario) {
+  const bool lasts_long_enough = scenario.clients.quiet.value_or(kNever) / 2 >= checks::kTimeAfterLoad;
+  if (!scenario.programs.server || scenario.clients.watch || lasts_long_enough) return {};
+  scenario.clients.watch = checks::kTimeAfterLoad;
+  return {"clients.watch=" + format_duration(checks::kTimeAfterLoad)};
 }
 
 bool set_retry_as_at_first(scenario::Scenario& scenario) {

@@ -75,7 +75,8 @@ std::string not_sure_yet(const Comparison& work, const std::vector<verdict::Chan
   for (const verdict::Change& change : changes) {
     if (!change.unsure) continue;
     names.push_back(report::name(change));
-    if (change.runs == 0) return names.back() + " may be worse; " + verdict::why_unsure(outcome);
+    if (change.runs == 0)
+      return names.back() + " may be worse; " + verdict::why_unsure(work.scenario, outcome);
     runs = std::max(runs, change.runs);
   }
   if (names.empty() && work.runs >= least) return "";
@@ -91,16 +92,20 @@ std::string not_sure_yet(const Comparison& work, const std::vector<verdict::Chan
       what, runs, there, runs);
 }
 
-/// The expectations that held before the change and fail now.
-std::vector<std::string> no_longer_held(const Comparison& work, const verdict::Judgement& judgement) {
-  std::vector<std::string> all;
-  for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
-    const verdict::Judged& judged = judgement.expectations[i];
-    const bool fails = judged.verdict == Verdict::fail && judged.severity == scenario::Severity::fail;
-    if (fails && verdict::held(work.before->figures, work.scenario, i))
-      all.push_back(judged.that + " held before the change");
+/// An expectation that held before the change and fails now is no pass, even if it fails in few runs. `least`
+/// such runs would show the change.
+void doubt_what_no_longer_holds(const Comparison& work, std::uint64_t least, report::Check& check) {
+  const std::vector<verdict::Judged>& all = check.result.judgement.expectations;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const bool fails = all[i].verdict == Verdict::fail && all[i].severity == scenario::Severity::fail;
+    if (!fails || !verdict::held(work.before->figures, work.scenario, i)) continue;
+    check.reasons.push_back(all[i].that + " held before the change");
+    const auto change = std::ranges::find(check.changes, verdict::text_of(all[i].that, all[i].during),
+                                          &verdict::Change::subject);
+    if (change == check.changes.end() || change->fell == 0 || change->unsure) continue;
+    change->unsure = true;
+    change->runs = 2 * least * change->pairs / change->fell;
   }
-  return all;
 }
 
 std::string commit_rule(const Scenario& scenario) {
@@ -125,7 +130,7 @@ void attach(Block before, const CheckTerms& terms, Comparison& work) {
   if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see block_of
   tell_changes(before, terms.program, work);
   if (has_earlier_preset && uses_preset(work.scenario)) {
-    work.set = use_earlier_preset(work.scenario);
+    std::ranges::move(use_earlier_preset(work.scenario), std::back_inserter(work.set));
     work.told.push_back(fmt::format(
         "that release had a simpler model of {}, so this check runs with that model, the protocol swim{}",
         work.keys.at("gossip.like"), work.against ? "" : "; --update moves the baseline to today's model"));
@@ -249,10 +254,10 @@ std::string lacking_traffic(const Comparison& work, const measure::Outcome& now)
 /// Why the reads of a server are too coarse to show a change of latency. Empty if they are not.
 std::string coarse_reads(const Scenario& scenario, const measure::Outcome& now) {
   const std::optional<Duration> median = measure::latency(measure::summarize(now), 0.5);
-  const bool is_by_choice =
-      scenario.programs.server && (!scenario.clients.timed || scenario.clients.precision);
-  return is_by_choice && median && now.programs.value().precision > *median / 10 ? verdict::why_unsure(now)
-                                                                                 : "";
+  if (!scenario.programs.server || !median) return "";
+  const bool is_by_choice = !scenario.clients.timed || scenario.clients.precision > *median / 10;
+  return is_by_choice && now.programs.value().precision > *median / 10 ? verdict::why_unsure(scenario, now)
+                                                                       : "";
 }
 
 /// `error`: the probability of a false alarm that each figure may have.
@@ -279,8 +284,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     check.verdict = Verdict::fail;
     return check;
   }
-  for (std::string& line : no_longer_held(work, check.result.judgement))
-    check.reasons.push_back(std::move(line));
+  doubt_what_no_longer_holds(work, verdict::least_runs(error), check);
   std::string unsure = not_sure_yet(work, check.changes, verdict::least_runs(error), now);
   if (unsure.empty()) unsure = coarse_reads(work.scenario, now);
   if (!unsure.empty()) check.reasons.push_back(unsure);

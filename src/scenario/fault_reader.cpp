@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "scenario/declared/faults.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/parameter_reader.hpp"
@@ -42,7 +44,7 @@ class FaultReader {
 
   Fault read() {
     const std::size_t before = problems_.size();
-    if (fields_.require(keys_.name, fault_.name)) refuse_names_of_phases();
+    if (fields_.read(keys_.name, fault_.name)) refuse_names_of_phases();
     fields_.require(keys_.kind, fault_.kind, {&context_.members, &context_.known});
     const auto kind = std::ranges::find(context_.known.faults, fault_.kind, &FaultKind::name);
     if (kind == context_.known.faults.end()) {
@@ -208,6 +210,26 @@ std::map<std::string, bool, std::less<>> roles_of(const Programs& programs) {
   return roles;
 }
 
+void name_faults(std::span<Node> tables) {
+  std::set<std::string> taken;
+  for (const Node& node : tables)
+    if (const Text* const name = node.as<Table>()->find_text("name")) taken.insert(name->text);
+  for (Node& node : tables.first(std::min(tables.size(), kMostFaults))) {
+    auto& table = std::get<Table>(node.value);
+    const Text* const kind = table.find_text("kind");
+    const std::string word = kind == nullptr ? "" : lower_case(trimmed(kind->text));
+    if (table.find("name") != nullptr || !is_name(word)) continue;
+    std::string name = word;
+    for (int number = 2; !taken.insert(name).second; ++number) name = fmt::format("{} {}", word, number);
+    table.put({"name", node.where, {node.where, Text{std::move(name), node.where}}});
+  }
+}
+
+void name_faults(Table& scenario) {
+  if (Member* const faults = scenario.find("fault"); faults != nullptr && faults->node.is_array_of<Table>())
+    name_faults(std::get<Array>(faults->node.value));
+}
+
 std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
                                std::vector<Problem>& problems) {
   std::vector<Fault> faults;
@@ -217,6 +239,7 @@ std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& conte
                         fmt::format("at most {} faults", kMostFaults)});
     return faults;
   }
+  name_faults(tables);
   for (std::size_t index = 0; index < tables.size(); ++index) {
     Node& node = tables[index];
     Table& table = std::get<Table>(node.value);

@@ -22,6 +22,12 @@ struct FaultContext {
 /// The roles of the programs, for Members.
 std::map<std::string, bool, std::less<>> roles_of(const Programs& programs);
 
+/// Names each fault that has a kind and no name after that kind: "drop", "drop 2" and so on.
+void name_faults(std::span<Node> tables);
+
+/// Does the same for the faults of a whole scenario.
+void name_faults(Table& scenario);
+
 /// Reads the faults in `tables`. Adds what is wrong with them to `problems`.
 std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
                                std::vector<Problem>& problems);

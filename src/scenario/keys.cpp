@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenario/decode.hpp"
+#include "scenario/fault_reader.hpp"
 #include "scenario/load.hpp"
 #include "scenario/settings.hpp"
 
@@ -69,6 +70,7 @@ std::map<std::string, std::string> keys_of(const std::filesystem::path& path, co
   Table tree = load(path, servers).tree;
   for (const std::string& setting : settings) apply(setting, tree, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
+  name_faults(tree);
   return keys_of(tree);
 }
 

@@ -120,7 +120,8 @@ struct Clients {
   std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
   std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
   std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short
-  bool last_writes = false;  ///< Clients write after the faults even in a run without versions.
+  bool last_writes = false;            ///< Clients write after the faults even in a run without versions.
+  std::optional<Duration> watch = {};  ///< A run of servers lasts at least so long after its load.
 };
 
 }  // namespace hearsay::scenario

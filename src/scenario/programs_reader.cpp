@@ -160,6 +160,8 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   if (fields.read(keys.recheck, clients.recheck) && !scenario.programs.server)
     fields.refuse(*fields.find("recheck"),
                   "is only for servers: other programs are read only once in the end");
+  if (fields.read(keys.watch, clients.watch) && !scenario.programs.server)
+    fields.refuse(*fields.find("watch"), "is only for servers");
   if (fields.read(keys.last_writes, clients.last_writes) &&
       !(scenario.programs.server && scenario.programs.server->write))
     fields.refuse(*fields.find("last_writes"), R"(needs a server with "write" and "read" in [nodes])");

@@ -128,6 +128,8 @@ class ScenarioReader {
     const auto& keys = declared<RunKeys>();
     if (fields.read(keys.length, run.length) && !has_servers_)
       fields.refuse(*fields.find("length"), "is only for servers; other runs end with their last version");
+    fields.read(keys.repeat, run.repeat);
+    fields.read(keys.exact_seed, run.exact_seed);
     const bool warmup = fields.read(keys.warmup, run.warmup);
     const bool settle = fields.read(keys.settle, run.settle);
     if (extent_known_ && (warmup || settle)) check_run(fields);

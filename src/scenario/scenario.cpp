@@ -91,13 +91,14 @@ void set_seed(Scenario& scenario, std::uint64_t seed) {
   scenario.seed = seed;
   for (Fault& fault : scenario.faults) {
     if (!fault.spread) continue;
+    fault.window = fault.spread->earliest;
+    if (seed == scenario.run.exact_seed) continue;
     const Block drawn = Key(seed, "times").with(fault.name).block(0, 0, 0, 0);
     const auto within = [](Duration most, std::uint32_t draw) {
       return static_cast<Duration>(scaled(static_cast<std::uint64_t>(most / kMillisecond) + 1, draw)) *
              kMillisecond;
     };
     const Duration later = within(fault.spread->at, drawn[0]);
-    fault.window = fault.spread->earliest;
     fault.window.at += later;
     if (fault.window.length != kNever)
       fault.window.length += within(fault.spread->length, drawn[1]) - (fault.spread->keeps_end ? later : 0);

@@ -84,6 +84,8 @@ struct Run {
   Duration warmup = 0;
   Duration settle = 0;
   Duration length = 0;  ///< only for servers: faults act at least this long, even if publishing is over
+  std::optional<std::uint32_t> repeat = {};      ///< `hearsay run` makes so many runs.
+  std::optional<std::uint64_t> exact_seed = {};  ///< With this seed, each fault has the least of its times.
 };
 
 /// When a fault is open: [at, at + length), again every `every`.

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/fault_reader.hpp"
 #include "scenario/toml.hpp"
 
 namespace hearsay::scenario {
@@ -91,6 +92,7 @@ Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Lo
 
 void apply(const std::string& setting, Table& tree, std::vector<Problem>& problems) {
   const Location where{std::string(kPlace) + shortened(setting)};
+  name_faults(tree);
   try {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) throw Misplaced{std::string(kForm)};

@@ -59,6 +59,8 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
                                      {"publish", "deadline"},
                                      {"network", "latency"},
                                      {"run", "length"},
+                                     {"run", "repeat"},
+                                     {"run", "exact_seed"},
                                      {"clients", "quiet"},
                                      {"clients", "budget"},
                                      {"clients", "count"}})

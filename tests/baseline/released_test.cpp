@@ -58,10 +58,19 @@ TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
 }
 
 TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
-  for (const char* name : {"baseline-3.json", "baseline-5.json"}) {
+  for (const char* name : {"baseline-3.json", "baseline-5.json", "baseline-6.json"}) {
     const std::string text = released_text(name);
     EXPECT_EQ(to_text(read_text(text, "it.json")), text);
   }
+}
+
+TEST(ReleasedBaseline, HasSignaturesOnlyFromSchema6On) {
+  Baseline all = read_text(released_text("baseline-5.json"), "old.json");
+  const std::string old = all.begin()->first;
+  all.merge(read_text(released_text("baseline-6.json"), "new.json"));
+  const Baseline again = read_text(to_text(all), "both.json");
+  EXPECT_FALSE(again.at(old).figures.signatures);
+  EXPECT_THAT(again.at("crashing").figures.signatures, ::testing::Optional(::testing::SizeIs(1)));
 }
 
 TEST(ReleasedBaseline, OfSchema4KeepsTheFiguresOfMembers) {

@@ -89,6 +89,19 @@ test('the slider for loss is there without a fault', async (t) => {
   await says(page, '#rules', 'Loss of messages0%');
 });
 
+test('quick moves of the slider end at the last value', async (t) => {
+  const { address, read } = await startCluster(t);
+  const page = await openLive(address);
+  await page.getByRole('slider', { name: 'Probability of loss' }).evaluate((element) => {
+    for (const value of ['10', '20', '35']) {
+      /** @type {HTMLInputElement} */ (element).value = value;
+      element.dispatchEvent(new Event('change'));
+    }
+  });
+  await until(async () => JSON.parse(await read('/faults')).faults[0]?.probability === '35%');
+  await says(page, '#rules', '35%');
+});
+
 test('any fault is added, changed and ended', async (t) => {
   const { address, read } = await startCluster(t);
   const page = await openLive(address);

@@ -43,6 +43,8 @@ def tell(told):
 def learn(version):
     if version == 3 and "crashes" in quirks:
         raise ValueError("three is too many")
+    if version == 2 and "stumbles" in quirks and os.urandom(1)[0] < 6:
+        raise KeyError("two")
     if version not in versions:
         versions.add(version)
         log(f"got version {version}")
@@ -169,6 +171,9 @@ while True:
             learn(int(line))
         if "invents" in quirks and versions:
             learn(777)
+        if "syncs" in quirks and time.monotonic() > born + 30:
+            born = time.monotonic()
+            udp.sendto(b" " * 60000, (peers[0], 8000))
         for _ in range(3 if "storms" in quirks and has_seen_a_death else 1):
             tell([] if "once" in quirks else sorted(versions))
         for peer in sorted(alive):

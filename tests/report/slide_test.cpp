@@ -54,7 +54,7 @@ TEST(Slide, SaysWhereTheCurveBends) {
         Comparison{{at_loss("0%", 10), at_loss("20%", second), at_loss("40%", third), at_loss("60%", last)}});
     return slide.bend ? slide.bend->text : "";
   };
-  EXPECT_EQ(bend(10, 10, 0), "the rate bends at 40%");
+  EXPECT_EQ(bend(10, 10, 0), "the rate falls after 40%");
   EXPECT_EQ(bend(10, 4, 0), "the rate bends at 20%");
   EXPECT_EQ(bend(7, 3, 0), "") << "a straight line";
   EXPECT_EQ(bend(10, 10, 8), "") << "the fall may be chance";

@@ -87,6 +87,48 @@ TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
   EXPECT_THAT(worse(lossy, runs()), IsEmpty());
 }
 
+Change change_of(const std::string& subject, const measure::Outcome& before, const measure::Outcome& now) {
+  const scenario::Scenario scenario = expecting({"lost == 0"});
+  const std::vector<Change> all = changes(figures_of(scenario, before), scenario, now, kAlarm);
+  return *std::ranges::find(all, subject, &Change::subject);
+}
+
+TEST(Change, AStormInFewRunsIsNoPass_AndItsAdviceDecides) {
+  const auto storms = [](std::uint32_t run, measure::Outcome& one) {
+    if (run % 25 == 7) sends(5'000 + run)(run, one);
+  };
+  const Change few = change_of("messages.sent", runs({}, 50), runs(storms, 50));
+  EXPECT_FALSE(few.worse);
+  EXPECT_TRUE(few.unsure);
+  EXPECT_THAT(few.seeds, ElementsAre(33, 8));
+  const auto advised = static_cast<std::uint32_t>(few.runs);
+  EXPECT_TRUE(change_of("messages.sent", runs({}, advised), runs(storms, advised)).worse);
+}
+
+TEST(Change, ATailOfFewRunsIsNoPass) {
+  const measure::Outcome slow = runs(
+      [](std::uint32_t run, measure::Outcome& one) {
+        if (run % 25 == 0) slower_by(10)(run, one);
+      },
+      50);
+  EXPECT_TRUE(change_of("commit_latency.p99", runs({}, 50), slow).unsure);
+  EXPECT_FALSE(change_of("commit_latency.p50", runs({}, 50), slow).unsure);
+}
+
+TEST(Change, AGainExcusesThreeTimesTheTraffic_AndMoreOnlyInProportion) {
+  const auto is_worse = [](double latency, std::uint64_t messages) {
+    return change_of("messages.sent", runs(), runs([=](std::uint32_t run, measure::Outcome& one) {
+                       slower_by(latency)(run, one);
+                       sends(messages)(run, one);
+                     }))
+        .worse;
+  };
+  EXPECT_FALSE(is_worse(0.5, 290));
+  EXPECT_TRUE(is_worse(0.5, 310));
+  EXPECT_FALSE(is_worse(0.1, 900));
+  EXPECT_TRUE(is_worse(0.1, 1'100));
+}
+
 // In each second run, no node acknowledged one of the versions. So there is no record of that version.
 TEST(Change, VersionsWithoutARecordAreNoLosses) {
   const auto some = [](std::uint32_t run, measure::Outcome& one) {

@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 #include <vector>
 
+#include "base/random.hpp"
 #include "cli/print.hpp"
 #include "results/verdict/beta.hpp"
 #include "results/verdict/change.hpp"
+#include "results/verdict/comparing.hpp"
 #include "runner/at_once.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
@@ -144,6 +147,50 @@ bool errs_no_more(std::uint32_t checks) {
   return rarity >= kSurprise;
 }
 
+/// The bytes of a run, as a multiple of the usual ones, for a random number between 0 and 1.
+struct Tail {
+  const char* name;
+  double (*bytes)(double drawn);
+};
+
+constexpr Tail kTails[] = {
+    {"exponential", [](double drawn) { return -std::log(drawn); }},
+    {"Pareto, shape 2", [](double drawn) { return 1 / std::sqrt(drawn); }},
+    {"Pareto, shape 1", [](double drawn) { return 1 / drawn; }},
+    {"a storm in 20 % of the runs", [](double drawn) { return drawn < 0.2 ? 300 : 1 + drawn; }},
+    {"a storm in 2 % of the runs", [](double drawn) { return drawn < 0.02 ? 300 : 1 + drawn; }},
+};
+
+/// Compares 50 runs of a server with 50 others of the same server, whose traffic has a heavy tail.
+bool errs_no_more_with(const Tail& tail, std::uint32_t checks) {
+  constexpr std::size_t kRuns = 50;
+  constexpr double kError = 100 * verdict::kFalseAlarm;
+  const auto figures = [&](std::uint32_t check, std::uint32_t side) {
+    verdict::Figures all = {.committed = verdict::Figures::Row(kRuns)};
+    for (std::uint32_t run = 0; run < kRuns; ++run) {
+      const double drawn = (Key(1, tail.name).block(check, side, run, 0)[0] + 0.5) / 0x1p32;
+      all.named["bytes"].push_back(static_cast<std::uint64_t>(10'000 * tail.bytes(drawn)));
+    }
+    return all;
+  };
+  std::uint64_t alarms = 0;
+  std::uint64_t doubts = 0;
+  for (std::uint32_t check = 0; check < checks; ++check) {
+    alarms += verdict::compare_figures(figures(check, 0), figures(check, 1), kError, true, true).front().worse
+                  ? 1
+                  : 0;
+    doubts +=
+        verdict::compare_figures(figures(check, 0), figures(check, 1), verdict::kFalseAlarm / 10, true, true)
+                .front()
+                .unsure
+            ? 1
+            : 0;
+  }
+  cli::print(fmt::format("nothing changed, {}: {} of {} checks find something, {:g} may; {} are not sure\n",
+                         tail.name, alarms, checks, kError * checks, doubts));
+  return verdict::binomial_at_least(alarms, checks, kError) >= kSurprise;
+}
+
 bool finds_what_is_worse(std::uint32_t runs) {
   const scenario::Scenario before = runner::load_text(kCluster, "cluster.toml", {});
   const measure::Outcome then = outcome_of(before, runs, runner::processors());
@@ -166,7 +213,8 @@ bool finds_what_is_worse(std::uint32_t runs) {
 }  // namespace
 
 bool run_changes(const Changes& study) {
-  const bool errs_seldom = errs_no_more(study.checks);
+  bool errs_seldom = errs_no_more(study.checks);
+  for (const Tail& tail : kTails) errs_seldom &= errs_no_more_with(tail, study.checks);
   return finds_what_is_worse(study.runs) && errs_seldom;
 }
 

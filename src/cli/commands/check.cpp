@@ -17,6 +17,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/folders.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/input/shell_command.hpp"
@@ -47,8 +48,7 @@ constexpr std::uint32_t kRunsInRealTime = 50;
 const std::set<std::string> kNoKeys = {
     "name", "seed", "world", "cluster.nodes", "cluster.commit", "cluster.start_port", "publish.versions"};
 
-struct CheckOptions : questions::CheckTerms {
-  std::vector<std::string> paths;
+struct CheckOptions : questions::CheckTerms, SuiteOptions {
   Overrides overrides;
   bool update = false;
   std::optional<std::uint32_t> repeat;
@@ -63,6 +63,7 @@ struct CheckOptions : questions::CheckTerms {
 std::string command_of(const CheckOptions& options) {
   std::string command = program_name() + " check";
   for (const std::string& path : options.paths) command += " " + shell_file(path);
+  if (options.is_recursive) command += " --recursive";
   if (!options.baseline.empty()) command += " --baseline " + shell_file(options.baseline);
   if (!options.against.empty()) command += " --against " + shell_word(options.against);
   command += options.overrides.options();
@@ -91,6 +92,7 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
                        first->second, quote(scenario.name))});
     all.push_back({std::move(scenario), std::move(keys),
                    options.repeat.value_or(simulated ? kRunsOfACheck : kRunsInRealTime)});
+    all.back().set = questions::watch_traffic(all.back().scenario);
   }
   if (!problems.empty()) throw InputError(std::move(problems));
   return all;
@@ -228,7 +230,7 @@ void tell_missing(const Baseline& baseline, const std::vector<Comparison>& all, 
 }
 
 int check(const CheckOptions& options) {
-  std::vector<Comparison> all = work_of(options.paths, options.overrides, options);
+  std::vector<Comparison> all = work_of(options.suite(), options.overrides, options);
   for (const Comparison& work : all) tell_old_keys(work.scenario);
   std::vector<std::string> files;
   for (const Comparison& work : all)
@@ -259,6 +261,7 @@ int check(const CheckOptions& options) {
         "{}: seed {}, {} nodes, {} versions, {} runs, {} {}", work.scenario.file, work.scenario.seed,
         work.scenario.cluster.nodes, work.scenario.publish.versions, work.runs,
         options.update ? "into" : "against", work.against ? options.against : options.baseline));
+  if (const std::string note = options.note_on_subfolders(); !note.empty()) options.outputs.say_line(note);
   if (options.dry_run) {
     for (const Comparison& work : all) runner::check_that_it_fits(work.scenario, work.runs);
     return kPass;
@@ -279,9 +282,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   auto options = std::make_shared<CheckOptions>();
   options->program = program;
   CLI::App& command = *app.add_subcommand("check", "Check whether scenarios got worse");
-  command.add_option("scenarios", options->paths, "Scenario files, folders of them, or known servers")
-      ->type_name("FILE|DIR")
-      ->required();
+  options->add_suite_to(command);
   command
       .add_option("--baseline", options->baseline,
                   "The baseline: earlier results to compare with. --update writes it. Default: baseline.json")

@@ -24,6 +24,7 @@ void add_list(CLI::App& app, int& exit_code);
 void add_try(CLI::App& app, int& exit_code, const std::string& program);
 void add_test(CLI::App& app, int& exit_code);
 void add_shrink(CLI::App& app, int& exit_code);
+void add_keep_command(CLI::App& app, int& exit_code);
 void add_init(CLI::App& app, int& exit_code);
 
 }  // namespace hearsay::cli

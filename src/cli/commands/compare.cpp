@@ -16,6 +16,7 @@
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
 #include "models/theory/commit_chance.hpp"
+#include "questions/changes.hpp"
 #include "results/report/comparison.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
@@ -50,6 +51,18 @@ std::string command_of(const CompareOptions& options) {
   return command + options.rows.judging() + options.measuring();
 }
 
+/// Returns the command that runs one seed of a row, without that seed.
+std::string command_to_show(const Variant& variant, const std::vector<std::string>& added,
+                            const CompareOptions& options) {
+  Overrides alone = options.overrides;
+  alone.world =
+      variant.scenario.programs.command.empty() ? std::optional(variant.scenario.world) : std::nullopt;
+  alone.seed.reset();
+  for (const Setting& setting : variant.settings) alone.set.push_back(setting.key + '=' + setting.value);
+  alone.set.insert(alone.set.end(), added.begin(), added.end());
+  return program_name() + " run " + shell_file(variant.scenario.file) + alone.options(true) + " --repeat 1";
+}
+
 /// How many runs each row gets by default: as many as take some seconds in all. In real time, one.
 std::uint32_t runs_for(runner::Runner& runner, const scenario::Scenario& scenario, std::size_t rows,
                        bool quiet) {
@@ -71,7 +84,9 @@ int measure_rows(const std::vector<Variant>& variants, std::size_t reference, co
                      : runs_for(local, variants[reference].scenario, variants.size(), options.quiet);
   report::Comparison comparison = {.rows = {}, .by_scenario = by_scenario(variants)};
   int exit_code = runner::interrupted() ? kInterrupted : kPass;
-  for (const Variant& variant : variants) {
+  for (Variant variant : variants) {
+    const std::vector<std::string> added =
+        options.rows.gate ? questions::watch_traffic(variant.scenario) : std::vector<std::string>();
     const auto leave_out = [&](const std::string& why) {
       comparison.missing.push_back({variant.scenario, command_of(options), why});
     };
@@ -82,11 +97,14 @@ int measure_rows(const std::vector<Variant>& variants, std::size_t reference, co
     try {
       const std::string row = fmt::format(
           "row {} of {}", comparison.rows.size() + comparison.missing.size() + 1, variants.size());
-      if (auto outcome = runner::run_merged(local, variant.scenario, runs, progress_line(options.quiet), row))
+      if (auto outcome =
+              runner::run_merged(local, variant.scenario, runs, progress_line(options.quiet), row)) {
         comparison.rows.push_back(row_of(variant, *std::move(outcome),
                                          theory::commit_chance(variant.scenario), command_of(options)));
-      else
+        comparison.rows.back().show = command_to_show(variant, added, options);
+      } else {
         leave_out("");
+      }
     } catch (...) {
       const Failure thrown = failure();
       complain(fmt::format("{}: {}\n", variant.scenario.file, thrown.why));

@@ -70,7 +70,7 @@ scenario::Stop stop_of(const std::string& text) {
 }
 
 int run(const RunOptions& options) {
-  const std::vector<scenario::Scenario> scenarios = load(options.paths, options.overrides);
+  const std::vector<scenario::Scenario> scenarios = load(options.suite(), options.overrides);
   check(scenarios, options);
   for (const scenario::Scenario& scenario : scenarios) tell_old_keys(scenario);
   if (options.dry_run || options.old.plan) {
@@ -78,6 +78,7 @@ int run(const RunOptions& options) {
       options.outputs.say_line(options_in_force(scenario, options));
       check_that_it_fits(scenario, options);
     }
+    if (const std::string note = options.note_on_subfolders(); !note.empty()) options.outputs.say_line(note);
     return kPass;
   }
   runner::catch_interrupts();
@@ -89,9 +90,7 @@ int run(const RunOptions& options) {
 void add_run(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<RunOptions>();
   CLI::App& command = *app.add_subcommand("run", "Run scenarios, and tell whether they pass");
-  command.add_option("scenarios", options->paths, "Scenario files, folders of them, or known servers")
-      ->type_name("FILE|DIR")
-      ->required();
+  options->add_suite_to(command);
   options->overrides.add_to(command);
   options->overrides.add_loss_to(command);
   add_repeat(command, options->repeat,

@@ -36,6 +36,7 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"explain my.toml", "Why were versions lost?"},
     {"explain my.toml --version 7", "Why was version 7 lost?"},
     {"shrink my.toml > small.toml", "The smallest run that fails?"},
+    {"keep hearsay-failure server.toml", "How does a bug stay fixed?"},
     {"compare my.toml --loss 0..70%:10%", "What does more loss do?"},
     {"compare my.toml --vary gossip.fanout=2,3", "Which fanout is better?"},
     {"compare serf --loss 0,20%,40% --repeat 20", "And to a known server?"},

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "cli/input/folders.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/environment.hpp"
@@ -29,17 +30,7 @@ std::vector<fs::path> files_of(const std::string& path) {
       !text_behind(path))
     throw InputError(printable(path) + ": no such file or known server" + suggestion(path, known_servers()));
   if (!fs::is_directory(path, error)) return {path};
-  std::vector<fs::path> files;
-  fs::directory_iterator entries(path, error);
-  if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
-  for (const fs::directory_entry& entry : entries) {
-    const std::string name = lower_case(entry.path().filename().string());
-    if (name.ends_with(".toml") && !name.starts_with('.') && !entry.is_directory(error))
-      files.push_back(entry.path());
-  }
-  if (files.empty()) throw InputError(fmt::format("{}: there is no .toml file in this folder", path));
-  std::sort(files.begin(), files.end());
-  return files;
+  return scenarios_in(path);
 }
 
 template <typename Work>

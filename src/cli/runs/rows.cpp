@@ -68,7 +68,8 @@ std::string not_sure_yet(const report::Comparison& comparison) {
     const std::uint64_t least = verdict::least_runs(verdict::kFalseAlarm / all);
     if (row.result.outcome.runs < least) runs = std::max(runs, least);
     for (const verdict::Change& change : changes) {
-      if (change.unsure && change.runs == 0) return verdict::why_unsure(row.result.outcome);
+      if (change.unsure && change.runs == 0)
+        return verdict::why_unsure(row.result.scenario, row.result.outcome);
       if (change.unsure) runs = std::max(runs, change.runs);
     }
   }

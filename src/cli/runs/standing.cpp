@@ -35,10 +35,12 @@ std::vector<verdict::Change> changes_between(const report::Row& one, const repor
 }
 
 /// The subject of the first change for the better: it would be worse in the other direction. Fewer
-/// expectations are not an improvement.
+/// expectations are not an improvement, and a crash that does not come again may only be rare.
 std::string better_in(const report::Row& one, const report::Row& other, double error) {
   std::vector<verdict::Change> changes = changes_between(other, one, error);
-  std::erase_if(changes, [](const auto& change) { return change.of == verdict::Change::Of::expectation; });
+  std::erase_if(changes, [](const auto& change) {
+    return change.of == verdict::Change::Of::expectation || change.of == verdict::Change::Of::signature;
+  });
   return worse_in(changes);
 }
 

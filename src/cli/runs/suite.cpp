@@ -82,8 +82,11 @@ class Suite {
       ended |= runner::interrupted() || (options_.fail_fast && exit_code_ != kPass);
     }
     if (runner::interrupted()) exit_code_ = kInterrupted;
-    if ((all_.several || options_.quiet) && !all_.results.empty())
-      options_.outputs.say("\n" + report::summary_table(all_.results, options_.outputs.style()));
+    if (all_.several || (options_.quiet && !all_.results.empty()))
+      options_.outputs.say("\n" +
+                           report::summary_table(all_.results, options_.outputs.style(), all_.missing));
+    if (const std::string note = options_.note_on_subfolders(); !note.empty())
+      options_.outputs.say_line(note);
     const auto text = [&](std::size_t format) {
       return format < report::formats().size() ? report::formats()[format].write(all_) : page();
     };
@@ -108,7 +111,7 @@ class Suite {
   void run_one(const scenario::Scenario& scenario) {
     options_.outputs.say_line(options_in_force(scenario, options_));
     std::optional<runner::Progress> progress(std::in_place, progress_line(options_.quiet), options_.timeout,
-                                             options_.repeat.value_or(1));
+                                             options_.repeat_of(scenario).value_or(1));
     runner::Runs merged = measure_all(scenario, *progress);
     progress.reset();
     if (merged.outcome) {
@@ -138,7 +141,7 @@ class Suite {
 
   /// Adds to each run what the options ask for: a page, a curve, a trace, a second run.
   runner::Run with_extras(const runner::Run& world, const scenario::Scenario& scenario) {
-    const std::uint32_t asked = options_.repeat.value_or(1);
+    const std::uint32_t asked = options_.repeat_of(scenario).value_or(1);
     runner::Run run = options_.page ? runner::noting_facts(run_on_a_page, scenario, asked) : world;
     if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
     if (options_.stop) run = stopping(run, *options_.stop);
@@ -154,11 +157,12 @@ class Suite {
   /// The runs of one scenario, merged.
   runner::Runs measure_all(const scenario::Scenario& scenario, runner::Watch& watch) {
     runner::Job job = {.scenario = scenario,
-                       .runs = options_.repeat.value_or(1),
+                       .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,
                        .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
     const bool is_cheap = runner::world_named(scenario.world).deterministic && !job.with_events;
-    if (!options_.repeat && (is_cheap || options_.until_sure) && verdict::count_rates(scenario) > 0) {
+    if (!options_.repeat_of(scenario) && (is_cheap || options_.until_sure) &&
+        verdict::count_rates(scenario) > 0) {
       job.most_runs = options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
       job.enough = [&](const measure::Outcome& merged) {
         return (!options_.until_sure && merged.messages.sent >= kMostMessagesOfAll / scenarios_.size()) ||
@@ -175,7 +179,7 @@ class Suite {
     result.judgement = verdict::judge(result.scenario, result.outcome, std::max<std::size_t>(rates_, 1));
     if (result.outcome.runs == 1) result.spread = median_spread(result.outcome, spreading_);
     if (!options_.quiet) options_.outputs.say(report::to_text(result, options_.outputs.style()));
-    if (!options_.quiet && !options_.repeat && may_be_luck(result))
+    if (!options_.quiet && !options_.repeat_of(result.scenario) && may_be_luck(result))
       options_.outputs.say_line("This was one run, and other seeds may fail. To try them, add --repeat 50.");
     const bool stopped = runner::interrupted() && result.outcome.interrupted;
     end(result.scenario, stopped ? kInterrupted : exit_code_of(result.judgement));
@@ -210,7 +214,8 @@ std::string options_in_force(const scenario::Scenario& scenario, const RunOption
   std::string line =
       fmt::format("{}: seed {}, {}, {} nodes, {} versions", scenario.file, scenario.seed,
                   scenario::what_runs(scenario), scenario.cluster.nodes, scenario.publish.versions);
-  if (options.repeat && *options.repeat > 1) line += fmt::format(", {} runs", *options.repeat);
+  if (const std::uint32_t runs = options.repeat_of(scenario).value_or(1); runs > 1)
+    line += fmt::format(", {} runs", runs);
   if (options.check_determinism) line += ", checked for determinism";
   if (options.timeout) line += ", timeout " + format_duration(*options.timeout);
   if (options.overrides.loss) line += ", loss " + *options.overrides.loss;
@@ -220,7 +225,7 @@ std::string options_in_force(const scenario::Scenario& scenario, const RunOption
 
 void check_that_it_fits(const scenario::Scenario& scenario, const RunOptions& options) {
   runner::jobs_for(scenario, 1,
-                   {.runs = options.repeat.value_or(1),
+                   {.runs = options.repeat_of(scenario).value_or(1),
                     .with_events = options.outputs.has_trace() || options.check_determinism,
                     .listener = &progress_line(options.quiet)});
 }

@@ -7,6 +7,7 @@
 
 #include "base/time.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/folders.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/output/output.hpp"
 #include "runner/at_once.hpp"
@@ -15,8 +16,7 @@
 namespace hearsay::cli {
 
 /// The options of `hearsay run`.
-struct RunOptions {
-  std::vector<std::string> paths;
+struct RunOptions : SuiteOptions {
   Overrides overrides;
   std::optional<std::uint32_t> repeat;  ///< nothing: in `sim`, runs are added until each rate is sure
   bool until_sure = false;              ///< --repeat auto: runs are added in real time too, and with a trace
@@ -31,6 +31,11 @@ struct RunOptions {
   Outputs outputs;
   std::string keep;  ///< a folder; empty: none
   std::optional<scenario::Stop> stop;
+
+  /// Returns the number of runs that the options or the scenario ask for, if they do.
+  std::optional<std::uint32_t> repeat_of(const scenario::Scenario& scenario) const {
+    return repeat || until_sure || stop || !keep.empty() ? repeat : scenario.run.repeat;
+  }
 
   /// In `outputs`, the page comes after all of report::formats().
   bool wants_page() const { return outputs.wants(report::formats().size()); }

@@ -16,6 +16,7 @@
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
+#include "cli/try/described.hpp"
 #include "faults/kinds.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/suite.hpp"
@@ -185,6 +186,17 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
   return text;
 }
 
+/// Returns the command that makes a regression test of the first new failure. It is empty if that has no
+/// folder.
+std::string TryPrinter::command_to_keep(const record::Summary& summary) const {
+  const record::Bug* const failure = summary.first_new();
+  if (failure == nullptr || failure->example.folder.empty()) return "";
+  const std::string command = tried_command(options_.command);
+  const bool is_described = !subject_.file.files.empty() || (subject_.server() && !is_plain_node(command));
+  return fmt::format("{} keep {}{}", program_name(), shell_file(failure->example.folder),
+                     is_described ? ' ' + shell_file(program_in(command).program) : "");
+}
+
 /// Records the run for the folder.
 runner::Run TryPrinter::playing(const runner::Run& world) {
   if (!options_.keeps_failure) return world;
@@ -222,7 +234,8 @@ int TryPrinter::conclude(const questions::Trial& trial) {
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
   const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped;
   outputs_.say(report::summary_of(tried.summary, outputs_.style(),
-                                  is_by_clock ? command_of_search(part_.rounds) : ""));
+                                  is_by_clock ? command_of_search(part_.rounds) : "",
+                                  command_to_keep(tried.summary)));
   const int exit_code = outputs_.conclude(tried);
   if (saves_a_part()) save_search(record_, options_.store);
   return exit_code;

@@ -53,7 +53,8 @@ const std::vector<Kind>& kinds() {
                                           ROW(durable_owners),
                                           ROW(timed_invariants),
                                           ROW(warning_timed_invariants),
-                                          ROW(warning_lasting_invariants)};
+                                          ROW(warning_lasting_invariants),
+                                          ROW(after_load)};
 #undef ROW
   return table;
 }

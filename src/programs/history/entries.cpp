@@ -32,7 +32,7 @@ void Entries::take(const Sample& sample) {
     if (is_new_life || spans.empty() || !std::ranges::equal(spans.back().values, values))
       spans.push_back({reads.size(), {values.begin(), values.end()}});
   }
-  reads.push_back({sample.asked, sample.at, lives_[sample.node]});
+  reads.push_back({sample.asked, sample.at, lives_[sample.node], sample.unchanged_until});
 }
 
 bool Entries::is_current(NodeId node) const {

@@ -19,7 +19,8 @@ class Entries {
   struct Read {
     Tick asked;
     Tick at;
-    Tick life;  ///< when the node had last started
+    Tick life;             ///< when the node had last started
+    Tick unchanged_until;  ///< The node did not serve anything new before this time.
   };
 
   /// Reads of one life of a node that showed the same for a key. It lasts until the next one begins.

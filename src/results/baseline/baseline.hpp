@@ -18,9 +18,11 @@
 //   within      how many versions committed within each time limit of an expectation
 //   expected    for each expectation that is not on a rate: 1 for a run in which it held, else 0
 //   figures     the figures of checks in each run, by name; times are in microseconds
+//   signatures  in how many runs each crash or the like came
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// A file has schema 5 only if it has programs. Only that has `figures`, and allows 0 versions. Schemas 3 and
+// A file has schema 6 only if it has programs. Only those have `figures` and `signatures`, and may have 0
+// versions. Schema 5 lacks `signatures`, and so may a block in a file of schema 6. Schemas 3 and
 // 4 measured programs by an earlier method, and schema 4 called that key `members`.
 //
 // Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp).
@@ -41,6 +43,7 @@ namespace hearsay::baseline {
 inline constexpr std::string_view kSchema = "hearsay/baseline/3";
 inline constexpr std::string_view kSchemaWithMembers = "hearsay/baseline/4";
 inline constexpr std::string_view kSchemaOfPrograms = "hearsay/baseline/5";
+inline constexpr std::string_view kSchemaWithSignatures = "hearsay/baseline/6";
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.

@@ -25,7 +25,7 @@ constexpr std::string_view kSchemas = "hearsay/baseline/";
 /// The number of a schema is that of the method that measured it, up to 3.
 Method method_of(const Object& object) {
   const std::string schema = object.text("schema");
-  if (schema == kSchemaOfPrograms) return Method::present;
+  if (schema == kSchemaOfPrograms || schema == kSchemaWithSignatures) return Method::present;
   if (schema == kSchemaWithMembers) return Method::third;
   for (const Method method : {Method::first, Method::second, Method::third})
     if (schema == fmt::format("{}{}", kSchemas, static_cast<int>(method))) return method;
@@ -34,7 +34,7 @@ Method method_of(const Object& object) {
     object.refuse(
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
-                    quote(shortened(schema)), kSchemaOfPrograms));
+                    quote(shortened(schema)), kSchemaWithSignatures));
   object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
                                       kSchema, quote(shortened(schema))));
 }
@@ -82,6 +82,11 @@ void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
     const Object named = object.object(key);
     for (const std::string& name : named.keys()) figures.named[name] = rows.read(named, name);
   }
+  if (!object.has("signatures")) return;
+  const Object signatures = object.object("signatures");
+  std::map<std::string, std::uint64_t>& counts = figures.signatures.emplace();
+  for (const std::string& signature : signatures.keys())
+    counts[signature] = signatures.number(signature, 1, figures.runs());
 }
 
 std::string one_of(const Object& object, const std::string& key, std::string_view one,
@@ -103,9 +108,10 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
     object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
                   "first", "fresh"});
   else
-    object.allow({"schema",  "program", "world",     "commit",  "nodes",   "versions", "runs",
-                  "seed",    "keys",    "committed", "learned", "reached", "sent",     "acknowledged",
-                  "latency", "within",  "expected",  "sum",     "time",    "members",  "figures"});
+    object.allow({"schema", "program",      "world",   "commit",    "nodes",    "versions",
+                  "runs",   "seed",         "keys",    "committed", "learned",  "reached",
+                  "sent",   "acknowledged", "latency", "within",    "expected", "sum",
+                  "time",   "members",      "figures", "signatures"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
   Block block{.program = object.text("program"),
               .world = object.text("world"),

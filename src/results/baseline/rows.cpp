@@ -105,6 +105,8 @@ std::uint64_t sum_of(const verdict::Figures& figures) {
   for (const auto& [time, row] : figures.within) add(row);
   for (const auto& [that, row] : figures.facts) add(row);
   for (const auto& [name, row] : figures.named) add(row);
+  if (figures.signatures)
+    for (const auto& [signature, runs] : *figures.signatures) sum += runs;
   return sum;
 }
 

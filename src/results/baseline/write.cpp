@@ -49,7 +49,18 @@ Json object(const Block& block) {
   if (!block.time.empty()) all["time"] = block.time;
   if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
   for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row);
+  if (figures.signatures) all["signatures"] = *figures.signatures;
   return all;
+}
+
+/// Returns the oldest schema that can hold the blocks.
+std::string_view schema_of(const Baseline& baseline) {
+  std::string_view schema = kSchema;
+  for (const auto& [name, block] : baseline) {
+    if (block.figures.signatures) return kSchemaWithSignatures;
+    if (block.earlier.empty() && !block.time.empty()) schema = kSchemaOfPrograms;
+  }
+  return schema;
 }
 
 }  // namespace
@@ -57,9 +68,7 @@ Json object(const Block& block) {
 std::string to_text(const Baseline& baseline) {
   Json scenarios = Json::object();
   for (const auto& [name, block] : baseline) scenarios[name] = object(block);
-  const bool has_programs = std::ranges::any_of(
-      baseline, [](const auto& each) { return each.second.earlier.empty() && !each.second.time.empty(); });
-  const Json all = {{"schema", has_programs ? kSchemaOfPrograms : kSchema}, {"scenarios", scenarios}};
+  const Json all = {{"schema", schema_of(baseline)}, {"scenarios", scenarios}};
   try {
     return all.dump(1) + '\n';
   } catch (const Json::type_error&) {

@@ -10,6 +10,9 @@ import { faultName } from './words.js';
 
 let inHand = ''; // what the controls were made from
 
+/** A slider has moved to this probability, and the cluster has not taken it yet. @type {Map<string, string>} */
+const wanted = new Map();
+
 export function showControls() {
   const { run } = stage;
   byId('controls').hidden = !run.live || !run.controls;
@@ -20,7 +23,7 @@ export function showControls() {
     stage.chosen,
     nodesOff(run, END).get(stage.chosen),
   ]);
-  if (state === inHand) return;
+  if (state === inHand || wanted.size > 0) return;
   inHand = state;
   const cut = rules.some((fault) => fault.kind === 'partition') ? [] : [cutRow(run)];
   const loss = rules.some(({ kind, parameters }) => kind === 'drop' && 'probability' in parameters)
@@ -37,11 +40,8 @@ function ruleRow(run, fault) {
   const end = button(`end-${place}`, verb, () => ask('DELETE', path), `${verb} ${fault.name}`);
   const name = make('span', {}, faultName(run, fault), ` ${fault.kind === fault.name ? '' : fault.kind}`);
   if (fault.parameters.probability === undefined) return make('div', { class: 'control' }, name, end);
-  const [output, slider] = chanceSlider(
-    place,
-    fault.name,
-    percentOf(fault.parameters.probability),
-    (probability) => ask('PATCH', path, { probability }),
+  const [output, slider] = chanceSlider(place, fault.name, percentOf(fault.parameters.probability), (probability) =>
+    ask('PATCH', path, { probability }),
   );
   return make('div', { class: 'control' }, name, output, end, slider);
 }
@@ -49,8 +49,12 @@ function ruleRow(run, fault) {
 /** While nothing drops messages, the slider adds such a fault. @param {Run} run */
 function lossRow(run) {
   const name = freeName(run, 'loss');
+  let isAdded = false;
   /** @param {string} probability */
-  const add = (probability) => ask('POST', '/faults', { name, kind: 'drop', probability });
+  const add = async (probability) => {
+    if (isAdded) await ask('PATCH', `/faults/${encodeURIComponent(name)}`, { probability });
+    else isAdded = await ask('POST', '/faults', { name, kind: 'drop', probability });
+  };
   return make(
     'div',
     { class: 'control' },
@@ -59,7 +63,20 @@ function lossRow(run) {
   );
 }
 
-/** @param {number} place of the fault @param {string} name @param {number} percent @param {(probability: string) => void} set */
+/**
+ * Sends the moves of a slider one after the other, so that the last one wins. It skips those that are outdated.
+ * @param {string} name @param {string} probability @param {(probability: string) => Promise<unknown>} set
+ */
+async function sendInOrder(name, probability, set) {
+  const isSending = wanted.has(name);
+  wanted.set(name, probability);
+  if (isSending) return;
+  for (let sent = ''; sent !== wanted.get(name); await set(sent)) sent = wanted.get(name) ?? probability;
+  wanted.delete(name);
+  showControls();
+}
+
+/** @param {number} place of the fault @param {string} name @param {number} percent @param {(probability: string) => Promise<unknown>} set */
 function chanceSlider(place, name, percent, set) {
   const output = make('output', {}, `${percent}%`);
   const slider = make('input', {
@@ -70,7 +87,7 @@ function chanceSlider(place, name, percent, set) {
     value: percent,
     'aria-label': `Probability of ${name}, in percent`,
     oninput: (event) => (output.textContent = `${event.target.value}%`),
-    onchange: (event) => set(`${event.target.value}%`),
+    onchange: (event) => sendInOrder(name, `${event.target.value}%`, set),
   });
   return [output, slider];
 }

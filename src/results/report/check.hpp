@@ -37,6 +37,12 @@ std::string shown_value(const verdict::Change& change, double value);
 /// "commit rate: 99.8% before, 97.1% now".
 std::string change_text(const verdict::Change& change);
 
+/// "bytes a run: the worst runs have the seeds 7, 12 and 30".
+std::string worst_runs(const verdict::Change& change);
+
+/// Returns the change whose worst run says most. It is null if nothing is worse, or may be so.
+const verdict::Change* most_telling(const std::vector<verdict::Change>& changes);
+
 /// First the notes and the missing scenarios, then one line for each comparison, then commands that show what
 /// got worse.
 std::string to_text(const Checks& checks, const TextStyle& style);

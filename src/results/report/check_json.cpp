@@ -30,25 +30,28 @@ Json subject(const Check& check, const Change& change) {
   const std::optional<verdict::Interval> limits = limits_of(change);
   const auto limit = [&](double verdict::Interval::*end) { return limits ? Json(*limits.*end) : Json(); };
   const auto of_pairs = [&](std::uint64_t count) { return change.pairs > 0 ? Json(count) : Json(); };
-  return {{"subject", change.subject},
-          {"unit", "run"},
-          {"baseline", value(change, change.before)},
-          {"now", value(change, change.now)},
-          {"pairs", of_pairs(change.pairs)},
-          {"worse", of_pairs(change.fell)},
-          {"better", of_pairs(change.rose)},
-          {"p_value", nullptr},
-          {"adjusted_p_value", nullptr},
-          {"difference", change.of == Change::Of::share ? Json(change.now - change.before) : Json()},
-          {"low", limit(&verdict::Interval::low)},
-          {"high", limit(&verdict::Interval::high)},
-          {"confidence", kConfidence},
-          {"fresh", nullptr},
-          {"smallest", nullptr},
-          {"power", nullptr},
-          {"regression", change.worse},
-          {"seed", change.worse ? Json(change.seed) : Json()},
-          {"show", change.worse ? Json(check.show + " --seed " + std::to_string(change.seed)) : Json()}};
+  return {
+      {"subject", change.subject},
+      {"unit", "run"},
+      {"baseline", value(change, change.before)},
+      {"now", value(change, change.now)},
+      {"pairs", of_pairs(change.pairs)},
+      {"worse", of_pairs(change.fell)},
+      {"better", of_pairs(change.rose)},
+      {"p_value", nullptr},
+      {"adjusted_p_value", nullptr},
+      {"difference", change.of == Change::Of::share ? Json(change.now - change.before) : Json()},
+      {"low", limit(&verdict::Interval::low)},
+      {"high", limit(&verdict::Interval::high)},
+      {"confidence", kConfidence},
+      {"fresh", nullptr},
+      {"smallest", nullptr},
+      {"power", nullptr},
+      {"regression", change.worse},
+      {"seed", change.worse ? Json(change.seeds.front()) : Json()},
+      {"unsure", change.unsure},
+      {"seeds", change.worse || change.unsure ? Json(change.seeds) : Json::array()},
+      {"show", change.worse ? Json(check.show + " --seed " + std::to_string(change.seeds.front())) : Json()}};
 }
 
 Json object(const Check& check) {

@@ -16,7 +16,8 @@ TestCase subject_case(const Check& check, const verdict::Change& change) {
   shown.end = End::fail;
   shown.type = "fail";
   shown.message = change_text(change);
-  shown.details += fmt::format("to see it: {} --seed {}\n", check.show, change.seed);
+  shown.details +=
+      worst_runs(change) + fmt::format("\nto see it: {} --seed {}\n", check.show, change.seeds.front());
   return shown;
 }
 

@@ -31,6 +31,7 @@ struct Row {
   std::optional<Standing> standing = {};  ///< nothing if this is the reference, or that was not measured
   bool winner = false;                    ///< it is better than every other row
   measure::Method method = measure::Method::present;  ///< a row from a store may have an earlier one
+  std::string show = {};  ///< This command runs it with the seed that is appended. It is empty if none does.
 };
 
 /// Fail if the row is worse than the reference, or fails an expectation.
@@ -46,7 +47,7 @@ struct Comparison {
 /// standing, and versions. If the pairs of runs give no limits, they come from the limits of the two rates.
 verdict::Interval difference_limits(const Comparison& comparison, const Row& row);
 
-/// One sentence for each reason why a row fails the gate.
+/// One sentence for each reason why a row fails the gate, and the worst runs of each row that may be worse.
 std::vector<std::string> gate_failures(const Comparison& comparison);
 
 /// A table with a small plot, and an explanation below.

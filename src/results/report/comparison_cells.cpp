@@ -11,6 +11,7 @@
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/report/figures.hpp"
+#include "results/verdict/doubt.hpp"
 #include "results/verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -40,6 +41,9 @@ std::string difference_cell(const Row& row) {
 std::string remark(const Row& row) {
   if (!row.standing || row.standing->is == Standing::Is::alike) return "";
   const std::string& in = row.standing->in;
+  if (const auto change = std::ranges::find(row.standing->changes, in, &verdict::Change::subject);
+      change != row.standing->changes.end() && change->of == verdict::Change::Of::signature)
+    return "worse: a new failure";
   const std::string_view what = in == "commit_rate" ? "commits"
                                 : in == "coverage"  ? "reach"
                                 : in.starts_with("commit_latency.")
@@ -94,8 +98,23 @@ std::vector<const checks::Figure*> figures_in(const Comparison& comparison) {
 }
 
 std::string legend_of_servers() {
-  return "For servers, 10 % of a time or a count matter. Their traffic is worse only if\n"
-         "it brings no gain. Their messages are not judged, since runs differ in length.\n";
+  return "For servers, 10 % of a time or a count matter, and a gain excuses their traffic,\n"
+         "too. Their messages are not judged, since runs differ in length.\n";
+}
+
+std::string note_on_lag(const Comparison& comparison) {
+  std::vector<std::size_t> rows;
+  Duration most = 0;
+  for (std::size_t i = 0; i < comparison.rows.size(); ++i)
+    if (const measure::Outcome& outcome = comparison.rows[i].result.outcome; verdict::has_lagged(outcome)) {
+      rows.push_back(i + 1);
+      most = std::max(most, outcome.lag.value().max);
+    }
+  if (rows.empty()) return "";
+  return fmt::format(
+      "The machine lagged by up to {} in {} {}. The latencies there may be those of the machine. Use an idle "
+      "machine, or virtual time.",
+      rounded_duration(most), rows.size() == 1 ? "row" : "the rows", fmt::join(rows, ", "));
 }
 
 bool has_versions(const Comparison& comparison) {
@@ -173,24 +192,25 @@ std::vector<Table::Column> columns(const Comparison& comparison) {
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings)
       all.push_back({short_key(setting.key), Align::right});
+  // A narrow table keeps each column that has decided a row.
+  const auto rank = [&](std::string_view subject, int usual) {
+    const auto decides = [subject](const Row& row) { return row.standing && row.standing->in == subject; };
+    return std::ranges::any_of(comparison.rows, decides) ? 0 : usual;
+  };
+  const bool has_figures = !figures_in(comparison).empty();
   if (has_versions(comparison))
     all.insert(all.end(), {{"rate", Align::right},
                            {"interval", Align::right, 7},
                            {"never entered", Align::right, any_never_entered(comparison) ? 0 : 9},
                            {"theory", Align::right, 6},
-                           {"p50", Align::right, 4},
-                           {"p90", Align::right, 8},
-                           {"p99", Align::right, 1},
-                           {"coverage", Align::right, 8},
-                           {"per version", Align::right, figures_in(comparison).empty() ? 2 : 9},
-                           {"difference", Align::right, figures_in(comparison).empty() ? 5 : 7}});
-  for (const checks::Figure* figure : figures_in(comparison)) {
-    const auto decides = [figure](const Row& row) {
-      return row.standing && row.standing->in == figure->name;
-    };
-    all.push_back({std::string(figure->label), Align::right,
-                   std::ranges::any_of(comparison.rows, decides) ? 0 : figure->rank});
-  }
+                           {"p50", Align::right, rank("commit_latency.p50", 4)},
+                           {"p90", Align::right, rank("commit_latency.p90", 8)},
+                           {"p99", Align::right, rank("commit_latency.p99", 1)},
+                           {"coverage", Align::right, rank("coverage", 8)},
+                           {"per version", Align::right, rank("messages.sent", has_figures ? 9 : 2)},
+                           {"difference", Align::right, has_figures ? 7 : 5}});
+  for (const checks::Figure* figure : figures_in(comparison))
+    all.push_back({std::string(figure->label), Align::right, rank(figure->name, figure->rank)});
   all.push_back({"", Align::left});
   return all;
 }

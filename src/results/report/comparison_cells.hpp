@@ -35,6 +35,9 @@ std::string legend(bool intervals = true);
 /// What the legend of a comparison or a check adds for servers.
 std::string legend_of_servers();
 
+/// Names the rows in which the machine lagged. It is empty if there is none.
+std::string note_on_lag(const Comparison& comparison);
+
 /// Whether any row has versions.
 bool has_versions(const Comparison& comparison);
 

@@ -96,14 +96,17 @@ std::string to_text(const Comparison& comparison, const TextStyle& style) {
   const bool plot_fits = text.find("●") != std::string::npos;
   verdict::Unchecked unchecked;
   for (const Row& row : comparison.rows) unchecked.add(row.result.scenario);
-  const std::string note = unchecked.reasons.empty() ? "" : wrapped(unchecked.text(), 0, style.width) + '\n';
+  std::string note = unchecked.reasons.empty() ? "" : wrapped(unchecked.text(), 0, style.width) + '\n';
+  if (const std::string lag = note_on_lag(comparison); !lag.empty())
+    note += wrapped(lag, 0, style.width) + '\n';
   return (plot_fits ? text : with_plot(comparison, style, kPlotSteps / 2)) + note;
 }
 
 std::string to_markdown(const Comparison& comparison) {
   Table table(columns(comparison));
   for (const Row& row : comparison.rows) table.add(cells(comparison, row));
-  return table.markdown() + '\n' + legend();
+  const std::string lag = note_on_lag(comparison);
+  return table.markdown() + '\n' + legend() + (lag.empty() ? "" : '\n' + lag + '\n');
 }
 
 }  // namespace hearsay::report

@@ -80,7 +80,8 @@ std::string to_text(const Result& result, const TextStyle& style);
 /// The end of the log of a node that crashed, after an empty line. Empty if the finding has none.
 std::string end_of_log(const measure::Finding& crash);
 
-/// The table that ends a command: one line per result.
-std::string summary_table(const std::vector<Result>& results, const TextStyle& style);
+/// The table that ends a command: one line for each scenario, also for those without a result.
+std::string summary_table(const std::vector<Result>& results, const TextStyle& style,
+                          const std::vector<Missing>& missing = {});
 
 }  // namespace hearsay::report

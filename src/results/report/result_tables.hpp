@@ -12,8 +12,9 @@
 
 namespace hearsay::report {
 
-/// One line per result.
-Table summary_of(const std::vector<Result>& results, const TextStyle& style);
+/// Has one line for each scenario. It shows the file of a scenario whose name another one has, too.
+Table summary_of(const std::vector<Result>& results, const std::vector<Missing>& missing,
+                 const TextStyle& style);
 
 /// One line per fault: its evidence.
 Table faults_of(const measure::Outcome& outcome);

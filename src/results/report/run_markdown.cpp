@@ -50,7 +50,7 @@ std::string section(const Missing& missing) {
 
 std::string to_markdown(const Results& results) {
   std::string text;
-  if (!results.results.empty()) text = summary_of(results.results, {}).markdown();
+  if (!results.results.empty()) text = summary_of(results.results, results.missing, {}).markdown();
   for (const Result& result : results.results) text += section(result);
   for (const Missing& missing : results.missing) text += section(missing);
   return text;

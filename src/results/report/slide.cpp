@@ -15,6 +15,7 @@
 #include "results/report/check.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/next_setting.hpp"
+#include "results/verdict/doubt.hpp"
 #include "results/verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -116,14 +117,16 @@ std::optional<std::size_t> knee_of(const std::vector<Slide::Point>& points, Heig
   return knee;
 }
 
-/// Where the rate bends, if its ends surely differ. Else where the median latency does, if its ends differ by
-/// half. `values` belong to the points, and must be numbers.
+/// Where the rate bends, if its ends surely differ by a point or more. Else where the median latency does, if
+/// its ends differ by half. `values` belong to the points, and must be numbers.
 std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::vector<std::string>& values) {
   std::ranges::sort(points, {}, &Slide::Point::x);
   const Slide::Point& first = points.front();
   const Slide::Point& last = points.back();
+  constexpr double kPoint = 0.01;
   const bool rate_changes =
-      first.interval.low > last.interval.high || last.interval.low > first.interval.high;
+      std::abs(first.rate - last.rate) >= kPoint &&
+      (first.interval.low > last.interval.high || last.interval.low > first.interval.high);
   const auto median = [](const Slide::Point& point) { return static_cast<double>(point.p50.value_or(0)); };
   std::optional<std::size_t> knee;
   if (rate_changes)
@@ -133,8 +136,11 @@ std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::
     knee = knee_of(points, median);
   if (!knee) return {};
   const double x = points[*knee].x;
-  return Slide::Tick{x, fmt::format("the {} bends at {}", rate_changes ? "rate" : "latency",
-                                    printable(*std::ranges::find(values, std::optional(x), number_of)))};
+  const std::string value = printable(*std::ranges::find(values, std::optional(x), number_of));
+  if (!rate_changes) return Slide::Tick{x, "the latency bends at " + value};
+  if (points[*knee].rate < std::max(first.rate, last.rate) - kPoint)
+    return Slide::Tick{x, "the rate bends at " + value};
+  return Slide::Tick{x, (first.rate > last.rate ? "the rate falls after " : "the rate rises until ") + value};
 }
 
 /// "loss-30, 50 nodes". Leaves out what differs between the rows.
@@ -151,7 +157,8 @@ std::string subject_of(const Comparison& comparison) {
 std::vector<verdict::Change> losses_of(const Row& row) {
   std::vector<verdict::Change> all = row.standing ? row.standing->changes : std::vector<verdict::Change>();
   std::erase_if(all, [](const verdict::Change& each) {
-    return !each.worse || each.of == verdict::Change::Of::expectation;
+    return !each.worse || each.of == verdict::Change::Of::expectation ||
+           each.of == verdict::Change::Of::signature;
   });
   return all;
 }
@@ -285,6 +292,9 @@ Slide slide_of(const Comparison& comparison) {
   }
   if (slide.has_rate)
     slide.below += next_setting(comparison, key) + "Bars: the true rate lies there in 19 of 20 cases.";
+  if (std::ranges::any_of(comparison.rows,
+                          [](const Row& row) { return verdict::has_lagged(row.result.outcome); }))
+    slide.below.insert(0, "The machine lagged, so latencies may be too long. ");
   return slide;
 }
 

@@ -1,5 +1,8 @@
 #include <fmt/format.h>
 
+#include <map>
+#include <set>
+
 #include "base/unicode.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/report.hpp"
@@ -9,12 +12,12 @@
 namespace hearsay::report {
 namespace {
 
-std::vector<std::string> row(const Result& result, const TextStyle& style) {
+std::vector<std::string> row(const Result& result, const std::string& name, const TextStyle& style) {
   const measure::Outcome& outcome = result.outcome;
   const measure::Summary summary = measure::summarize(outcome);
   const verdict::Verdict verdict = result.judgement.verdict;
   return {coloured(verdict, verdict::to_string(verdict), style),
-          printable(result.scenario.name),
+          name,
           outcome.world,
           fmt::to_string(outcome.runs),
           committed_cell(summary.committed, summary.published, summary.never_entered),
@@ -26,7 +29,8 @@ std::vector<std::string> row(const Result& result, const TextStyle& style) {
 
 }  // namespace
 
-Table summary_of(const std::vector<Result>& results, const TextStyle& style) {
+Table summary_of(const std::vector<Result>& results, const std::vector<Missing>& missing,
+                 const TextStyle& style) {
   Table table({{"verdict", Align::left},
                {"scenario", Align::left},
                {"world", Align::left, 7},
@@ -36,12 +40,22 @@ Table summary_of(const std::vector<Result>& results, const TextStyle& style) {
                {"p50", Align::right, 4},
                {"p99", Align::right, 3},
                {"sent", Align::right, 6}});
-  for (const Result& result : results) table.add(row(result, style));
+  std::map<std::string, std::set<std::string>> files;
+  for (const Result& result : results) files[result.scenario.name].insert(result.scenario.file);
+  for (const Missing& each : missing) files[each.scenario.name].insert(each.scenario.file);
+  const auto name_of = [&](const scenario::Scenario& scenario) {
+    return printable(files[scenario.name].size() > 1 ? scenario.file : scenario.name);
+  };
+  for (const Result& result : results) table.add(row(result, name_of(result.scenario), style));
+  for (const Missing& each : missing)
+    table.add({coloured(verdict::Verdict::inconclusive, each.why.empty() ? "not run" : "no result", style),
+               name_of(each.scenario), each.scenario.world, "0", "-", "-", "-", "-", "-"});
   return table;
 }
 
-std::string summary_table(const std::vector<Result>& results, const TextStyle& style) {
-  return summary_of(results, style).text("", style.width);
+std::string summary_table(const std::vector<Result>& results, const TextStyle& style,
+                          const std::vector<Missing>& missing) {
+  return summary_of(results, missing, style).text("", style.width);
 }
 
 }  // namespace hearsay::report

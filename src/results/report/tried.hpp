@@ -27,9 +27,10 @@ struct Tried {
 std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style);
 
 /// The last lines of a search: what it tested, each signature with where to look, the counts, and the
-/// verdict. `repeat` is a command that makes the same runs; it may be empty.
-std::string summary_of(const record::Summary& summary, const TextStyle& style,
-                       const std::string& repeat = "");
+/// verdict. `repeat` is a command that makes the same runs; it may be empty. So may `keep`, the command
+/// that makes a regression test.
+std::string summary_of(const record::Summary& summary, const TextStyle& style, const std::string& repeat = "",
+                       const std::string& keep = "");
 
 /// Returns "fails", "known" or "warns".
 std::string_view word_of(record::Item::Of standing);

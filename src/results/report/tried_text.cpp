@@ -112,9 +112,11 @@ std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyl
          text_of_line({LineEnd::untested, "not tested", fmt::format("{}", fmt::join(not_run, ", "))}, style);
 }
 
-std::string summary_of(const record::Summary& summary, const TextStyle& style, const std::string& repeat) {
+std::string summary_of(const record::Summary& summary, const TextStyle& style, const std::string& repeat,
+                       const std::string& keep) {
   std::string text = summary.has_stopped ? "" : '\n' + text_of_coverage(summary, style.width);
   if (!summary.bugs.empty()) text += '\n' + table_of_signatures(summary.bugs, style);
+  if (!keep.empty()) text += '\n' + line_of_command("to keep it as a regression test: ", keep, style);
   if (!repeat.empty()) text += '\n' + line_of_command("to repeat this search: ", repeat, style);
   return fmt::format("{}\n{}{}\nVerdict: {}\n", text, counts_of_lines(summary),
                      wrapped(sentence_of_verdict(summary), 0, style.width),

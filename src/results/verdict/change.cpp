@@ -3,16 +3,19 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <iterator>
 #include <numeric>
 #include <utility>
 
 #include "base/check.hpp"
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
+#include "results/verdict/amounts.hpp"
 #include "results/verdict/comparing.hpp"
 #include "results/verdict/demand.hpp"
 #include "results/verdict/differences.hpp"
 #include "results/verdict/doubt.hpp"
+#include "results/verdict/signatures.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::verdict {
@@ -123,9 +126,11 @@ Figures figures_after(const Figures& before, const scenario::Scenario& scenario,
     const double sooner = static_cast<double>(pace->second.latency) / kLatencyThatMatters;
     figures.pace[name] = {measure::latency(summary, share).value_or(kNever),
                           committed_by(scenario, outcome, static_cast<Duration>(allowed)),
-                          count_by_run(outcome, [=](const auto& version) {
-                            return static_cast<double>(version.latency()) <= sooner ? 1U : 0U;
-                          })};
+                          count_by_run(outcome,
+                                       [=](const auto& version) {
+                                         return static_cast<double>(version.latency()) <= sooner ? 1U : 0U;
+                                       }),
+                          committed_by(scenario, outcome, kSeveralTimes * pace->second.latency)};
   }
   return figures;
 }
@@ -139,6 +144,20 @@ bool is_never_judged(const checks::Figure& figure, const measure::Outcome& outco
          });
 }
 
+/// A change is worse only if the best case is. Reads that are not exact leave no doubt about traffic: they
+/// hide a gain in latency on both sides alike.
+void weigh_doubt(std::vector<Change>& all, const std::vector<Change>& best, const std::vector<Change>& worst,
+                 const measure::Outcome& now) {
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (all[i].is_traffic && !now.lag) continue;
+    all[i].runs = best[i].unsure ? best[i].runs : 0;
+    all[i].worse = best[i].worse;
+    all[i].is_outsized = best[i].is_outsized;
+    all[i].unsure =
+        !best[i].worse && (best[i].unsure || worst[i].worse || (worst[i].unsure && !worst[i].is_outsized));
+  }
+}
+
 }  // namespace
 
 Figures figures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
@@ -147,7 +166,18 @@ Figures figures_of(const scenario::Scenario& scenario, const measure::Outcome& o
   for (const auto& [name, share] : kPace)
     if (const auto latency = measure::latency(summary, share))
       figures.pace[name] = {*latency, committed_by(scenario, outcome, *latency)};
+  if (outcome.programs) figures.signatures = count_signatures(*outcome.programs);
   return figures;
+}
+
+std::vector<std::uint64_t> Change::worst_seeds(std::uint64_t first_seed, const std::vector<double>& losses) {
+  std::vector<std::uint64_t> seeds;
+  for (std::size_t run = 0; run < losses.size(); ++run)
+    if (losses[run] > 0) seeds.push_back(first_seed + run);
+  std::ranges::stable_sort(seeds, std::greater(),
+                           [&](std::uint64_t seed) { return losses[seed - first_seed]; });
+  seeds.resize(std::min(seeds.size(), kMostSeeds));
+  return seeds;
 }
 
 std::string text_of(const std::string& that, const std::string& during) {
@@ -176,14 +206,12 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
     return compare_figures(before, after, error, judge_messages, scenario::never_rests(scenario));
   };
   std::vector<Change> all = compare(now, Verdict::pass);
-  if (!in_doubt(now)) return all;
-  const std::vector<Change> best = compare(at_best(now), Verdict::inconclusive);
-  const std::vector<Change> worst = compare(at_worst(now), Verdict::pass);
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (!best[i].unsure) all[i].runs = 0;
-    all[i].worse = best[i].worse;
-    all[i].unsure = !best[i].worse && (worst[i].worse || worst[i].unsure);
-  }
+  if (in_doubt(now))
+    weigh_doubt(all, compare(at_best(now), Verdict::inconclusive), compare(at_worst(now), Verdict::pass),
+                now);
+  for (Change& change : all)
+    if (change.seeds.empty()) change.seeds = {now.seed};
+  std::ranges::move(new_signatures(before, scenario, now), std::back_inserter(all));
   return all;
 }
 
@@ -192,7 +220,7 @@ std::vector<Change> no_longer_judged(const Figures& before, const measure::Outco
   for (const auto& [name, row] : before.named)
     if (const checks::Figure* figure = checks::figure_named(name);
         figure != nullptr && is_never_judged(*figure, now))
-      all.push_back({.subject = name, .of = Change::Of::unjudged, .worse = true, .seed = now.seed});
+      all.push_back({.subject = name, .of = Change::Of::unjudged, .worse = true, .seeds = {now.seed}});
   return all;
 }
 

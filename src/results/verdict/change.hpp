@@ -10,6 +10,9 @@
 //
 // Of the figures of checks, 10 % matter. Servers send as long as a run lasts. So their messages are not
 // judged, but the figures that count their traffic for a fixed time.
+//
+// Sizes count, too. A mean or a tail that is several times worse is at least `unsure`, however few runs cause
+// it. A gain excuses only so much traffic. A crash or the like that is new is worse at once.
 
 #include <map>
 #include <optional>
@@ -35,6 +38,7 @@ struct Figures {
     Duration latency = kNever;
     Row committed = {};
     Row sooner = {};  ///< now: how many committed so much sooner than this quantile that it matters
+    Row near = {};    ///< Only the newer side has it. It counts the commits that are not several times later.
   };
 
   std::uint64_t seed = 0;  ///< of the first run
@@ -52,6 +56,10 @@ struct Figures {
   /// The figures of checks that are compared, by name. A time is in microseconds, 0 if the run has none, and
   /// kNever for never.
   std::map<std::string, Row> named = {};
+
+  /// In how many runs each crash, hang, detector's report, forbidden line and assertion came, by signature.
+  /// Models have none, and earlier releases did not keep them.
+  std::optional<std::map<std::string, std::uint64_t>> signatures = {};
 
   bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
   bool has_commits = true;  ///< `committed` means the same today
@@ -72,6 +80,7 @@ struct Change {
     count,        ///< a count of a check: the mean over the runs
     expectation,  ///< a new expectation that does not hold; `before` and `now` are unused
     unjudged,     ///< a figure that was judged, and no longer is; the same
+    signature,    ///< It is a crash or the like that no run had before. `now` counts its runs.
   };
 
   std::string subject;  ///< as expectations call it: "commit_rate", "commit_latency.p99", "messages.sent",
@@ -83,10 +92,17 @@ struct Change {
   bool worse = false;
   bool unsure = false;      ///< it may be worse, but that is not sure yet
   std::uint64_t runs = 0;   ///< if unsure: about how many runs would decide it; 0: no number would
-  std::uint64_t seed = 0;   ///< if worse: the seed of the run that shows it most
   std::uint64_t pairs = 0;  ///< how many pairs of runs were compared; 0: the runs are not pairs
   std::uint64_t fell = 0;   ///< in how many pairs the run is worse now
   std::uint64_t rose = 0;   ///< in how many it is better
+  bool is_traffic = false;
+  bool is_outsized = false;  ///< Its mean or its tail is several times worse.
+
+  static constexpr std::size_t kMostSeeds = 3;
+  std::vector<std::uint64_t> seeds = {};  ///< These runs show it most. The worst one comes first.
+
+  /// Returns the seeds of the runs with the greatest losses. A run without a loss is left out.
+  static std::vector<std::uint64_t> worst_seeds(std::uint64_t first_seed, const std::vector<double>& losses);
 };
 
 /// "lost == 0", or "lost == 0 during split".
@@ -102,8 +118,8 @@ std::uint64_t least_runs(double error);
 std::size_t count_changes(const Figures& before);
 
 /// Compares an outcome with `before`. If nothing changed, each comparison is `worse` with probability at most
-/// `error`, and `unsure` with at most 100 times that. Set `judge_messages` to false if nodes were up or down
-/// at other times than before.
+/// `error`, and `unsure` with at most 100 times that, unless it is outsized. Set `judge_messages` to false if
+/// nodes were up or down at other times than before.
 std::vector<Change> changes(const Figures& before, const scenario::Scenario& scenario,
                             const measure::Outcome& now, double error, bool judge_messages = true);
 

@@ -79,8 +79,8 @@ Verdict judge(const Demand& demand, double wrong_fail) {
   return at_worst == at_best ? at_worst : Verdict::inconclusive;
 }
 
-std::string explain(const Demand& demand, double wrong_fail, const measure::Outcome& outcome,
-                    Verdict verdict) {
+std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
+                    const measure::Outcome& outcome, Verdict verdict) {
   const CommitRate& rate = demand.rate;
   if (rate.versions() == 0) return "no version has settled";
   std::string seen = fmt::format("{} of {} versions committed{}: {}", rate.committed(), rate.versions(),
@@ -92,7 +92,8 @@ std::string explain(const Demand& demand, double wrong_fail, const measure::Outc
   if (verdict != Verdict::inconclusive) return seen;
   const bool is_in_doubt =
       judge(demand.at_worst, demand.goal, wrong_fail) != judge(demand.at_best, demand.goal, wrong_fail);
-  return seen + "; " + (is_in_doubt ? why_unsure(outcome) : how_to_decide(demand, wrong_fail, outcome));
+  return seen + "; " +
+         (is_in_doubt ? why_unsure(scenario, outcome) : how_to_decide(demand, wrong_fail, outcome));
 }
 
 }  // namespace hearsay::verdict

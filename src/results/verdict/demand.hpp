@@ -40,7 +40,7 @@ Demand demand(const Condition& condition, const measure::Outcome& outcome);
 Verdict judge(const Demand& demand, double wrong_fail);
 
 /// One sentence that explains the verdict. If that is inconclusive, it says what would decide it.
-std::string explain(const Demand& demand, double wrong_fail, const measure::Outcome& outcome,
-                    Verdict verdict);
+std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
+                    const measure::Outcome& outcome, Verdict verdict);
 
 }  // namespace hearsay::verdict

@@ -78,6 +78,16 @@ void recover(Outcome& outcome, Duration after) {
   if (outcome.recovery && !interference(outcome).empty()) outcome.recovery->longest = after;
 }
 
+/// Names the key that keeps reads so far apart.
+std::string how_to_read_finer(const scenario::Scenario& scenario, Duration precision) {
+  if (!scenario.clients.timed) return "set timed = true in [clients]";
+  const Duration finer = std::max<Duration>(precision / 10, 1);
+  if (scenario.programs.server && scenario.clients.precision.value_or(kMillisecond) <= finer)
+    return fmt::format(R"(set every = "{}" in "read")", format_duration(std::max(finer, kMillisecond)));
+  return fmt::format(R"(set precision = "{}" in [clients])",
+                     format_duration(std::min(finer, scenario.clients.precision.value_or(kNever) / 10)));
+}
+
 }  // namespace
 
 bool in_doubt(const Outcome& outcome) {
@@ -159,14 +169,20 @@ std::string interference(const Outcome& outcome) {
   return told == 0 ? "" : "outside clients sent nodes " + shown_count(told, "version");
 }
 
-std::string why_unsure(const Outcome& outcome) {
+bool has_lagged(const Outcome& outcome) {
+  constexpr Duration kUsualLag = 10 * kMillisecond;
+  return outcome.lag && outcome.lag->max > kUsualLag &&
+         outcome.lag->max > measure::latency(measure::summarize(outcome), 0.5).value_or(0) / 10;
+}
+
+std::string why_unsure(const scenario::Scenario& scenario, const Outcome& outcome) {
   if (const std::string what = interference(outcome); !what.empty())
     return what + ", which may have changed the result; stop these clients";
   if (outcome.interrupted) return "interrupted before the result was sure";
   if (outcome.programs && !outcome.programs->busy && outcome.programs->precision > 0)
-    return fmt::format(
-        "reads show latencies only to within {}; in [clients], set timed = true and a finer \"precision\"",
-        format_duration(outcome.programs->precision));
+    return fmt::format("reads show latencies only to within {}; {}",
+                       format_duration(outcome.programs->precision),
+                       how_to_read_finer(scenario, outcome.programs->precision));
   if (outcome.programs)
     return "at the end nodes still had many messages to read: the program sends more than it, or this "
            "machine, can handle";

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "measure/outcome.hpp"
+#include "scenario/scenario.hpp"
 
 namespace hearsay::verdict {
 
@@ -22,6 +23,9 @@ measure::Outcome at_worst(const measure::Outcome& outcome);
 std::string interference(const measure::Outcome& outcome);
 
 /// Why the verdict is unsure: the end of an explanation.
-std::string why_unsure(const measure::Outcome& outcome);
+std::string why_unsure(const scenario::Scenario& scenario, const measure::Outcome& outcome);
+
+/// Whether the machine was so late that the latencies of a run in real time may be its own.
+bool has_lagged(const measure::Outcome& outcome);
 
 }  // namespace hearsay::verdict

@@ -19,7 +19,8 @@ using measure::Summary;
 using scenario::Expectation;
 using scenario::Scenario;
 
-void judge_rate(const Condition& condition, const Outcome& outcome, double wrong_fail, Judged& judged) {
+void judge_rate(const Scenario& scenario, const Condition& condition, const Outcome& outcome,
+                double wrong_fail, Judged& judged) {
   const Demand demanded = demand(condition, outcome);
   if (condition.quantile > 0) {
     if (const auto latency = measure::latency(measure::summarize(outcome), condition.quantile))
@@ -29,7 +30,7 @@ void judge_rate(const Condition& condition, const Outcome& outcome, double wrong
     judged.interval = demanded.rate.interval();
   }
   judged.verdict = judge(demanded, wrong_fail);
-  judged.why = explain(demanded, wrong_fail, outcome, judged.verdict);
+  judged.why = explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
 }
 
 Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome, std::size_t rates) {
@@ -45,10 +46,10 @@ Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& out
   if (!condition.is_rate())
     judge_fact(scenario, index, outcome, judged);
   else if (expectation.during.empty())
-    judge_rate(condition, outcome, wrong_fail, judged);
+    judge_rate(scenario, condition, outcome, wrong_fail, judged);
   else if (const Outcome part = part_during(expectation.during, scenario, outcome).outcome;
            !part.versions.empty())
-    judge_rate(condition, part, wrong_fail, judged);
+    judge_rate(scenario, condition, part, wrong_fail, judged);
   else
     judged.why = nothing_during(judged.during);
   return judged;

@@ -292,7 +292,7 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
   if (outcome.runs > 1 && knows_each_run(outcome))
     judged.why += fmt::format(" in seed {}", outcome.seed + worst.run);
   if (asked > 1) judged.why += fmt::format(", the worst of {} runs", asked);
-  if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(outcome);
+  if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
   look_at_added_runs(condition, std::span(runs).subspan(asked), judged);
   if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
   judged.verdict = Verdict::inconclusive;

@@ -20,7 +20,8 @@ struct FaultKeys : KeysOfTable {
 
   TypedKey<std::string> name =
       add("name", text_that("1 to 64 letters, digits, spaces, - and _, such as \"bad wifi\"", is_name),
-          {"what results, expectations and --set call the fault", ""});
+          {"what results, expectations and --set call the fault",
+           "its kind; for a second fault of that kind, such as \"drop 2\""});
   TypedKey<std::string> kind = add(
       "kind",
       +[](const KeyContext& context) { return choice(names_of(context.known->faults, &FaultKind::name)); },

@@ -134,6 +134,12 @@ struct RunKeys : KeysOfTable {
       add("settle", duration(0, "10s"),
           {"faults without \"for\" or \"until\" close this long before publishing ends; 0s: they stay open",
            format_duration(plain().run.settle)});
+  TypedKey<std::int64_t> repeat =
+      add("repeat", whole_number(1, 1'000'000, 20),
+          {"`hearsay run` makes this many runs, with seed, seed + 1, …, unless it has --repeat", "none"});
+  TypedKey<std::int64_t> exact_seed =
+      add("exact_seed", whole_number(0, kNoBound, 7),
+          {"with this seed, each range in \"at\", \"for\" and \"until\" gives its lowest value", "none"});
 };
 
 struct ClientsKeys : KeysOfTable {
@@ -154,6 +160,10 @@ struct ClientsKeys : KeysOfTable {
                                    {"how soon Hearsay asks servers again while it waits for them; a round "
                                     "ends once they have been right for so long",
                                     "by \"every\"; a round needs 3s"});
+  TypedKey<Duration> watch =
+      add("watch", duration(0, "30s"),
+          {"servers run at least this long after the load, so that their traffic is counted",
+           "none; 30s in check and with compare --gate"});
   TypedKey<bool> last_writes =
       add("last_writes", yes_or_no(),
           {"true: the clients of servers write after the faults even if \"versions\" in [publish] is 0",

@@ -1,0 +1,205 @@
+// `hearsay keep`: a failure becomes a regression test.
+
+#include <fmt/format.h>
+
+#include <cctype>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "base/shown.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/load.hpp"
+#include "cli/output/kept_run.hpp"
+#include "cli/print.hpp"
+#include "questions/regression.hpp"
+#include "results/report/table.hpp"
+#include "results/verdict/failure.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/local.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+struct KeepOptions {
+  std::string failure;
+  std::string description;
+  std::string to = "regressions";
+  std::uint32_t jobs = runner::processors();
+};
+
+bool is_taken(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::exists(std::filesystem::symlink_status(path, error));
+}
+
+scenario::Scenario load_program(const std::string& path) {
+  if (std::error_code error; std::filesystem::is_directory(path, error))
+    throw InputError(path + ": is a folder; keep needs one file here");
+  scenario::Scenario loaded = load({path}, std::vector<std::string>()).front();
+  if (loaded.programs.command.empty())
+    throw InputError(path +
+                     ": has no [nodes]; keep is for failures of programs, and `shrink` for those of models");
+  return loaded;
+}
+
+/// Returns the first words of a signature, joined by hyphens.
+std::string stem_for(const std::string& signature) {
+  constexpr std::size_t kAboutSoLong = 40;
+  std::string stem;
+  bool begins_word = false;
+  for (const char letter : lower_case(signature)) {
+    const bool is_plain = std::isalnum(static_cast<unsigned char>(letter)) != 0;
+    if (is_plain && begins_word && stem.size() >= kAboutSoLong) break;
+    if (is_plain) stem += (begins_word && !stem.empty() ? "-" : "") + std::string(1, letter);
+    begins_word = !is_plain;
+  }
+  return stem.empty() ? "failure" : stem;
+}
+
+/// Returns the path of the new test, and makes its folder. It is never that of an existing file.
+std::filesystem::path path_of_test(const std::string& to, const std::string& signature) {
+  std::filesystem::path path = to;
+  if (!lower_case(to).ends_with(".toml")) {
+    path /= stem_for(signature) + ".toml";
+    for (int number = 2; is_taken(path); ++number)
+      path.replace_filename(fmt::format("{}-{}.toml", stem_for(signature), number));
+  }
+  std::error_code error;
+  if (path.has_parent_path()) std::filesystem::create_directories(path.parent_path(), error);
+  if (error) throw InputError(fmt::format("--to {}: cannot be created: {}", to, error.message()));
+  return path;
+}
+
+/// Returns the line that names the description, as seen from the test. A known server keeps its name.
+std::string line_of_extends(const std::string& description, const std::filesystem::path& test) {
+  if (description.empty()) return "";
+  std::string name = description;
+  if (is_taken(description)) {
+    const std::filesystem::path whole = std::filesystem::absolute(description);
+    name = std::filesystem::proximate(whole.parent_path(), std::filesystem::absolute(test).parent_path()) /
+           whole.filename();
+  }
+  return fmt::format("extends = {}\n", scenario::toml_string(name));
+}
+
+std::string as_comment(const std::string& sentence) {
+  std::string text = "# ";
+  for (const char letter : report::wrapped(printable(sentence), 0, 100))
+    text += letter == '\n' ? "\n# " : std::string(1, letter);
+  return text + '\n';
+}
+
+class Keeper {
+ public:
+  explicit Keeper(const KeepOptions& options)
+      : options_(options),
+        failure_(load_program(std::filesystem::is_directory(options.failure)
+                                  ? options.failure + "/scenario.toml"
+                                  : options.failure)) {
+    if (!options.description.empty()) description_ = load_program(options.description);
+    if (lower_case(options.to).ends_with(".toml") && is_taken(options.to))
+      throw InputError(fmt::format("--to {}: exists already; give another name", options.to));
+  }
+
+  int keep() {
+    runner::catch_interrupts();
+    const measure::Outcome outcome = runner::run_once(runner_, failure_);
+    if (runner::interrupted()) return kInterrupted;
+    const std::vector<verdict::Failure> bugs = verdict::bugs_of(failure_, outcome);
+    if (bugs.empty()) return keep_without_proof();
+
+    const std::string signature = bugs.front().signature();
+    const std::string about = as_comment("A regression test for this bug: " + signature) +
+                              as_comment(capitalized(bugs.front().text()) + '.');
+    path_ = path_of_test(options_.to, signature);
+    write(about, questions::kLeastRunsOfTest);
+    const std::optional<questions::Strength> strength =
+        questions::strength_of(runner_, load_program(path_), signature, progress_line());
+    if (!strength) {
+      complain(fmt::format("interrupted; {} is written, but not checked\n", path_.string()));
+      return kInterrupted;
+    }
+    write(about + as_comment(fmt::format("Before the fix, {} of its {} runs failed so.", strength->showing,
+                                         strength->runs)),
+          strength->runs);
+    tell_result(signature, *strength);
+    return strength->showing > 0 ? kPass : kInconclusive;
+  }
+
+ private:
+  void write(const std::string& comment, std::uint32_t runs) const {
+    const std::string text =
+        fmt::format("{}\n{}{}", comment, line_of_extends(options_.description, path_),
+                    questions::regression_test(failure_, description_ ? &*description_ : nullptr, runs));
+    if (const std::string why = replace_file(path_, text); !why.empty())
+      throw CannotRun(fmt::format("cannot write {}: {}", path_.string(), why));
+  }
+
+  static void say(const std::string& sentence) { print(report::wrapped(sentence, 0, columns_of(1)) + '\n'); }
+
+  int keep_without_proof() {
+    path_ = path_of_test(options_.to, "");
+    write(as_comment("A regression test. Its failure no longer showed when it was written."),
+          questions::kLeastRunsOfTest);
+    print(fmt::format("created {}\n", path_.string()));
+    say(fmt::format(
+        "{} does not fail now, so Hearsay cannot show that the test finds the bug. To see that, run the test "
+        "with the program from before the fix.",
+        failure_.file));
+    print("to run it: " + command_to_run(path_) + '\n');
+    return kInconclusive;
+  }
+
+  void tell_result(const std::string& signature, const questions::Strength& strength) const {
+    print(fmt::format("created {}\n{} of its {} runs fail with this bug: {}\n", path_.string(),
+                      strength.showing, strength.runs, signature));
+    for (const auto& [other, runs] : strength.others)
+      print(fmt::format("{} of them fail with another bug, which needs a fix, too: {}\n", runs, other));
+    if (strength.showing == 0)
+      say("So this test does not guard against the bug. Is that the description with which it failed?");
+    else if (strength.showing == 1)
+      say("The bug needs exactly that run, so the test may miss it after other changes to the program.");
+    if (!description_ && failure_.programs.server)
+      say("The test has a copy of the description. To let it follow your changes, name the description after "
+          "the failure.");
+    else if (description_ && description_->programs.command != failure_.programs.command)
+      say("The failure has another command than the description, so the test keeps its own.");
+    print("to run it: " + command_to_run(path_) + '\n');
+  }
+
+  const KeepOptions& options_;
+  scenario::Scenario failure_;
+  std::optional<scenario::Scenario> description_;
+  std::filesystem::path path_;
+  runner::LocalRunner runner_{options_.jobs};
+};
+
+}  // namespace
+
+void add_keep_command(CLI::App& app, int& exit_code) {
+  auto options = std::make_shared<KeepOptions>();
+  CLI::App& command = *app.add_subcommand("keep", "Keep a failure as a regression test");
+  command.add_option("failure", options->failure, "The folder of a failure, or its scenario")
+      ->type_name("DIR|FILE")
+      ->required();
+  command
+      .add_option("description", options->description,
+                  "The description or the known server that the test extends")
+      ->type_name("FILE");
+  command.add_option("--to", options->to, "The folder for the test, or its file; default: regressions")
+      ->type_name("DIR|FILE");
+  add_jobs(command, options->jobs);
+  command.footer(
+      "Run it before you fix the bug. The test also has other seeds and nearby timings, and keep says how "
+      "many of them fail.");
+  command.callback([options, &exit_code] { exit_code = Keeper(*options).keep(); });
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,72 @@
+// Counts what servers send in the first half minute of the quiet time. Many exchange their whole state only
+// that often, so a short load does not show it.
+
+#include "programs/checks/after_load.hpp"
+
+#include <cstdint>
+#include <string_view>
+#include <variant>
+
+#include "programs/checks/check.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kPacketsAfterLoad = "packets_after";
+constexpr std::string_view kBytesAfterLoad = "bytes_after";
+
+class TrafficAfterLoad final : public Check {
+ public:
+  explicit TrafficAfterLoad(const Context& context) : history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    if (history::enters(record, history::Phase::wait) && end_ == kNever)
+      end_ = history_.phase().at + kTimeAfterLoad;
+    if (end_ == kNever || history_.phase().phase == history::Phase::after) return;
+    if (const auto* step = std::get_if<history::Step>(&record)) is_whole_ = step->at >= end_;
+    const auto* message = std::get_if<history::Message>(&record);
+    if (message == nullptr || message->what != history::Message::What::sent || message->at >= end_) return;
+    ++packets_;
+    bytes_ += static_cast<std::int64_t>(message->bytes);
+  }
+
+  void finish(measure::Programs& found) const override {
+    if (!is_whole_) return;
+    found.measure(kPacketsAfterLoad).add(packets_);
+    found.measure(kBytesAfterLoad).add(bytes_);
+  }
+
+ private:
+  const history::History& history_;
+  Tick end_ = kNever;
+  bool is_whole_ = false;
+  std::int64_t packets_ = 0;
+  std::int64_t bytes_ = 0;
+};
+
+Figure figure_after_load(std::string_view name, std::string_view meaning, std::string_view label) {
+  return {.name = name,
+          .meaning = meaning,
+          .total = Figure::Total::mean,
+          .zero = Figure::Zero::never,
+          .label = label,
+          .none = R"(the run ended sooner; set watch = "30s" in [clients])",
+          .is_traffic = true,
+          .rank = 9};
+}
+
+}  // namespace
+
+Kind after_load() {
+  return {.name = "after_load",
+          .figures = {figure_after_load(kPacketsAfterLoad,
+                                        "the packets that servers send in the first 30 s of the quiet time",
+                                        "packets after load"),
+                      figure_after_load(kBytesAfterLoad, "the bytes of these packets, without headers",
+                                        "bytes after load")},
+          .applies = scenario::never_rests,
+          .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+          .make = make<TrafficAfterLoad>};
+}
+
+}  // namespace hearsay::checks

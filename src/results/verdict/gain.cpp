@@ -1,0 +1,89 @@
+#include "results/verdict/gain.hpp"
+
+#include <algorithm>
+
+#include "programs/checks/kinds.hpp"
+#include "results/verdict/amounts.hpp"
+#include "results/verdict/comparing.hpp"
+#include "results/verdict/differences.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+class Gains {
+ public:
+  Gains(const Figures& before, const Figures& now)
+      : before_(before), now_(now), runs_(std::min(before.runs(), now.runs())) {}
+
+  std::optional<double> excused_growth() {
+    for (const checks::Figure* figure : checks::figures()) add_fall(*figure);
+    if (const auto versions = static_cast<double>(now_.versions); versions > 0) {
+      add_rise(before_.committed, now_.committed, versions);
+      add_rise(before_.learned, now_.learned, versions * now_.nodes);
+      for (const auto& [quantile, share] : kPace) add_haste(quantile, share);
+    }
+    return growth_;
+  }
+
+ private:
+  void add(double greater, double smaller) {
+    growth_ = std::max(growth_.value_or(kSeveralTimes), smaller > 0 ? greater / smaller : 1);
+  }
+
+  /// Adds a figure of a check that is no traffic, if it has fallen by a tenth.
+  void add_fall(const checks::Figure& figure) {
+    const auto before = before_.named.find(std::string(figure.name));
+    const auto now = now_.named.find(std::string(figure.name));
+    if (figure.is_traffic || !figure.is_compared() || before == before_.named.end() ||
+        now == now_.named.end())
+      return;
+    Differences differences;
+    for (std::size_t run = 0; run < runs_; ++run)
+      differences.add(by_factor(static_cast<double>(before->second[run]),
+                                static_cast<double>(now->second[run]), kLatencyThatMatters));
+    const std::optional<Interval> interval = differences.interval();
+    const double was = typical(figure.unit, before->second);
+    const double is = typical(figure.unit, now->second);
+    if (interval && interval->low > 0 && was > kLatencyThatMatters * is)
+      add(was, figure.unit == checks::Figure::Unit::count ? std::max(is, 1.0) : is);
+  }
+
+  /// Adds a quantile if clearly more than its share of the versions now commits a tenth sooner than that
+  /// share did before. That time was measured in as many runs, so the difference must be twice as large as
+  /// its margin.
+  void add_haste(const char* quantile, double share) {
+    const auto pace = now_.pace.find(quantile);
+    if (pace == now_.pace.end()) return;
+    Differences differences;
+    for (std::size_t run = 0; run < runs_; ++run) {
+      const std::uint64_t judged = now_.acknowledged.empty() ? now_.versions : now_.acknowledged[run];
+      differences.add(static_cast<double>(pace->second.sooner[run]) - share * static_cast<double>(judged));
+    }
+    if (const std::optional<Interval> interval = differences.interval();
+        interval && 2 * interval->low > differences.mean())
+      add(static_cast<double>(before_.pace.at(quantile).latency), static_cast<double>(pace->second.latency));
+  }
+
+  /// Adds a count if it has risen. `most` is the count of a perfect run.
+  void add_rise(const Figures::Row& before, const Figures::Row& now, double most) {
+    Differences differences;
+    for (std::size_t run = 0; run < runs_; ++run)
+      differences.add(static_cast<double>(now[run]) - static_cast<double>(before[run]));
+    if (const std::optional<Interval> interval = differences.interval();
+        interval && interval->low > 0 && differences.mean() >= kShareThatMatters * most)
+      add(mean_of_runs(now), std::max(mean_of_runs(before), kShareThatMatters * most));
+  }
+
+  const Figures& before_;
+  const Figures& now_;
+  std::size_t runs_;
+  std::optional<double> growth_;
+};
+
+}  // namespace
+
+std::optional<double> excused_growth(const Figures& before, const Figures& now) {
+  return Gains(before, now).excused_growth();
+}
+
+}  // namespace hearsay::verdict

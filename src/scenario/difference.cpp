@@ -1,0 +1,30 @@
+#include "scenario/difference.hpp"
+
+#include <utility>
+
+#include "scenario/written.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+/// `of_sections` says that all tables in `whole` are merged key by key.
+Table keys_beyond(const Table& whole, const Table& base, bool of_sections) {
+  Table own;
+  for (const Member& member : whole.members) {
+    const Member* const same = base.find(member.key);
+    if (same != nullptr && toml_lines({{*same}}) == toml_lines({{member}})) continue;
+    const Table* const table = member.node.as<Table>();
+    const Table* const inherited = same == nullptr ? nullptr : same->node.as<Table>();
+    if (table == nullptr || inherited == nullptr || !(of_sections || is_merged_by_key(member.key)))
+      own.put(member);
+    else if (Table inner = keys_beyond(*table, *inherited, false); !inner.members.empty())
+      own.put({member.key, member.where, {member.node.where, std::move(inner)}});
+  }
+  return own;
+}
+
+}  // namespace
+
+Table difference(const Table& whole, const Table& base) { return keys_beyond(whole, base, true); }
+
+}  // namespace hearsay::scenario

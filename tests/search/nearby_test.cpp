@@ -1,0 +1,38 @@
+#include "search/nearby.hpp"
+
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "runner/load.hpp"
+
+namespace hearsay::search {
+namespace {
+
+TEST(NearbyTimes, KeepTheOrderOfSteps_AndTheExactSeedHasTheExactTimes) {
+  const scenario::Scenario exact = runner::load_text(
+      "cluster.nodes = 3\npublish.versions = 50\n"
+      "fault = [{ kind = 'partition', between = [0, '*'], at = '2s', for = '8s' },\n"
+      "         { kind = 'pause', nodes = 1, at = '10.1s', for = '3s' }]",
+      "it.toml", {});
+  TestCase test = TestCase::of(exact);
+  test.set("", "fault", steps_with_nearby_times(test)).set("run", "exact_seed", std::int64_t{7});
+  test.steps.clear();
+  scenario::Scenario nearby = runner::load_text(test.toml(), "it.toml", {});
+  std::set<Tick> starts;
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    scenario::set_seed(nearby, seed);
+    const Duration gap =
+        nearby.faults[1].window.at - nearby.faults[0].window.at - nearby.faults[0].window.length;
+    EXPECT_GT(gap, 0);
+    EXPECT_LE(gap, 150 * kMillisecond);
+    starts.insert(nearby.faults[0].window.at);
+  }
+  EXPECT_GT(starts.size(), 10);
+  scenario::set_seed(nearby, 7);
+  EXPECT_EQ(nearby.faults[0].window, exact.faults[0].window);
+  EXPECT_EQ(nearby.faults[1].window, exact.faults[1].window);
+}
+
+}  // namespace
+}  // namespace hearsay::search
