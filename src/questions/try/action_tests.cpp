@@ -58,12 +58,14 @@ class ActionSteps {
     tell(name, next == name ? 1 : 0);
   }
 
-  /// Each of the first nodes in turn hears of the action late, and from others first.
+  /// Each of the first nodes in turn hears of the action late, and from others first. The delay is long
+  /// enough for a few rounds of gossip.
   void heard_late(const std::string& name, const std::string& /*next*/) {
-    for (NodeId hearer = 0; hearer < std::min<NodeId>(nodes_ - 1, 3); ++hearer) {
+    for (NodeId turn = 0; turn < 6; ++turn) {
+      const NodeId hearer = turn % std::clamp<NodeId>(nodes_ - 1, 1, 3);
       end_round();
       add("late news", "delay",
-          fmt::format("delay = \"1s\"\noptional = true\nto = {}\nfrom = {}", hearer,
+          fmt::format("delay = \"3s\"\noptional = true\nto = {}\nfrom = {}", hearer,
                       ask(name).role.empty() ? std::to_string(node_with(name, 0))
                                              : fmt::format("{{ role = \"{}\" }}", ask(name).role)),
           5 * kSecond);
@@ -154,7 +156,7 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
     {"action overlap", [](const scenario::Ask&) { return true; }, &ActionSteps::at_once, true,
      "Actions with a bound come at the same time, without any fault."},
     {"late news", [](const scenario::Ask& each) { return each.effect != nullptr; }, &ActionSteps::heard_late,
-     false, "One node hears of an action a second later than the others."},
+     false, "One node hears of an action three seconds later than the others."},
 });
 
 }  // namespace
