@@ -7,7 +7,7 @@ include(cmake/rooms.cmake)
 # owns. tests/house checks that all includes follow these arrows.
 set(json nlohmann_json::nlohmann_json)
 room(base      IN core     FOLDER src/base              USES fmt::fmt PkgConfig::XXHASH)
-room(scenario  IN reading  FOLDER src/scenario          USES base OWNS tomlplusplus::tomlplusplus ${RE2})
+room(scenario  IN reading  FOLDER src/scenario          USES base OWNS tomlplusplus::tomlplusplus ${RE2} ${JQ} Threads::Threads)
 room(protocol  IN core     FOLDER src/engine/protocol   USES base scenario)
 room(wire      IN calls    FOLDER src/engine/wire       USES base protocol OWNS ${json})
 room(measure   IN core     FOLDER src/measure           USES base)
@@ -29,10 +29,11 @@ room(report    IN writing  FOLDER src/results/report    USES base scenario measu
 room(page      IN writing  FOLDER src/results/page      USES base scenario measure faults engine report OWNS ${json} ZLIB::ZLIB)
 room(live      IN calls    FOLDER src/models/live       USES engine control page OWNS PkgConfig::EVENT CURL::libcurl)
 room(host      IN calls    FOLDER src/programs/host     USES base OWNS Threads::Threads PkgConfig::DW ${LDNS})
-room(programs  IN worlds   FOLDER src/programs WITHOUT host history workload checks USES host checks faults engine OWNS Threads::Threads ${HTTP_PARSER})
+room(programs  IN worlds   FOLDER src/programs WITHOUT host history workload checks drafting USES host checks faults engine OWNS Threads::Threads ${HTTP_PARSER})
+room(drafting  IN asking   FOLDER src/programs/drafting USES programs)
 room(runner    IN judging  FOLDER src/runner            USES sim live programs verdict report OWNS Threads::Threads)
 room(questions IN asking   FOLDER src/questions         USES runner baseline page search)
-room(cli       IN commands FOLDER src/cli               USES questions theory store CLI11::CLI11)
+room(cli       IN commands FOLDER src/cli               USES questions drafting theory store CLI11::CLI11)
 
 # The page consists of plain JavaScript modules, which are compiled into the program.
 set(page ${PROJECT_BINARY_DIR}/generated/page.cpp)

@@ -30,6 +30,7 @@ pkg_check_modules(EVENT REQUIRED IMPORTED_TARGET libevent libevent_pthreads)
 pkg_check_modules(DW REQUIRED IMPORTED_TARGET libdw)
 find_library(LDNS ldns REQUIRED)
 find_library(RE2 re2 REQUIRED)
+find_library(JQ jq REQUIRED)
 find_library(HTTP_PARSER http_parser REQUIRED)
 
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)

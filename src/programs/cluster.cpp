@@ -119,6 +119,9 @@ std::vector<host::Node*> Cluster::programs() const {
 }
 
 scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
+  const auto identity = [this](NodeId each) {
+    return identities_.is_awaited(each) ? "" : identities_.last_of(each);
+  };
   return {.values = scenario::values_of(programs_, node),
           .server = programs_.server ? &server(node) : nullptr,
           .nodes = nodes_,
@@ -137,7 +140,20 @@ scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
           .target = details.target,
           .key = details.key,
           .programs = &programs_,
-          .is_founder = node == first() && of(node).lives <= 1};
+          .is_founder = node == first() && of(node).lives <= 1,
+          .identity = scenario::has_identities(programs_) ? std::function(identity) : nullptr};
+}
+
+std::optional<NodeId> Cluster::awaited_identity(NodeId node) const {
+  if (!scenario::has_identities(programs_)) return {};
+  scenario::Filling with = filling(node, {});
+  with.is_founder &= of(node).lives == 0;
+  const scenario::Group* const group = scenario::group_of(programs_, node);
+  std::string texts = group != nullptr ? group->folder : programs_.folder;
+  for (const std::string& variable : variables_of(programs_, node)) texts += '\n' + variable;
+  for (const auto& [name, text] : server(node).files) texts += '\n' + text;
+  const std::optional<NodeId> of_command = scenario::unknown_identity_in(of(node).command, with, true);
+  return of_command ? of_command : scenario::unknown_identity_in(texts, with, false);
 }
 
 void Cluster::set_late(NodeId node, bool is_listed) {
@@ -228,6 +244,7 @@ void Cluster::start(NodeId node, Duration after) {
   machine.assertions.remove();
   machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, {}, false));
   machine.runs = true;
+  if (programs_.server && server(node).identity) identities_.await(node);
   ++machine.started;
   if (is_virtual()) {
     machine.starts = moment_of_start(now() + after);
@@ -255,6 +272,7 @@ void Cluster::kill(NodeId node, bool wipe) {
   if (machine.program) machine.program->kill();
   machine.runs = false;
   machine.starts = kNever;
+  identities_.give_up(node);
   directory_.set_running(first_of(node), false);
   if (!wipe) return;
   const host::Writable of_run(folder_.path());

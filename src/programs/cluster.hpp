@@ -26,6 +26,7 @@
 #include "programs/host/net/stack.hpp"
 #include "programs/host/node.hpp"
 #include "programs/host/node_folder.hpp"
+#include "programs/identities.hpp"
 #include "programs/log.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
@@ -128,6 +129,14 @@ class Cluster {
 
   /// What the placeholders of a node stand for.
   scenario::Filling filling(NodeId node, const Details& details) const;
+
+  /// The names that nodes have made up for themselves.
+  Identities& identities() { return identities_; }
+  const Identities& identities() const { return identities_; }
+
+  /// Returns a node whose identity this one needs to start, and which is not known. That may be the node
+  /// itself.
+  std::optional<NodeId> awaited_identity(NodeId node) const;
 
   /// A late node is no part of the cluster until it first starts. If it `is_listed`, {peer} and {count} cover
   /// it all the same.
@@ -276,6 +285,7 @@ class Cluster {
   host::net::Directory directory_;
   host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;
+  Identities identities_;
   std::vector<Machine> all_;
 };
 

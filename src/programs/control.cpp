@@ -80,6 +80,7 @@ void Control::start_due() {
 }
 
 void Control::start(NodeId node, Duration after, std::string words) {
+  if (orchestrator_.puts_off(node)) return;
   orchestrator_.cancel_restart(node);
   const auto down = down_.extract(node);
   if (down && down.mapped().moves) {

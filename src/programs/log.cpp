@@ -11,6 +11,7 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
+#include "programs/history/json_log.hpp"
 #include "programs/host/last_words.hpp"
 
 namespace hearsay::programs {
@@ -85,7 +86,7 @@ std::vector<std::string> Log::end() const {
 std::string Log::last_words() const {
   std::istringstream lines(kept());
   const std::string words = host::last_words_in(lines);
-  return words.empty() ? "" : "; its log ends: " + shown(words, host::kMostWords);
+  return words.empty() ? "" : "; its log ends: " + shown(history::readable_line(words), host::kMostWords);
 }
 
 std::string Log::tail() const {

@@ -1,12 +1,29 @@
 #include "programs/orchestrator.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "base/errors.hpp"
 
 namespace hearsay::programs {
 
 bool Orchestrator::holds_back(NodeId node, Duration delay) {
-  if (!programs_.server || cluster_.server(node).after.empty()) return false;
+  const std::optional<NodeId> awaited = cluster_.awaited_identity(node);
+  if (awaited == node)
+    throw CannotRun(
+        fmt::format("node {} needs its own {{identity}} to start, but has none before that. To give only the "
+                    "other nodes the "
+                    "identity of the first, write {{joiner:{{first:{{identity}}}}}}",
+                    node));
+  if (!programs_.server || (cluster_.server(node).after.empty() && !awaited)) return false;
   held_[node] = delay;
+  return true;
+}
+
+bool Orchestrator::puts_off(NodeId node) {
+  if (!cluster_.awaited_identity(node)) return false;
+  restarts_[node] = {cluster_.now(), false};
   return true;
 }
 
@@ -17,7 +34,7 @@ bool Orchestrator::may_start(NodeId node) const {
       if (scenario::selects(programs_.names.at(group), other) && cluster_.has_joined(other) &&
           !history_.is_up(other) && !history_.lives().of(other).has_finished)
         return false;
-  return true;
+  return !cluster_.awaited_identity(node);
 }
 
 bool Orchestrator::supervises(NodeId node, const Ending& ending) const {
@@ -33,13 +50,15 @@ bool Orchestrator::plan_restart(NodeId node, const Ending& ending) {
   Backoff& backoff = backoffs_[node];
   backoff.pause =
       cluster_.now() >= backoff.started + kMost ? kLeast : std::clamp(2 * backoff.pause, kLeast, kMost);
-  restarts_[node] = backoff.started = cluster_.now() + backoff.pause;
+  backoff.started = cluster_.now() + backoff.pause;
+  restarts_[node] = {backoff.started, true};
   return true;
 }
 
 Tick Orchestrator::next() const {
   Tick next = kNever;
-  for (const auto& [node, at] : restarts_) next = std::min(next, at);
+  for (const auto& [node, restart] : restarts_)
+    if (!cluster_.awaited_identity(node)) next = std::min(next, restart.at);
   return next;
 }
 
@@ -50,7 +69,10 @@ std::optional<Orchestrator::Start> Orchestrator::take() {
       return Start{taken.key(), taken.mapped(), false};
     }
   for (auto each = restarts_.begin(); each != restarts_.end(); ++each)
-    if (each->second <= cluster_.now()) return Start{restarts_.extract(each).key(), 0, true};
+    if (each->second.at <= cluster_.now() && !cluster_.awaited_identity(each->first)) {
+      const auto taken = restarts_.extract(each);
+      return Start{taken.key(), 0, taken.mapped().is_by_policy};
+    }
   return {};
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // Says when servers start without a fault: in the order that "after" gives, and again by their restart
-// policy. All times are those of the machines.
+// policy. A node also waits for each identity that it needs to start. All times are those of the machines.
 
 #include <map>
 #include <optional>
@@ -18,8 +18,12 @@ class Orchestrator {
   Orchestrator(const scenario::Programs& programs, const Cluster& cluster, const history::History& history)
       : programs_(programs), cluster_(cluster), history_(history) {}
 
-  /// Returns false if the node waits for no group. Else it starts `delay` after they are ready.
+  /// Returns false if the node waits for no group and no identity. Else it starts `delay` after they are
+  /// there. Throws CannotRun if it needs its own identity.
   bool holds_back(NodeId node, Duration delay);
+
+  /// Returns false if the node can start now. Else it starts once the identities that it needs are known.
+  bool puts_off(NodeId node);
 
   /// Whether a policy covers this end of a program, so that it is no crash.
   bool supervises(NodeId node, const Ending& ending) const;
@@ -51,7 +55,11 @@ class Orchestrator {
   const Cluster& cluster_;
   const history::History& history_;
   std::map<NodeId, Duration> held_;
-  std::map<NodeId, Tick> restarts_;
+  struct Restart {
+    Tick at;
+    bool is_by_policy;
+  };
+  std::map<NodeId, Restart> restarts_;
   struct Backoff {
     Duration pause = 0;
     Tick started = 0;

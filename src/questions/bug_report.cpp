@@ -15,6 +15,8 @@
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/secrets.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -164,7 +166,18 @@ class BugReport {
 
 std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
                       const std::string& hearsay) {
-  return BugReport(result, failure, examined).text(hearsay);
+  std::vector<std::string> spellings;
+  for (const std::string& secret : scenario::secrets_of(result.scenario)) {
+    const std::string in_json = scenario::toml_string(secret);
+    spellings.insert(spellings.end(), {secret, markdown_text(secret), in_json.substr(1, in_json.size() - 2)});
+  }
+  const std::string whole = BugReport(result, failure, examined).text(hearsay);
+  const std::string masked = scenario::without_secrets(whole, spellings);
+  return masked == whole
+             ? whole
+             : masked +
+                   "\nThis report and the page show `***` for what looks like a secret. The scenario, the "
+                   "logs, the packets and the other files of this folder may still have it.\n";
 }
 
 }  // namespace hearsay::questions

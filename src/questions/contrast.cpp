@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "programs/history/json_log.hpp"
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::questions {
@@ -28,7 +29,7 @@ struct Deed {
   std::string words = {};      // Hearsay says these in place of a line.
 
   std::string_view text() const { return words.empty() ? line : words; }
-  Happened shown(char sign = ' ') const { return {at, std::string(text()), sign}; }
+  Happened shown(char sign = ' ') const { return {at, history::readable_line(text()), sign}; }
 };
 
 std::vector<Deed> deeds_of(const measure::Journal& journal, NodeId node, Tick since) {

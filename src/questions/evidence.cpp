@@ -9,8 +9,10 @@
 #include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/history/json_log.hpp"
 #include "questions/contrast.hpp"
 #include "results/report/markdown.hpp"
+#include "scenario/filter.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
@@ -56,12 +58,19 @@ std::string answer_of(const Journal& journal, NodeId node, const std::string& ke
                       Tick since, Tick until, std::string_view when) {
   constexpr std::size_t kMostLines = 12;
   if (ask.form == scenario::Ask::Form::log) {
-    const scenario::Pattern fits(ask.list.empty() ? ask.match + (ask.gone.empty() ? "" : '|' + ask.gone)
-                                                  : ask.list);
+    const scenario::Pattern match(ask.list.empty() ? ask.match : ask.list);
+    const scenario::Pattern gone(ask.gone);
+    const auto fits = [&](std::string_view text) {
+      return match.is_in(text) || (!ask.gone.empty() && gone.is_in(text));
+    };
+    const auto is_seen = [&](std::string_view text) {
+      return ask.jq.empty() ? fits(text)
+                            : std::ranges::any_of(scenario::filtered_line(ask.jq, text).lines, fits);
+    };
     std::vector<std::string> lines;
     for (const Journal::Line& line : journal.lines)
-      if (line.node == node && line.at >= since && line.at <= until && fits.is_in(line.text))
-        lines.push_back(timed_line(line.at, line.text));
+      if (line.node == node && line.at >= since && line.at <= until && is_seen(line.text))
+        lines.push_back(timed_line(line.at, history::readable_line(line.text)));
     if (lines.size() > kMostLines) lines.erase(lines.begin(), lines.end() - kMostLines);
     return fmt::format(
         "# node {}, {}\n{}", node, when,
@@ -139,7 +148,8 @@ std::string Evidence::answers() const {
     const std::string how = ask->text.empty() ? "watches for lines that fit" : "makes this request";
     text += fmt::format(
         "\nFor `{}`, Hearsay {}:\n{}{}", key, how,
-        as_block(ask->text.empty() ? ask->match + '\n' + ask->gone : std::string(trimmed(request))),
+        as_block(std::string(trimmed(ask->text.empty() ? ask->match + '\n' + ask->gone : request)) +
+                 (ask->jq.empty() ? "" : "\n# with this filter of jq: " + ask->jq)),
         answers.empty() ? "" : as_block(answers));
   }
   return text.empty() ? "" : "\n## Answers\n" + text;
@@ -220,7 +230,7 @@ std::string Evidence::lines() const {
   std::string last;
   for (std::size_t count = 0; const Journal::Line& line : journal.lines)
     if (finding.ending && line.node == finding.node && line.at == shows && ++count <= kMostLast)
-      last += timed_line(line.at, line.text);
+      last += timed_line(line.at, history::readable_line(line.text));
   if (!last.empty())
     text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, as_block(last)));
   return text.empty() ? "" : "\n## The lines that matter\n" + text + "\n`n0.log` and so on have all lines.\n";

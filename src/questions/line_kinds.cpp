@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "programs/checks/signature.hpp"
+#include "programs/history/json_log.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -63,7 +64,8 @@ LineKind LineKinds::of(std::string_view line) {
   };
   scan(line.substr(0, kMostRead));
   const auto [form, is_new] = forms_.try_emplace(form_, kMostMasked + forms_.size());
-  if (is_new && forms_.size() <= kMostMasked) form->second = number_in(messages_, checks::masked(form_));
+  if (is_new && forms_.size() <= kMostMasked)
+    form->second = number_in(messages_, checks::masked(history::readable_line(form_)));
   std::ranges::sort(named_);
   std::string names;
   for (std::size_t i = 0; i < named_.size(); ++i)

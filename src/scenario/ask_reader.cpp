@@ -78,7 +78,8 @@ class AskReader {
   void read_details() {
     const std::string of_form = ask_.match;
     if (read_own(keys_.match, ask_.match) && ask_.form == Ask::Form::log && watches()) ask_.list = of_form;
-    read_headers();
+    ask_.headers = read_headers(fields_, keys_.headers);
+    read_own(keys_.jq, ask_.jq);
     if (std::string pointer; read_own(keys_.json, pointer)) ask_.json = pointer;
     read_own(keys_.until, ask_.until);
     read_own(keys_.body, ask_.body);
@@ -119,25 +120,11 @@ class AskReader {
           AskReader(fmt::format("{}.effect", key_), effect->node, nodes_, problems_, true).read());
   }
 
-  void read_headers() {
-    const Member* headers = fields_.take(keys_.headers);
-    if (headers == nullptr) return;
-    static const Pattern name(R"(^[\w!#$%&'*+.^`|~-]+$)");
-    const Table* table = headers->node.as<Table>();
-    const auto is_right = [](const Member& header) {
-      const Text* value = header.node.as<Text>();
-      return name.is_in(header.key) && value != nullptr &&
-             value->text.find_first_of("\r\n") == std::string::npos;
-    };
-    if (table == nullptr || !std::ranges::all_of(table->members, is_right))
-      return fields_.refuse(*headers, "must be " + keys_.headers.allowed({}).text);
-    for (const Member& header : table->members) ask_.headers[header.key] = header.node.as<Text>()->text;
-  }
-
   void check() {
     refuse_unless("headers", ask_.form == Ask::Form::http, "is only for \"http\"");
     refuse_unless("json", is_asked() && ask_.form != Ask::Form::input,
                   R"(is only for "http", "run" and "send")");
+    refuse_unless("jq", !ask_.json, R"(cannot be combined with "json": a filter can pick that part, too)");
     refuse_unless("until", is_asked(), "is not for \"log\" and \"wire\": they have no end");
     refuse_unless("until", !watches() || ask_.every != 0,
                   "needs \"every\": without it, Hearsay follows one endless answer");
@@ -160,6 +147,10 @@ class AskReader {
     if (is_effect_ && ask_.every == 0) ask_.every = (ask_.form == Ask::Form::run ? 500 : 100) * kMillisecond;
     if (ask_.form == Ask::Form::wire)
       ask_.shows_own = false;  // the write of a client never passes the network
+    if (ask_.match.empty() && (!ask_.jq.empty() || key_ == "identity")) {
+      ask_.match = R"(^\s*(\S(?:.*\S)?))";
+      ask_.needs_truth = !watches() && key_ != "agree";
+    }
     if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
     ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";
     if (key_ == "agree" && ask_.match.empty()) ask_.match = ".+";
@@ -215,6 +206,24 @@ class AskReader {
 };
 
 }  // namespace
+
+std::map<std::string, std::string> read_headers(Fields& fields, const DeclaredKey& key) {
+  const Member* written = fields.take(key);
+  if (written == nullptr) return {};
+  static const Pattern name(R"(^[\w!#$%&'*+.^`|~-]+$)");
+  const Table* table = written->node.as<Table>();
+  const auto is_right = [](const Member& header) {
+    const Text* value = header.node.as<Text>();
+    return name.is_in(header.key) && value != nullptr &&
+           value->text.find_first_of("\r\n") == std::string::npos;
+  };
+  std::map<std::string, std::string> headers;
+  if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+    fields.refuse(*written, "must be " + key.allowed({}).text);
+  else
+    for (const Member& header : table->members) headers[header.key] = header.node.as<Text>()->text;
+  return headers;
+}
 
 std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
   Member* member = nodes.take(*declared<NodesKeys>().find(key));

@@ -18,4 +18,7 @@ std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Pro
 Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, std::string_view key,
                std::vector<Problem>& problems);
 
+/// Reads the headers of a request, or those of [nodes].
+std::map<std::string, std::string> read_headers(Fields& fields, const DeclaredKey& key);
+
 }  // namespace hearsay::scenario

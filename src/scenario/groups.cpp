@@ -64,7 +64,8 @@ Duties duties_of(const Programs& programs, NodeId node) {
   const Server& server = server_of(programs, node);
   const auto question = [&](NodeId each) {
     const std::optional<Ask>& ask = server_of(programs, each).agree;
-    return ask ? std::optional(std::tuple(ask->text, ask->body, ask->match, ask->json)) : std::nullopt;
+    return ask ? std::optional(std::tuple(ask->text, ask->body, ask->match, ask->json, ask->jq))
+               : std::nullopt;
   };
   NodeId alike = 0;
   while (question(alike) != question(node)) ++alike;

@@ -21,6 +21,9 @@ const Server& server_of(const Programs& programs, NodeId node);
 /// The servers of all groups and of the other nodes. Empty if the programs are no servers.
 std::vector<const Server*> servers_in(const Programs& programs);
 
+/// Whether some node has the request "identity".
+inline bool has_identities(const Programs& programs) { return programs.server && programs.server->identity; }
+
 const Values& values_of(const Programs& programs, NodeId node);
 
 /// The name of the node's machine: "n0", unless the description has "hostname".

@@ -59,6 +59,12 @@ std::string Pattern::mistake() const { return compiled_->error(); }
 
 int Pattern::groups() const { return compiled_->NumberOfCapturingGroups(); }
 
+std::optional<std::size_t> Pattern::group_named(std::string_view name) const {
+  const auto& all = compiled_->NamedCapturingGroups();
+  const auto found = all.find(std::string(name));
+  return found == all.end() ? std::nullopt : std::optional(static_cast<std::size_t>(found->second - 1));
+}
+
 bool Pattern::is_in(std::string_view line) const {
   return re2::RE2::PartialMatch({line.data(), line.size()}, compiled_for(line));
 }

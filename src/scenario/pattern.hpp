@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,6 +26,9 @@ class Pattern {
 
   /// How many groups in parentheses capture text.
   int groups() const;
+
+  /// Returns the place among its groups of the one with this name, if it has one.
+  std::optional<std::size_t> group_named(std::string_view name) const;
 
   bool is_in(std::string_view line) const;
 

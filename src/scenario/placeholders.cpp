@@ -116,6 +116,8 @@ class Filler {
     return std::move(text_);
   }
 
+  std::optional<NodeId> unknown_identity() const { return unknown_identity_; }
+
  private:
   std::size_t find_peer(std::string_view text) const {
     if (with_.server == nullptr) return kNowhere;
@@ -184,21 +186,43 @@ class Filler {
       if (with_.is_founder == (braces.word == kFounder)) add(*braces.text, node);
       return true;
     }
-    const auto own = braces.text ? with_.values.end() : with_.values.find(braces.word);
-    if (const std::optional<NodeId> other = node_named_by(braces.word); other && own == with_.values.end()) {
+    const std::string* const own = braces.text ? nullptr : value_of(braces.word, node);
+    if (const std::optional<NodeId> other = node_named_by(braces.word); other && own == nullptr) {
       add(braces.text.value_or("{address}"), *other);
       return true;
     }
-    const std::optional<std::string> value = own != with_.values.end() ? own->second : text_of(braces, node);
+    const std::optional<std::string> value = is_identity(braces.word) ? identity_of(node)
+                                             : own != nullptr         ? *own
+                                                                      : text_of(braces, node);
     if (value) text_ += is_command_ ? quoting_.as_text(*value) : *value;
     return value.has_value();
   }
 
+  /// Returns the value of another node's group, or else that of this node. It is null if both lack it.
+  const std::string* value_of(std::string_view name, NodeId node) const {
+    const bool is_other = node != with_.node && with_.programs != nullptr;
+    for (const Values* values : {is_other ? &values_of(*with_.programs, node) : &with_.values, &with_.values})
+      if (const auto found = values->find(name); found != values->end()) return &found->second;
+    return nullptr;
+  }
+
+  bool is_identity(std::string_view word) const { return word == kIdentity && with_.identity; }
+
+  std::string identity_of(NodeId node) {
+    std::string identity = with_.identity(node);
+    if (identity.empty() && !is_in_list_ && !unknown_identity_) unknown_identity_ = node;
+    return identity;
+  }
+
   void add_list(const Braces& list) {
     is_in_list_ = true;
+    const bool needs_identity =
+        std::ranges::any_of(words_in_braces(list.text.value_or(""), is_command_),
+                            [this](std::string_view word) { return is_identity(word); });
     bool is_first = true;
     for (NodeId node = 0; node < with_.nodes; ++node) {
       if ((node == with_.node && list.word == "peers") || !server(node).is_member) continue;
+      if (needs_identity && with_.identity(node).empty()) continue;
       if (!std::exchange(is_first, false)) add(list.separator, node);
       add(list.text.value_or(is_on_one_host() ? "{address}:{port}" : "{address}"), node);
     }
@@ -235,6 +259,7 @@ class Filler {
   bool is_command_;
   bool is_in_list_ = false;
   NodeId peer_ = 0;
+  std::optional<NodeId> unknown_identity_;
   Quoting quoting_;
   std::string text_;
 };
@@ -251,6 +276,12 @@ std::string filled(std::string_view text, const Filling& with) { return Filler(w
 
 std::string filled_command(std::string_view command, const Filling& with) {
   return Filler(with, true).fill(command);
+}
+
+std::optional<NodeId> unknown_identity_in(std::string_view text, const Filling& with, bool is_command) {
+  Filler filler(with, is_command);
+  filler.fill(text);
+  return filler.unknown_identity();
 }
 
 const std::vector<std::string_view>& placeholders_of_servers() {

@@ -31,6 +31,9 @@ inline constexpr std::string_view kKey = "key";
 inline constexpr std::string_view kFounder = "founder";
 inline constexpr std::string_view kJoiner = "joiner";
 
+/// This is a placeholder only if the description has the request of this name.
+inline constexpr std::string_view kIdentity = "identity";
+
 /// What placeholders stand for.
 struct Filling {
   const Values& values;
@@ -46,17 +49,22 @@ struct Filling {
   std::uint32_t key = 0;               ///< 0: there is none
   const Programs* programs = nullptr;  ///< tells of the other nodes; null: all are like this one
   bool is_founder = false;
+  std::function<std::string(NodeId)> identity = {};  ///< It gives an empty text for one that is not known.
 };
 
 /// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and
 /// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas, or as
 /// {peers(SEPARATOR):TEXT} says. {target:TEXT} and {first:TEXT} give it for that node. The {port} of
 /// {peer}:{port} is that of the peer; the same holds for {first} and {target}. Lists and counts have only
-/// members. In a list, {dir} stays the node's own folder.
+/// members. In a list, {dir} stays the node's own folder. In the text for another node, values are those of
+/// that node. A list leaves out a node whose identity it needs, while that is not known.
 std::string filled(std::string_view text, const Filling& with);
 
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.
 std::string filled_command(std::string_view command, const Filling& with);
+
+/// Returns a node whose identity the text needs outside of a list, and which is not known.
+std::optional<NodeId> unknown_identity_in(std::string_view text, const Filling& with, bool is_command);
 
 /// The names that only servers have, without those of values.
 const std::vector<std::string_view>& placeholders_of_servers();

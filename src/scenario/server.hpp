@@ -40,6 +40,8 @@ struct Ask {
   bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
   std::map<std::string, std::string> headers = {};  ///< of http, with placeholders
   std::optional<std::string> json = {};             ///< a pointer to the part of the answer that counts
+  std::string jq = {};       ///< The patterns see only the results of this filter, unless it is empty.
+  bool needs_truth = false;  ///< It has no pattern, so its filter must give something else than false.
   std::string list =
       {};  ///< of log: a pattern for the part of a line that lists all; `match` finds each in it
   std::string names = {};   ///< of `members`: what the program calls each node, with placeholders
@@ -72,23 +74,28 @@ inline constexpr Duration kCalmBeforeAction = 30 * kSecond;
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
 inline constexpr std::string_view kRemove = "remove";
 
+/// A group of this name in the patterns of `members` finds which life of a node a line is about.
+inline constexpr std::string_view kLife = "life";
+
 /// When a supervisor starts a server again that has exited.
 enum class Restart : std::uint8_t { never, on_failure, always };
 
 struct Server {
-  std::uint16_t port = 0;           ///< 0: it has none, and is ready at once
-  bool one_process = false;         ///< one program holds all nodes; node i has port + i
-  bool one_host = false;            ///< all nodes share one localhost; node i has port + i
-  std::optional<Ask> ready = {};    ///< nothing: a node is ready when it listens on its port
-  std::optional<Ask> setup = {};    ///< once, when all nodes are ready
-  std::optional<Ask> write = {};    ///< there are `write` and `read`, or neither: then there are no versions
-  std::optional<Ask> read = {};     ///< its `match` finds versions
-  std::optional<Ask> erase = {};    ///< "delete": takes a key of a map away
-  std::optional<Ask> agree = {};    ///< its `match` finds what all nodes must give alike in the end
-  std::optional<Ask> members = {};  ///< its `match` finds the names or addresses of nodes that seem alive
-  std::optional<Ask> join = {};     ///< brings a new node in; nothing: its `setup` does
-  std::optional<Ask> leave = {};    ///< asks a node to go; nothing: SIGTERM does
-  Asks actions = {};                ///< of an operator; also kRemove
+  std::uint16_t port = 0;            ///< 0: it has none, and is ready at once
+  bool one_process = false;          ///< one program holds all nodes; node i has port + i
+  bool one_host = false;             ///< all nodes share one localhost; node i has port + i
+  std::optional<Ask> ready = {};     ///< nothing: a node is ready when it listens on its port
+  std::optional<Ask> setup = {};     ///< once, when all nodes are ready
+  std::optional<Ask> write = {};     ///< there are `write` and `read`, or neither: then there are no versions
+  std::optional<Ask> read = {};      ///< its `match` finds versions
+  std::optional<Ask> erase = {};     ///< "delete": takes a key of a map away
+  std::optional<Ask> agree = {};     ///< its `match` finds what all nodes must give alike in the end
+  std::optional<Ask> members = {};   ///< its `match` finds the names or addresses of nodes that seem alive
+  std::optional<Ask> join = {};      ///< brings a new node in; nothing: its `setup` does
+  std::optional<Ask> leave = {};     ///< asks a node to go; nothing: SIGTERM does
+  std::optional<Ask> identity = {};  ///< Its `match` finds the name that a node has made up for itself.
+  std::map<std::string, std::string> headers = {};  ///< Each request of HTTP has these, besides its own.
+  Asks actions = {};                                ///< of an operator; also kRemove
   Asks roles =
       {};  ///< a node has a role if its answer fits; a group in `match` names the node whose role it is
   Asks invariants = {};  ///< each must succeed on each node that is up
@@ -112,15 +119,16 @@ struct SingleAsk {
   std::string_view key;
   std::optional<Ask> Server::*ask;
 };
-inline constexpr std::array<SingleAsk, 9> kSingleAsks = {{{"ready", &Server::ready},
-                                                          {"setup", &Server::setup},
-                                                          {"write", &Server::write},
-                                                          {"delete", &Server::erase},
-                                                          {"read", &Server::read},
-                                                          {"agree", &Server::agree},
-                                                          {"members", &Server::members},
-                                                          {"join", &Server::join},
-                                                          {"leave", &Server::leave}}};
+inline constexpr std::array<SingleAsk, 10> kSingleAsks = {{{"ready", &Server::ready},
+                                                           {"setup", &Server::setup},
+                                                           {"write", &Server::write},
+                                                           {"delete", &Server::erase},
+                                                           {"read", &Server::read},
+                                                           {"agree", &Server::agree},
+                                                           {"members", &Server::members},
+                                                           {"join", &Server::join},
+                                                           {"leave", &Server::leave},
+                                                           {"identity", &Server::identity}}};
 
 inline bool is_at_or_below(std::string_view path, std::string_view folder) {
   return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');

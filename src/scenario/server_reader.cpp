@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <string_view>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "scenario/ask_reader.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/deployment_reader.hpp"
@@ -31,6 +33,16 @@ void read_operations(Fields& nodes, Server& server, std::vector<Problem>& proble
            fmt::format("action {} needs the role {}, which [nodes.roles] does not have{}", quote(name),
                        quote(action.role), roles.empty() ? "" : suggestion(action.role, roles))});
   server.invariants = read_asks("invariant", "slots", nodes, "invariants", problems);
+}
+
+/// Files and groups are merged by exact names, so two spellings would leave open which header wins.
+void read_shared_headers(Fields& nodes, Server& server) {
+  server.headers = read_headers(nodes, declared<NodesKeys>().headers);
+  std::map<std::string, std::string> spellings;
+  for (const auto& [name, value] : server.headers)
+    if (const auto [other, is_new] = spellings.emplace(lower_case(name), name); !is_new)
+      nodes.refuse(*nodes.find("headers"),
+                   fmt::format("has both {} and {}; spell them alike", quote(other->second), quote(name)));
 }
 
 void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
@@ -99,6 +111,7 @@ Server read_server(Fields& nodes, bool is_group, std::vector<Problem>& problems)
   }
 
   for (const auto& [key, ask] : kSingleAsks) server.*ask = read_ask(key, nodes, problems);
+  read_shared_headers(nodes, server);
   read_operations(nodes, server, problems);
   read_deployment(nodes, server);
   read_files(nodes, server, problems);
@@ -113,6 +126,8 @@ Server read_server(Fields& nodes, bool is_group, std::vector<Problem>& problems)
   if (server.read && server.read->form == Ask::Form::input)
     nodes.refuse(*nodes.find("read"),
                  R"(cannot use "stdin" with "one_process": all nodes share one log; use "http" or "wire")");
+  if (server.identity)
+    nodes.refuse(*nodes.find("identity"), "cannot be combined with \"one_process\": no node starts alone");
   if (server.members)
     nodes.refuse(*nodes.find("members"), "cannot be combined with \"one_process\": no node can fail alone");
   if (server.read && server.read->form == Ask::Form::log && nodes.find("read") != nullptr &&

@@ -90,8 +90,8 @@ void Table::erase(std::string_view key) {
 }
 
 bool is_merged_by_key(std::string_view key) {
-  constexpr std::array<std::string_view, 8> kSections = {"groups", "env",   "values",     "files",
-                                                         "knobs",  "roles", "invariants", "names"};
+  constexpr std::array<std::string_view, 9> kSections = {"groups", "env",        "values", "files",  "knobs",
+                                                         "roles",  "invariants", "names",  "headers"};
   return std::ranges::count(kSections, key) > 0;
 }
 

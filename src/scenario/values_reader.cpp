@@ -24,8 +24,10 @@ namespace {
 /// Looks at the words in braces of each text.
 class PlaceholderCheck {
  public:
-  PlaceholderCheck(const Programs& programs, std::vector<Problem>& problems) : problems_(problems) {
+  PlaceholderCheck(const Programs& programs, std::vector<Problem>& problems)
+      : problems_(problems), has_identities_(has_identities(programs)) {
     if (programs.server) names_ = placeholders_of_servers();
+    if (has_identities_) names_.push_back(kIdentity);
     for (const auto& [name, value] : programs.values) names_.push_back(name);
     for (const Group& group : programs.groups)
       for (const auto& [name, value] : group.values) names_.push_back(name);
@@ -42,6 +44,8 @@ class PlaceholderCheck {
           refuse(", but only \"remove\" and actions have a target");
       } else if (std::ranges::count(names_, word) > 0) {
         used_.emplace(word);
+        if (word == kIdentity && key == "hostname" && has_identities_)
+          refuse(", but a machine has its name before it starts");
         if (word == "version" && key != "write") refuse(", but only \"write\" has a version");
       } else if (const std::string_view meant = placeholder_meant(word, names_); !meant.empty()) {
         used_.emplace(meant);
@@ -75,6 +79,7 @@ class PlaceholderCheck {
 
  private:
   std::vector<Problem>& problems_;
+  bool has_identities_;
   std::vector<std::string_view> names_;
   std::set<std::string, std::less<>> used_;
   std::set<std::pair<Location, std::string>> told_;
@@ -214,6 +219,7 @@ void check_placeholders(Programs& programs, Fields& nodes, Fields& top, std::vec
   }
   for (const Server* server : servers_in(programs)) {
     for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), false);
+    for (const auto& [name, text] : server->headers) check.look_at(text, "headers", place("headers"), false);
     check.look_at(server->hostname, "hostname", server->where_hostname, false);
     for (const auto& [key, ask] : kSingleAsks) check.look_at(server->*ask, key);
     for (const auto& [name, action] : server->actions) {
@@ -226,6 +232,9 @@ void check_placeholders(Programs& programs, Fields& nodes, Fields& top, std::vec
     if (server->write && !check.is_used("version") && problems.empty())
       problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
   }
+  if (has_identities(programs) && programs.values.contains(kIdentity))
+    problems.push_back({programs.server->identity->where,
+                        R"(the request "identity" gives {identity}, and so does a value; rename the value)"});
   check_unused(check, programs.values, nodes, top.where().file, problems);
 }
 

@@ -6,14 +6,13 @@
 
 #include "programs/checks/detector_report.hpp"
 #include "programs/checks/signature.hpp"
-#include "programs/servers/member_lines.hpp"
+#include "programs/drafting/member_lines.hpp"
 #include "scenario/pattern.hpp"
 #include "tests/fuzz/lines.hpp"
 
 namespace {
 
 using namespace hearsay;
-using programs::LineAroundKill;
 
 std::optional<NodeId> node_named(std::string_view word) {
   if (word.size() != 2 || word[0] != 'n' || word[1] < '0' || word[1] > '2') return {};
@@ -25,7 +24,7 @@ std::optional<NodeId> node_named(std::string_view word) {
 /// The nodes take turns with the lines. An empty line begins the next phase of the kill.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::vector<std::string> lines = lines_of_input(data, size);
-  std::vector<LineAroundKill> around;
+  std::vector<drafting::Said> around;
   int phase = 0;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     checks::masked(lines[i]);
@@ -35,12 +34,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       checks::is_whole_report(rest);
       if (const auto report = checks::read_report(rest); report && report->lines > rest.size()) std::abort();
     }
-    if (lines[i].empty() && phase < 2) ++phase;
+    if (lines[i].empty() && phase < 3) ++phase;
     if (!lines[i].empty())
       around.push_back(
-          {static_cast<NodeId>(around.size() % 3), static_cast<LineAroundKill::When>(phase), lines[i]});
+          {static_cast<NodeId>(around.size() % 3), static_cast<drafting::When>(phase), lines[i]});
   }
-  if (const auto patterns = programs::member_patterns_in(around, node_named))
+  if (const auto patterns = drafting::member_patterns_in(around, {node_named}))
     for (const std::string& each : {patterns->alive, patterns->gone})
       if (!scenario::Pattern(each).mistake().empty()) std::abort();
   return 0;

@@ -1,12 +1,10 @@
-#include "programs/servers/member_lines.hpp"
+#include "programs/drafting/member_lines.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-namespace hearsay::programs {
+namespace hearsay::drafting {
 namespace {
-
-using When = LineAroundKill::When;
 
 class MemberLines : public ::testing::Test {
  protected:
@@ -15,20 +13,21 @@ class MemberLines : public ::testing::Test {
   void log(When when, const std::string& line) {
     for (NodeId node = 0; node < 3; ++node)
       for (NodeId about = 0; about < 3; ++about)
-        if (node != about && (when == When::before || about == LineAroundKill::kVictim))
+        if (node != about && (when == When::before || about == kVictim))
           lines_.push_back({node, when, "12:00:07.5 " + fmt::format(fmt::runtime(line), about)});
   }
 
   std::string patterns() const {
-    const auto found = member_patterns_in(lines_, [](std::string_view word) {
-      return word.size() >= 2 && word[0] == 'n' && word[1] >= '0' && word[1] <= '2'
-                 ? std::optional(NodeId(word[1] - '0'))
-                 : std::nullopt;
-    });
+    const auto found =
+        member_patterns_in(lines_, {[](std::string_view word) {
+                             return word.size() >= 2 && word[0] == 'n' && word[1] >= '0' && word[1] <= '2'
+                                        ? std::optional(NodeId(word[1] - '0'))
+                                        : std::nullopt;
+                           }});
     return found ? found->alive + " / " + found->gone : "none";
   }
 
-  std::vector<LineAroundKill> lines_;
+  std::vector<Said> lines_;
 };
 
 TEST_F(MemberLines, TakeTheEventsAndNotTheAttempts) {
@@ -47,6 +46,24 @@ TEST_F(MemberLines, AddTheLineOfANodeThatComesBack) {
   EXPECT_EQ(patterns(), R"(new (\w[\w.:-]*)|(\S+) is back / (\S+) is gone)");
 }
 
+TEST_F(MemberLines, TellTheLivesOfANodeApart) {
+  log(When::before, "added n{} id=a1");
+  log(When::down, "removed n{} id=a1");
+  log(When::after, "added n{} id=b2");
+  log(When::again, "added n{} id=c3");
+  log(When::again, "removed n{} id=b2");
+  EXPECT_EQ(patterns(), R"(added (\S+) id=(?P<life>\S+) / removed (\S+) id=(?P<life>\S+))");
+}
+
+TEST_F(MemberLines, NeverConfuseTwoLives) {
+  log(When::before, "added n{}");
+  log(When::down, "removed n{}");
+  log(When::after, "added n{}");
+  log(When::again, "added n{}");
+  log(When::again, "removed n{}");
+  EXPECT_EQ(patterns(), "none");
+}
+
 TEST_F(MemberLines, NeedALineForTheDeath) {
   log(When::before, "joined: n{}");
   log(When::before, "no answer from n{}");
@@ -55,4 +72,4 @@ TEST_F(MemberLines, NeedALineForTheDeath) {
 }
 
 }  // namespace
-}  // namespace hearsay::programs
+}  // namespace hearsay::drafting

@@ -27,7 +27,7 @@ Checks some_checks() {
                     .now = 0.971,
                     .interval = verdict::Interval{-0.03, -0.02},
                     .worse = true,
-                    .seed = 17},
+                    .seeds = {17}},
                    {.subject = "commit_latency.p99", .of = Change::Of::latency, .before = 3e6, .now = 3.1e6},
                    {.subject = "messages.sent", .of = Change::Of::messages, .before = 751.5, .now = 748}};
   check.told = {"gossip.fanout was 3, now is 2"};

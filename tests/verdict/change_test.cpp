@@ -288,7 +288,7 @@ TEST(Change, ARegressionNamesTheRunThatShowsItMost) {
   });
   const std::vector<Change> all = changes(before, scenario, lossy, kAlarm);
   EXPECT_EQ(all.front().subject, "commit_rate");
-  EXPECT_EQ(all.front().seed, 43U);
+  EXPECT_EQ(all.front().seeds.at(0), 43U);
   EXPECT_DOUBLE_EQ(all.front().before, 1);
   EXPECT_DOUBLE_EQ(all.front().now, 1 - 204.0 / 2000);
   EXPECT_LE(all.front().interval->low, -0.102);

@@ -14,7 +14,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/output/program_file.hpp"
-#include "programs/servers/first_look.hpp"
+#include "programs/drafting/first_look.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
@@ -30,7 +30,7 @@ std::string ask_for_version(const std::filesystem::path& file) {
   std::string magic(4, '\0');
   if (!std::ifstream(file, std::ios::binary).read(magic.data(), 4) || magic != "\177ELF") return "";
   for (const std::string& line :
-       programs::output_of(shell_word(file.string()) + " --version", runner::interrupted))
+       drafting::output_of(shell_word(file.string()) + " --version", runner::interrupted))
     if (number.is_in(line)) return printable(trimmed(line).substr(0, kMostBytes));
   return "";
 }

@@ -66,7 +66,7 @@ std::optional<questions::Subject> described_subject(const std::string& command,
   return subject_of_description(runner::load_text(*text, written.program, settings));
 }
 
-std::string why_undescribed(const std::string& command, const programs::Listening& seen) {
+std::string why_undescribed(const std::string& command, const drafting::Listening& seen) {
   return fmt::format(
       "{0} listens on {1}: it is a server. Hearsay knows {2}. Any other one needs a short description of how "
       "to "

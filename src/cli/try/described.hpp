@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "programs/servers/first_look.hpp"
+#include "programs/drafting/first_look.hpp"
 #include "questions/try/subject.hpp"
 
 namespace hearsay::cli {
@@ -26,6 +26,6 @@ bool names_a_program(const std::string& command);
 bool is_plain_node(const std::string& command);
 
 /// The error for a server that nobody has described.
-std::string why_undescribed(const std::string& command, const programs::Listening& seen);
+std::string why_undescribed(const std::string& command, const drafting::Listening& seen);
 
 }  // namespace hearsay::cli

@@ -11,17 +11,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/try/drafted_requests.hpp"
 #include "programs/host/private_paths.hpp"
-#include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"
-#include "runner/load.hpp"
-#include "runner/local.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
 
@@ -43,7 +40,7 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 {remarks}command = {command}
 {port:<30} # where it takes requests of clients
 {shape}{date:<30} # what the clocks show at the start
-
+{headers}
 # How to give a node a version, and how to see which versions it has.
 {versions}
 # Whom a node believes alive. With this, "write" and "read" may be left out.
@@ -57,14 +54,13 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 # "node.conf" = "listen {{address}}:{{port}}"
 
 # [[fault]]                              # `try` draws its own faults
-# name = "loss"
 # kind = "drop"
 # probability = "20%"
 {log})";
 
 struct Draft {
   scenario::Programs programs;
-  programs::Listening seen;
+  drafting::Listening seen;
   std::size_t nodes_in_process = 0;
 };
 
@@ -96,7 +92,7 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
 
 /// Its own ports become {port} or {port+N}. Others are peers if they are near them, or if the node looked for
 /// them: one is the first node, and several in a row are all.
-std::string with_placeholders(const std::string& command, int base, const programs::Listening& seen) {
+std::string with_placeholders(const std::string& command, int base, const drafting::Listening& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
     return std::ranges::count(seen.tcp, port) + std::ranges::count(seen.udp, port) > 0;
@@ -137,7 +133,7 @@ std::string with_placeholders(const std::string& command, int base, const progra
 
 /// A folder that nodes share becomes private. A name in the command that nobody has stands for all nodes.
 /// Returns whether there was any.
-bool add_what_it_lacks(const programs::Listening& seen, scenario::Programs& programs) {
+bool add_what_it_lacks(const drafting::Listening& seen, scenario::Programs& programs) {
   std::vector<std::string>& paths = programs.server.value().private_paths;
   const std::size_t before = paths.size() + programs.names.size();
   if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
@@ -165,14 +161,14 @@ std::string deployment_of(const scenario::Programs& programs) {
 }
 
 /// Nodes get machines of their own, unless they talk only if they share one.
-Draft best_draft(const std::string& command, const programs::Listening& alone) {
+Draft best_draft(const std::string& command, const drafting::Listening& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.find("{port") != std::string::npos;
-  Draft draft = {programs::as_in_a_container(command), alone};
+  Draft draft = {drafting::as_in_a_container(command), alone};
   scenario::Server& server = draft.programs.server.value();
   if (!has_port) server.port = ports.front();
   const auto look = [](Draft each) {
-    if (programs::Listening seen = programs::second_look(each.programs, runner::interrupted);
+    if (drafting::Listening seen = drafting::second_look(each.programs, runner::interrupted);
         seen.any() || !seen.end.empty())
       each.seen = std::move(seen);
     return each;
@@ -196,7 +192,7 @@ Draft best_draft(const std::string& command, const programs::Listening& alone) {
 }
 
 std::string remarks_on(const Draft& draft) {
-  const programs::Listening& seen = draft.seen;
+  const drafting::Listening& seen = draft.seen;
   const bool is_one = draft.nodes_in_process > 0;
   std::string text;
   const auto add = [&](const std::string& remark) { text += "# " + printable(remark) + '\n'; };
@@ -210,28 +206,6 @@ std::string remarks_on(const Draft& draft) {
   if (!is_one && seen.only_localhost && !draft.programs.server.value().one_host)
     add("So far it listens only on localhost, where no other node can reach it.");
   return text;
-}
-
-/// The forms that fit what was seen come first, and are no comments.
-std::string requests_for(const programs::Listening& seen, std::uint16_t port) {
-  const auto on = [port](const Ports& ports) {
-    return std::ranges::count(ports, port) > 0 ? "" : fmt::format(", port = {}", ports.front());
-  };
-  const std::string log = "read = { log = 'received v(\\d+)' }\n";
-  const std::string run = "# write = { run = \"my-client put v{version}\" }\n";
-  if (!seen.http.empty())
-    return fmt::format(
-        "write = {{ http = \"PUT /gossip\", body = \"{{version}}\"{0} }}\nread = {{ http = \"GET "
-        "/versions\", match = '\\d+', every = \"500ms\"{0} }}\n{1}# {2}",
-        on(seen.http), run, log);
-  if (seen.reads_input)
-    return "write = { stdin = \"put v{version}\\n\" }  # it reads its standard input\n" + log +
-           "# read = { stdin = \"list\\n\", match = 'v(\\d+)', every = \"1s\" }\n";
-  if (!seen.tcp.empty())
-    return fmt::format("write = {{ send = \"PUT v{{version}}\\r\\n\", match = '^OK'{} }}\n{}{}", on(seen.tcp),
-                       log, run);
-  return "write = { run = \"printf v{version} | socat - UDP-SENDTO:{address}:{port}\" }\n" + log +
-         "# read = { wire = 'v(\\d+)' }             # what datagrams bring to a node\n";
 }
 
 /// One line of each kind: lines that differ only in their numbers are alike.
@@ -250,12 +224,6 @@ std::string sample_of(const std::vector<std::string>& log) {
              : "\n# The first node logged lines such as these:\n" + text;
 }
 
-/// The lines for `write` and `read`, and those for `members`.
-struct DraftedRequests {
-  std::string versions;
-  std::string members;
-};
-
 std::string shape_of(const Draft& draft) {
   if (draft.nodes_in_process > 0)
     return fmt::format("{:<30} # one process has all nodes, each on its port\n", "one_process = true");
@@ -270,7 +238,7 @@ std::uint16_t port_of(const Draft& draft) {
 }
 
 /// The date is late in the day, so that a certificate of today is valid.
-std::string text_of(const Draft& draft, const DraftedRequests& requests, const programs::Listening& alone,
+std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::Listening& alone,
                     const std::string& file) {
   return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", program_name()),
                      fmt::arg("file", printable(shell_file(file))),
@@ -282,86 +250,21 @@ std::string text_of(const Draft& draft, const DraftedRequests& requests, const p
                      fmt::arg("port", fmt::format("port = {}", port_of(draft))),
                      fmt::arg("shape", shape_of(draft) + deployment_of(draft.programs)),
                      fmt::arg("date", fmt::format("date = {:%F}T23:59:00", fmt::gmtime(std::time(nullptr)))),
-                     fmt::arg("versions", requests.versions), fmt::arg("members", requests.members),
-                     fmt::arg("log", sample_of(draft.seen.log)));
-}
-
-/// Runs a description once with five nodes, so that some learn of a death only by gossip. Returns the first
-/// line of what went wrong; empty: it passed.
-std::string why_it_fails(const std::string& text) try {
-  const scenario::Scenario scenario =
-      runner::load_text(text, "the draft", {"cluster.nodes=5", "publish.deadline=10s", "clients.quiet=2m"});
-  runner::LocalRunner runner(1);
-  const measure::Outcome outcome = runner::run_once(runner, scenario);
-  if (outcome.interrupted) throw runner::Interrupted();
-  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome);
-  return bugs.empty() ? "" : printable(bugs.front().text());
-} catch (const CannotRun& error) {
-  std::string_view why = error.what();
-  why = why.substr(0, why.find('\n'));
-  return printable(why.ends_with(':') ? why.substr(0, why.rfind(';'))
-                                      : why);  // that clause leads to the next lines
-}
-
-std::string as_comments(std::string_view lines) {
-  std::string text;
-  for (std::size_t end = lines.find('\n'); end != std::string_view::npos; end = lines.find('\n')) {
-    text.append(lines.starts_with('#') ? "" : "# ").append(lines.substr(0, end + 1));
-    lines.remove_prefix(end + 1);
-  }
-  return text;
+                     fmt::arg("headers", requests.headers), fmt::arg("versions", requests.versions),
+                     fmt::arg("members", requests.members), fmt::arg("log", sample_of(draft.seen.log)));
 }
 
 }  // namespace
 
-/// A guess that does not work stays in force only if there is nothing else to judge.
-Drafted draft_description(const std::string& command, const programs::Listening& alone,
+Drafted draft_description(const std::string& command, const drafting::Listening& alone,
                           const std::string& file) {
-  constexpr std::string_view kKill =
-      "\n[[fault]]\nname = \"kill\"\nkind = \"kill\"\nnodes = 2\nat = \"1s\"\n";
   const Draft draft = best_draft(command, alone);
-  const bool can_try = draft.seen.end.empty() && draft.nodes_in_process == 0;
-  const std::optional<programs::MemberPatterns> patterns =
-      can_try && draft.seen.talks ? programs::look_for_members(draft.programs, runner::interrupted)
-                                  : std::nullopt;
-  if (runner::interrupted()) throw runner::Interrupted();
-
-  Drafted drafted;
-  const auto remark = [&](const std::string& sentence) {
-    drafted.remarks += sentence + '\n';
-    return "# " + capitalized(sentence) + ".\n";
-  };
-  DraftedRequests requests = {
-      requests_for(draft.seen, port_of(draft)),
-      std::string(
-          draft.seen.http.empty()
-              ? ""
-              : "# members = { http = \"GET /members\", match = '(n\\d+) alive', every = \"1s\" }\n") +
-          "# members = { log = 'joined: (\\S+)', gone = 'failed: (\\S+)' }\n"};
-  bool has_members = false;
-  if (patterns) {
-    const std::string line =
-        fmt::format("members = {{ log = '{}', gone = '{}' }}\n", patterns->alive, patterns->gone);
-    const std::string why = why_it_fails(text_of(draft, {"", line}, alone, file).append(kKill));
-    has_members = why.empty();
-    requests.members =
-        has_members
-            ? remark("\"members\" comes from the logs, and held in a run with one kill") + line
-            : remark("\"members\" comes from the logs, but did not hold in a run with one kill: " + why) +
-                  as_comments(line);
-  } else if (can_try && draft.seen.talks) {
-    requests.members.insert(0, remark("the logs of a run with one kill had no lines for \"members\""));
-  }
-  if (can_try) {
-    const std::string why = why_it_fails(text_of(draft, requests, alone, file));
-    std::string said = remark(why.empty() ? "\"write\" and \"read\" held in a run without faults"
-                                          : "\"write\" and \"read\" are guesses, and did not work: " + why);
-    if (!why.empty() && !has_members) said += remark("mend them, or delete both and write \"members\"");
-    requests.versions =
-        said + (!why.empty() && has_members ? as_comments(requests.versions) : requests.versions);
-  }
-  drafted.text = text_of(draft, requests, alone, file);
-  return drafted;
+  const DraftedRequests requests =
+      draft.seen.end.empty() && draft.nodes_in_process == 0
+          ? tried_requests(draft.programs, draft.seen, port_of(draft),
+                           [&](const DraftedRequests& each) { return text_of(draft, each, alone, file); })
+          : guessed_requests(draft.seen, port_of(draft));
+  return {text_of(draft, requests, alone, file), requests.remarks};
 }
 
 }  // namespace hearsay::cli

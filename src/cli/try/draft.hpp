@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "programs/servers/first_look.hpp"
+#include "programs/drafting/first_look.hpp"
 
 namespace hearsay::cli {
 
@@ -13,7 +13,7 @@ struct Drafted {
 
 /// A commented description to start from. `alone` is the first look at the command, and `file` the name of
 /// the text. This runs three nodes several times, to see how they find each other and which requests work.
-Drafted draft_description(const std::string& command, const programs::Listening& alone,
+Drafted draft_description(const std::string& command, const drafting::Listening& alone,
                           const std::string& file);
 
 }  // namespace hearsay::cli

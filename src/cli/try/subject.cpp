@@ -58,13 +58,13 @@ std::string SubjectOptions::options() const {
          (from.empty() ? "" : " --from " + shell_word(from));
 }
 
-UnknownServer::UnknownServer(const std::string& command, programs::Listening its_ports)
+UnknownServer::UnknownServer(const std::string& command, drafting::Listening its_ports)
     : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
 
-programs::Listening refuse_server(const std::string& command) {
+drafting::Listening refuse_server(const std::string& command) {
   host::be_guarded();
   runner::catch_interrupts();
-  programs::Listening ports = programs::first_look(command, runner::interrupted);
+  drafting::Listening ports = drafting::first_look(command, runner::interrupted);
   if (ports.any()) throw UnknownServer(command, std::move(ports));
   const auto is_of_server = [](std::string_view word) {
     return word == "address" || word == "port" || word == "peer" || word == "peers" || word == "first";
@@ -77,7 +77,7 @@ programs::Listening refuse_server(const std::string& command) {
 namespace {
 
 /// The probe quotes only standard error, and a server may complain on its standard output.
-std::string why_it_ends_at_once(const std::string& command, const programs::Listening& alone,
+std::string why_it_ends_at_once(const std::string& command, const drafting::Listening& alone,
                                 const std::string& of_probe) {
   const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));
   return fmt::format(
@@ -88,7 +88,7 @@ std::string why_it_ends_at_once(const std::string& command, const programs::List
 }
 
 std::optional<Probed> probe_unknown(const std::string& command, const SubjectOptions& options) {
-  const programs::Listening alone = refuse_server(command);
+  const drafting::Listening alone = refuse_server(command);
   const programs::Found found = programs::probe({.command = command,
                                                  .nodes = options.nodes.value_or(questions::kUsualNodes),
                                                  .workload = options.workload,

@@ -10,7 +10,7 @@
 
 #include "base/errors.hpp"
 #include "base/ids.hpp"
-#include "programs/servers/first_look.hpp"
+#include "programs/drafting/first_look.hpp"
 #include "questions/try/row.hpp"
 
 namespace hearsay::cli {
@@ -37,13 +37,13 @@ struct Probed {
 
 /// The error for a server that has no description.
 struct UnknownServer : CannotRun {
-  UnknownServer(const std::string& command, programs::Listening its_ports);
-  programs::Listening ports;
+  UnknownServer(const std::string& command, drafting::Listening its_ports);
+  drafting::Listening ports;
 };
 
 /// Starts the program on a virtual machine, and returns what that showed. Throws UnknownServer if it opens
 /// ports.
-programs::Listening refuse_server(const std::string& command);
+drafting::Listening refuse_server(const std::string& command);
 
 /// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
 /// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.

@@ -12,6 +12,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/old_signature.hpp"
 #include "programs/checks/signature.hpp"
+#include "programs/history/json_log.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
@@ -37,7 +38,7 @@ class Forbid final : public Check {
     if (marks.size() == kMostMessages || !marks.insert(mark).second) return;
     const std::string when = history_.has_begun() ? "at " + shown_time(line->at) : "while it started";
     found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when,
-                                                shown(line->text)),
+                                                shown(history::readable_line(line->text))),
                             .flaw = {"forbidden-line", "no line of a log should fit \"forbid\""},
                             .node = line->node,
                             .at = history_.has_begun() ? line->at : 0,

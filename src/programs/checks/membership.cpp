@@ -1,12 +1,17 @@
 // In the end, nodes must believe alive exactly those that are.
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <variant>
 #include <vector>
 
+#include "base/shown.hpp"
 #include "programs/checks/beliefs.hpp"
 #include "programs/checks/check.hpp"
+#include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -38,6 +43,12 @@ class Membership final : public Check {
       beliefs_.believes(belief->node, belief->about, belief->is_alive, belief->at);
     if (const auto* own = std::get_if<history::SelfBelief>(&record))
       beliefs_.believes_itself(own->node, own->is_alive, own->at);
+    if (const auto* ghost = std::get_if<history::Ghost>(&record)) {
+      std::erase_if(ghosts_, [&](const history::Ghost& each) {
+        return each.node == ghost->node && each.identity == ghost->identity;
+      });
+      if (ghost->is_alive) ghosts_.push_back(*ghost);
+    }
     if (const auto* link = std::get_if<history::LinkChange>(&record);
         link != nullptr && is_member(link->one) && is_member(link->other))
       beliefs_.set_cut(link->one, link->other, link->is_cut, link->at);
@@ -50,16 +61,35 @@ class Membership final : public Check {
       mute_.push_back(silence->node);
   }
 
-  Tick settles() const override { return beliefs_.settles(); }
+  Tick settles() const override { return ghosts_.empty() ? beliefs_.settles() : kNever; }
 
   void conclude(measure::Programs& found) const override {
     const history::PhaseChange& end = context_.history.phase();
     beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
+    add_ghosts(end.at, found);
     found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 
  private:
   bool is_member(NodeId node) const { return context_.history.duties(node).is_member; }
+
+  /// An earlier identity that is still believed alive is a dead member.
+  void add_ghosts(Tick end, measure::Programs& found) const {
+    std::set<NodeId> told;
+    for (const history::Ghost& ghost : ghosts_)
+      if (context_.history.is_up(ghost.node) && std::ranges::count(mute_, ghost.node) == 0 &&
+          told.insert(ghost.about).second)
+        found.add(kMistaken,
+                  {.text = fmt::format(
+                       "an earlier identity is never seen dead: node {} has a new one, and at {} node {} "
+                       "still believes {} alive",
+                       ghost.about, shown_time(end), ghost.node, shown(ghost.identity)),
+                   .flaw = kNeverSeenDead,
+                   .node = ghost.node,
+                   .at = ghost.at,
+                   .scope = {{measure::Symptom::belief}, {{ghost.about}, {ghost.node}}},
+                   .mark = "an earlier identity"});
+  }
 
   /// Whether no fault but steps of clocks begins until then. Any other might cause a false death, too.
   bool are_only_steps_until(Tick end) const {
@@ -92,6 +122,7 @@ class Membership final : public Check {
   Context context_;
   Beliefs beliefs_;
   std::vector<NodeId> mute_;
+  std::vector<history::Ghost> ghosts_;
 };
 
 }  // namespace

@@ -8,10 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "programs/servers/member_lines.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::programs {
+namespace hearsay::drafting {
 
 inline constexpr std::uint16_t kPortOfFirstLook = 8000;  ///< what {port} stands for
 
@@ -30,8 +29,6 @@ struct Listening {
 
   std::set<std::string> shared_folders = {};  ///< see Causes
   std::set<std::string> unknown_names = {};
-
-  std::optional<MemberPatterns> members = {};
 
   std::string ports_in_words() const;
   bool any() const { return !tcp.empty() || !udp.empty(); }
@@ -53,9 +50,7 @@ std::vector<std::string> output_of(const std::string& command, const std::functi
 /// little.
 Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted);
 
-/// Runs three nodes, kills one and starts it again. Returns the patterns that their logs suggest for
-/// `members`.
-std::optional<MemberPatterns> look_for_members(const scenario::Programs& programs,
-                                               const std::function<bool()>& is_interrupted);
+/// Returns the write that servers which listen like this most often take.
+scenario::Ask usual_write(const Listening& seen);
 
-}  // namespace hearsay::programs
+}  // namespace hearsay::drafting

@@ -1,49 +1,19 @@
-#include "programs/servers/member_lines.hpp"
+#include "programs/drafting/member_lines.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <tuple>
 
+#include "programs/drafting/line_patterns.hpp"
 #include "programs/servers/names.hpp"
 #include "scenario/pattern.hpp"
 
-namespace hearsay::programs {
+namespace hearsay::drafting {
 namespace {
 
 using scenario::Pattern;
-using When = LineAroundKill::When;
-using Named = std::function<std::optional<NodeId>(std::string_view)>;
-
-constexpr NodeId kVictim = LineAroundKill::kVictim;
-
-/// A text as a pattern. What has a digit differs between lines, so any word fits there.
-std::string pattern_for(std::string_view text) {
-  static const Pattern number(R"([\w.:-]*\d[\w.:-]*)");
-  std::string pattern;
-  for (const char letter : number.replaced(text, "0")) {
-    if (std::string_view(R"(\^$.|?*+()[]{})").find(letter) != std::string_view::npos) pattern += '\\';
-    pattern += letter == '0' ? R"(\S+)" : letter == '\'' || letter < ' ' ? "." : std::string(1, letter);
-  }
-  return pattern;
-}
-
-/// The patterns with up to four words of the line on each side of `word`, which is a view into the line.
-std::vector<std::string> patterns_around(std::string_view line, std::string_view word) {
-  constexpr std::size_t kMostWords = 4;
-  static const Pattern words(R"([\w.:-]+)");
-  const std::string_view before = line.substr(0, static_cast<std::size_t>(word.data() - line.data()));
-  const std::string_view after = line.substr(before.size() + word.size());
-  std::vector<std::string_view> lefts = words.all_in(before);
-  std::vector<std::string_view> rights = words.all_in(after);
-  std::ranges::reverse(lefts);
-  const std::string group = after.empty() || after.front() == ' ' ? R"((\S+))" : R"((\w[\w.:-]*))";
-  std::vector<std::string> all;
-  for (std::size_t left = 0; left <= std::min(lefts.size(), kMostWords); ++left)
-    for (std::size_t right = left == 0 ? 1 : 0; right <= std::min(rights.size(), kMostWords); ++right)
-      all.push_back((left == 0 ? "" : pattern_for({lefts[left - 1].data(), word.data()})) + group +
-                    (right == 0 ? "" : pattern_for({after.begin(), rights[right - 1].end()})));
-  return all;
-}
 
 /// What a pattern finds in all logs: when which node named which other one.
 using Sightings = std::map<std::tuple<When, NodeId, NodeId>, int>;
@@ -79,28 +49,31 @@ bool fits_gone(const Sightings& seen) {
 
 class Candidates {
  public:
-  Candidates(const std::vector<LineAroundKill>& lines, const Named& named) {
+  Candidates(const std::vector<Said>& lines, const Naming& naming) {
+    const auto& named = naming.node_of;
     constexpr std::size_t kMostPatterns = 5'000;
     constexpr std::size_t kMostBytes = 400;  // of a line
     constexpr int kMostAlike = 3;            // lines of one node that tell the same
-    std::vector<const LineAroundKill*> telling;
+    std::vector<const Said*> telling;
     std::map<std::tuple<When, NodeId, NodeId, std::string>, int> alike;
-    for (const LineAroundKill& line : lines) {
+    for (const Said& line : lines) {
+      if (line.when > When::after) break;
       const std::string_view text = std::string_view(line.text).substr(0, kMostBytes);
-      for (const std::string_view word : words_for_nodes(text)) {
+      for (const std::string_view word : programs::words_for_nodes(text)) {
         const std::optional<NodeId> about = named(word);
         if (!about || about == line.node ||
             ++alike[{line.when, line.node, *about, pattern_for(text)}] > kMostAlike)
           continue;
         if (telling.empty() || telling.back() != &line) telling.push_back(&line);
         if (about != kVictim || seen_.size() >= kMostPatterns) continue;
-        for (std::string& pattern : patterns_around(text, word)) seen_.try_emplace(std::move(pattern));
+        for (std::string& pattern : patterns_around(text, word, group_for(text, word)))
+          seen_.try_emplace(std::move(pattern));
       }
     }
     for (auto& [text, seen] : seen_) {
       const Pattern pattern(text);
       if (!pattern.mistake().empty()) continue;
-      for (const LineAroundKill* line : telling)
+      for (const Said* line : telling)
         for (const std::string_view word : pattern.all_in(line->text))
           if (const std::optional<NodeId> about = named(word); about && about != line->node)
             ++seen[{line->when, line->node, *about}];
@@ -115,10 +88,9 @@ class Candidates {
     constexpr std::size_t kAlike = 5;  // letters
 
     static const Pattern doubtful("(?i)suspect|ping|dial|refused|timeout|retry|error|attempt|reconnect|sync");
-    static const Pattern has_word("(?:^|[^\\\\A-Za-z])[A-Za-z]{2}");
     std::vector<std::tuple<bool, bool, bool, bool, std::size_t, std::string>> ranked;
     for (const auto& [text, seen] : seen_)
-      if (fits(seen) && has_word.is_in(text))
+      if (fits(seen) && has_plain_word(text))
         ranked.emplace_back(
             !usual.is_in(text), !text.starts_with(like.substr(0, kAlike)), doubtful.is_in(text),
             std::ranges::any_of(seen, [](const auto& each) { return each.second > 1; }), text.size(), text);
@@ -129,23 +101,96 @@ class Candidates {
   std::map<std::string, Sightings> seen_;
 };
 
+/// Whether a survivor believes the victim dead in the end, though it has only restarted quickly.
+bool confuses_lives(const MemberPatterns& patterns, const std::vector<Said>& lines, const Naming& naming) {
+  const Pattern alive(patterns.alive);
+  const Pattern gone(patterns.gone);
+  const auto names_victim = [&](const Pattern& pattern, const Said& line) {
+    return std::ranges::any_of(pattern.all_in(line.text), [&](std::string_view word) {
+      return naming.node_of(word) == kVictim && !naming.earlier.contains(word);
+    });
+  };
+  std::set<NodeId> mistaken;
+  for (const Said& line : lines)
+    if (line.when == When::again && line.node != kVictim && names_victim(gone, line))
+      mistaken.insert(line.node);
+    else if (line.when == When::again && names_victim(alive, line))
+      mistaken.erase(line.node);
+  return !mistaken.empty();
+}
+
+/// Returns the last line of node 0 in a phase in which the pattern finds the victim, and the word that it
+/// finds.
+std::pair<std::string_view, std::string_view> last_about_victim(const std::string& text, When when,
+                                                                const std::vector<Said>& lines,
+                                                                const Naming& naming) {
+  const Pattern pattern(text);
+  std::pair<std::string_view, std::string_view> last;
+  for (const Said& line : lines)
+    for (const std::string_view word : pattern.all_in(line.text))
+      if (line.node == 0 && line.when == when && naming.node_of(word) == kVictim) last = {line.text, word};
+  return last;
+}
+
+/// Returns a pattern for the part of the line that has the name, the life, and what `known` matches.
+std::string with_life(std::string_view line, std::string_view name, std::string_view life,
+                      const std::string& known) {
+  const std::string_view matched = Pattern('(' + known + ')').first_in(line);
+  const auto life_group = [](const std::string& group) {
+    return fmt::format("(?P<{}>{}", scenario::kLife, group);
+  };
+  std::vector<std::pair<std::string_view, std::string>> groups = {{name, group_for(line, name)}};
+  if (life.begin() < name.end() && name.begin() < life.end())
+    groups.front().second = life_group(groups.front().second + ')');
+  else
+    groups.emplace(life.begin() < name.begin() ? groups.begin() : groups.end(), life,
+                   life_group(group_for(line, life).substr(1)));
+  std::string pattern;
+  const char* done = std::min(matched.begin(), life.begin());
+  if (const std::string_view before(line.begin(), done); done == life.begin())
+    done -= before.size() - (before.substr(0, before.size() - 1).rfind(' ') + 1);
+  for (const auto& [word, group] : groups) {
+    pattern += pattern_for({done, word.begin()}) + group;
+    done = word.end();
+  }
+  return pattern + pattern_for({done, std::max(done, matched.end())});
+}
+
+/// A life is a word that the death of the victim shares with its earlier start, and not with its later one.
+std::optional<MemberPatterns> with_lives(const MemberPatterns& patterns, const std::vector<Said>& lines,
+                                         const Naming& naming) {
+  static const Pattern words(R"(\w(?:[\w.:-]*\w)?)");
+  const auto [earlier, earlier_name] = last_about_victim(patterns.alive, When::after, lines, naming);
+  const auto [later, later_name] = last_about_victim(patterns.alive, When::again, lines, naming);
+  const auto [death, dead_name] = last_about_victim(patterns.gone, When::again, lines, naming);
+  const auto find_in = [](std::string_view line, std::string_view word) {
+    const std::vector<std::string_view> all = words.all_in(line);
+    const auto found = std::ranges::find(all, word);
+    return found == all.end() ? std::string_view() : *found;
+  };
+  for (const std::string_view life : words.all_in(death))
+    if (!find_in(earlier, life).empty() && !later.empty() && find_in(later, life).empty())
+      return MemberPatterns{with_life(earlier, earlier_name, find_in(earlier, life), patterns.alive),
+                            with_life(death, dead_name, life, patterns.gone)};
+  return {};
+}
+
 }  // namespace
 
 /// A node that comes back may have another line than a new one.
-std::optional<MemberPatterns> member_patterns_in(const std::vector<LineAroundKill>& lines,
-                                                 const Named& named) {
+std::optional<MemberPatterns> member_patterns_in(const std::vector<Said>& lines, const Naming& naming) {
   static const Pattern alive(
       R"((?i)join|alive|\bup\b|\badd|member|discover|\bnew\b|\bconnected|online|back|reachable)");
   static const Pattern gone(
       R"((?i)fail|dead|down|left|leave|remov|lost|gone|offline|unreachable|disconnect|expire|evict)");
-  const Candidates candidates(lines, named);
+  const Candidates candidates(lines, naming);
   MemberPatterns patterns = {candidates.best(fits_alive, alive), ""};
   patterns.gone = candidates.best(fits_gone, gone, patterns.alive);
   if (patterns.alive.empty() || patterns.gone.empty()) return {};
   if (const std::string back = candidates.best(fits_back, alive);
       !back.empty() && !fits_back(candidates.sightings_of(patterns.alive)))
     patterns.alive += '|' + back;
-  return patterns;
+  return confuses_lives(patterns, lines, naming) ? with_lives(patterns, lines, naming) : patterns;
 }
 
-}  // namespace hearsay::programs
+}  // namespace hearsay::drafting

@@ -333,10 +333,24 @@ struct Step {
 };
 
 /// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
+/// A node has told its identity.
+struct Identified {
+  NodeId node;
+};
+
+/// A node has begun or has ceased to believe an earlier identity of another one alive.
+struct Ghost {
+  Tick at;
+  NodeId node;
+  NodeId about;
+  std::string identity;
+  bool is_alive;
+};
+
 using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
                             LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
                             measure::Usage, Calm, FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction,
-                            Printed, OpenFaults, Arrival, ArrivalWait, CalmMisses>;
+                            Printed, OpenFaults, Arrival, ArrivalWait, CalmMisses, Identified, Ghost>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const Record& record, Phase phase) {

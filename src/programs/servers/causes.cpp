@@ -142,12 +142,15 @@ std::string Causes::wrong_date(const std::string& error) const {
       fmt::gmtime(cluster_.date() / kSecond));
 }
 
-std::string Causes::before(const std::string& error) const {
+std::string Causes::explained(const std::string& error, bool have_talked) const {
   std::string text;
-  for (const std::string& cause : {lacking(), wrong_date(error), collision(), other_localhost(),
-                                   missing_name(), no_private_address(error), busy_mount(error)})
+  for (const std::string& cause :
+       {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(), missing_name(),
+        no_private_address(error), busy_mount(error)})
     if (!cause.empty()) text += cause + ".\n";
-  return text.empty() ? error : text + "That may be why " + error;
+  text = text.empty() ? error : text + "That may be why " + error;
+  return have_talked && !lacking().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, lacking())
+                                           : text;
 }
 
 }  // namespace hearsay::programs

@@ -20,8 +20,9 @@ class Causes {
   /// A line of any log.
   void hear(std::string_view line);
 
-  /// The error of a run that could not be judged, after the causes that may explain it.
-  std::string before(const std::string& error) const;
+  /// The error of a run that could not be judged, with the causes that may explain it. If nodes
+  /// `have_talked`, they probably work without what the machines lack, so that comes last.
+  std::string explained(const std::string& error, bool have_talked) const;
 
   /// Each of these is a sentence without its full stop, or empty.
   std::string lacking() const;

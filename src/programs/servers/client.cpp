@@ -32,8 +32,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       }) {
   if (Versions::are_needed(scenario))
     watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
-  if (server_.members)
-    watchers_.push_back(&members_.emplace(*server_.members, cluster, requests_, history).watcher());
+  if (server_.members) watchers_.push_back(&members_.emplace(server_, cluster, requests_, history).watcher());
   if (server_.agree) watchers_.push_back(&statements_.emplace(cluster, requests_, history).watcher());
   for (const auto& [name, ask] : server_.invariants)
     watchers_.push_back(
@@ -43,6 +42,10 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 void ServerClient::observe(const history::Record& record) {
   bounds_.observe(record);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+  if (const auto* identified = std::get_if<history::Identified>(&record)) {
+    startup_.identified(identified->node);
+    if (members_) members_->identified(identified->node);
+  }
   if (const auto* message = std::get_if<history::Message>(&record);
       message != nullptr && message->what == history::Message::What::delivered && versions_ &&
       versions_->watcher().last_asked(message->to) == cluster_.now())
@@ -151,6 +154,12 @@ std::string ServerClient::why_not_formed() const {
     if (startup_.is_awaited(node) && history_.lives().of(node).has_joined)  // others may wait for it
       return fmt::format("node {} was not ready within {}: {}{}", node, within, startup_.why_not_ready(node),
                          startup_.lines_of(node));
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const std::optional<NodeId> other = cluster_.awaited_identity(node);
+        other && startup_.is_awaited(node))
+      return fmt::format(
+          "node {0} never started, since it waits for the {{identity}} of node {1}. {2}", node, *other,
+          cluster_.server(*other).identity ? "That node waits, too" : "That node has no \"identity\"");
   if (!startup_.is_set_up())
     return fmt::format("\"setup\" in [nodes] did not end within {}{}", within,
                        cluster_.log(cluster_.first()).tail());
@@ -258,6 +267,10 @@ void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& wa
 
 void ServerClient::conclude(measure::Programs& found) const {
   operator_.conclude(found);
+  for (const Watcher* watcher : watchers_)
+    if (const std::string doubt = watcher->doubt_of_filter(); !doubt.empty())
+      found.add(checks::kWarning,
+                {.text = doubt, .flaw = checks::kFilterFails, .request = std::string(watcher->key())});
   const auto is_never_seen = [](const measure::Finding& each) {
     return each.flaw.kind == checks::kNeverSeenDead.kind;
   };

@@ -3,17 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
+#include <utility>
 
 #include "programs/history/views.hpp"
 #include "programs/servers/names.hpp"
 
 namespace hearsay::programs {
 
-Members::Members(const scenario::Ask& first, const Cluster& cluster, Requests& requests,
+Members::Members(const scenario::Server& server, const Cluster& cluster, Requests& requests,
                  history::History& history)
-    : first_(first),
+    : first_(server.members.value()),
       cluster_(cluster),
+      has_identities_(server.identity.has_value()),
       history_(history),
       watcher_("members", Watcher::single(&scenario::Server::members), cluster, requests,
                {[this](const Matches& matches) { see(matches); }}) {}
@@ -30,21 +33,76 @@ bool Members::has_formed() const {
 }
 
 void Members::see(const Matches& matches) {
+  if (has_identities_) note_listed(matches);
   std::vector<bool> is_named(cluster_.nodes());
   for (const std::string& text : matches.found)
-    if (const std::optional<NodeId> about = node_named(text, watcher_.ask(matches.node).names, cluster_)) {
+    if (const std::optional<NodeId> about = node_named(text, watcher_.ask(matches.node).names, cluster_);
+        about && !cluster_.identities().is_earlier(text) && !is_about_an_earlier_life(matches, *about)) {
       is_named[*about] = has_found_ = true;
       names_[{matches.node, *about}] = text;
     }
-  for (NodeId about = 0; about < cluster_.nodes(); ++about) {
-    const bool is_alive = is_named[about] && !matches.is_gone;
-    if ((!matches.is_whole && !is_named[about]) || about == matches.node || !history_.duties(about).is_member)
-      continue;
-    const bool is_first = told_.emplace(matches.node, about).second;
-    if (history_.believes_alive(matches.node, about) != is_alive || is_first)
-      history_.add(history::Belief{cluster_.run_time(), matches.node, about, is_alive});
+  for (NodeId about = 0; about < cluster_.nodes(); ++about)
+    if (matches.is_whole || is_named[about])
+      believe(matches.node, about, is_named[about] && !matches.is_gone);
+  if (!first_.is_partial && !cluster_.identities().is_awaited(matches.node))
+    see_itself(matches, is_named[matches.node]);
+}
+
+/// The end of a life that another one has followed is no death.
+bool Members::is_about_an_earlier_life(const Matches& matches, NodeId about) {
+  if (matches.life.empty()) return false;
+  std::string& last = lives_[{matches.node, about}];
+  if (!matches.is_gone) last = matches.life;
+  return !last.empty() && last != matches.life;
+}
+
+void Members::believe(NodeId node, NodeId about, bool is_alive) {
+  if (about == node || !history_.duties(about).is_member) return;
+  const bool is_first = told_.emplace(node, about).second;
+  if (history_.believes_alive(node, about) != is_alive || is_first)
+    history_.add(history::Belief{cluster_.run_time(), node, about, is_alive});
+}
+
+void Members::note_listed(const Matches& matches) {
+  constexpr std::size_t kMostListed = 10'000;
+  std::set<std::string>& listed = listed_[matches.node];
+  if (matches.is_whole) listed.clear();
+  for (const std::string& text : matches.found)
+    if (matches.is_gone)
+      listed.erase(text);
+    else if (listed.size() < kMostListed)
+      listed.insert(text);
+  look_for_ghosts(matches.node);
+}
+
+void Members::look_for_ghosts(NodeId node) {
+  const Identities& identities = cluster_.identities();
+  std::set<std::string> now;
+  for (const std::string& text : listed_[node])
+    if (identities.is_earlier(text)) now.insert(text);
+  const std::set<std::string> before = std::exchange(ghosts_[node], now);
+  std::vector<std::string> changed;
+  std::ranges::set_symmetric_difference(before, now, std::back_inserter(changed));
+  for (const std::string& text : changed)
+    history_.add(history::Ghost{cluster_.run_time(), node, identities.owner_of(text).value(), text,
+                                now.contains(text)});
+}
+
+void Members::identified(NodeId node) {
+  const Identities& identities = cluster_.identities();
+  const std::string identity = identities.last_of(node);
+  for (const auto& [other, listed] : listed_) {
+    if (listed.contains(identity)) {
+      has_found_ = true;
+      names_[{other, node}] = identity;
+      believe(other, node, true);
+    } else if (const auto name = names_.find({other, node}); name != names_.end() &&
+                                                             identities.is_earlier(name->second) &&
+                                                             history_.believes_alive(other, node)) {
+      believe(other, node, false);
+    }
+    look_for_ghosts(other);
   }
-  if (!first_.is_partial) see_itself(matches, is_named[matches.node]);
 }
 
 /// Many programs list only their peers, and some list themselves only while they are alone.
@@ -69,6 +127,8 @@ void Members::started(NodeId node) {
 void Members::went_down(NodeId node) {
   watcher_.stop(node);
   selves_[node].is_listed.reset();
+  if (has_identities_) note_listed({.node = node, .is_whole = true});
+  std::erase_if(lives_, [node](const auto& each) { return each.first.first == node; });
   std::erase_if(told_, [node](const auto& each) { return each.first == node; });
 }
 
@@ -82,8 +142,9 @@ std::vector<NodeId> Members::mute() const {
 std::string Members::why_apart() const {
   if (!has_found_)
     return watcher_.why_nothing(
-        first_.names.empty()
-            ? R"(the name or the address of a node; "names" can say what the program calls its nodes)"
+        has_identities_ ? "the identity, the name or the address of a node"
+        : first_.names.empty()
+            ? R"(the name or the address of a node; "names" can say what the program calls its nodes, and "identity" how to ask them for that)"
             : "one of \"names\"");
   if (first_.is_partial) {
     const std::vector<bool> is_apart = apart();

@@ -15,8 +15,9 @@ namespace hearsay::programs {
 
 class Members {
  public:
-  /// `first` is the request of the first node that has one. All arguments must outlive this object.
-  Members(const scenario::Ask& first, const Cluster& cluster, Requests& requests, history::History& history);
+  /// `server` has the requests of all nodes. All arguments must outlive this object.
+  Members(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+          history::History& history);
 
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
@@ -24,6 +25,10 @@ class Members {
   /// A node that was known by an address which the started node no longer has is not known any more.
   void started(NodeId node);
   void went_down(NodeId node);
+
+  /// The node has told its identity. What others have said about that, and about its earlier ones, counts
+  /// now.
+  void identified(NodeId node);
 
   /// The nodes whose last answer failed.
   std::vector<NodeId> mute() const;
@@ -44,16 +49,27 @@ class Members {
   bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.duties(node).is_member; }
   std::vector<bool> apart() const;
   void see(const Matches& matches);
+  bool is_about_an_earlier_life(const Matches& matches, NodeId about);
+  void believe(NodeId node, NodeId about, bool is_alive);
+  void note_listed(const Matches& matches);
+  void look_for_ghosts(NodeId node);
   void see_itself(const Matches& matches, bool is_named);
 
   const scenario::Ask& first_;
   const Cluster& cluster_;
+  bool has_identities_;
   history::History& history_;
   Watcher watcher_;
   std::set<std::pair<NodeId, NodeId>> told_;                // who has told of whom, since it started
   std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
   std::map<NodeId, Self> selves_;
-  bool has_found_ = false;  // any node
+  std::map<std::pair<NodeId, NodeId>, std::string>
+      lives_;  // One node has last seen this life of another alive.
+
+  // These are kept only if nodes have identities.
+  std::map<NodeId, std::set<std::string>> listed_;  // Each node believes these texts alive.
+  std::map<NodeId, std::set<std::string>> ghosts_;  // These among them are earlier identities.
+  bool has_found_ = false;                          // any node
 };
 
 }  // namespace hearsay::programs

@@ -8,6 +8,7 @@
 namespace hearsay::programs {
 
 std::optional<NodeId> node_named(std::string_view text, const std::string& names, const Cluster& cluster) {
+  if (const std::optional<NodeId> owner = cluster.identities().owner_of(text)) return owner;
   for (NodeId node = 0; !names.empty() && node < cluster.nodes(); ++node)
     if (text == scenario::filled(names, cluster.filling(node, {}))) return node;
   if (!names.empty()) return {};
@@ -17,7 +18,10 @@ std::optional<NodeId> node_named(std::string_view text, const std::string& names
     return error == std::errc{} && end == digits.data() + digits.size() ? std::optional(number)
                                                                         : std::nullopt;
   };
-  if (const auto id = number_in(text); id && *id < cluster.directory().size()) return *id;
+  // An identity that is not known yet may be a small number, too.
+  if (const auto id = number_in(text);
+      id && *id < cluster.directory().size() && !cluster.server(*id).identity)
+    return *id;
   if (const auto machine = cluster.directory().machine_in(text)) return static_cast<NodeId>(*machine);
   constexpr std::string_view kOfPort = "0123456789";
   text = text.substr(0, text.find_last_of(kOfPort) + 1);

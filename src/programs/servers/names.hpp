@@ -10,7 +10,8 @@
 namespace hearsay::programs {
 
 /// The node that a text of a server names: "n3", "127.0.1.4:7946" or "3"; on one host also "localhost:7003"
-/// or "7003". Unless `names` is empty, only that says what a node is called.
+/// or "7003". Unless `names` is empty, only that says what a node is called. Each identity that a node has
+/// had names it, too.
 std::optional<NodeId> node_named(std::string_view text, const std::string& names, const Cluster& cluster);
 
 /// Each word of a text that may name a node, as a view into the text. Words may overlap: "peer:n1.local" also

@@ -12,6 +12,7 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "programs/servers/json_part.hpp"
 
@@ -36,8 +37,8 @@ void Requests::listen(std::string_view key, const scenario::Ask& ask, NodeId nod
 }
 
 void Requests::inquire(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
-                       std::function<void(const Answer&)> answered) {
-  tell(key, ask, node, {}, timeout, {});
+                       std::function<void(const Answer&)> answered, const Cluster::Details& details) {
+  tell(key, ask, node, details, timeout, {});
   requests_.back().inquirer = std::move(answered);
 }
 
@@ -93,7 +94,7 @@ std::uint64_t Requests::work() {
         request->inquirer({request->failure.empty() ? Is::yes
                            : request->says_no       ? Is::no
                                                     : Is::missing,
-                           request->text, request->failure});
+                           request->text, request->failure, request->http ? request->http->status() : 0});
       else
         request->done(request->failure);
       request = requests_.erase(request);
@@ -188,6 +189,10 @@ void Requests::connect(Request& request) {
   if (ask.form == scenario::Ask::Form::http) {
     request.http = std::make_unique<HttpAnswer>(ask.text.starts_with("HEAD "));
     std::map<std::string, std::string> headers = ask.headers;
+    for (const auto& [name, value] : server.headers)
+      if (std::ranges::count(ask.headers, lower_case(name),
+                             [](const auto& own) { return lower_case(own.first); }) == 0)
+        headers.emplace(name, value);
     for (auto& [name, value] : headers) value = scenario::filled(value, with);
     request.unsent =
         http_request(request.unsent, stack.shown(*to).text(), scenario::filled(ask.body, with), headers);
@@ -215,7 +220,7 @@ void Requests::work_on_socket(Request& request) {
       end(request, "");
     else
       take(request, received.bytes);
-    if (!request.is_over && !request.http && request.must_fit != nullptr && !request.ask->json &&
+    if (!request.is_over && !request.http && request.must_fit != nullptr && !request.needs_whole_answer() &&
         (request.fits || request.must_fit->is_in(
                              scenario::LineWindow(request.window).add(*request.must_fit, request.partial))))
       end(request, "");
@@ -259,9 +264,39 @@ void Requests::hear(Request& request, std::string_view line) {
   if (line.ends_with('\r')) line.remove_suffix(1);
   request.has_last_line = request.last_line != nullptr && request.last_line->is_in(line);
   if (!trimmed(line).empty()) request.said = line.substr(0, kMostSaid);
-  if (!request.ask->json) return hear_text(request, line);
-  if (request.follows()) return hear_json(request, line);
-  if (request.document.size() <= kMostLine) request.document.append(line) += '\n';
+  if (request.needs_whole_answer()) {
+    if (request.document.size() <= kMostLine) request.document.append(line) += '\n';
+  } else if (request.ask->json) {
+    hear_json(request, line);
+  } else if (!request.ask->jq.empty()) {
+    filter_line(request, line);
+  } else {
+    hear_text(request, line);
+  }
+}
+
+void Requests::filter_line(Request& request, std::string_view line) {
+  const scenario::Filtered results = scenario::filtered_line(request.ask->jq, line);
+  if (!results.error.empty()) errors_of_lines_.emplace(request.ask, results.error);
+  for (const std::string& result : results.lines) hear_text(request, result);
+}
+
+void Requests::filter_answer(Request& request) {
+  if (request.document.size() > kMostLine) {
+    request.failure = "the answer is longer than 16 MiB";
+    return;
+  }
+  const auto [last, is_first] = filtered_.try_emplace({request.ask, request.node});
+  auto& [answer, results] = last->second;
+  if (is_first || answer != request.document) {
+    results = scenario::filtered(request.ask->jq, request.document);
+    answer = std::move(request.document);
+  }
+  if (!results.error.empty())
+    request.failure = results.is_json ? "the jq filter fails: " + printable(results.error.substr(0, 200))
+                                      : fmt::format("the answer is not JSON ({})", results.error);
+  else
+    for (const std::string& line : results.lines) hear_text(request, line);
 }
 
 /// An endless answer has one document in each line. Its other lines are passed over.
@@ -273,8 +308,9 @@ void Requests::hear_json(Request& request, std::string_view text) {
 }
 
 void Requests::hear_text(Request& request, std::string_view line) {
-  request.fits = request.fits || (request.must_fit != nullptr &&
-                                  request.must_fit->is_in(request.window.add(*request.must_fit, line)));
+  request.fits =
+      request.fits || (request.must_fit != nullptr && !(request.ask->needs_truth && line == "false") &&
+                       request.must_fit->is_in(request.window.add(*request.must_fit, line)));
   if ((request.inquirer || request.is_journaled) && request.text.size() + line.size() < kMostAnswer)
     request.text.append(line) += '\n';
   if (request.line) request.line(line);
@@ -285,10 +321,14 @@ void Requests::end(Request& request, const std::string& failure) {
   if (!request.partial.empty()) hear(request, std::exchange(request.partial, {}));
   request.is_over = true;
   request.failure = failure;
-  if (failure.empty() && request.ask->json && !request.follows()) hear_json(request, request.document);
+  if (failure.empty() && request.needs_whole_answer())
+    request.ask->json ? hear_json(request, request.document) : filter_answer(request);
   const bool misfits = request.failure.empty() && request.must_fit != nullptr && !request.fits;
   request.says_no |= misfits && (request.ask->form != scenario::Ask::Form::send || !request.said.empty());
-  if (misfits)
+  if (misfits && request.ask->needs_truth)
+    request.failure =
+        request.ask->jq.empty() ? "the answer is empty" : "the jq filter gives nothing, null or false";
+  else if (misfits)
     request.failure = request.said.empty() ? "the answer is empty, and does not fit \"match\""
                                            : "no line of the answer fits \"match\"";
   if (!request.failure.empty() && !request.said.empty())
@@ -303,9 +343,9 @@ void Requests::give_up(Request& request) {
   if (request.last_line != nullptr) return end(request, "no line that fits \"until\" came within " + within);
   if (request.is_input() && request.must_fit == nullptr) return end(request, "");
   if (request.http) return end(request, "no whole answer came within " + within);
-  request.says_no =
-      request.must_fit != nullptr && !request.is_input() && !(request.said + request.partial).empty();
-  if (request.must_fit != nullptr) return end(request, "no line that fits \"match\" came within " + within);
+  const bool awaits_a_line = request.must_fit != nullptr && (request.ask->jq.empty() || request.is_input());
+  request.says_no = awaits_a_line && !request.is_input() && !(request.said + request.partial).empty();
+  if (awaits_a_line) return end(request, "no line that fits \"match\" came within " + within);
   end(request,
       fmt::format(
           "the answer never ends: the server did not close the connection within {}. Send a command that "

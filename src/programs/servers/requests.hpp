@@ -13,10 +13,12 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "programs/cluster.hpp"
 #include "programs/inspector.hpp"
 #include "programs/servers/http_client.hpp"
+#include "scenario/filter.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::programs {
@@ -28,6 +30,8 @@ class Requests {
   static constexpr Duration kAnswerInLog =
       100 * kMillisecond;  ///< how long one lasts after the server has read its input
   static constexpr std::size_t kMostLine = std::size_t{16} << 20;  ///< a longer line fails the request
+
+  static inline const Cluster::Details kNoDetails = {};
 
   /// Both must outlive this object.
   Requests(Cluster& cluster, Inspector& inspector) : cluster_(cluster), inspector_(inspector) {}
@@ -63,12 +67,13 @@ class Requests {
     Is is;
     std::string text;     ///< its first kMostAnswer bytes
     std::string failure;  ///< as for `Done`
+    unsigned status = 0;  ///< It is 0 unless an answer of HTTP has come.
   };
   static constexpr std::size_t kMostAnswer = 65'536;
 
   /// A request that succeeds only if something is true of the node.
   void inquire(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
-               std::function<void(const Answer&)> answered);
+               std::function<void(const Answer&)> answered, const Cluster::Details& details = kNoDetails);
 
   /// A line of a node's log. It may answer a request to standard input.
   void hear_log(NodeId node, std::string_view line);
@@ -78,6 +83,11 @@ class Requests {
 
   /// Whether the last request to the node that has ended got no answer in time.
   bool has_timed_out(NodeId node) const { return timed_out_.contains(node); }
+
+  /// Returns the first error that the filter of a request has raised for a line of a stream. It may be empty.
+  std::string error_of_a_line(const scenario::Ask& ask) const {
+    return errors_of_lines_.contains(&ask) ? errors_of_lines_.at(&ask) : "";
+  }
 
   /// When `work` is next needed, besides after each work of a server.
   Tick next() const;
@@ -118,6 +128,7 @@ class Requests {
     std::string failure = {};
 
     bool is_input() const { return ask->form == scenario::Ask::Form::input; }
+    bool needs_whole_answer() const { return (ask->json || !ask->jq.empty()) && !follows() && !is_input(); }
     bool follows() const { return line && timeout == kNever; }
     Tick gives_up() const { return timeout == kNever ? kNever : began + timeout; }
   };
@@ -127,12 +138,14 @@ class Requests {
   void work_on_command(Request& request, bool has_run);
   void work_on_input(Request& request);
   void work_on_socket(Request& request);
-  static void take(Request& request, std::string_view bytes);
-  static void take_http(Request& request, std::string_view bytes);
-  static void hear(Request& request, std::string_view line);
+  void take(Request& request, std::string_view bytes);
+  void take_http(Request& request, std::string_view bytes);
+  void hear(Request& request, std::string_view line);
   static void hear_json(Request& request, std::string_view text);
+  void filter_line(Request& request, std::string_view line);
+  void filter_answer(Request& request);
   static void hear_text(Request& request, std::string_view line);
-  static void end(Request& request, const std::string& failure);
+  void end(Request& request, const std::string& failure);
   void give_up(Request& request);
   void add_to_journal(const Request& request);
 
@@ -141,6 +154,10 @@ class Requests {
   std::list<Request> requests_;
   std::map<std::string, scenario::Pattern> patterns_;
   std::set<NodeId> timed_out_;
+  std::map<const scenario::Ask*, std::string> errors_of_lines_;
+
+  // Most answers repeat, so each node's last one is kept with what its filter made of it.
+  std::map<std::pair<const scenario::Ask*, NodeId>, std::pair<std::string, scenario::Filtered>> filtered_;
   std::uint64_t steps_ = 0;
 };
 

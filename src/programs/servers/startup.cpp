@@ -7,16 +7,18 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "scenario/filter.hpp"
 
 namespace hearsay::programs {
 
 Startup::Startup(const scenario::Programs& programs, Cluster& cluster, Requests& requests,
-                 const history::History& history, std::function<bool(NodeId)> ready)
+                 history::History& history, std::function<bool(NodeId)> ready)
     : cluster_(cluster),
       programs_(programs),
       requests_(requests),
       history_(history),
       ready_(std::move(ready)),
+      identifier_(cluster, requests, history),
       log_patterns_(cluster.nodes()),
       nodes_(cluster.nodes()) {
   for (NodeId node = 0; node < nodes_.size(); ++node)
@@ -26,10 +28,28 @@ Startup::Startup(const scenario::Programs& programs, Cluster& cluster, Requests&
 }
 
 void Startup::hear(NodeId node, std::string_view line) {
+  identifier_.hear(node, line);
   const std::optional<scenario::Pattern>& pattern = log_patterns_[node];
   if (!pattern || !is_starting(node)) return;
-  lines_.add(line);
-  nodes_[node].has_told |= pattern->is_in(nodes_[node].window.add(*pattern, line));
+  const auto take = [&](std::string_view text) {
+    lines_.add(text);
+    if (pattern->is_in(nodes_[node].window.add(*pattern, text)))
+      nodes_[node].has_told = nodes_[node].has_news = true;
+  };
+  const std::string& filter = ready_of(node).value().jq;
+  if (filter.empty()) return take(line);
+  const scenario::Filtered results = scenario::filtered_line(filter, line);
+  if (!results.error.empty()) nodes_[node].failure = "the jq filter fails: " + results.error;
+  std::ranges::for_each(results.lines, take);
+}
+
+/// A node may get ready only with peers that wait for its identity. So a request to its port need not wait. A
+/// command does, since it might read a file of an earlier life.
+void Startup::identify(NodeId node) {
+  if (!cluster_.identities().is_awaited(node)) return;
+  const scenario::Ask::Form form = cluster_.server(node).identity.value().form;
+  const bool asks_port = form == scenario::Ask::Form::http || form == scenario::Ask::Form::send;
+  if (is_serving(node) || (asks_port && listens(node))) identifier_.ask(node);
 }
 
 /// By TCP or UDP. A program without a port need only run.
@@ -48,10 +68,15 @@ bool Startup::is_awaited(NodeId node) const {
 }
 
 Tick Startup::next() const {
-  Tick next = kNever;
-  for (NodeId node = 0; node < nodes_.size(); ++node)
-    if (const Node& own = nodes_[node]; own.is_starting)
-      next = std::min(next, own.has_told ? cluster_.now() : asks(node) ? own.due : kNever);
+  Tick next = identifier_.next();
+  for (NodeId node = 0; node < nodes_.size(); ++node) {
+    const Node& own = nodes_[node];
+    if (!own.is_starting) continue;
+    if (own.has_news)
+      next = cluster_.now();
+    else if (asks(node) && !own.has_told)
+      next = std::min(next, own.due);
+  }
   return next;
 }
 
@@ -59,12 +84,14 @@ void Startup::act() {
   for (NodeId node = 0; node < nodes_.size(); ++node) {
     if (!is_starting(node)) continue;
     const scenario::Server& server = cluster_.server(node);
-    if (server.ready ? nodes_[node].has_told : listens(node)) {
+    nodes_[node].has_news = false;
+    identify(node);
+    if (is_serving(node) && !cluster_.identities().is_awaited(node)) {
       nodes_[node] = {.is_ready = true};
       const bool is_set_up = ready_(node);
       if (owing_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
         set_up(node, owing_.contains(node));
-    } else if (server.ready && asks(node) && nodes_[node].due <= cluster_.now()) {
+    } else if (server.ready && asks(node) && !nodes_[node].has_told && nodes_[node].due <= cluster_.now()) {
       ask(*server.ready, node);
     }
   }
@@ -86,6 +113,7 @@ void Startup::ask(const scenario::Ask& ready, NodeId node) {
                  [this, node, pause](const std::string& failure) {
                    nodes_[node] = {.is_starting = true,
                                    .has_told = failure.empty(),
+                                   .has_news = failure.empty(),
                                    .due = cluster_.now() + pause,
                                    .failure = failure};
                  });
@@ -108,8 +136,10 @@ void Startup::set_up(NodeId node, bool must_succeed) {
 std::string Startup::why_not_ready(NodeId node) const {
   const scenario::Server& server = cluster_.server(node);
   if (!history_.has_begun() && exits_.contains(node)) return "it last " + exits_.at(node);
+  if (is_serving(node) && cluster_.identities().is_awaited(node)) return identifier_.why_unknown(node);
   if (server.ready && log_patterns_[node])
-    return fmt::format("no line of its log fits '{}'", shortened(server.ready->match));
+    return fmt::format("no line of its log fits '{}'{}{}", shortened(server.ready->match),
+                       nodes_[node].failure.empty() ? "" : "; ", nodes_[node].failure);
   if (server.ready)
     return nodes_[node].failure.empty() ? "\"ready\" got no answer"
                                         : "\"ready\" failed: " + nodes_[node].failure;
@@ -124,7 +154,9 @@ std::string Startup::why_not_ready(NodeId node) const {
 
 std::string Startup::lines_of(NodeId node) const {
   const scenario::Server& server = cluster_.server(node);
-  if (!server.ready || !log_patterns_[node] || exits_.contains(node)) return cluster_.log(node).tail();
+  if (!server.ready || !log_patterns_[node] || exits_.contains(node) || is_serving(node) ||
+      (lines_.empty() && !server.ready->jq.empty()))
+    return cluster_.log(node).tail();
   if (lines_.empty())
     return "; its log is empty: the server writes it to a file, or buffers it; `stdbuf -oL` before the "
            "command may help";

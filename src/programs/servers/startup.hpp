@@ -1,6 +1,6 @@
 #pragma once
 
-// How servers get ready, and are set up.
+// How servers get ready, and are set up. A server with an identity is ready only once it has told that.
 
 #include <functional>
 #include <map>
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "programs/history/history.hpp"
+#include "programs/servers/identifier.hpp"
 #include "programs/servers/near_lines.hpp"
 #include "programs/servers/requests.hpp"
 
@@ -20,15 +21,21 @@ class Startup {
  public:
   /// `ready` is called when a node has got ready. It returns true if the node needs no `setup`. All arguments
   /// must outlive this object.
-  Startup(const scenario::Programs& programs, Cluster& cluster, Requests& requests,
-          const history::History& history, std::function<bool(NodeId)> ready);
+  Startup(const scenario::Programs& programs, Cluster& cluster, Requests& requests, history::History& history,
+          std::function<bool(NodeId)> ready);
 
   /// The server of a node is about to start, or went down.
-  void started(NodeId node) { nodes_[node] = {.is_starting = true, .due = cluster_.now()}; }
+  void started(NodeId node) {
+    nodes_[node] = {.is_starting = true, .due = cluster_.now()};
+    identifier_.started(node);
+  }
   void went_down(const history::NodeChange& end) {
     nodes_[end.node] = {};
     if (end.is_supervised_exit()) exits_[end.node] = end.ending.value().words;
   }
+
+  /// The node has told its identity.
+  void identified(NodeId node) { nodes_[node].has_news = true; }
 
   /// A line of the node's log.
   void hear(NodeId node, std::string_view line);
@@ -60,6 +67,7 @@ class Startup {
     bool is_starting = false;
     bool is_ready = false;
     bool has_told = false;  // that it is ready
+    bool has_news = false;  // `act` has not seen that yet, or its identity.
     Tick due = kNever;      // when it is asked next
     std::string failure = {};
     scenario::LineWindow window = {};
@@ -68,6 +76,8 @@ class Startup {
   const std::optional<scenario::Ask>& ready_of(NodeId node) const { return cluster_.server(node).ready; }
   bool asks(NodeId node) const { return ready_of(node) && !log_patterns_[node]; }
   bool listens(NodeId node) const;
+  bool is_serving(NodeId node) const { return ready_of(node) ? nodes_[node].has_told : listens(node); }
+  void identify(NodeId node);
   void ask(const scenario::Ask& ready, NodeId node);
   void set_up(NodeId node, bool must_succeed);
 
@@ -76,6 +86,7 @@ class Startup {
   Requests& requests_;
   const history::History& history_;
   std::function<bool(NodeId)> ready_;
+  Identifier identifier_;
   std::vector<std::optional<scenario::Pattern>> log_patterns_;  // by node
   NearLines lines_;
   std::vector<Node> nodes_;

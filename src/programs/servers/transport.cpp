@@ -102,7 +102,11 @@ class Packets final : public Transport {
     for (const std::string& cause : {causes_.lacking(), causes_.collision()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
   }
-  std::string explained(const std::string& error) const override { return causes_.before(error); }
+  std::string explained(const std::string& error) const override {
+    bool have_talked = true;
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) have_talked &= wires_.is_addressed(node);
+    return causes_.explained(error, have_talked);
+  }
   void stop_programs(const measure::Programs& found) override {
     refuse_shared_data();
     client_.stop_servers(found);

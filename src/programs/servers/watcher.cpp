@@ -7,6 +7,7 @@
 
 #include "base/shown.hpp"
 #include "base/text.hpp"
+#include "scenario/filter.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -15,6 +16,20 @@ constexpr std::size_t kMostFound = 4'096;  // bytes
 
 bool needs_requests(const scenario::Ask& ask) {
   return ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::wire;
+}
+
+/// Returns what the pattern finds besides its group "life". What that group finds goes to `life`.
+std::vector<std::string_view> names_in(const scenario::Pattern& pattern, std::string_view text,
+                                       std::string& life) {
+  const std::optional<std::size_t> place = pattern.group_named(scenario::kLife);
+  if (!place) return pattern.all_in(text);
+  std::vector<std::string_view> names;
+  for (std::vector<std::string_view>& groups : pattern.groups_in(text)) {
+    life = std::exchange(groups[*place], "").substr(0, kMostFound);
+    if (const auto name = std::ranges::find(groups, false, &std::string_view::empty); name != groups.end())
+      names.push_back(*name);
+  }
+  return names;
 }
 
 }  // namespace
@@ -64,8 +79,27 @@ void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text)
     std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     if (line.ends_with('\r')) line.remove_suffix(1);
-    take_line(node, line);
+    ask(node).jq.empty() ? take_line(node, line) : filter_line(node, line);
   }
+}
+
+void Watcher::filter_line(NodeId node, std::string_view line) {
+  const scenario::Filtered results = scenario::filtered_line(ask(node).jq, line);
+  has_heard_ = true;
+  has_heard_json_ |= results.is_json;
+  if (!results.error.empty() && error_of_a_line_.empty())
+    error_of_a_line_ =
+        fmt::format("{}; the line is {}", printable(results.error.substr(0, 200)), shown(line));
+  for (const std::string& result : results.lines) take_line(node, result);
+}
+
+std::string Watcher::doubt_of_filter() const {
+  std::string error = error_of_a_line_;
+  for (const Way& way : all_ways_)
+    if (error.empty()) error = printable(requests_.error_of_a_line(way.ask));
+  return error.empty()
+             ? ""
+             : fmt::format("the jq filter of {} in [nodes] fails for a line: {}", quote(key_), error);
 }
 
 void Watcher::stir(NodeId node, Duration gap) {
@@ -142,11 +176,13 @@ void Watcher::take_line(NodeId node, std::string_view line) {
     }
     return;
   }
+  Matches change = {.node = node, .asked = cluster_.now()};
   std::vector<std::string_view> found =
-      gone ? gone->all_in(nodes_[node].windows[0].add(*gone, line)) : std::vector<std::string_view>();
-  Matches change = {.node = node, .is_gone = !found.empty(), .asked = cluster_.now()};
+      gone ? names_in(*gone, nodes_[node].windows[0].add(*gone, line), change.life)
+           : std::vector<std::string_view>();
+  change.is_gone = !found.empty();
   saw_gone_ |= change.is_gone;
-  if (found.empty()) found = match.all_in(text);
+  if (found.empty()) found = gone ? names_in(match, text, change.life) : match.all_in(text);
   if (found.empty()) return;
   last_found_ = found.back().substr(0, kMostFound);
   for (const std::string_view each : found)
@@ -196,13 +232,22 @@ std::string Watcher::doubt_of_gone() const {
 std::string Watcher::why_nothing(std::string_view wanted) const {
   const auto& [own, match, gone, list] = all_ways_.front();
   const std::string pattern =
-      fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(own.match));
+      own.jq.empty() || last_found_.empty()
+          ? fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(own.match))
+          : fmt::format("{} in [nodes]", quote(key_));
   if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }))
     return last_failure_;
   if (!last_found_.empty())
     return fmt::format("{} finds {}, which is not {}{}", pattern, shown(last_found_), wanted,
                        match.groups() == 0 ? "; put parentheses around the part that is" : "");
   if (lines_.empty() && !last_failure_.empty()) return last_failure_;
+  if (std::string doubt = doubt_of_filter(); !doubt.empty()) return doubt;
+  if (lines_.empty() && has_heard_ && !has_heard_json_)
+    return fmt::format("{} in [nodes] has a jq filter, but no line that it watches is JSON{}", quote(key_),
+                       cluster_.log(0).tail());
+  if (lines_.empty() && !own.jq.empty() && (has_heard_ || needs_requests(own)))
+    return fmt::format("the jq filter of {} in [nodes], '{}', gives nothing but null", quote(key_),
+                       shortened(own.jq));
   if (!lines_.empty() && list)
     return fmt::format("{} finds nothing in what '{}' picks from the log{}", pattern, shortened(own.list),
                        lines_.closest_to(own.list));

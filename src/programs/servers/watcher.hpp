@@ -26,6 +26,7 @@ struct Matches {
   bool is_gone = false;                ///< `gone` found it, not `match`
   Tick asked = 0;                      ///< on the clock of the machines
   std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them
+  std::string life = {};               ///< The group "life" of the pattern has found this.
   Tick stirred = kNever;  ///< when `stir` was first called since the answer before; kNever: it was not
 };
 
@@ -95,6 +96,9 @@ class Watcher {
   /// pattern.
   std::string doubt_of_gone() const;
 
+  /// Returns a sentence which says that the filter has raised an error for a line. It is empty if it has not.
+  std::string doubt_of_filter() const;
+
  private:
   /// A request, which many nodes may share, with its patterns.
   struct Way {
@@ -120,6 +124,7 @@ class Watcher {
   void follow(NodeId node, Tick since);
   void request(NodeId node);
   void take_line(NodeId node, std::string_view line);
+  void filter_line(NodeId node, std::string_view line);
   void take_list(NodeId node, std::string_view list);
   void ended(NodeId node, const std::string& failure);
 
@@ -133,6 +138,9 @@ class Watcher {
   NearLines lines_;
   std::string last_found_;
   std::string last_failure_;
+  std::string error_of_a_line_;
+  bool has_heard_ = false;
+  bool has_heard_json_ = false;
   Tick asked_again_ = -1;
   bool has_formed_ = false;
   bool saw_an_end_ = false;

@@ -7,6 +7,7 @@
 #include "results/page/objects.hpp"
 #include "results/page/traffic.hpp"
 #include "results/report/result_object.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -98,6 +99,13 @@ void add_steps(Json& recording, const report::Result& judged, const Outcome& run
       {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
 }
 
+void mask_secrets(Json& value, const std::vector<std::string>& secrets) {
+  if (auto* const text = value.get_ptr<std::string*>())
+    *text = scenario::without_secrets(std::move(*text), secrets);
+  if (value.is_structured())
+    for (Json& inner : value) mask_secrets(inner, secrets);
+}
+
 }  // namespace
 
 std::string recording_of(const report::Result& judged, const Outcome& run, const Recorder& recorder,
@@ -125,6 +133,8 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["versions"] = version_objects(run, recorder, scale);
   // This is large, so it comes last: an object copies its values when it grows.
   recording["traffic"] = traffic_of(scenario, run, recorder);
+  if (const std::vector<std::string> secrets = scenario::secrets_of(scenario); !secrets.empty())
+    mask_secrets(recording, secrets);
   return text_of(recording);
 }
 

@@ -13,6 +13,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/history/json_log.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
@@ -322,7 +323,8 @@ std::string end_of_log(const measure::Finding& crash) {
   std::string text = crash.log.empty() ? ""
                                        : fmt::format("\nthe log of node {} {}:\n", crash.node,
                                                      crash.figure == checks::kReports ? "has" : "ends");
-  for (const std::string& line : crash.log) text += "  | " + printable(line, "\t") + '\n';
+  for (const std::string& line : crash.log)
+    text += "  | " + printable(history::readable_line(line), "\t") + '\n';
   return text;
 }
 

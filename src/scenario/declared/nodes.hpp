@@ -129,6 +129,21 @@ struct NodesKeys : KeysOfTable {
        .variant = "members",
        .is_of_servers = true,
        .may_differ = true});
+  DeclaredKey identity = add(
+      "identity", "a table with run, http, send, stdin or log, such as { http = \"GET /id\", jq = \".id\" }",
+      {.meaning = "how to learn the name that a server has made up for itself; \"members\" may use it, and "
+                  "{identity} gives it",
+       .fallback = "none",
+       .holds = "request",
+       .variant = "identity",
+       .is_of_servers = true,
+       .may_differ = true});
+  DeclaredKey headers =
+      add("headers", "a table of names and texts of one line, such as { Authorization = \"Bearer 123\" }",
+          {.meaning = "headers for each request of HTTP; a request's own header of that name wins",
+           .fallback = "none",
+           .is_of_servers = true,
+           .may_differ = true});
   DeclaredKey agree = add(
       "agree",
       "a table with run, http, send or stdin, such as { run = \"serf members\", match = '^(\\S+) .* alive' }",

@@ -11,6 +11,7 @@
 #include "scenario/bound.hpp"
 #include "scenario/declared/key.hpp"
 #include "scenario/deployment_reader.hpp"
+#include "scenario/filter.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::scenario {
@@ -31,6 +32,17 @@ inline ValueType<std::string> json_pointer() {
                    [](std::string_view text) { return form.is_in(text); });
 }
 
+inline ValueType<std::string> jq_filter() {
+  ValueType<std::string> type = any_text("'.members[].name'");
+  type.allowed = "a filter of jq, such as '.members[].name'";
+  type.read = [text = type.read](const Node& node) -> Reading<std::string> {
+    Reading<std::string> filter = text(node);
+    const std::string mistake = filter.value ? mistake_in_filter(*filter.value) : "";
+    return mistake.empty() ? filter : Reading<std::string>{{}, "is no filter of jq: " + mistake};
+  };
+  return type;
+}
+
 /// The kind of a request is its key in [nodes], or "effect".
 struct RequestKeys : KeysOfTable {
   RequestKeys() : KeysOfTable("request") {}
@@ -48,7 +60,7 @@ struct RequestKeys : KeysOfTable {
   TypedKey<std::string> log = add("log", regular_expression(),
                                   {.meaning = "a pattern for lines that the node logs",
                                    .fallback = "none",
-                                   .only_in = {"ready", "read", "members"}});
+                                   .only_in = {"ready", "read", "members", "identity"}});
   TypedKey<std::string> wire =
       add("wire", regular_expression(),
           {.meaning = "a pattern for the datagrams and HTTP bodies that reach the node",
@@ -57,13 +69,17 @@ struct RequestKeys : KeysOfTable {
   TypedKey<std::string> match = add(
       "match", regular_expression(),
       {"a pattern for each line of the answer; its group is the version, the name or the text that counts",
-       "any number for read, the whole line for agree, else none"});
+       "the whole line with jq, and for agree and identity; else any number for read, and none for others"});
   DeclaredKey headers =
       add("headers", "a table of names and texts of one line, such as { Authorization = \"Bearer 123\" }",
           {"the headers of \"http\"", "none"});
   TypedKey<std::string> json = add(
       "json", json_pointer(),
       {"\"match\" sees only this part of a JSON answer, with each element as a line", "the whole answer"});
+  TypedKey<std::string> jq = add("jq", jq_filter(),
+                                 {"a filter of jq for the answer, or for each line of JSON in a log; the "
+                                  "patterns see each result as a line",
+                                  "none"});
   TypedKey<std::string> until =
       add("until", regular_expression(),
           {"a pattern for the last line of an answer that has no other end", "none"});

@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <string>
 
+#include "base/unicode.hpp"
 #include "programs/host/calls/network/interfaces.hpp"
 #include "programs/host/calls/network/network.hpp"
 #include "programs/host/net/stack.hpp"
@@ -122,7 +123,10 @@ std::optional<Answer> mind_opening(const Call& call, const std::string& path, co
     stack.lacks("TUN and TAP devices");
     return Answer::give(-EPERM);
   }
-  if (whole.starts_with("/proc/sys") || whole.starts_with("/sys/")) return Answer::give(-EROFS);
+  if (whole.starts_with("/proc/sys") || whole.starts_with("/sys/")) {
+    stack.lacks(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
+    return Answer::give(-EROFS);
+  }
   const bool is_cache =
       whole.find("/__pycache__/") != std::string::npos || whole.find("/.cache/") != std::string::npos;
   if (!is_cache && !whole.starts_with("/dev/") && !whole.starts_with("/proc/") &&

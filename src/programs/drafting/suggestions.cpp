@@ -1,0 +1,57 @@
+#include "programs/drafting/suggestions.hpp"
+
+#include <algorithm>
+
+#include "programs/drafting/line_patterns.hpp"
+#include "programs/drafting/member_lines.hpp"
+#include "programs/drafting/own_names.hpp"
+#include "programs/drafting/reads.hpp"
+#include "programs/drafting/views.hpp"
+#include "programs/servers/names.hpp"
+
+namespace hearsay::drafting {
+namespace {
+
+std::optional<scenario::Ask> changes_in_lines(const std::vector<Said>& lines, const Naming& naming) {
+  const std::optional<MemberPatterns> patterns = member_patterns_in(lines, naming);
+  if (!patterns) return {};
+  return scenario::Ask{.match = patterns->alive, .gone = patterns->gone};
+}
+
+/// Whole views come first, since a missed line cannot mislead them.
+std::vector<scenario::Ask> requests_for_members(const Observed& observed, const Naming& naming) {
+  std::vector<scenario::Ask> all;
+  for (const Polled& polled : observed.polled)
+    if (const std::optional<scenario::Ask> view =
+            all.empty() ? view_in_answers(polled, naming) : std::nullopt)
+      all.push_back(*view);
+  const std::vector<Projection> projections = projections_of(observed.lines, [&](std::string_view text) {
+    return std::ranges::any_of(programs::words_for_nodes(text),
+                               [&](std::string_view word) { return naming.node_of(word).has_value(); });
+  });
+  for (const auto find : {view_in_lines, changes_in_lines})
+    for (const Projection& projection : projections)
+      if (std::optional<scenario::Ask> ask = find(projection.lines, naming)) {
+        ask->jq = projection.jq;
+        all.push_back(*ask);
+        break;
+      }
+  return all;
+}
+
+}  // namespace
+
+/// Identities come first, since they tell the lives of a node apart.
+Suggestions suggestions_from(const Observed& observed, const Naming& plain) {
+  Suggestions all;
+  if (const std::optional<OwnNames> own = own_names_in(observed, plain))
+    for (const scenario::Ask& members : requests_for_members(observed, own->naming))
+      all.members.push_back({members, own->ask});
+  for (const scenario::Ask& members : requests_for_members(observed, plain)) all.members.push_back({members});
+  for (const Written& written : observed.writes)
+    for (const scenario::Ask& read : reads_for(written, observed))
+      all.versions.push_back({written.ask, read});
+  return all;
+}
+
+}  // namespace hearsay::drafting

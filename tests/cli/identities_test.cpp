@@ -1,0 +1,80 @@
+// Servers that speak JSON and make up their own names: `identity`, `jq`, `headers`, and what `init` drafts of
+// them.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class Identities : public WithServers {
+ protected:
+  static std::string json_server(const std::string& quirks) {
+    return "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/json_server.py {address} {peers} " + quirks;
+  }
+
+  static std::string described(const std::string& quirks,
+                               const std::string& filter = R"(.[] | select(.state == "alive") | .key)") {
+    return "cluster.nodes = 3\nclients.quiet = '20s'\nrun.length = '10s'\n[nodes]\nport = 8000\nstart_within "
+           "= '10s'\n"
+           "command = '" +
+           json_server("--token=open-sesame " + quirks) +
+           "'\nheaders.Authorization = 'Bearer open-sesame'\nidentity = { http = 'GET /id', jq = '.key' }\n"
+           "members = { http = 'GET /members', every = '1s', jq = '" +
+           filter + "' }\n";
+  }
+
+  Ended restarted(const std::string& description) const {
+    return command("run", description + fault("quick", "kill", "nodes = 1\nat = '2s'\nrestart_after = '1s'"),
+                   {"--repeat", "1", "--keep", "kept"});
+  }
+
+  std::string draft_for(const std::string& quirks) const {
+    return hearsay({"init", "--node", json_server(quirks), "-"}, {.folder = folder_.path("")}).out;
+  }
+};
+
+TEST_F(Identities, TheEndOfAnEarlierLifeIsNoDeath) {
+  EXPECT_EQ(restarted(described("") + expect("false_deaths == 0")).exit_code, 0);
+}
+
+TEST_F(Identities, AnEarlierLifeThatStaysAliveFailsAndTheReportHasNoToken) {
+  EXPECT_EQ(restarted(described("haunted")).exit_code, 1);
+  EXPECT_THAT(text_of(folder_.path("kept/report.md")),
+              AllOf(HasSubstr("--token=***"), Not(HasSubstr("sesame"))));
+}
+
+TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
+  EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is no filter of jq"));
+  EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
+}
+
+TEST_F(Identities, InitDraftsRequestsForAnApi) {
+  EXPECT_THAT(draft_for("--token=open-sesame"),
+              AllOf(HasSubstr("\nheaders.Authorization = \"Bearer open-sesame\"\n"),
+                    HasSubstr("\nidentity = { http = \"GET /id\", jq = \".key\" }\n"),
+                    HasSubstr(R"(jq = '.[] | select(.state == "alive") | .key')"),
+                    HasSubstr("\nread = { http = \"GET /items\", jq = \".items[]?\"")));
+}
+
+TEST_F(Identities, InitDraftsRequestsForALogInJson) {
+  EXPECT_THAT(draft_for("no-api"),
+              AllOf(HasSubstr("\nidentity = { log = 'started (\\S+)'"),
+                    HasSubstr("\nmembers = { log = 'alive (\\S+)', gone = 'dead (\\S+)', jq = "),
+                    HasSubstr("\nread = { log = 'stored (\\d+)', jq = ")));
+}
+
+TEST_F(Identities, InitDraftsWholeViews) {
+  EXPECT_THAT(draft_for("no-api views"), HasSubstr("\nmembers = { log = 'others: \\[([^\\]]*)', match = "));
+}
+
+}  // namespace
+}  // namespace hearsay::cli

@@ -1,0 +1,33 @@
+#include "scenario/filter.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace hearsay::scenario {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+TEST(Filter, GivesEachResultAsALineWithoutQuotes) {
+  EXPECT_THAT(filtered(".[]", R"([1, "two", null, {"a": 3}])").lines, ElementsAre("1", "two", R"({"a":3})"));
+}
+
+TEST(Filter, KeepsTheDigitsOfLargeIntegers) {
+  EXPECT_THAT(filtered(".id", R"({"id": 18446744073709551557})").lines, ElementsAre("18446744073709551557"));
+}
+
+TEST(Filter, SkipsLinesThatAreNoJsonButNamesSuchAnswers) {
+  const Filtered line = filtered_line(".msg", R"({"msg": "cut o)");
+  EXPECT_THAT(line.lines, IsEmpty());
+  EXPECT_EQ(line.error, "");
+  EXPECT_FALSE(filtered(".msg", "<html>").is_json);
+}
+
+TEST(Filter, SeesNoVariables) {
+  for (const char* const filter : {"env.PATH", "$ENV.PATH"})
+    EXPECT_TRUE(!mistake_in_filter(filter).empty() || filtered(filter, "{}").lines.empty()) << filter;
+}
+
+}  // namespace
+}  // namespace hearsay::scenario
