@@ -157,6 +157,22 @@ class Keeper {
     return kInconclusive;
   }
 
+  /// Returns the keys of [nodes] that say how a node starts, and in which the failure differs.
+  std::vector<std::string_view> keys_of_the_failure() const {
+    const auto text_of = [](const scenario::Scenario& scenario, std::string_view key) {
+      const scenario::Member* const member =
+          scenario.written->find("nodes")->node.as<scenario::Table>()->find(key);
+      return member == nullptr ? "" : scenario::toml_lines({{*member}});
+    };
+    std::vector<std::string_view> keys;
+    if (!description_ || description_->programs.command.empty() || failure_.programs.command.empty())
+      return keys;
+    if (description_->programs.command != failure_.programs.command) keys.emplace_back("command");
+    for (const std::string_view key : {"env", "files", "dir"})
+      if (text_of(*description_, key) != text_of(failure_, key)) keys.push_back(key);
+    return keys;
+  }
+
   void tell_result(const std::string& signature, const questions::Strength& strength) const {
     print(fmt::format("created {}\n{} of its {} runs fail with this bug: {}\n", path_.string(),
                       strength.showing, strength.runs, signature));
@@ -169,8 +185,11 @@ class Keeper {
     if (!description_ && failure_.programs.server)
       say("The test has a copy of the description. To let it follow your changes, name the description after "
           "the failure.");
-    else if (description_ && description_->programs.command != failure_.programs.command)
-      say("The failure has another command than the description, so the test keeps its own.");
+    else if (const std::vector<std::string_view> keys = keys_of_the_failure(); !keys.empty())
+      say(fmt::format(
+          "The failure differs from the description in {}, so the test keeps its own. If your fix is there, "
+          "delete that from the test.",
+          listed(keys, "and")));
     print("to run it: " + command_to_run(path_) + '\n');
   }
 

@@ -151,6 +151,7 @@ int conclude(report::Comparison comparison, std::optional<std::size_t> reference
   const int exit_code = worse(tell_bugs(comparison), options.outputs.write(text));
   if (!options.gate) return exit_code;
   for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
+  options.outputs.say(report::commands_for_worst_runs(comparison));
   options.outputs.say(annotations_of(report::test_suites(comparison)));
   return worse(exit_code, worse(gate(comparison), unsure.empty() ? kPass : kInconclusive));
 }

@@ -50,6 +50,9 @@ verdict::Interval difference_limits(const Comparison& comparison, const Row& row
 /// One sentence for each reason why a row fails the gate, and the worst runs of each row that may be worse.
 std::vector<std::string> gate_failures(const Comparison& comparison);
 
+/// Returns a line for each row that is worse, with the command for its worst run. No line may be wrapped.
+std::string commands_for_worst_runs(const Comparison& comparison);
+
 /// A table with a small plot, and an explanation below.
 std::string to_text(const Comparison& comparison, const TextStyle& style);
 

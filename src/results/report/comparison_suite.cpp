@@ -60,12 +60,18 @@ std::vector<std::string> gate_failures(const Comparison& comparison) {
       add("is worse than the reference: " + difference_case(row, "").message);
     for (const verdict::Judged& judged : row.result.judgement.expectations)
       if (fails_the_gate(judged)) add(fmt::format("fails {}: {}", in_full(judged), judged.why));
-    if (const verdict::Change* const change = row.standing ? most_telling(row.standing->changes) : nullptr) {
+    if (const verdict::Change* const change = row.standing ? most_telling(row.standing->changes) : nullptr)
       lines.push_back(printable(title(row) + ": " + worst_runs(*change)));
-      if (!row.show.empty())
-        lines.push_back(fmt::format("to see it: {} --seed {}", row.show, change->seeds.front()));
-    }
   }
+  return lines;
+}
+
+std::string commands_for_worst_runs(const Comparison& comparison) {
+  std::string lines;
+  for (const Row& row : comparison.rows)
+    if (const verdict::Change* const change = row.standing ? most_telling(row.standing->changes) : nullptr;
+        change != nullptr && !row.show.empty())
+      lines += fmt::format("to see it: {} --seed {}\n", row.show, change->seeds.front());
   return lines;
 }
 

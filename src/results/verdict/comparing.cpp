@@ -39,9 +39,15 @@ class Comparing {
     change.before = sum_of_runs(before) / (most_before * static_cast<double>(before.size()));
     change.now = sum_of_runs(now) / (most_now * static_cast<double>(now.size()));
     if (!before_.paired) return add_unpaired(change, before, now, most_before == most_now);
-    add(change, [&](std::size_t run) {
+    const Differences differences = add(change, [&](std::size_t run) {
       return static_cast<double>(now[run]) / most_now - static_cast<double>(before[run]) / most_before;
     });
+    // A row of single facts counts the runs that held. So it is outsized if several times as many fail now.
+    constexpr double kLeastFailing = 8;
+    const auto failing = [](const Row& row) { return static_cast<double>(row.size()) - sum_of_runs(row); };
+    if (most_now == 1 && most_before == 1 && failing(now) >= kLeastFailing &&
+        1 - change.now > kSeveralTimes * (1 - change.before) + kShareThatMatters)
+      mark_outsized(differences, error_);
   }
 
   /// Compares how many versions committed within a time before, and within a tenth more now. A quantile is
