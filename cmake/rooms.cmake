@@ -31,6 +31,10 @@ pkg_check_modules(DW REQUIRED IMPORTED_TARGET libdw)
 find_library(LDNS ldns REQUIRED)
 find_library(RE2 re2 REQUIRED)
 find_library(JQ jq REQUIRED)
+find_library(FYAML fyaml REQUIRED)
+find_library(ZSTD zstd REQUIRED)
+find_library(CRYPTO crypto REQUIRED)
+find_library(ARCHIVE libarchive.a REQUIRED) # The shared one would bring 35 MB of XML and ICU along.
 find_library(HTTP_PARSER http_parser REQUIRED)
 
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)

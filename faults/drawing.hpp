@@ -17,6 +17,7 @@
 #include "base/ids.hpp"
 #include "base/random.hpp"
 #include "base/time.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/scenario.hpp"
 
@@ -122,7 +123,9 @@ struct Stage {
   /// Whether a node that is new or empty has a way into the cluster.
   bool can_join() const {
     return program.server &&
-           (program.server->join || !program.server->setup || !program.server->setup->on_first);
+           (program.server->join || ((!program.server->setup || !program.server->setup->on_first) &&
+                                     std::ranges::none_of(scenario::servers_in(program),
+                                                          [](const auto* each) { return is_job(*each); })));
   }
 };
 

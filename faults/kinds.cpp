@@ -9,6 +9,7 @@
 #include "faults/aim.hpp"
 #include "faults/restarts.hpp"
 #include "faults/takedown.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -138,6 +139,9 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
     refuse("address", "needs \"restart_after\": a node that stays down gets no new address");
   if (fault.has("address") && fault.is("address", "new") && scenario::has_one_host(scenario))
     refuse("address", "cannot be \"new\" with \"one_host\": all nodes have the same address");
+  else if (fault.has("address") && fault.is("address", "new") &&
+           scenario::has_fixed_addresses(scenario.programs))
+    refuse("address", "cannot be \"new\" if containers have fixed addresses");
   if (const std::optional<Subnet>& subnet = scenario.programs.subnet;
       fault.has("address") && fault.is("address", "new") && subnet &&
       subnet->capacity() < 2 * scenario.cluster.nodes)

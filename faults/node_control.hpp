@@ -33,6 +33,7 @@ struct Takedown {
   bool is_busy = false;  ///< the program may first go on until one of its next writes
   bool moves = false;    ///< the node comes back at another address
   Duration grace = 0;
+  static constexpr Duration kUsualGrace = 30 * kSecond;  ///< A container has a default of its own.
   bool comes_back = true;
 };
 

@@ -227,6 +227,16 @@ struct Programs {
   /// Why some run did not judge a figure, by its name. Stores do not keep the reasons.
   std::map<std::string, std::string, std::less<>> unjudged = {};
 
+  /// What a container did until the end of a run.
+  struct Service {
+    bool has_finished = false;  ///< It has exited with 0.
+    bool has_crashed = false;
+    bool is_addressed = false;  ///< Another node has sent it a packet.
+    std::string program = {};   ///< Its process with sockets was started by this name, cut to 15 bytes.
+    std::set<std::uint16_t> tcp = {};
+    std::set<std::uint16_t> udp = {};
+  };
+
   /// What servers did on the network. Stores do not keep it.
   struct Traffic {
     std::set<std::uint16_t> udp = {};  ///< the ports on which they listen in the end
@@ -234,6 +244,7 @@ struct Programs {
     std::optional<NodeId> most_named = {};  ///< whose name the others looked up most; nothing: none did
     std::vector<NodeId> seeds =
         {};  ///< in a run without faults: those that the commands or files of others name
+    std::vector<Service> services = {};  ///< It has one for each node if some run in images.
   } traffic = {};
 
   std::set<Build> builds = {};  ///< of the programs that got ready. Stores do not keep them

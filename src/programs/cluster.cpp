@@ -20,7 +20,12 @@ host::net::Directory directory_of(const scenario::Programs& programs, NodeId mac
   std::vector<std::string> hosts(machines);
   for (NodeId node = 0; node < machines; ++node) hosts[node] = scenario::hostname_of(programs, node);
   host::net::Directory directory(std::move(hosts), programs.subnet);
-  for (NodeId node = 0; node < machines; ++node) directory.add(scenario::name_of_node(node), {{node}});
+  for (NodeId node = 0; node < machines; ++node)
+    if (!scenario::has_containers(programs))
+      directory.add(scenario::name_of_node(node), {{node}});
+    else if (const auto& container = scenario::server_of(programs, node).container;
+             container && container->address)
+      directory.fix_address(node, *container->address);
   for (const auto& [name, nodes] : programs.names) {
     host::net::Directory::Entry entry = {.machines = {}, .needs_program = true};
     for (NodeId node = 0; node < machines; ++node)
@@ -38,6 +43,7 @@ const std::vector<std::string>& variables_of(const scenario::Programs& programs,
 /// Nodes find the folder of the run also below a private path. There its name begins with a dot, so that
 /// `rm -rf /tmp/*` leaves it.
 bool is_temporary_folder_private(const scenario::Programs& programs, NodeId nodes) {
+  if (scenario::has_containers(programs)) return true;
   const std::filesystem::path folder = host::temporary_folder();
   for (NodeId node = 0; programs.server && node < nodes; ++node)
     if (host::NodeFolder(folder / "run/node", scenario::server_of(programs, node).private_paths)
@@ -86,7 +92,9 @@ Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
          .command = programs_.command,
          .clock_step = date() - kUsualDate});
     if (options_.has_network) all_.back().stack->name_server = &name_server_;
-    if (programs_.server && !server(node).private_paths.empty())
+    if (programs_.server && server(node).container)
+      all_.back().container.emplace(server(node), directory_.name(node));
+    else if (programs_.server && !server(node).private_paths.empty())
       prepare_folder(node);  // fails before any start
     if (!is_one_host()) continue;
     all_.back().stack->share(host_);
@@ -193,6 +201,12 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .absent = programs_.absent,
       .stalls = is_client ? std::vector<Stall>() : machine.stalls,
       .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr};
+  if (machine.container) {
+    setup.command.container = machine.container->settings();
+    if (!is_client) setup.command.words = machine.container->words_for(setup.command.line);
+    if (is_client)
+      setup.process_of_server = [&machine](pid_t shown) { return machine.program->process_to_signal(shown); };
+  }
   if (!programs_.coverage.empty())
     std::ranges::copy(variables_for_coverage(folder_.path(), node, machine.started),
                       std::back_inserter(setup.command.environment));
@@ -220,8 +234,9 @@ void Cluster::prepare_folder(NodeId node) {
   static const scenario::Server kNone;
   Machine& machine = of(node);
   const scenario::Server& own = programs_.server ? server(node) : kNone;
-  const host::NodeFolder folder(machine.folder, own.private_paths);
   if (machine.disk) machine.disk->pass_time(now());
+  const host::NodeFolder folder = machine.container ? machine.container->prepare(machine.folder)
+                                                    : host::NodeFolder(machine.folder, own.private_paths);
   std::vector<std::filesystem::path> made = folder.make();
   for (const auto& [name, pattern] : own.files) {
     const std::string text = scenario::filled(pattern, filling(node, {}));
@@ -232,7 +247,10 @@ void Cluster::prepare_folder(NodeId node) {
     machine.disk = std::make_unique<host::Disk>(folder, now());
   for (const std::filesystem::path& path : made)
     if (machine.disk) machine.disk->sync(path);
-  if (!own.private_paths.empty()) machine.private_paths = std::make_shared<host::PrivatePaths>(folder);
+  if (machine.container)
+    machine.private_paths = machine.container->root_for(folder, machine.lives);
+  else if (!own.private_paths.empty())
+    machine.private_paths = std::make_shared<host::PrivatePaths>(folder);
 }
 
 void Cluster::start(NodeId node, Duration after) {
@@ -262,6 +280,14 @@ measure::Journal::Start Cluster::start_of(NodeId node) const {
     start.command += shell_word(scenario::filled(variable, with)) + ' ';
   start.command = (start.command.empty() ? "" : "env " + start.command) +
                   scenario::filled_command(of(node).command, with);
+  if (const std::optional<Container>& container = of(node).container) {
+    start.command = "docker run --hostname " + directory_.name(node);
+    const scenario::Container& written = server(node).container.value();
+    for (const std::string& variable : written.environment) start.command += " --env " + shell_word(variable);
+    start.command += " --entrypoint '' " + shell_word(images::image_named(written.image).name);
+    for (const std::string& word : container->words_for(scenario::filled_command(of(node).command, with)))
+      start.command += ' ' + shell_word(word);
+  }
   if (programs_.server)
     for (const auto& [name, text] : server(node).files) start.files[name] = scenario::filled(text, with);
   return start;
@@ -277,6 +303,7 @@ void Cluster::kill(NodeId node, bool wipe) {
   if (!wipe) return;
   const host::Writable of_run(folder_.path());
   host::remove_tree(machine.folder);
+  if (machine.container) host::remove_tree(host::layer_of(machine.folder));
   machine.disk.reset();
 }
 

@@ -19,6 +19,7 @@
 #include "measure/journal.hpp"
 #include "programs/assertion_file.hpp"
 #include "programs/colours.hpp"
+#include "programs/container.hpp"
 #include "programs/host/disk.hpp"
 #include "programs/host/folder.hpp"
 #include "programs/host/guard.hpp"
@@ -240,6 +241,7 @@ class Cluster {
     std::string command;
     AssertionFile assertions{host::assertions_of(folder)};
     std::unique_ptr<host::Disk> disk = {};
+    std::optional<Container> container = {};
     std::shared_ptr<const host::PrivatePaths> private_paths = {};
     std::map<std::string, std::string> files = {};  // as they were last written
     std::unique_ptr<host::Node> program = {};

@@ -103,6 +103,8 @@ bool Control::restart(NodeId node) {
   if (departures_.contains(node) && !is_leaving(node)) go_down(node, departures_.extract(node).mapped());
   if (cluster_.runs(node) || !cluster_.has_joined(node) || has_ended_) return false;
   if (const auto down = down_.find(node); down != down_.end() && !down->second.comes_back) return false;
+  if (scenario_.programs.server && is_job(cluster_.server(node)) && history_.lives().of(node).has_finished)
+    return false;
   start(node, 0);
   return true;
 }
@@ -152,8 +154,16 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
   departure.is_hindered = !is_up(node) || cluster_.faults().is_paused(node) || way.grace == 0;
   departures_.emplace(node, departure);
   if (way.how != How::stop) return true;
+  const scenario::Container* const container = scenario_.programs.server && cluster_.server(node).container
+                                                   ? &*cluster_.server(node).container
+                                                   : nullptr;
   const bool is_asked = is_up(node) && transport_->client().ask_to_leave(node);
-  tell(node, NodeChange::What::leaves, is_asked ? "is asked to leave" : "gets SIGTERM");
+  tell(node, NodeChange::What::leaves,
+       is_asked               ? "is asked to leave"
+       : container != nullptr ? "gets its stop signal"
+                              : "gets SIGTERM");
+  if (!is_asked && container != nullptr && way.grace == faults::Takedown::kUsualGrace)
+    departures_.at(node).until = now() + container->stop_grace;
   if (!is_asked) cluster_.program(node).terminate();
   return true;
 }

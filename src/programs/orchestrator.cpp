@@ -16,7 +16,8 @@ bool Orchestrator::holds_back(NodeId node, Duration delay) {
                     "other nodes the "
                     "identity of the first, write {{joiner:{{first:{{identity}}}}}}",
                     node));
-  if (!programs_.server || (cluster_.server(node).after.empty() && !awaited)) return false;
+  if (!programs_.server || (cluster_.server(node).after.empty() && !awaited && dependencies_of(node).empty()))
+    return false;
   held_[node] = delay;
   return true;
 }
@@ -34,11 +35,31 @@ bool Orchestrator::may_start(NodeId node) const {
       if (scenario::selects(programs_.names.at(group), other) && cluster_.has_joined(other) &&
           !history_.is_up(other) && !history_.lives().of(other).has_finished)
         return false;
+  for (const auto& [group, dependency] : dependencies_of(node))
+    for (NodeId other = 0; other < cluster_.nodes(); ++other)
+      if (scenario::selects(programs_.names.at(group), other) && cluster_.has_joined(other) &&
+          !has_reached(other, dependency))
+        return false;
   return !cluster_.awaited_identity(node);
 }
 
+std::map<std::string, scenario::Dependency> Orchestrator::dependencies_of(NodeId node) const {
+  const std::optional<scenario::Container>& container = cluster_.server(node).container;
+  return container ? container->dependencies : std::map<std::string, scenario::Dependency>();
+}
+
+bool Orchestrator::has_reached(NodeId node, scenario::Dependency dependency) const {
+  using scenario::Dependency;
+  return history_.lives().of(node).has_finished ||
+         (dependency == Dependency::started ? cluster_.directory().runs(node)
+                                            : dependency == Dependency::healthy && history_.is_up(node));
+}
+
 bool Orchestrator::supervises(NodeId node, const Ending& ending) const {
-  if (!programs_.server || cluster_.server(node).restart == scenario::Restart::never) return false;
+  if (!programs_.server) return false;
+  const scenario::Server& server = cluster_.server(node);
+  if (server.restart == scenario::Restart::never)
+    return server.container && server.container->is_job.value_or(true) && ending.has_status(0);
   return ending.by != Ending::By::breach && !ending.is_crash() && !ending.could_not_start();
 }
 
@@ -46,7 +67,7 @@ bool Orchestrator::supervises(NodeId node, const Ending& ending) const {
 bool Orchestrator::plan_restart(NodeId node, const Ending& ending) {
   constexpr Duration kLeast = 100 * kMillisecond;
   constexpr Duration kMost = 10 * kSecond;
-  if (cluster_.server(node).restart == scenario::Restart::on_failure && ending.has_status(0)) return false;
+  if (cluster_.server(node).restart != scenario::Restart::always && ending.has_status(0)) return false;
   Backoff& backoff = backoffs_[node];
   backoff.pause =
       cluster_.now() >= backoff.started + kMost ? kLeast : std::clamp(2 * backoff.pause, kLeast, kMost);

@@ -50,6 +50,8 @@ class Orchestrator {
 
  private:
   bool may_start(NodeId node) const;
+  std::map<std::string, scenario::Dependency> dependencies_of(NodeId node) const;
+  bool has_reached(NodeId node, scenario::Dependency dependency) const;
 
   const scenario::Programs& programs_;
   const Cluster& cluster_;

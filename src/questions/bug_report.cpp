@@ -169,6 +169,8 @@ std::string report_on(const report::Result& result, const verdict::Failure& fail
   std::vector<std::string> spellings;
   for (const std::string& secret : scenario::secrets_of(result.scenario)) {
     const std::string in_json = scenario::toml_string(secret);
+    const std::string for_shell = shell_word(secret);
+    if (for_shell != secret) spellings.push_back(for_shell.substr(1, for_shell.size() - 2));
     spellings.insert(spellings.end(), {secret, markdown_text(secret), in_json.substr(1, in_json.size() - 2)});
   }
   const std::string whole = BugReport(result, failure, examined).text(hearsay);

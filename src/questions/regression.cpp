@@ -9,6 +9,7 @@
 #include "results/verdict/failure.hpp"
 #include "runner/progress.hpp"
 #include "scenario/difference.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 #include "search/nearby.hpp"
@@ -41,6 +42,7 @@ std::string regression_test(const scenario::Scenario& failure, const scenario::S
   if (description == nullptr) return scenario::to_readable_toml(test.rest);
 
   if (failure.programs.command == description->programs.command) test.erase("nodes", "command");
+  if (scenario::has_containers(description->programs)) test.erase("nodes", "image").erase("nodes", "group");
   test.erase("", "known").erase("", "search");
   overrule_scenario_of({.rest = *description->written}, test);
   return scenario::to_readable_toml(scenario::difference(test.rest, *description->written));

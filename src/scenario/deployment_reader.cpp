@@ -74,7 +74,7 @@ void read_names(Fields& fields, const Members& members, Programs& programs, std:
 void check_hostnames(Fields& fields, NodeId nodes, const Programs& programs, std::vector<Problem>& problems) {
   constexpr std::size_t kMostBytes = 64;  // in Linux
   std::map<std::string, NodeId> hosts;
-  for (NodeId node = 0; node < nodes; ++node) hosts[name_of_node(node)] = node;
+  for (NodeId node = 0; node < nodes && !has_containers(programs); ++node) hosts[name_of_node(node)] = node;
   for (NodeId node = 0; node < nodes; ++node) {
     const std::string name = hostname_of(programs, node);
     const auto refuse = [&](const std::string& why) {

@@ -101,6 +101,9 @@ class CompiledFilter {
         break;
       }
     }
+    if (!made.error.empty() && json != text)
+      made.error +=
+          " (an integer beyond 2^53 is a string here, so that it keeps its digits; `tonumber` rounds it)";
     return made;
   }
 

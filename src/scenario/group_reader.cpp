@@ -10,6 +10,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/container_reader.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/groups.hpp"
@@ -50,7 +51,9 @@ Table laid_over(Table nodes, Table group) {
                inherited->node.as<Table>() != nullptr) {
       auto& entries = std::get<Table>(inherited->node.value);
       for (Member& entry : own->members)
-        is_false(entry) && member.key != "values" ? entries.erase(entry.key) : entries.put(std::move(entry));
+        is_false(entry) && member.key != "values" && member.key != "container"
+            ? entries.erase(entry.key)
+            : entries.put(std::move(entry));
     } else if (!is_false(member) || member.key == "member") {
       nodes.put(std::move(member));
     }
@@ -97,9 +100,9 @@ class GroupsReader {
     Table& own = std::get<Table>(node.value);
     Table merged = laid_over(table_, own);
     Fields fields(merged, node.where, " in [[nodes.group]]", problems_);
-    Group group = read_service(fields, problems_);
+    Group group = read_service(fields, has_images(table_), problems_);
     if (programs_.server) {
-      group.server = read_server(fields, true, problems_);
+      group.server = read_server(fields, true, false, problems_);
       group.server->one_host = programs_.server->one_host;
       if (const Member* read = own.find("read"); read != nullptr && is_false(*read))
         holds_nothing(group, own);
@@ -207,6 +210,7 @@ void unite(Programs& programs, NodeId nodes) {
     const Server& own = server_of(programs, node);
     for (const auto& [key, ask] : kSingleAsks)
       if (!(all.*ask)) all.*ask = own.*ask;
+    if (!all.container) all.container = own.container;
     for (const auto asks : {&Server::actions, &Server::roles, &Server::invariants})
       (all.*asks).insert((own.*asks).begin(), (own.*asks).end());
   }
@@ -215,9 +219,11 @@ void unite(Programs& programs, NodeId nodes) {
 
 }  // namespace
 
-Group read_service(Fields& fields, std::vector<Problem>& problems) {
+Group read_service(Fields& fields, bool has_image, std::vector<Problem>& problems) {
   Group service;
-  fields.require(declared<NodesKeys>().command, service.command);
+  if (has_image) service.command = kOwnArguments;
+  has_image ? fields.read(declared<NodesKeys>().command, service.command)
+            : fields.require(declared<NodesKeys>().command, service.command);
   fields.read(declared<NodesKeys>().dir, service.folder);
   read_environment(fields, service.environment);
   service.values = read_values(fields, problems);

@@ -10,7 +10,7 @@
 namespace hearsay::scenario {
 
 /// Reads the keys that may differ between nodes, but not those of servers.
-Group read_service(Fields& fields, std::vector<Problem>& problems);
+Group read_service(Fields& fields, bool has_image, std::vector<Problem>& problems);
 
 /// Reads the groups of [nodes], whose other keys `programs` has. Their names become names for their nodes,
 /// in `programs` and in `members`.

@@ -35,6 +35,12 @@ std::vector<const Server*> servers_in(const Programs& programs) {
   return all;
 }
 
+bool has_fixed_addresses(const Programs& programs) {
+  return std::ranges::any_of(servers_in(programs), [](const Server* each) {
+    return each->one_host || (each->container && each->container->address);
+  });
+}
+
 const Values& values_of(const Programs& programs, NodeId node) {
   const Group* const group = group_of(programs, node);
   return group != nullptr ? group->values : programs.values;
@@ -53,7 +59,7 @@ std::vector<std::string> own_names_of(const Programs& programs, NodeId node) {
   const auto add = [&](const std::string& name) {
     if (std::ranges::count(all, name) == 0) all.push_back(name);
   };
-  add(name_of_node(node));
+  if (!has_containers(programs)) add(name_of_node(node));
   for (const auto& [name, nodes] : programs.names)
     if (nodes.ranges == std::vector<NodeRange>{{node, node}}) add(name);
   return all;

@@ -24,6 +24,12 @@ std::vector<const Server*> servers_in(const Programs& programs);
 /// Whether some node has the request "identity".
 inline bool has_identities(const Programs& programs) { return programs.server && programs.server->identity; }
 
+/// Whether some node runs in an image.
+inline bool has_containers(const Programs& programs) { return programs.server && programs.server->container; }
+
+/// Whether no node can get a new address: they share one, or one of them has a fixed one.
+bool has_fixed_addresses(const Programs& programs);
+
 const Values& values_of(const Programs& programs, NodeId node);
 
 /// The name of the node's machine: "n0", unless the description has "hostname".

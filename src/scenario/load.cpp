@@ -14,6 +14,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/compose/compose.hpp"
 #include "scenario/decode.hpp"
 #include "scenario/gossip_reader.hpp"
 #include "scenario/included.hpp"
@@ -125,7 +126,9 @@ class ChainLoader {
     const fs::path self = identity(path);
     if (std::ranges::count(chain_, self) > 0) refuse(path, from, "the files extend each other in a circle");
     chain_.push_back(self);
+    if (is_yaml(path)) return load_compose(path, from);
     Table tree = parse_toml(read_text_file(path, from, kMostMebibytesOfScenario), path.string());
+    take_services(tree);
     include_files(tree, [&](const std::string& file, const Location& where) {
       included_.push_back(identity(extended_by(path, file)));
       return read_text_file(included_.back(), Extension{file, where, "include"}, kMostMebibytesOfPart);
@@ -147,7 +150,38 @@ class ChainLoader {
     return all;
   }
 
+  /// Throws if no compose file has taken the key "services".
+  void check_services() const {
+    if (!services_.members.empty())
+      fail(services_.members.front().where, "\"services\" needs a compose file in \"extends\"");
+  }
+
  private:
+  /// Each file wins over those that it extends.
+  void take_services(Table& tree) {
+    const Member* const member = tree.find("services");
+    if (member == nullptr) return;
+    if (member->node.as<Table>() == nullptr)
+      fail(member->node.where, "\"services\" must be a table, such as { grafana = false }");
+    Table own = *member->node.as<Table>();
+    merge(own, std::move(services_));
+    services_ = std::move(own);
+    tree.erase("services");
+  }
+
+  Table load_compose(const fs::path& path, const std::optional<Extension>& from) {
+    const compose::Project project(
+        read_text_file(path, from, kMostMebibytesOfPart), path,
+        [this](const fs::path& file, const Location& where) {
+          included_.push_back(identity(file));
+          return read_text_file(file, Extension{file, where, "read"}, kMostMebibytesOfPart);
+        });
+    compose::Composed composed = compose::description_of(project, std::exchange(services_, {}));
+    for (const std::string& note : composed.notes)
+      if (known_.tell != nullptr) known_.tell(note);
+    return std::move(composed.tree);
+  }
+
   /// A file wins over a known server, unless it is a program. A path may name the program of a known server.
   Table base_at(const fs::path& path, const Extension& extension) {
     std::error_code error;
@@ -169,23 +203,21 @@ class ChainLoader {
   const Known& known_;
   std::vector<fs::path> chain_;  // Each of these files extends the next one.
   std::vector<fs::path> included_;
+  Table services_;
   bool has_command_ = false;  // One of them replaces the command of a known server.
 };
 
 }  // namespace
 
-void refuse_yaml(const fs::path& path) {
-  if (const std::string end = lower_case(path.extension().string());
-      (end == ".yml" || end == ".yaml") && unfit(path).empty() && !is_scenario(path))
-    fail({path.string()},
-         "Hearsay runs no compose file and no manifest. It needs a description in TOML, which can keep your "
-         "commands. The recipe \"From a compose file\" in docs/recipes.md translates one key by key");
+bool is_yaml(const fs::path& path) {
+  const std::string end = lower_case(path.extension().string());
+  return (end == ".yml" || end == ".yaml") && !is_scenario(path);
 }
 
 Loaded load(const fs::path& path, const Known& known) {
-  refuse_yaml(path);
   ChainLoader loader(known);
   Table tree = loader.load(path, {});
+  loader.check_services();
   return {std::move(tree), loader.files()};
 }
 

@@ -28,7 +28,7 @@ bool is_scenario(const std::filesystem::path& path);
 /// Whether the file can be executed, and is no scenario.
 bool is_program(const std::filesystem::path& path);
 
-/// Throws InputError for a file of YAML, which says what Hearsay needs in its place.
-void refuse_yaml(const std::filesystem::path& path);
+/// Whether the file has the name of one in YAML, and is no TOML. It is then read as a compose file.
+bool is_yaml(const std::filesystem::path& path);
 
 }  // namespace hearsay::scenario

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "scenario/container_reader.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/declared/tables.hpp"
 #include "scenario/deployment_reader.hpp"
@@ -107,7 +108,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   }
   const auto& keys = declared<NodesKeys>();
   std::string speaks;
-  Group own = read_service(fields, problems);
+  const bool has_image = has_images(*nodes->node.as<Table>());
+  Group own = read_service(fields, has_image, problems);
   programs.command = std::move(own.command);
   programs.folder = std::move(own.folder);
   programs.environment = std::move(own.environment);
@@ -120,8 +122,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   fields.read(keys.durable, programs.durable);
   if (fields.read(keys.date, programs.date) && programs.time == "real")
     fields.refuse(*fields.find("date"), "needs virtual time: remove time = \"real\" from [nodes]");
-  if (has_keys_of_servers(fields)) {
-    programs.server = read_server(fields, false, problems);
+  if (has_keys_of_servers(fields) || has_image) {
+    programs.server = read_server(fields, false, has_image, problems);
     programs.transport = Transport::packets;
     programs.start_within = kServersStartWithin;
     refuse_what_is_maelstroms(programs, fields);
@@ -140,6 +142,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
     complete_servers(programs, members.nodes.value_or(0), fields.where(), problems);
     read_addresses(fields, members, programs, problems);
     check_exceptions(programs, known, problems);
+    if (has_image) check_containers(programs, members.nodes.value_or(0), fields.where(), problems);
   }
   if (programs.owned && problems.empty()) check_owners(programs, fields);
   check_placeholders(programs, fields, top, problems);

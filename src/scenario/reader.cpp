@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "scenario/cluster_reader.hpp"
+#include "scenario/container_reader.hpp"
 #include "scenario/declared/tables.hpp"
 #include "scenario/expectation_reader.hpp"
 #include "scenario/fault_reader.hpp"
@@ -243,10 +244,29 @@ void drop_unused_values(Table& tree, const std::string& file, const Known& known
       std::get<Table>(nodes->node.value).put(*used);
 }
 
+/// Only [nodes] and [cluster] must be right for this, since the rest may need what it adds.
+void complete_images(Table& tree, const std::string& file, const Known& known) {
+  const Member* const nodes = tree.find("nodes");
+  if (known.complete_images == nullptr || nodes == nullptr || nodes->node.as<Table>() == nullptr ||
+      !has_images(*nodes->node.as<Table>()))
+    return;
+  Table part;
+  for (const char* const key : {"cluster", "nodes", "expect"})
+    if (const Member* const member = tree.find(key)) part.put(*member);
+  std::vector<Problem> problems;
+  const Scenario with_expectations = ScenarioReader(part, file, known, problems).read();
+  part.erase("expect");
+  problems.clear();
+  ScenarioReader(part, file, known, problems).read();
+  if (!problems.empty()) throw InputError(std::move(problems));
+  known.complete_images(tree, with_expectations);
+}
+
 Scenario read_tree(Table tree, const std::string& file, const Known& known,
                    const std::vector<std::string>& settings) {
   std::vector<Problem> problems;
   apply(settings, tree, known, problems);
+  if (problems.empty()) complete_images(tree, file, known);
   Scenario scenario = ScenarioReader(tree, file, known, problems).read();
   if (!problems.empty()) throw InputError(std::move(problems));
   scenario.written = std::make_shared<const Table>(std::move(tree));
@@ -272,6 +292,7 @@ std::string text_in_force(const std::filesystem::path& path, const Known& known,
   std::vector<Problem> problems;
   apply(settings, tree, known, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
+  complete_images(tree, path.string(), known);
   drop_unused_values(tree, path.string(), known);
   const Member* world = tree.find("world");
   if (world != nullptr && is_setting(world->node.where) && tree.find("nodes") != nullptr)

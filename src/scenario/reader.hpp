@@ -41,6 +41,12 @@ struct Known {
   /// Returns the description of the server with this name or path as TOML, or nothing if it is no known one.
   /// With `needs_program`, throws CannotRun if the server is not installed.
   std::optional<std::string> (*describe_server)(const std::string& program, bool needs_program) = nullptr;
+
+  /// Adds to a description what only its images can tell. `read` is what it says so far.
+  void (*complete_images)(Table& tree, const Scenario& read) = nullptr;
+
+  /// Tells the user what in a compose file has no effect.
+  void (*tell)(const std::string& sentence) = nullptr;
 };
 
 /// Reads the file at `path`, merged over the file that it `extends`, and applies `settings` on top

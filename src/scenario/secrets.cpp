@@ -1,10 +1,13 @@
 #include "scenario/secrets.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <functional>
 #include <set>
+#include <sstream>
 
 #include "base/text.hpp"
 #include "scenario/groups.hpp"
@@ -17,18 +20,23 @@ namespace {
 bool suggests_a_secret(std::string_view name) {
   static const Pattern ends(
       R"((?i)(?:authorization|auth|token|secrets?|pass|passw(?:or)?d|passphrase|_pwd|cookie|credentials?|encrypt|)"
-      R"((?:[-_.]|api|access|secret|private|shared)key)(?:[-_.]?(?:id|value|\d+))?$)");
+      R"((?:[-_.]|api|access|secret|private|shared)key|(?-i:[a-z]Key))(?:[-_.]?(?:id|value|base|\d+))?$)");
   return ends.is_in(name);
 }
 
 class SecretFinder {
  public:
-  /// Short texts, paths and switches are no secrets. Neither is a text that still has a placeholder.
+  /// Short texts, paths, switches and names of variables are no secrets. Of a text with placeholders, the
+  /// parts between them count.
   void add(std::string_view value, std::size_t least = 4) {
     static const Pattern harmless(
-        R"((?i)^(?:true|false|none|null|enabled|disabled|bearer|basic)$|^(?:\.{0,2}/|-)|^\$|\{\w+[:}])");
+        R"((?i:^(?:true|false|none|null|enabled|disabled|bearer|basic)$)|^\.{0,2}/[a-z\d_./{}-]*$|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
+    static const Pattern placeholder(R"(\{\w+(?:[:(+].*)?\})");
     value = trimmed(value);
-    if (value.size() >= least && !harmless.is_in(value)) all_.emplace(value);
+    if (harmless.is_in(value) || value.starts_with("{dir}") || value.starts_with("{here}")) return;
+    std::istringstream parts(placeholder.replaced(value, std::string_view("\0", 1)));
+    for (std::string part; std::getline(parts, part, '\0');)
+      if (part.size() >= (part == value ? least : 2 * least)) all_.insert(part);
   }
 
   /// A value such as "Bearer 123" may also show without its first word.
@@ -45,15 +53,23 @@ class SecretFinder {
     add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())), least);
   }
 
-  /// Looks for NAME=VALUE, "NAME": "VALUE", NAME VALUE and the like. Each word may be such a name.
+  /// Looks for NAME=VALUE and "NAME": "VALUE". NAME VALUE counts for an option, or at the beginning of a
+  /// line.
   void add_text(std::string_view text) {
     static const Pattern name(R"([\w.-]+)");
     static const Pattern value(
-        R"re(^["']?(?:[ \t]*[=:][ \t]*|[ \t]+)["']?(?i:(?:bearer|basic) +)?(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"',;&]+)))re");
+        R"re(^["']?(?:[ \t]*[=:][ \t]*|[ \t]+)["']?(?i:(?:bearer|basic) +)?(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"',;]+)))re");
+    static const Pattern is_assigned(R"(^["']?[ \t]*[=:])");
     static const Pattern in_url(R"(://[^\s/:@]*:([^\s/@]+)@)");
-    for (const std::string_view word : name.all_in(text))
-      if (suggests_a_secret(word))
-        add(value.first_in({word.data() + word.size(), text.data() + text.size()}));
+    for (const std::string_view word : name.all_in(text)) {
+      if (!suggests_a_secret(word)) continue;
+      const std::string_view before(text.begin(), word.begin());
+      const std::string_view after(word.end(), text.end());
+      const bool is_in_query = before.ends_with('?') || before.ends_with('&');
+      if (word.starts_with('-') || is_assigned.is_in(after) ||
+          trimmed(before.substr(before.rfind('\n') + 1)).empty())
+        add(value.first_in(is_in_query ? after.substr(0, after.find('&')) : after));
+    }
     for (const std::string_view password : in_url.all_in(text)) add(password);
   }
 
@@ -63,12 +79,21 @@ class SecretFinder {
     if (ask.effect) add_ask(*ask.effect, values);
   }
 
+  void add_container(const Container& container) {
+    for (const std::string& variable : container.environment) add_variable(variable);
+    for (const auto* words : {&container.entrypoint, &container.arguments})
+      if (*words) add_text(fmt::format("{}", fmt::join(**words, " ")));
+    for (const Mount& mount : container.mounts)
+      if (mount.text) mount.path.starts_with("/run/secrets/") ? add(*mount.text) : add_text(*mount.text);
+  }
+
   void add_service(const std::string& command, const std::vector<std::string>& environment,
                    const Values& values, const std::optional<Server>& server) {
     add_text(filled(command, {values}));
     for (const auto& [name, value] : values) add_named(name, value);
     for (const std::string& variable : environment) add_variable(filled(variable, {values}));
     if (!server) return;
+    if (const std::optional<Container>& container = server->container) add_container(*container);
     for (const auto& [name, value] : server->headers) add_named(name, filled(value, {values}));
     for (const auto& [name, text] : server->files) add_text(filled(text, {values}));
     for (const auto& [key, ask] : kSingleAsks)
@@ -86,6 +111,23 @@ class SecretFinder {
  private:
   std::set<std::string> all_;
 };
+
+/// Returns where the secret ends that begins at this place, or the place itself. A long one may be wrapped or
+/// cut short. A short one must be a whole word.
+std::size_t end_of_secret(std::string_view text, std::size_t begin, std::string_view secret) {
+  constexpr std::size_t kLong = 12;
+  std::size_t end = begin;
+  std::size_t matched = 0;
+  for (std::size_t at = begin; at < text.size() && matched < secret.size(); end = ++at, ++matched) {
+    if (text[at] == '\n' && secret[matched] != '\n') at = text.find_first_not_of("\n >|", at);
+    if (at == std::string_view::npos || text[at] != secret[matched]) break;
+  }
+  const auto is_of_word = [&](std::size_t at) {
+    return at < text.size() && (std::isalpha(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
+  };
+  const bool is_word = secret.size() > 6 || (!is_of_word(begin - 1) && !is_of_word(end));
+  return matched >= kLong || (matched == secret.size() && is_word) ? end : begin;
+}
 
 }  // namespace
 
@@ -116,10 +158,12 @@ std::string without_secrets(std::string text, const std::vector<std::string>& se
   for (const std::string& secret : secrets) {
     std::string masked;
     std::size_t done = 0;
-    for (std::size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, done)) {
-      masked.append(text, done, at - done).append("***");
-      done = at + secret.size();
-    }
+    for (std::size_t at = text.find(secret.front()); at != std::string::npos;
+         at = text.find(secret.front(), std::max(at + 1, done)))
+      if (const std::size_t end = end_of_secret(text, at, secret); end > at) {
+        masked.append(text, done, at - done).append("***");
+        done = end;
+      }
     if (done > 0) text = masked.append(text, done);
   }
   return text;

@@ -13,6 +13,7 @@
 
 #include "base/errors.hpp"
 #include "base/time.hpp"
+#include "scenario/container.hpp"
 
 namespace hearsay::scenario {
 
@@ -112,6 +113,7 @@ struct Server {
   std::vector<std::string> private_paths = {};
   std::vector<std::string> after = {};  ///< the groups that must be ready before its first start
   Restart restart = Restart::never;
+  std::optional<Container> container = {};
 };
 
 /// The requests of which a server has at most one each, by their keys.
@@ -140,9 +142,13 @@ inline bool is_private(const Server& server, std::string_view path) {
                              [path](const std::string& folder) { return is_at_or_below(path, folder); });
 }
 
-/// Whether there is something to judge without versions.
+inline bool is_job(const Server& server) {
+  return server.container && server.container->is_job.value_or(false);
+}
+
+/// Whether there is something to judge without versions. A container is judged even without any request.
 inline bool has_other_checks(const Server& server) {
-  return server.members || server.agree || !server.invariants.empty();
+  return server.members || server.agree || !server.invariants.empty() || server.container;
 }
 
 /// [nodes.values]: texts by name. A knob that no value pins has its first text here.

@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/ask_reader.hpp"
+#include "scenario/container_reader.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/pattern.hpp"
@@ -43,6 +44,15 @@ void read_shared_headers(Fields& nodes, Server& server) {
     if (const auto [other, is_new] = spellings.emplace(lower_case(name), name); !is_new)
       nodes.refuse(*nodes.find("headers"),
                    fmt::format("has both {} and {}; spell them alike", quote(other->second), quote(name)));
+}
+
+/// A healthcheck that is false only keeps that of the image away.
+void drop_disabled_healthcheck(Fields& nodes) {
+  Member* const member = nodes.find("invariants");
+  Table* const invariants = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
+  if (const Member* const own = invariants == nullptr ? nullptr : invariants->find(kHealthcheck);
+      own != nullptr && own->node.as<bool>() != nullptr)
+    invariants->erase(kHealthcheck);
 }
 
 void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
@@ -88,9 +98,10 @@ void add_default_asks(Server& server, const Server& of_all, const Location& wher
 bool describes_server(const Table& file) {
   const Member* nodes = file.find("nodes");
   const Table* table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
-  return table != nullptr && std::ranges::any_of(declared<NodesKeys>().all, [table](const DeclaredKey& key) {
-           return key.about.is_of_servers && table->find(key.name) != nullptr;
-         });
+  return table != nullptr && (has_images(*table) ||
+                              std::ranges::any_of(declared<NodesKeys>().all, [table](const DeclaredKey& key) {
+                                return key.about.is_of_servers && table->find(key.name) != nullptr;
+                              }));
 }
 
 bool has_keys_of_servers(Fields& nodes) {
@@ -99,17 +110,19 @@ bool has_keys_of_servers(Fields& nodes) {
          }) > 0;
 }
 
-Server read_server(Fields& nodes, bool is_group, std::vector<Problem>& problems) {
+Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Problem>& problems) {
   const auto& keys = declared<NodesKeys>();
   Server server;
   if (is_group) {
     nodes.read(keys.port, server.port);
   } else {
-    nodes.require(keys.port, server.port);
+    has_image ? nodes.read(keys.port, server.port) : nodes.require(keys.port, server.port);
     nodes.read(keys.one_process, server.one_process);
     nodes.read(keys.one_host, server.one_host);
   }
 
+  server.container = read_container(nodes, problems);
+  if (server.container) drop_disabled_healthcheck(nodes);
   for (const auto& [key, ask] : kSingleAsks) server.*ask = read_ask(key, nodes, problems);
   read_shared_headers(nodes, server);
   read_operations(nodes, server, problems);

@@ -17,7 +17,7 @@ bool describes_server(const Table& file);
 bool has_keys_of_servers(Fields& nodes);
 
 /// Reads these keys of [nodes], or those of them that a group may have.
-Server read_server(Fields& nodes, bool is_group, std::vector<Problem>& problems);
+Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Problem>& problems);
 
 /// If no node has `write` and `read`, servers speak the protocol of Hearsay's own nodes, unless they have
 /// `members`, `agree` or invariants. `of_all` has each request of any node.

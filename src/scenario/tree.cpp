@@ -90,12 +90,14 @@ void Table::erase(std::string_view key) {
 }
 
 bool is_merged_by_key(std::string_view key) {
-  constexpr std::array<std::string_view, 9> kSections = {"groups", "env",        "values", "files",  "knobs",
-                                                         "roles",  "invariants", "names",  "headers"};
+  constexpr std::array<std::string_view, 10> kSections = {
+      "groups", "env", "values", "files", "knobs", "roles", "invariants", "names", "headers", "container"};
   return std::ranges::count(kSections, key) > 0;
 }
 
 void merge(Table& base, Table&& over) { lay_over(base, std::move(over), true); }
+
+void merge_nodes(Table& base, Table&& over) { lay_over(base, std::move(over), false); }
 
 std::string describe(const Node& node) { return std::visit(Describe{}, node.value); }
 

@@ -79,6 +79,9 @@ struct Member {
 /// [nodes.actions] is merged key by key only if it has `inherit = true`.
 void merge(Table& base, Table&& over);
 
+/// Does the same for two tables with the keys of [nodes].
+void merge_nodes(Table& base, Table&& over);
+
 /// Whether a table within a section is a section, too.
 bool is_merged_by_key(std::string_view key);
 

@@ -314,13 +314,6 @@ TEST_F(Deployment, ErrorsSayWhatIsAllowed) {
               HasSubstr("is too small"));
 }
 
-TEST_F(Deployment, AComposeFileIsSentToItsRecipe) {
-  const Ended ended =
-      hearsay({"try", folder_.write("docker-compose.yml", "services:\n  db:\n    image: redis\n")});
-  EXPECT_EQ(ended.exit_code, 64);
-  EXPECT_THAT(ended.err, HasSubstr("recipes.md"));
-}
-
 }  // namespace
 
 }  // namespace hearsay::cli

@@ -19,6 +19,8 @@ const std::vector<Library> kLibraries = {
     {"event", {"live", "bench"}}, {"evhttp", {"live", "bench"}}, {"curl/", {"live", "bench"}},
     {"re2/", {"scenario"}},       {"http_parser", {"programs"}}, {"toml++/", {"scenario"}},
     {"boost/", {"verdict"}},      {"sqlite3", {"store"}},        {"pugixml", {"report"}},
+    {"jq.h", {"scenario"}},       {"libfyaml", {"scenario"}},    {"archive", {"images"}},
+    {"openssl/", {"images"}},
 };
 
 struct Include {
@@ -148,7 +150,9 @@ const Arrows& designed_arrows() {
       {"history", {"base", "scenario", "measure"}},
       {"workload", {"history"}},
       {"checks", {"history", "workload"}},
-      {"programs", {"host", "checks", "faults", "engine"}},
+      {"images", {"host"}},
+      {"programs", {"host", "images", "checks", "faults", "engine"}},
+      {"drafting", {"programs"}},
       {"theory", {"base", "scenario"}},
       {"verdict", {"base", "scenario", "measure", "checks"}},
       {"baseline", {"base", "scenario", "measure", "verdict"}},
@@ -159,7 +163,7 @@ const Arrows& designed_arrows() {
       {"runner", {"sim", "live", "programs", "verdict", "report"}},
       {"search", {"base", "scenario", "measure", "faults"}},
       {"questions", {"runner", "baseline", "page", "search"}},
-      {"cli", {"questions", "theory", "store"}},
+      {"cli", {"questions", "drafting", "theory", "store"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},
       {"packaging", {}},
@@ -169,7 +173,7 @@ const Arrows& designed_arrows() {
 
 std::string room_of(const std::string& path) {
   static const std::regex folders(
-      R"(^(?:src/(?:models/|results/|engine/(?=protocol/|wire/)|programs/(?=host/|history/|workload/|checks/))?|)"
+      R"(^(?:src/(?:models/|results/|engine/(?=protocol/|wire/)|programs/(?=host/|history/|workload/|checks/|images/|drafting/))?|)"
       R"(tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
   std::smatch match;
   return std::regex_match(path, match, folders) ? match[1].str() : "";

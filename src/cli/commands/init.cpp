@@ -16,12 +16,14 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/print.hpp"
+#include "cli/try/compose_draft.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/draft.hpp"
 #include "cli/try/subject.hpp"
 #include "engine/protocol/protocols.hpp"
 #include "questions/try/suite.hpp"
 #include "runner/interrupt.hpp"
+#include "scenario/load.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -138,9 +140,15 @@ Drafted text_for_program(const InitOptions& options) {
   }
 }
 
-void init(const InitOptions& options) {
+void init(InitOptions options) {
+  if (std::error_code error;
+      options.node.empty() && scenario::is_yaml(options.name) && std::filesystem::exists(options.name, error))
+    options.node =
+        std::exchange(options.name, std::filesystem::path(options.name).replace_extension(".toml"));
   const std::string& name = options.name;
   const auto text = [&] {
+    if (scenario::is_yaml(options.node) && options.row.empty() && std::filesystem::exists(options.node))
+      return draft_for_compose(options.node, name == "-" ? kFile : name);
     return options.node.empty() ? Drafted{text_for(name == "-" ? kFile : name, options.like), ""}
                                 : text_for_program(options);
   };
@@ -165,7 +173,10 @@ void add_init(CLI::App& app, int&) {
   auto options = std::make_shared<InitOptions>();
   CLI::App& command =
       *app.add_subcommand("init", "Describe your program, or write a commented scenario to start from");
-  command.add_option("file", options->name, "The file to write; - for stdout")->capture_default_str();
+  command
+      .add_option("file", options->name,
+                  "The file to write; - for stdout; or a compose file, to write a description beside it")
+      ->capture_default_str();
   CLI::Option* const node = command
                                 .add_option("--node", options->node,
                                             "Write a scenario that runs this program, as `try` does; for an "

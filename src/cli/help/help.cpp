@@ -25,6 +25,8 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"try ./my-node", "And in my Maelstrom program?"},
     {"try serf", "And in a known server?"},
     {"try --crash python3 node.py", "And when nodes crash?"},
+    {"try compose.yaml", "What is wrong in my containers?"},
+    {"init compose.yaml", "How do I describe my containers?"},
     {"init server.toml --node ./my-server", "How do I describe my server?"},
     {"init my.toml", "What is a scenario like?"},
     {"run my.toml", "Does my gossip hold?"},

@@ -10,6 +10,8 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "cli/input/images.hpp"
+#include "cli/input/services.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_file.hpp"
 #include "runner/load.hpp"
@@ -112,6 +114,26 @@ std::optional<std::string> known_description(const std::string& command, bool ne
   return fmt::format("name = \"{}\"\n{}", known->program, scenario::to_toml(tree));
 }
 
+std::optional<scenario::Table> asking_of(std::string_view process) {
+  constexpr std::size_t kOfProcess = 15;
+  const std::string_view name = is_common_name(process) ? kCommonNames.at(process) : process;
+  const auto* const known =
+      std::ranges::find(kKnownServers, name.substr(0, kOfProcess),
+                        [](const KnownServer& each) { return each.program.substr(0, kOfProcess); });
+  if (known == kKnownServers.end() || shipped_file(fmt::format("images/{}.toml", known->like)).empty())
+    return {};
+  scenario::Table tree = shipped_tree(known->like);
+  scenario::merge(tree, shipped_tree(fmt::format("images/{}", known->like)));
+  scenario::Table& nodes = table_at(tree, "nodes");
+  const scenario::Table knobs = table_at(nodes, "knobs");
+  for (const scenario::Member& knob : knobs.members)
+    table_at(nodes, "values").put({knob.key, knob.where, knob.node.as<scenario::Array>()->front()});
+  for (scenario::Table* const table : {&table_at(nodes, "invariants"), &nodes})
+    std::erase_if(table->members,
+                  [](const scenario::Member& each) { return each.node.as<bool>() != nullptr; });
+  return tree;
+}
+
 bool is_known_server(const scenario::Programs& programs) {
   const scenario::Server own = programs.server.value_or(scenario::Server());
   const std::string program = std::filesystem::path(program_in(programs.command).program).filename();
@@ -132,6 +154,8 @@ const scenario::Known& known_with_servers() {
     known.describe_server = [](const std::string& program, bool needs_program) {
       return known_description(shell_word(program), needs_program);
     };
+    known.complete_images = complete_images;
+    known.tell = tell_once;
     return known;
   }();
   return all;

@@ -25,6 +25,10 @@ bool is_common_name(std::string_view word);
 /// CannotRun if the server is not installed.
 std::optional<std::string> known_description(const std::string& command, bool needs_program = true);
 
+/// Returns the description of the known server whose process has this name, as it holds in an image. Its
+/// knobs have become values. The name may be cut to 15 bytes.
+std::optional<scenario::Table> asking_of(std::string_view process);
+
 /// Whether the nodes run a known server, or clients write and read as those of a known server do.
 bool is_known_server(const scenario::Programs& programs);
 

@@ -15,6 +15,7 @@
 #include "cli/output/environment.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "programs/host/guard.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/load.hpp"
 
 namespace hearsay::cli {
@@ -62,6 +63,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
                              : scenario::read(file, known_with_servers(), settings));
     runner::validate(scenarios.back());
     tell_of_other_environment(file);
+    if (scenario::has_containers(scenarios.back().programs)) return;
     for (std::string* command : scenario::commands_in(scenarios.back()))
       *command = checked_command(*command, scenarios.back().programs.folder);
   };

@@ -15,6 +15,7 @@
 #include "base/unicode.hpp"
 #include "cli/output/program_file.hpp"
 #include "programs/drafting/first_look.hpp"
+#include "programs/images/image.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
@@ -83,6 +84,14 @@ StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const
                             variables);
 }
 
+/// It is empty if the node runs in no image.
+std::string image_in_words(const scenario::Scenario& scenario, NodeId node) {
+  if (!scenario.programs.server || !scenario::server_of(scenario.programs, node).container) return "";
+  const images::Image& image =
+      images::image_named(scenario::server_of(scenario.programs, node).container.value().image);
+  return printable(fmt::format("the image {} ({})", image.name, image.id));
+}
+
 /// Returns the commands that a node may run: its first one, those of groups with random nodes, and those of
 /// upgrades.
 std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, NodeId node) {
@@ -100,6 +109,7 @@ std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, No
 }  // namespace
 
 std::string name_and_version(const scenario::Scenario& scenario, const std::string& command) {
+  if (const std::string image = image_in_words(scenario, 0); !image.empty()) return image;
   const NamedFile program = started_on(scenario, 0, command).program;
   const std::string version = version_in(program.path);
   return version.empty() ? "" : fmt::format("{} ({})", program.name, version);
@@ -111,6 +121,10 @@ std::string programs_in_words(const scenario::Scenario& scenario, NodeId first) 
   std::vector<std::string> texts;
   for (NodeId i = 0; i < nodes; ++i) {
     const NodeId node = ((first < nodes ? first : 0) + i) % nodes;
+    if (const std::string image = image_in_words(scenario, node); !image.empty()) {
+      if (std::ranges::count(texts, image) == 0) texts.push_back(image);
+      continue;
+    }
     for (const std::string& command : commands_of_node(scenario, node)) {
       const StartedProgram started = started_on(scenario, node, command);
       if (std::ranges::count(seen, started) > 0) continue;

@@ -20,6 +20,10 @@
 namespace hearsay::cli {
 namespace {
 
+bool names_a_description(const std::string& word) {
+  return lower_case(word).ends_with(".toml") || scenario::is_yaml(word);
+}
+
 bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
 
 questions::Subject subject_of_description(const scenario::Scenario& scenario) {
@@ -41,7 +45,7 @@ questions::Subject subject_of_file(const std::string& path, const std::vector<st
 
 bool names_a_program(const std::string& command) {
   const std::string program = program_in(shell_command(command)).program;
-  return is_installed(program) || lower_case(program).ends_with(".toml");
+  return is_installed(program) || names_a_description(program);
 }
 
 bool is_plain_node(const std::string& command) {
@@ -51,8 +55,7 @@ bool is_plain_node(const std::string& command) {
 std::optional<questions::Subject> described_subject(const std::string& command,
                                                     const std::vector<std::string>& settings) {
   const ProgramInCommand written = program_in(command);
-  scenario::refuse_yaml(written.program);
-  if (lower_case(written.program).ends_with(".toml")) {
+  if (names_a_description(written.program)) {
     questions::Subject subject = subject_of_file(written.program, settings);
     const std::string_view arguments = trimmed(written.after);
     subject.command =

@@ -15,6 +15,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/calm_run.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/try/drafted_requests.hpp"
 #include "programs/host/private_paths.hpp"
@@ -167,6 +168,10 @@ Draft best_draft(const std::string& command, const drafting::Listening& alone) {
   Draft draft = {drafting::as_in_a_container(command), alone};
   scenario::Server& server = draft.programs.server.value();
   if (!has_port) server.port = ports.front();
+  for (const Ports* each : {&ports, &alone.tcp, &alone.udp})
+    for (const std::uint16_t port : *each)
+      if (drafting::is_chosen_by_chance(server.port) && !drafting::is_chosen_by_chance(port))
+        server.port = port;
   const auto look = [](Draft each) {
     if (drafting::Listening seen = drafting::second_look(each.programs, runner::interrupted);
         seen.any() || !seen.end.empty())
@@ -259,10 +264,13 @@ std::string text_of(const Draft& draft, const DraftedRequests& requests, const d
 Drafted draft_description(const std::string& command, const drafting::Listening& alone,
                           const std::string& file) {
   const Draft draft = best_draft(command, alone);
+  // With five nodes, some learn of a death only by gossip.
+  const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {
+    return trouble_of(text_of(draft, each, alone, file).append(faults), {"cluster.nodes=5"});
+  };
   const DraftedRequests requests =
       draft.seen.end.empty() && draft.nodes_in_process == 0
-          ? tried_requests(draft.programs, draft.seen, port_of(draft),
-                           [&](const DraftedRequests& each) { return text_of(draft, each, alone, file); })
+          ? tried_requests(draft.programs, draft.seen, port_of(draft), why_not, false)
           : guessed_requests(draft.seen, port_of(draft));
   return {text_of(draft, requests, alone, file), requests.remarks};
 }

@@ -7,16 +7,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "programs/drafting/observer.hpp"
-#include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"
-#include "runner/load.hpp"
-#include "runner/local.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -32,7 +28,7 @@ nodes = 2
 at = "1s"
 [[fault]]
 kind = "kill"
-nodes = 3
+nodes = 1
 at = "20s"
 restart_after = "1s"
 )";
@@ -69,23 +65,6 @@ std::string request_line(std::string_view key, const scenario::Ask& ask, std::ui
   return fmt::format("{} = {{ {} }}\n", key, fmt::join(parts, ", "));
 }
 
-/// Runs a description once with five nodes, so that some learn of a death only by gossip. Returns the first
-/// line of what went wrong. It is empty if the run passed.
-std::string why_it_fails(const std::string& text) try {
-  const scenario::Scenario scenario =
-      runner::load_text(text, "the draft", {"cluster.nodes=5", "publish.deadline=10s", "clients.quiet=2m"});
-  runner::LocalRunner runner(1);
-  const measure::Outcome outcome = runner::run_once(runner, scenario);
-  if (outcome.interrupted) throw runner::Interrupted();
-  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome);
-  return bugs.empty() ? "" : printable(bugs.front().text());
-} catch (const CannotRun& error) {
-  std::string_view why = error.what();
-  why = why.substr(0, why.find('\n'));
-  // A clause that ends with a colon leads to the next lines.
-  return printable(why.ends_with(':') ? why.substr(0, why.rfind(';')) : why);
-}
-
 std::string as_comments(std::string_view lines) {
   std::string text;
   for (std::size_t end = lines.find('\n'); end != std::string_view::npos; end = lines.find('\n')) {
@@ -97,19 +76,21 @@ std::string as_comments(std::string_view lines) {
 
 struct TriedLines {
   std::string lines;
-  std::string why_not;  ///< It is empty if they work.
+  bool sees_most = false;  ///< A bug that these lines show must not be hidden by weaker ones.
+  Trouble trouble = {};
+
+  bool shows_a_bug() const { return sees_most && trouble.is_bug; }
 };
 
 /// Returns the first lines that work, or else the first ones.
-TriedLines first_that_works(const std::vector<std::string>& all,
-                            const std::function<std::string(const std::string&)>& description_with) {
-  std::vector<TriedLines> tried;
-  for (const std::string& lines : all) {
-    tried.push_back({lines, why_it_fails(description_with(lines))});
-    if (tried.back().why_not.empty()) return tried.back();
-    if (tried.size() == kMostTriedRequests) break;
+TriedLines first_that_works(std::vector<TriedLines> all,
+                            const std::function<Trouble(const std::string&)>& try_lines) {
+  all.resize(std::min(all.size(), kMostTriedRequests));
+  for (TriedLines& each : all) {
+    each.trouble = try_lines(each.lines);
+    if (each.trouble.why.empty() || each.shows_a_bug()) return each;
   }
-  return tried.at(0);
+  return all.at(0);
 }
 
 std::string headers_line(const drafting::Suggestions& suggested) {
@@ -152,8 +133,7 @@ DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t 
 }
 
 DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
-                               std::uint16_t port,
-                               const std::function<std::string(const DraftedRequests&)>& text_of) {
+                               std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway) {
   const drafting::Suggestions suggested =
       seen.talks ? drafting::suggest_requests(programs, seen, runner::interrupted) : drafting::Suggestions();
   if (runner::interrupted()) throw runner::Interrupted();
@@ -165,40 +145,43 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
   };
   if (suggested.lacks_credentials) remark("the server asks for credentials; give them in \"headers\"");
 
-  std::vector<std::string> all;
+  std::vector<TriedLines> all;
   for (const auto& [members, identity] : suggested.members)
-    all.push_back((identity ? request_line("identity", *identity, port) : "") +
-                  request_line("members", members, port));
+    all.push_back(
+        {(identity ? request_line("identity", *identity, port) : "") + request_line("members", members, port),
+         identity.has_value()});
   bool has_members = false;
   if (!all.empty()) {
     const TriedLines tried = first_that_works(all, [&](const std::string& lines) {
-      return text_of({.headers = requests.headers, .members = lines}).append(kKillAndRestart);
+      return why_not({.headers = requests.headers, .members = lines}, kKillAndRestart);
     });
-    has_members = tried.why_not.empty();
+    has_members = tried.trouble.why.empty() || tried.shows_a_bug();
     requests.members =
-        has_members
+        tried.trouble.why.empty()
             ? remark("\"members\" held in a run with a kill and a quick restart") + tried.lines
             : remark(
                   "\"members\" did not hold in a run with a kill and a quick restart, so either it is "
                   "wrong or the server has a bug: " +
-                  tried.why_not) +
-                  as_comments(tried.lines);
+                  tried.trouble.why) +
+                  (has_members ? tried.lines : as_comments(tried.lines));
   } else if (seen.talks) {
     requests.members.insert(0, remark("no log and no answer showed \"members\" in a run with a kill"));
   }
 
   all.clear();
   for (const auto& [write, read] : suggested.versions)
-    all.push_back(request_line("write", write, port) + request_line("read", read, port));
-  all.push_back(requests.versions);
+    all.push_back({request_line("write", write, port) + request_line("read", read, port)});
+  all.push_back({requests.versions});
   const TriedLines tried = first_that_works(all, [&](const std::string& lines) {
-    return text_of({.headers = requests.headers, .versions = lines, .members = requests.members});
+    return why_not({.headers = requests.headers, .versions = lines, .members = requests.members}, "");
   });
-  const bool works = tried.why_not.empty();
-  std::string said = remark(works ? "\"write\" and \"read\" held in a run without faults"
-                                  : "\"write\" and \"read\" are guesses, and did not work: " + tried.why_not);
-  if (!works && !has_members) said += remark("fix them, or delete both and write \"members\"");
-  requests.versions = said + (!works && has_members ? as_comments(tried.lines) : tried.lines);
+  const bool works = tried.trouble.why.empty();
+  std::string said =
+      remark(works ? "\"write\" and \"read\" held in a run without faults"
+                   : "\"write\" and \"read\" are guesses, and did not work: " + tried.trouble.why);
+  const bool has_more = has_members || is_judged_anyway;
+  if (!works && !has_more) said += remark("fix them, or delete both and write \"members\"");
+  requests.versions = said + (!works && has_more ? as_comments(tried.lines) : tried.lines);
   return requests;
 }
 

@@ -5,7 +5,9 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 
+#include "cli/input/calm_run.hpp"
 #include "programs/drafting/first_look.hpp"
 
 namespace hearsay::cli {
@@ -21,10 +23,12 @@ struct DraftedRequests {
 /// Returns the usual requests for a server that listens like this. `port` is its key of that name.
 DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t port);
 
-/// Finds requests in a run of three nodes, and tries each in a description that `text_of` makes. A guess that
-/// does not work stays in force only if there is nothing else to judge.
+/// Runs the description with these requests and faults.
+using WhyNot = std::function<Trouble(const DraftedRequests& requests, std::string_view faults)>;
+
+/// Finds requests in a run of three nodes, and tries each. A guess that does not work stays in force only if
+/// there is nothing else to judge.
 DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
-                               std::uint16_t port,
-                               const std::function<std::string(const DraftedRequests&)>& text_of);
+                               std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway);
 
 }  // namespace hearsay::cli

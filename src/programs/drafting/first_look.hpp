@@ -14,6 +14,9 @@ namespace hearsay::drafting {
 
 inline constexpr std::uint16_t kPortOfFirstLook = 8000;  ///< what {port} stands for
 
+/// A machine gives these ports to programs that ask for any, so the next start may get others.
+inline bool is_chosen_by_chance(std::uint16_t port) { return port >= 32'768 && port < 33'792; }
+
 struct Listening {
   std::vector<std::uint16_t> tcp = {};
   std::vector<std::uint16_t> udp = {};

@@ -65,11 +65,25 @@ Frame frame_at(Dwfl* session, Dwarf_Addr address) {
   return frame;
 }
 
+/// libdw gives its callbacks no argument of ours.
+pid_t& unwound_thread() {
+  static thread_local pid_t thread = 0;
+  return thread;
+}
+
 using DwflSession = std::unique_ptr<Dwfl, void (*)(Dwfl*)>;
+
+/// A process may have another root than we have, so its files are opened below that.
+int find_elf_of_process(Dwfl_Module* module, void** data, const char* name, Dwarf_Addr base, char** file,
+                        Elf** elf) {
+  const std::string path = *name == '/' ? fmt::format("/proc/{}/root{}", unwound_thread(), name) : name;
+  return dwfl_linux_proc_find_elf(module, data, path.c_str(), base, file, elf);
+}
 
 /// Knows the files that the process of a thread has mapped. Null if they cannot be read.
 DwflSession session_of(pid_t thread) {
-  static const Dwfl_Callbacks callbacks = {dwfl_linux_proc_find_elf, dwfl_build_id_find_debuginfo, nullptr,
+  unwound_thread() = thread;
+  static const Dwfl_Callbacks callbacks = {find_elf_of_process, dwfl_build_id_find_debuginfo, nullptr,
                                            nullptr};
   DwflSession session(dwfl_begin(&callbacks), dwfl_end);
   if (session && (dwfl_linux_proc_report(session.get(), thread) != 0 ||

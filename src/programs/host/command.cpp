@@ -14,38 +14,11 @@
 namespace hearsay::host {
 namespace {
 
-/// The words of a line, as a shell reads them. Nothing if the line has more than words and quotes.
-std::optional<std::vector<std::string>> plain_words(std::string_view line) {
-  constexpr std::string_view kSpecial = "$`\\*?[~;&|<>(){}#!\n";
-  std::vector<std::string> words;
-  char quote = 0;
-  bool in_word = false;
-  for (const char letter : line) {
-    const std::string_view special = quote == 0 ? kSpecial : kSpecial.substr(0, quote == '"' ? 3 : 0);
-    if (special.find(letter) != std::string_view::npos) return {};
-    const bool was_in_word = std::exchange(in_word, quote != 0 || (letter != ' ' && letter != '\t'));
-    if (!in_word) continue;
-    if (!was_in_word) words.emplace_back();
-    if (quote == 0 ? letter == '"' || letter == '\'' : letter == quote)
-      quote = quote == 0 ? letter : '\0';
-    else
-      words.back() += letter;
-  }
-  if (quote != 0 || words.empty()) return {};
-  return words;
-}
-
 /// Whether a text begins with NAME=.
 bool is_assignment(std::string_view text) {
   const auto is_of_name = [](unsigned char letter) { return std::isalnum(letter) != 0 || letter == '_'; };
   const auto end = std::ranges::find_if_not(text, is_of_name);
   return end != text.begin() && end != text.end() && *end == '=';
-}
-
-void set_variable(std::vector<std::string>& environment, const std::string& assignment) {
-  const std::string_view name = std::string_view(assignment).substr(0, assignment.find('=') + 1);
-  std::erase_if(environment, [name](const std::string& each) { return each.starts_with(name); });
-  environment.push_back(assignment);
 }
 
 std::string_view variable_in(const std::vector<std::string>& environment, const std::string& name) {
@@ -100,18 +73,72 @@ std::string script_of(const std::string& line) {
          line;
 }
 
+/// Only the kernel can see the files of the image as the program does, so it tries each folder of PATH.
+std::vector<Launch> launches_in_image(const Command& command, Launch shell) {
+  shell.arguments.back() = command.line;
+  const std::optional<std::vector<std::string>> words =
+      command.words.empty() ? plain_words(command.line) : command.words;
+  std::vector<Launch> all;
+  for (const std::string& path :
+       words ? paths_of_program(words->front(), shell.environment) : std::vector<std::string>())
+    all.push_back({path, *words, shell.environment, shell.folder});
+  if (command.words.empty()) all.push_back(shell);
+  return all;
+}
+
 }  // namespace
+
+std::optional<std::vector<std::string>> plain_words(std::string_view line) {
+  constexpr std::string_view kSpecial = "$`\\*?[~;&|<>(){}#!\n";
+  std::vector<std::string> words;
+  char quote = 0;
+  bool in_word = false;
+  for (const char letter : line) {
+    const std::string_view special = quote == 0 ? kSpecial : kSpecial.substr(0, quote == '"' ? 3 : 0);
+    if (special.find(letter) != std::string_view::npos) return {};
+    const bool was_in_word = std::exchange(in_word, quote != 0 || (letter != ' ' && letter != '\t'));
+    if (!in_word) continue;
+    if (!was_in_word) words.emplace_back();
+    if (quote == 0 ? letter == '"' || letter == '\'' : letter == quote)
+      quote = quote == 0 ? letter : '\0';
+    else
+      words.back() += letter;
+  }
+  if (quote != 0 || words.empty()) return {};
+  return words;
+}
+
+void set_variable(std::vector<std::string>& environment, const std::string& assignment) {
+  const std::string_view name = std::string_view(assignment).substr(0, assignment.find('=') + 1);
+  std::erase_if(environment, [name](const std::string& each) { return each.starts_with(name); });
+  environment.push_back(assignment);
+}
+
+std::vector<std::string> paths_of_program(const std::string& name,
+                                          const std::vector<std::string>& environment) {
+  std::vector<std::string> paths;
+  std::istringstream folders(std::string(variable_in(environment, "PATH")));
+  for (std::string folder; name.find('/') == std::string::npos && std::getline(folders, folder, ':');)
+    paths.push_back(std::filesystem::path(folder) / name);
+  return paths.empty() ? std::vector{name} : paths;
+}
 
 std::vector<Launch> launches_of(const Command& command, const std::string& node_folder) {
   Launch shell = {
       .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .folder = command.folder};
-  for (char** variable = environ; *variable != nullptr; ++variable) shell.environment.emplace_back(*variable);
+  if (command.container) {
+    shell.environment = command.container->environment;
+    shell.folder = std::filesystem::path(command.container->folder) / command.folder;
+  } else {
+    for (char** variable = environ; *variable != nullptr; ++variable)
+      shell.environment.emplace_back(*variable);
+  }
   set_variable(shell.environment, "NODE_DIR=" + node_folder);
   const auto names_assertions = [](const std::string& each) { return each.starts_with(kAssertionsVariable); };
   if (command.has_assertions && std::ranges::none_of(shell.environment, names_assertions))
     shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_folder));
   std::error_code error;
-  if (!command.folder.empty())
+  if (!command.folder.empty() && !command.container)
     set_variable(shell.environment,
                  "PWD=" + std::filesystem::weakly_canonical(command.folder, error).string());
   for (const std::string& assignment : command.environment) set_variable(shell.environment, assignment);
@@ -120,6 +147,7 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
   add_options(shell.environment, "UBSAN_OPTIONS", "print_stacktrace=1:", "");
   keep_reports_in_log(shell.environment);
   ask_rust_for_backtraces(shell.environment);
+  if (command.container) return launches_in_image(command, shell);
   const std::optional<std::vector<std::string>> words = plain_words(command.line);
   if (!words || is_assignment(words->front())) return {shell};
   const std::string path = find_program(words->front(), shell.environment);

@@ -2,10 +2,13 @@
 
 // From the command line of a node to the program that the kernel starts.
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "programs/host/container.hpp"
 #include "programs/host/launch.hpp"
 
 namespace hearsay::host {
@@ -18,6 +21,10 @@ struct Command {
 
   bool has_assertions = false;  ///< it is told of that file, unless the user has named another one
 
+  /// With this, the command runs in an image. It starts these words if it has any, and else its line.
+  std::shared_ptr<const Container> container = {};
+  std::vector<std::string> words = {};
+
   friend auto operator<=>(const Command&, const Command&) = default;
 };
 
@@ -25,6 +32,16 @@ struct Command {
 /// hits it.
 inline std::string assertions_of(const std::string& node_folder) { return node_folder + ".assertions"; }
 inline constexpr std::string_view kAssertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT=";
+
+/// The words of a line, as a shell reads them. Nothing if the line has more than words and quotes.
+std::optional<std::vector<std::string>> plain_words(std::string_view line);
+
+/// Sets a variable of the form NAME=value, in the place of an earlier one.
+void set_variable(std::vector<std::string>& environment, const std::string& assignment);
+
+/// Returns each path at which a shell with these variables would look for a program.
+std::vector<std::string> paths_of_program(const std::string& name,
+                                          const std::vector<std::string>& environment);
 
 /// The ways to start a command, the fastest first: without a shell if the line has only plain words, and with
 /// one. NODE_DIR is `node_folder`.

@@ -94,6 +94,7 @@ Instructions make_filter(Filter::Traps traps) {
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) {
     using OnFiles = TrappedCall::OnFiles;
+    if (call.is_of_containers) return !traps.users;
     if (traps.files) return false;
     return call.is_write ? !traps.output && !traps.network
                          : call.files == OnFiles::looks || call.files == OnFiles::changes ||
@@ -114,12 +115,13 @@ Instructions make_filter(Filter::Traps traps) {
 const Instructions& filter_code(Filter::Traps traps) {
   static const std::vector<Instructions> all = [] {
     std::vector<Instructions> each;
-    each.reserve(8);
-    for (int bits = 0; bits < 8; ++bits)
-      each.push_back(make_filter({(bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0}));
+    each.reserve(16);
+    for (int bits = 0; bits < 16; ++bits)
+      each.push_back(make_filter({(bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0}));
     return each;
   }();
-  return all.at((traps.output ? 1U : 0U) | (traps.network ? 2U : 0U) | (traps.files ? 4U : 0U));
+  return all.at((traps.output ? 1U : 0U) | (traps.network ? 2U : 0U) | (traps.files ? 4U : 0U) |
+                (traps.users ? 8U : 0U));
 }
 
 /// Two processes that take turns are ten times as fast on one processor. Since Linux 6.6 the kernel can wake

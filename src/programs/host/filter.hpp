@@ -23,6 +23,7 @@ class Filter {
     bool output = false;
     bool network = false;  ///< and with it all writes
     bool files = false;    ///< see TrappedCall::OnFiles
+    bool users = false;    ///< The program runs in an image.
   };
 
   /// Throws NotVirtual if this machine has no virtual time.

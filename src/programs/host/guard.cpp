@@ -153,7 +153,17 @@ void be_guarded() {
   sigprocmask(SIG_SETMASK, &before, nullptr);
 }
 
-std::filesystem::path temporary_folder() { return canonical(std::filesystem::temp_directory_path()); }
+/// An image may lack /tmp.
+std::filesystem::path temporary_folder() {
+  std::error_code error;
+  if (const std::filesystem::path usual = std::filesystem::temp_directory_path(error); !error)
+    return canonical(usual);
+  const char* const named = std::getenv("TMPDIR");
+  for (const char* const other : {"/var/tmp", "/dev/shm", "."})
+    if (named == nullptr && access(other, W_OK) == 0) return std::filesystem::canonical(other);
+  throw CannotRun(fmt::format("there is no temporary folder {}; let TMPDIR name one that exists",
+                              named == nullptr ? "/tmp" : named));
+}
 
 /// A node may have removed the room.
 std::string make_folder() {

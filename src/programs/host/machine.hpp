@@ -72,6 +72,9 @@ struct Machine {
 
   std::vector<Stall> stalls = {};  ///< see Setup
 
+  std::shared_ptr<const Container> container = {};
+  std::function<pid_t(pid_t)> process_of_server = {};  ///< see Setup
+
   std::vector<std::unique_ptr<Process>> processes = {};
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls
   std::vector<pid_t> ended = {};                      ///< processes

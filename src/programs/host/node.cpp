@@ -112,7 +112,9 @@ void Node::launch(Tick now) {
   for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
   standard_.connect(std::move(our_input), std::move(our_output));
   std::optional<Filter> filter;
-  if (setup_.randomness) filter.emplace(Filter::Traps{setup_.traps_writes, has_network, setup_.traps_files});
+  if (setup_.randomness)
+    filter.emplace(Filter::Traps{setup_.traps_writes, has_network, setup_.traps_files,
+                                 setup_.command.container != nullptr});
   if (filter && setup_.has_debugger) filter->admit_debuggers();
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
@@ -135,6 +137,9 @@ void Node::launch(Tick now) {
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->machine().stalls = setup_.stalls;
+  supervisor_->machine().container = setup_.command.container;
+  supervisor_->machine().process_of_server = setup_.process_of_server;
+  if (setup_.command.container) supervisor_->machine().processes.front()->ids = setup_.command.container->ids;
   supervisor_->machine().traces.begins = setup_.begins_trace;
   supervisor_->run(now);
 }
@@ -162,10 +167,35 @@ void Node::serve_debugger() {
   if (supervisor_) supervisor_->serve_debugger(0);
 }
 
+/// Linux gives process 1 only the signals that it expects.
 void Node::terminate() {
   is_terminated_ = true;
-  signal(SIGTERM);
+  const Container* const container = setup_.command.container.get();
+  if (container == nullptr)
+    signal(SIGTERM);
+  else if (process_ > 0 && (container->has_init || container->stop_signal == SIGKILL ||
+                            expects_signal(container->stop_signal)))
+    ::kill(process_, container->stop_signal);
   if (supervisor_) supervisor_->machine().signalled();
+}
+
+/// A process that waits for a signal has blocked it.
+bool Node::expects_signal(int number) const {
+  std::ifstream status(fmt::format("/proc/{}/status", process_));
+  std::uint64_t expected = 0;
+  for (std::string line; std::getline(status, line);)
+    if (line.starts_with("SigCgt:") || line.starts_with("SigBlk:"))
+      expected |= std::stoull(line.substr(7), nullptr, 16);
+  return (expected >> (number - 1) & 1) != 0;
+}
+
+pid_t Node::process_to_signal(pid_t shown) {
+  if (!supervisor_) return 0;
+  Machine& machine = supervisor_->machine();
+  machine.signalled();
+  for (const auto& process : machine.processes)
+    if (process->shown_id == shown || process->id() == shown) return process->id();
+  return 0;
 }
 
 void Node::step_clock(Duration step) {
@@ -265,11 +295,12 @@ std::vector<Frame> Node::take_stack(bool hangs) {
   return tracer->finish(looping->id, [&] { supervisor_->release(*looping); });
 }
 
-/// A server may close its output, or leave its work to a child.
+/// A server may close its output, or leave its work to a child. A container ends with its first process.
 bool Node::server_has_ended() const {
   if (!supervisor_) return false;
   const Machine& machine = supervisor_->machine();
-  if (machine.processes.empty()) return true;
+  if (machine.processes.empty() || (machine.container && std::ranges::count(machine.ended, process_) > 0))
+    return true;
   siginfo_t end = {};
   return !is_terminated_ && std::ranges::count(machine.ended, process_) > 0 &&
          waitid(P_PID, static_cast<id_t>(process_), &end, WEXITED | WNOHANG | WNOWAIT) == 0 &&

@@ -73,6 +73,10 @@ struct Setup {
 
   /// On a network: whether a line may begin a trace. With this, the host notes what each process writes.
   bool (*begins_trace)(std::string_view line) = nullptr;
+
+  /// A request in a container may signal the processes of its server. This gives the kernel's id for one, or
+  /// 0.
+  std::function<pid_t(pid_t)> process_of_server = {};
 };
 
 class Node {
@@ -128,8 +132,12 @@ class Node {
   void kill();
 
   /// Sends SIGTERM to all its processes. In virtual time, it sees that in the next `run`. A server has then
-  /// ended only when all its processes have.
+  /// ended only when all its processes have. In a container, only the first process gets its stop signal.
   void terminate();
+
+  /// Returns the kernel's id of the process that is shown with this id, or 0. The node then looks for
+  /// signals.
+  pid_t process_to_signal(pid_t shown);
 
   /// In virtual time: moves its wall clock. Other clocks and timers go on.
   void step_clock(Duration step);
@@ -183,6 +191,7 @@ class Node {
   void launch(Tick now);
   void find_shortcut(Tick now);
   void signal(int number) const;
+  bool expects_signal(int number) const;
   bool server_has_ended() const;
   Ending reap();
 

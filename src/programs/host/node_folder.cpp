@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <deque>
 #include <iterator>
 #include <system_error>
 #include <utility>
@@ -24,7 +23,8 @@ bool is_within(const fs::path& path, const fs::path& folder) {
   return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first == folder.end();
 }
 
-NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths) : path_(std::move(path)) {
+NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths, Path root)
+    : path_(std::move(path)), root_(std::move(root)) {
   std::set<Path> all;
   for (const std::string& each : private_paths) {
     const std::optional<Path> canonical = resolved(each);
@@ -57,22 +57,8 @@ std::string NodeFolder::name_of(const Path& place) const {
 /// The canonical form of an absolute path, as programs see it. Its end may be missing. Nothing if its links
 /// form a loop.
 std::optional<fs::path> NodeFolder::resolved(const Path& seen) const {
-  constexpr int kMostLinks = 40;  // as in Linux
-  std::deque<Path> left(seen.begin(), seen.end());
-  Path at;
-  for (int links = 0; !left.empty();) {
-    const Path name = std::move(left.front());
-    left.pop_front();
-    if (name.empty() || name == ".") continue;
-    at = name == ".." ? at.parent_path() : at / name;
-    std::error_code is_no_link;
-    const Path target = fs::read_symlink(place_of(at).value_or(at), is_no_link);
-    if (is_no_link) continue;
-    if (++links > kMostLinks) return {};
-    at = at.parent_path();
-    left.insert(left.begin(), target.begin(), target.end());
-  }
-  return at;
+  return resolved_path(seen,
+                       [this](const Path& at) { return place_of(at).value_or(root_ / at.relative_path()); });
 }
 
 /// A new place is as open as the real folder, such as /tmp. If it hides the folder of the run, it gets the
@@ -85,7 +71,8 @@ std::vector<fs::path> NodeFolder::make() const {
     return !more.empty();
   };
   for (const Path& each : private_paths_)
-    if (std::error_code error; make_inside(each) && fs::is_directory(each, error))
+    if (std::error_code error; !fs::is_regular_file(fs::symlink_status(inside(each), error)) &&
+                               make_inside(each) && fs::is_directory(each, error))
       fs::permissions(inside(each), fs::status(each, error).permissions(), fs::perm_options::add, error);
   if (private_above(of_run())) make_inside(of_run());
   return made;

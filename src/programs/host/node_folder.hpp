@@ -17,8 +17,10 @@ class NodeFolder {
   using Path = std::filesystem::path;
 
   /// `path` is canonical, and lies in the folder of the run. Throws CannotRun if a private path has a loop of
-  /// links.
-  explicit NodeFolder(Path path, const std::vector<std::string>& private_paths = {});
+  /// links. Programs find all other files below `root`, which is that of an image or of the real machine.
+  explicit NodeFolder(Path path, const std::vector<std::string>& private_paths = {}, Path root = "/");
+
+  const Path& root() const { return root_; }
 
   const Path& path() const { return path_; }
   Path of_run() const { return path_.parent_path(); }
@@ -31,6 +33,9 @@ class NodeFolder {
 
   /// The place of what programs see at a canonical path. Nothing if that is not the node's own.
   std::optional<Path> place_of(const Path& seen) const;
+
+  /// The place of a canonical path, if it were private.
+  Path inside(const Path& seen) const { return path_ / "private" / seen.relative_path(); }
 
   /// What users call a place: its private path, or else its path in the folder.
   std::string name_of(const Path& place) const;
@@ -48,9 +53,9 @@ class NodeFolder {
  private:
   std::optional<Path> resolved(const Path& seen) const;
   Path place_to_write(const std::string& name) const;
-  Path inside(const Path& seen) const { return path_ / "private" / seen.relative_path(); }
 
   Path path_;
+  Path root_;
   std::set<Path> private_paths_;
 };
 

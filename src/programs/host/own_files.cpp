@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <deque>
 #include <system_error>
 
 #include "base/errors.hpp"
@@ -61,6 +62,26 @@ void make_one_folder(const fs::path& path, mode_t mode) {
 }
 
 }  // namespace
+
+std::optional<fs::path> resolved_path(const fs::path& seen,
+                                      const std::function<fs::path(const fs::path&)>& place_of) {
+  constexpr int kMostLinks = 40;  // as in Linux
+  std::deque<fs::path> left(seen.begin(), seen.end());
+  fs::path at;
+  for (int links = 0; !left.empty();) {
+    const fs::path name = std::move(left.front());
+    left.pop_front();
+    if (name.empty() || name == ".") continue;
+    at = name == ".." ? at.parent_path() : at / name;
+    std::error_code is_no_link;
+    const fs::path target = fs::read_symlink(place_of(at), is_no_link);
+    if (is_no_link) continue;
+    if (++links > kMostLinks) return {};
+    at = at.parent_path();
+    left.insert(left.begin(), target.begin(), target.end());
+  }
+  return at;
+}
 
 Descriptor open_folder(const fs::path& path) {
   Descriptor folder(open(path.is_absolute() ? "/" : ".", O_PATH | O_CLOEXEC));

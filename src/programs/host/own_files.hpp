@@ -6,12 +6,19 @@
 #include <sys/types.h>
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <vector>
 
 #include "programs/host/descriptor.hpp"
 
 namespace hearsay::host {
+
+/// Returns the canonical form of an absolute path, as a program sees it whose files lie where `place_of`
+/// says. Its end may be missing. Returns nothing if its links form a loop.
+std::optional<std::filesystem::path> resolved_path(
+    const std::filesystem::path& seen,
+    const std::function<std::filesystem::path(const std::filesystem::path&)>& place_of);
 
 /// Opens a folder with O_PATH. If that fails, errno says why.
 Descriptor open_folder(const std::filesystem::path& path);

@@ -30,16 +30,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr std::string_view kToAllowNamespaces =
+    "In Docker, add --security-opt seccomp=unconfined --security-opt apparmor=unconfined. On Ubuntu, set "
+    "kernel.apparmor_restrict_unprivileged_userns=0";
+
 [[noreturn]] void refuse_mount(const std::string& path, const std::string& why) {
   throw CannotRun(fmt::format("\"private\" in [nodes]: {} cannot be mounted: {}", printable(path), why));
 }
-
-/// The new root shows a folder or a file of the real machine at this path.
-struct Mounting {
-  std::string path;
-  std::string source;
-  bool may_vanish = false;  // its source belongs to the user, who may remove it meanwhile
-};
 
 /// The missing private paths, by the nearest real folder above them.
 std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeFolder& folder) {
@@ -117,6 +114,7 @@ struct Builder {
   std::string stage;
   std::string root;            // in the stage
   std::vector<Mounting> plan;  // its paths begin with `root`
+  std::string overlay = {};    // The root is an overlay with these options, unless they are empty.
   int users = -1;
   int mounts = -1;
   int error = 0;
@@ -131,6 +129,10 @@ bool build_root(Builder& builder) {
       mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
       mount("tmpfs", stage, "tmpfs", 0, nullptr) != 0 ||
       mount(nullptr, stage, nullptr, MS_UNBINDABLE, nullptr) != 0 || mkdir(builder.root.c_str(), 0700) != 0)
+    return false;
+  builder.failed_at = builder.overlay.empty() ? nullptr : builder.root.c_str();
+  if (!builder.overlay.empty() &&
+      mount("overlay", builder.root.c_str(), "overlay", 0, builder.overlay.c_str()) != 0)
     return false;
   for (const Mounting& step : builder.plan) {
     builder.failed_at = step.path.c_str();
@@ -183,6 +185,7 @@ bool map_all(const std::string& process, const std::string& map) {
   return write_at_once(process + map, text);
 }
 
+/// The namespace gets all users and groups that this process could become, with the same numbers.
 bool map_ids(const std::string& process) {
   const auto map_one = [&](const char* map, unsigned id) {
     return write_at_once(process + map, fmt::format("{0} {0} 1", id));
@@ -192,12 +195,18 @@ bool map_ids(const std::string& process) {
           (write_at_once(process + "setgroups", "deny") && map_one("gid_map", getegid())));
 }
 
-/// Makes a user namespace, in which a process may mount. It has all users and groups that this process could
-/// become, with the same numbers. If that fails, errno says why.
+bool map_to_root(const std::string& process) {
+  return write_at_once(process + "uid_map", fmt::format("0 {} 1", geteuid())) &&
+         write_at_once(process + "setgroups", "deny") &&
+         write_at_once(process + "gid_map", fmt::format("0 {} 1", getegid()));
+}
+
+/// Makes a user namespace, in which a process may mount. `map` gives it its users and groups. If that fails,
+/// errno says why.
 ///
 /// Only a new process can get one, and only a process outside can map other users. So the new process sleeps
 /// while we do that.
-Descriptor make_user_namespace() {
+Descriptor make_user_namespace(bool (*map)(const std::string& process)) {
   constexpr std::size_t kStack = 64 << 10;
   std::vector<char> stack(kStack);
   const auto sleep = [](void*) {
@@ -206,7 +215,7 @@ Descriptor make_user_namespace() {
   const pid_t sleeper = start_beside(sleep, nullptr, stack, CLONE_NEWUSER);
   if (sleeper < 0) return {};
   const std::string process = fmt::format("/proc/{}/", sleeper);
-  Descriptor users(map_ids(process) ? open((process + "ns/user").c_str(), O_RDONLY | O_CLOEXEC) : -1);
+  Descriptor users(map(process) ? open((process + "ns/user").c_str(), O_RDONLY | O_CLOEXEC) : -1);
   const int error = errno;
   kill(sleeper, SIGKILL);
   while (waitpid(sleeper, nullptr, __WALL) < 0 && errno == EINTR) continue;
@@ -224,7 +233,7 @@ PrivatePaths::PrivatePaths(const NodeFolder& folder)
   for (Mounting& step : builder.plan) step.path.insert(0, builder.root);
   run_builder(builder);
   if (builder.error != 0 && builder.failed_at == nullptr) {
-    users_ = make_user_namespace();
+    users_ = make_user_namespace(map_ids);
     builder.error = errno;
     builder.users = users_.number();
     if (users_) run_builder(builder);
@@ -233,11 +242,35 @@ PrivatePaths::PrivatePaths(const NodeFolder& folder)
   if (mounts_) return;
   if (builder.failed_at != nullptr && builder.error != EPERM)
     refuse_mount(builder.failed_at + builder.root.size(), std::strerror(builder.error));
-  throw CannotRun(fmt::format(
-      "\"private\" in [nodes] needs a mount namespace, which this machine refuses ({}). In Docker, add "
-      "--security-opt seccomp=unconfined --security-opt apparmor=unconfined. On Ubuntu, set "
-      "kernel.apparmor_restrict_unprivileged_userns=0. Or let the command use the folder {{dir}}",
-      std::strerror(builder.error)));
+  throw CannotRun(
+      fmt::format("\"private\" in [nodes] needs a mount namespace, which this machine refuses ({}). {}. Or "
+                  "let the command use the folder {{dir}}",
+                  std::strerror(builder.error), kToAllowNamespaces));
+}
+
+PrivatePaths::PrivatePaths(const NodeFolder& folder, ImageRoot root) : start_("/") {
+  const fs::path stage = folder.of_run() / "stage";
+  make_folders(folder.of_run(), stage);
+  Builder builder = {stage, stage / "root", std::move(root.plan), std::move(root.overlay)};
+  for (Mounting& step : builder.plan) step.path.insert(0, builder.root);
+  users_ = make_user_namespace(map_to_root);
+  builder.error = errno;
+  builder.users = users_.number();
+  if (users_) run_builder(builder);
+  mounts_ = Descriptor(builder.mounts);
+  if (mounts_) return;
+  const char* const why = std::strerror(builder.error);
+  if (builder.failed_at == nullptr)
+    throw CannotRun(fmt::format("an image needs a user namespace, which this machine refuses ({}). {}", why,
+                                kToAllowNamespaces));
+  if (builder.failed_at != builder.root)
+    throw CannotRun(fmt::format("{} cannot be mounted in the image: {}",
+                                printable(builder.failed_at + builder.root.size()), why));
+  throw CannotRun(
+      fmt::format("an image needs an overlay, which this machine refuses ({}). That takes Linux 5.11, and a "
+                  "temporary folder that is no "
+                  "overlay itself: let TMPDIR name one, such as a volume or a tmpfs",
+                  why));
 }
 
 bool PrivatePaths::are_allowed() try {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "programs/host/descriptor.hpp"
+#include "programs/host/image_root.hpp"
 #include "programs/host/node_folder.hpp"
 
 namespace hearsay::host {
@@ -15,6 +16,9 @@ class PrivatePaths {
   /// Makes the namespace. Call `make` of the folder right before. The place of each path must stay the same
   /// folder. Throws CannotRun if the machine does not allow namespaces.
   explicit PrivatePaths(const NodeFolder& folder);
+
+  /// Makes the namespace of a node in an image. It has one user, who is root there.
+  PrivatePaths(const NodeFolder& folder, ImageRoot root);
 
   static bool are_allowed();
 

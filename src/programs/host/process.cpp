@@ -48,6 +48,7 @@ Process::Process(pid_t id, const Key& randomness)
 
 Process::Process(pid_t id, const Key& randomness, const Process& parent) : Process(id, randomness) {
   files = parent.files;
+  ids = parent.ids;
   parent_ = parent.id_;
   vdso_ = parent.vdso_;
   clock_address_ = parent.clock_address_;
@@ -80,6 +81,11 @@ std::string Process::text_at(std::uint64_t address) const {
 bool Process::begin(Nanos date_of_boot) {
   may_be_new_ = false;
   open_memory();
+  if (!memory_ && (errno == EACCES || errno == EPERM) && !has_ended())
+    throw NotVirtual(
+        "it has changed its user, and Hearsay may not read it without the capability CAP_SYS_PTRACE. Add "
+        "--cap-add "
+        "SYS_PTRACE to `docker run`, or start the program as its final user, or name its image in \"image\"");
   std::map<std::uint64_t, std::uint64_t> told = auxiliary_vector(id_);
   std::uint64_t address = told[AT_EXECFN];  // the last bytes of the stack follow that text, and are unused
   while (const std::size_t size = text_at(address).size()) {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/random.hpp"
+#include "programs/host/container.hpp"
 #include "programs/host/descriptor.hpp"
 #include "programs/host/files.hpp"
 #include "programs/host/recent_output.hpp"
@@ -88,6 +89,7 @@ class Process {
 
   Files files;
   pid_t shown_id;  ///< what getpid returns. See calls/identity.cpp
+  Ids ids;         ///< Only a process in a container is told these.
   bool keeps_place_for_epoll = false;
   bool is_go = false;         ///< it runs a program in Go. See go_runtime.hpp
   bool needs_sysmon = false;  ///< Go's monitor thread must not oversleep

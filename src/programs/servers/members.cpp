@@ -48,12 +48,12 @@ void Members::see(const Matches& matches) {
     see_itself(matches, is_named[matches.node]);
 }
 
-/// The end of a life that another one has followed is no death.
+/// A life that another one has followed tells nothing, even if a late packet brings it back for a while.
 bool Members::is_about_an_earlier_life(const Matches& matches, NodeId about) {
   if (matches.life.empty()) return false;
-  std::string& last = lives_[{matches.node, about}];
-  if (!matches.is_gone) last = matches.life;
-  return !last.empty() && last != matches.life;
+  std::vector<std::string>& lives = lives_[{matches.node, about}];
+  if (!matches.is_gone && std::ranges::count(lives, matches.life) == 0) lives.push_back(matches.life);
+  return !lives.empty() && lives.back() != matches.life && std::ranges::count(lives, matches.life) > 0;
 }
 
 void Members::believe(NodeId node, NodeId about, bool is_alive) {

@@ -63,8 +63,8 @@ class Members {
   std::set<std::pair<NodeId, NodeId>> told_;                // who has told of whom, since it started
   std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
   std::map<NodeId, Self> selves_;
-  std::map<std::pair<NodeId, NodeId>, std::string>
-      lives_;  // One node has last seen this life of another alive.
+  std::map<std::pair<NodeId, NodeId>, std::vector<std::string>>
+      lives_;  // One node has seen these lives of another.
 
   // These are kept only if nodes have identities.
   std::map<NodeId, std::set<std::string>> listed_;  // Each node believes these texts alive.

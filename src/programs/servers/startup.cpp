@@ -20,7 +20,11 @@ Startup::Startup(const scenario::Programs& programs, Cluster& cluster, Requests&
       ready_(std::move(ready)),
       identifier_(cluster, requests, history),
       log_patterns_(cluster.nodes()),
+      healthchecks_(cluster.nodes()),
       nodes_(cluster.nodes()) {
+  for (NodeId node = 0; node < nodes_.size(); ++node)
+    for (const auto& [name, invariant] : cluster.server(node).invariants)
+      if (name == scenario::kHealthcheck && cluster.server(node).container) healthchecks_[node] = invariant;
   for (NodeId node = 0; node < nodes_.size(); ++node)
     if (const std::optional<scenario::Ask>& own = ready_of(node);
         own && own->form == scenario::Ask::Form::log)
@@ -91,8 +95,8 @@ void Startup::act() {
       const bool is_set_up = ready_(node);
       if (owing_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
         set_up(node, owing_.contains(node));
-    } else if (server.ready && asks(node) && !nodes_[node].has_told && nodes_[node].due <= cluster_.now()) {
-      ask(*server.ready, node);
+    } else if (asks(node) && !nodes_[node].has_told && nodes_[node].due <= cluster_.now()) {
+      ask(ready_of(node).value(), node);
     }
   }
   if (has_set_up_) return;
@@ -109,8 +113,8 @@ void Startup::ask(const scenario::Ask& ready, NodeId node) {
   const Duration pause =
       (ready.form == scenario::Ask::Form::run ? 500 : 100) * kMillisecond;  // commands are dear
   nodes_[node].due = kNever;
-  requests_.tell("ready", ready, node, {}, Requests::kTimeout,
-                 [this, node, pause](const std::string& failure) {
+  requests_.tell(cluster_.server(node).ready ? "ready" : "invariants.healthcheck", ready, node, {},
+                 Requests::kTimeout, [this, node, pause](const std::string& failure) {
                    nodes_[node] = {.is_starting = true,
                                    .has_told = failure.empty(),
                                    .has_news = failure.empty(),
@@ -137,6 +141,8 @@ std::string Startup::why_not_ready(NodeId node) const {
   const scenario::Server& server = cluster_.server(node);
   if (!history_.has_begun() && exits_.contains(node)) return "it last " + exits_.at(node);
   if (is_serving(node) && cluster_.identities().is_awaited(node)) return identifier_.why_unknown(node);
+  if (is_job(server)) return "it is a job, and has not ended";
+  if (!server.ready && ready_of(node)) return "its healthcheck failed: " + nodes_[node].failure;
   if (server.ready && log_patterns_[node])
     return fmt::format("no line of its log fits '{}'{}{}", shortened(server.ready->match),
                        nodes_[node].failure.empty() ? "" : "; ", nodes_[node].failure);

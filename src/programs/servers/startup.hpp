@@ -73,10 +73,16 @@ class Startup {
     scenario::LineWindow window = {};
   };
 
-  const std::optional<scenario::Ask>& ready_of(NodeId node) const { return cluster_.server(node).ready; }
+  /// Before the run begins, a container without "ready" must pass its healthcheck.
+  const std::optional<scenario::Ask>& ready_of(NodeId node) const {
+    return cluster_.server(node).ready || history_.has_begun() ? cluster_.server(node).ready
+                                                               : healthchecks_[node];
+  }
   bool asks(NodeId node) const { return ready_of(node) && !log_patterns_[node]; }
   bool listens(NodeId node) const;
-  bool is_serving(NodeId node) const { return ready_of(node) ? nodes_[node].has_told : listens(node); }
+  bool is_serving(NodeId node) const {
+    return !is_job(cluster_.server(node)) && (ready_of(node) ? nodes_[node].has_told : listens(node));
+  }
   void identify(NodeId node);
   void ask(const scenario::Ask& ready, NodeId node);
   void set_up(NodeId node, bool must_succeed);
@@ -88,6 +94,7 @@ class Startup {
   std::function<bool(NodeId)> ready_;
   Identifier identifier_;
   std::vector<std::optional<scenario::Pattern>> log_patterns_;  // by node
+  std::vector<std::optional<scenario::Ask>> healthchecks_;
   NearLines lines_;
   std::vector<Node> nodes_;
   std::map<NodeId, std::string> exits_;  // how each last ended under a restart policy

@@ -11,9 +11,11 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
+#include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/signature.hpp"
+#include "programs/host/proc.hpp"
 #include "programs/servers/causes.hpp"
 #include "programs/servers/client.hpp"
 #include "programs/servers/names.hpp"
@@ -29,7 +31,9 @@ class Packets final : public Transport {
   explicit Packets(const Parts& parts)
       : cluster_(parts.cluster),
         holdings_(parts.history.holdings()),
+        lives_(parts.history.lives()),
         has_no_faults_(parts.scenario.faults.empty()),
+        has_containers_(scenario::has_containers(parts.scenario.programs)),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
         client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
                 parts.is_right),
@@ -97,6 +101,7 @@ class Packets final : public Transport {
     client_.conclude(found);
     found.phrases.insert(phrases_.begin(), phrases_.end());
     add_traffic(found.traffic);
+    if (has_containers_) add_services(found.traffic.services);
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
     if (checks::mistakes_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision()})
@@ -135,6 +140,20 @@ class Packets final : public Transport {
     if (const auto& lookups = cluster_.name_server().lookups(); !lookups.empty())
       traffic.most_named = static_cast<NodeId>(
           std::ranges::max_element(lookups, {}, [](const auto& each) { return each.second; })->first);
+  }
+
+  void add_services(std::vector<measure::Programs::Service>& services) const {
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) {
+      const bool has_finished = lives_.of(node).has_finished;
+      auto& service = services.emplace_back(measure::Programs::Service{
+          has_finished, !has_finished && !cluster_.runs(node), wires_.is_addressed(node)});
+      if (!cluster_.runs(node)) continue;
+      service.program =
+          trimmed(host::read_small_file(fmt::format("/proc/{}/comm", cluster_.program(node).main_process())));
+      for (const auto& [protocol, ports] :
+           {std::pair(host::net::Protocol::udp, &service.udp), {host::net::Protocol::tcp, &service.tcp}})
+        for (const std::uint16_t port : cluster_.stack(node).ports(protocol)) ports->insert(port);
+    }
   }
 
   void note_phrase(std::string_view line) {
@@ -192,7 +211,9 @@ class Packets final : public Transport {
 
   Cluster& cluster_;
   const history::Holdings& holdings_;
+  const history::Lives& lives_;
   bool has_no_faults_;
+  bool has_containers_;
   Causes causes_;
   ServerClient client_;
   Wires wires_;
@@ -207,6 +228,7 @@ std::string identity_of_run(const scenario::Scenario& scenario) {
       fmt::format("{} {} {} {} {} {}", scenario.seed, scenario.cluster.nodes, scenario.publish.versions,
                   scenario.publish.interval, scenario.run.length, programs.command);
   for (const auto& [name, value] : programs.values) text += ' ' + value;
+  if (scenario::has_containers(programs)) text += programs.server->container->image;
   for (const scenario::Fault& fault : scenario.faults) text += fmt::format(" {} {}", fault.name, fault.kind);
   if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
       faults != nullptr && !scenario.faults.empty())

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "questions/try/simple_tests.hpp"
+#include "scenario/groups.hpp"
 #include "search/deaths.hpp"
 
 namespace hearsay::questions {
@@ -118,7 +119,7 @@ struct OutageRows {
   bool fits(const OutageTest& test) const {
     const bool needs_join = test.then == Then::joins || test.back == Back::emptied;
     return !nodes_of(test.who).empty() && blank.nodes > (test.back == Back::as_before ? 1U : 2U) &&
-           !(test.back == Back::moved && scenario::has_one_host(subject.file)) &&
+           !(test.back == Back::moved && scenario::has_fixed_addresses(subject.file.programs)) &&
            (!needs_join || faults::Stage{subject.file.programs, blank.nodes, 0, 0}.can_join());
   }
 

@@ -103,7 +103,8 @@ void mask_secrets(Json& value, const std::vector<std::string>& secrets) {
   if (auto* const text = value.get_ptr<std::string*>())
     *text = scenario::without_secrets(std::move(*text), secrets);
   if (value.is_structured())
-    for (Json& inner : value) mask_secrets(inner, secrets);
+    for (const auto& [key, inner] : value.items())
+      if (key != "kind") mask_secrets(inner, secrets);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "scenario/declared/containers.hpp"
 #include "scenario/declared/faults.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/declared/requests.hpp"
@@ -66,6 +67,8 @@ std::vector<ListedTable> listed_tables(const Known& known) {
     key.about.fallback = "that of [nodes]";
     if (key.about.may_differ) add_to_list(key, "", context, tables.back().keys);
   }
+  add_table(declared<ContainerKeys>());
+  add_table(declared<MountKeys>());
   add_table(declared<RequestKeys>());
   add_table(declared<ClientsKeys>());
   add_table(declared<GossipKeys>());

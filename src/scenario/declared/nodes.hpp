@@ -25,6 +25,20 @@ struct NodesKeys : KeysOfTable {
           {.meaning = "the shell command that starts your program, once for each node",
            .fallback = "",
            .may_differ = true});
+  TypedKey<std::string> image =
+      add("image", plain_text("redis:7"),
+          {.meaning =
+               "the container image in which each server runs: its name, or a file from `docker save`. Then "
+               "\"command\" and \"port\" are optional, and a command goes to the entry point",
+           .fallback = "none",
+           .is_of_servers = true,
+           .may_differ = true});
+  DeclaredKey container = add("container", "a table, such as { user = \"1000\" }",
+                              {.meaning = "what differs from the settings of the image",
+                               .fallback = "none",
+                               .holds = "nodes.container",
+                               .is_of_servers = true,
+                               .may_differ = true});
   TypedKey<std::string> dir =
       add("dir", plain_text("build"),
           {.meaning = "the folder in which the command starts; \"{dir}\" is that of each server",

@@ -29,10 +29,15 @@ struct TopKeys : KeysOfTable {
   TypedKey<std::string> world = add(
       "world", +[](const KeyContext& context) { return choice(context.known->worlds); },
       {"live: HTTP servers on real sockets, in real time; sim: simulated, in virtual time", plain().world});
-  DeclaredKey extends = add(
-      "extends",
-      "the path of a file, relative to this one, such as \"base.toml\"; or a known server, such as \"serf\"",
-      {"another scenario, whose keys hold unless this one sets them", "none"});
+  DeclaredKey extends = add("extends",
+                            "the path of a file, relative to this one, such as \"base.toml\"; a compose "
+                            "file; or a known server, such as \"serf\"",
+                            {"another scenario, whose keys hold unless this one sets them", "none"});
+  DeclaredKey services = add("services", "a table such as { grafana = false, web = { member = false } }",
+                             {"changes the services of the compose file that this one extends: false leaves "
+                              "one out, true takes one of "
+                              "another profile, and a table gives one keys of [nodes]",
+                              "none"});
   DeclaredKey cluster = add_table("cluster", "cluster");
   DeclaredKey nodes = add_table("nodes", "nodes");
   DeclaredKey network = add_table("network", "network");

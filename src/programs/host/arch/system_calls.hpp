@@ -33,6 +33,8 @@
 #define SYS_unlink (-20)
 #define SYS_vfork (-21)
 #define SYS_stat (-22)
+#define SYS_chown (-23)
+#define SYS_lchown (-24)
 
 #else
 #error "Hearsay needs x86-64 or arm64"

@@ -24,7 +24,8 @@ Answer on_getpid(Call& call) {
 Answer on_getppid(Call& call) {
   const auto& all = call.machine.processes;
   const auto parent = std::ranges::find(all, call.process.parent(), &Process::id);
-  return parent == all.end() ? Answer::go_on() : Answer::give((*parent)->shown_id);
+  if (parent != all.end()) return Answer::give((*parent)->shown_id);
+  return call.machine.container ? Answer::give(call.process.shown_id == 1 ? 0 : 1) : Answer::go_on();
 }
 
 /// For calls that have only numbers as arguments, and a process id as the first one.
@@ -64,7 +65,9 @@ Answer on_prlimit(Call& call) {
 /// Without `holds_signals`, a signal that we send for a thread could end the very call that sends it.
 void give_lasting_id(const Machine& machine, Process& process) {
   constexpr std::uint32_t kIds = 1'000'000'000;
-  if (machine.holds_signals && process.shown_id == process.id())
+  if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0)
+    process.shown_id = 1;
+  else if (machine.holds_signals && process.shown_id == process.id())
     process.shown_id = kFirstLastingId + static_cast<pid_t>(process.draw()[0] % kIds);
 }
 
@@ -79,7 +82,9 @@ std::string real_path(const Machine& machine, const std::string& path) {
   if (!path.starts_with(kProc)) return path;
   char* rest = nullptr;
   const auto id = static_cast<pid_t>(std::strtol(path.c_str() + kProc.size(), &rest, 10));
-  return id < kFirstLastingId ? path : fmt::format("/proc/{}{}", real_id(machine, id), rest);
+  return id < kFirstLastingId && !(id == 1 && machine.container)
+             ? path
+             : fmt::format("/proc/{}{}", real_id(machine, id), rest);
 }
 
 void note_sender(Machine& machine, pid_t thread, int signal) {

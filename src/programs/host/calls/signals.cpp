@@ -4,6 +4,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 
@@ -14,10 +15,25 @@
 namespace hearsay::host {
 namespace {
 
+bool is_outside_of_container(const Call& call, pid_t process) {
+  const Machine& machine = call.machine;
+  if (!machine.container || process == 0 || call.number() == SYS_pidfd_send_signal) return false;
+  if (call.number() == SYS_tkill)
+    return std::ranges::count(machine.threads, call.integer(0), &Thread::id) == 0;
+  return std::ranges::none_of(machine.processes, [process](const auto& each) {
+    return each->id() == process || -each->id() == process;
+  });
+}
+
 /// If the call names a process by an id that the kernel does not know, we send the signal.
 Answer on_kill(Call& call) {
   call.machine.signalled();
   const pid_t process = real_id(call.machine, call.integer(0));
+  if (is_outside_of_container(call, process)) {
+    const auto& of_server = call.machine.process_of_server;
+    const pid_t other = of_server && call.number() == SYS_kill ? of_server(call.integer(0)) : 0;
+    return other > 0 ? answer_of(kill(other, call.integer(1))) : Answer::give(-ESRCH);
+  }
   if (process == call.integer(0) || call.number() == SYS_tkill || call.number() == SYS_pidfd_send_signal)
     return Answer::go_on();
   if (call.number() == SYS_kill) return answer_of(kill(process, call.integer(1)));

@@ -42,7 +42,7 @@ const std::vector<TrappedCall>& trapped_calls(bool has_network) {
                          ROW(socket), ROW(thread), ROW(signal), ROW(identity), ROW(random)});
   static const std::vector<TrappedCall> with_network =
       with_families(plain, {ROW(network_socket), ROW(network_option), ROW(network_byte), ROW(network_watch),
-                            ROW(network_machine), ROW(network_owner)});
+                            ROW(network_machine), ROW(network_owner), ROW(user)});
 #undef ROW
   return has_network ? with_network : plain;
 }

@@ -35,6 +35,8 @@ struct TrappedCall {
   /// killed process loses nothing that it wrote. A call that gives a file another name is also trapped on a
   /// network, since the file may be a socket that was just bound.
   enum class OnFiles : std::uint8_t { none, looks, changes, names, syncs } files = OnFiles::none;
+
+  bool is_of_containers = false;  ///< Only programs in an image have this row.
 };
 
 /// The number and the name of a call, for its row.

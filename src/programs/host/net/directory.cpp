@@ -23,8 +23,12 @@ Address Directory::address(std::size_t machine, std::uint16_t port) const {
   const auto own = static_cast<std::uint32_t>(machine + 1);
   if (!subnet_) return Address::of_number(127U << 24 | (1 + moves_[machine] % kNetworks) << 8 | own, port);
   const auto all = static_cast<std::uint32_t>(size());
-  return Address::of_number(subnet_->first + own + all * (moves_[machine] % (subnet_->capacity() / all)),
-                            port);
+  std::uint32_t number = subnet_->first + own + all * (moves_[machine] % (subnet_->capacity() / all));
+  for (const auto& [fixed, owner] : fixed_) {
+    if (owner == machine) return Address::of_number(fixed, port);
+    if (fixed <= number) ++number;
+  }
+  return Address::of_number(number, port);
 }
 
 void Directory::move(std::size_t machine) {
@@ -52,6 +56,9 @@ bool Directory::is_old(const Address& address) const {
 std::optional<std::size_t> Directory::machine_at(const Address& address) const {
   if (!is_for_machines(address)) return {};
   if (!subnet_) return address.ip.back() > size() ? std::nullopt : std::optional(address.ip.back() - 1U);
+  for (std::size_t machine = 0; !fixed_.empty() && machine < size(); ++machine)
+    if (this->address(machine).ip == address.ip) return machine;
+  if (!fixed_.empty()) return {};
   const std::size_t place = address.number() - subnet_->first - 1;
   return place / size() > moves_[place % size()] ? std::nullopt : std::optional(place % size());
 }

@@ -30,6 +30,9 @@ class Directory {
 
   Address address(std::size_t machine, std::uint16_t port = 0) const;
 
+  /// Gives the machine this address of the subnet. The others leave it out. No machine may move then.
+  void fix_address(std::size_t machine, std::uint32_t number) { fixed_[number] = machine; }
+
   /// Gives the machine a new address. When all are used up, it gets its first one again.
   void move(std::size_t machine);
 
@@ -72,6 +75,7 @@ class Directory {
   std::vector<std::string> names_;
   std::optional<Subnet> subnet_;
   std::vector<std::uint32_t> moves_;  // by machine
+  std::map<std::uint32_t, std::size_t> fixed_;
   bool has_moved_ = false;
   std::vector<bool> runs_;
   std::map<std::string, Entry, std::less<>> entries_;

@@ -129,7 +129,7 @@ std::optional<Answer> mind_opening(const Call& call, const std::string& path, co
   }
   const bool is_cache =
       whole.find("/__pycache__/") != std::string::npos || whole.find("/.cache/") != std::string::npos;
-  if (!is_cache && !whole.starts_with("/dev/") && !whole.starts_with("/proc/") &&
+  if (!call.machine.container && !is_cache && !whole.starts_with("/dev/") && !whole.starts_with("/proc/") &&
       !whole.starts_with(call.machine.folder))
     net::Remarks::add(stack.remarks.written, whole);
   return {};

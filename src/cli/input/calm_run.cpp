@@ -1,0 +1,33 @@
+#include "cli/input/calm_run.hpp"
+
+#include <string_view>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "results/verdict/failure.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
+
+namespace hearsay::cli {
+
+measure::Outcome outcome_of_one_run(const scenario::Scenario& scenario) {
+  runner::LocalRunner runner(1);
+  measure::Outcome outcome = runner::run_once(runner, scenario);
+  if (outcome.interrupted) throw runner::Interrupted();
+  return outcome;
+}
+
+Trouble trouble_of(const std::string& description, std::vector<std::string> settings) try {
+  settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
+  const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome_of_one_run(scenario));
+  return bugs.empty() ? Trouble() : Trouble{printable(bugs.front().text()), true};
+} catch (const CannotRun& error) {
+  std::string_view why = error.what();
+  why = why.substr(0, why.find('\n'));
+  // A clause that ends with a colon leads to the next lines.
+  return {printable(why.ends_with(':') ? why.substr(0, why.rfind(';')) : why)};
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,145 @@
+#include "cli/input/images.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "cli/input/calm_run.hpp"
+#include "cli/input/recognition.hpp"
+#include "cli/input/services.hpp"
+#include "programs/drafting/first_look.hpp"
+#include "programs/host/guard.hpp"
+#include "programs/images/image.hpp"
+#include "runner/load.hpp"
+#include "scenario/compose/service.hpp"
+#include "scenario/fault_writer.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using Services = std::vector<measure::Programs::Service>;
+
+std::vector<NodeId> nodes_with_images(const scenario::Scenario& read) {
+  std::vector<NodeId> all;
+  for (NodeId node = 0; node < read.cluster.nodes; ++node)
+    if (scenario::server_of(read.programs, node).container) all.push_back(node);
+  return all;
+}
+
+const scenario::Container& container_of(const scenario::Scenario& read, NodeId node) {
+  return scenario::server_of(read.programs, node).container.value();
+}
+
+bool has_requests(const scenario::Server& server) {
+  return server.members || server.write || server.agree ||
+         server.invariants.size() > server.invariants.count(std::string(scenario::kHealthcheck));
+}
+
+void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
+  const scenario::Node invariant = scenario::compose::invariant_of_health(image.healthcheck, {image.name});
+  if (invariant.as<bool>() == nullptr)
+    add_missing(table_at(service, "invariants"), std::string(scenario::kHealthcheck), invariant.value);
+}
+
+/// Returns 0 if it has none.
+std::uint16_t lasting_port_of(const measure::Programs::Service& service) {
+  for (const std::set<std::uint16_t>* ports : {&service.tcp, &service.udp})
+    if (const auto port = std::ranges::find_if_not(*ports, drafting::is_chosen_by_chance);
+        port != ports->end())
+      return *port;
+  return 0;
+}
+
+void refuse_silence(const scenario::Scenario& read, const Services& services) {
+  std::set<std::string> names;
+  for (const NodeId node : nodes_with_images(read)) {
+    if (services.at(node).has_crashed || (services[node].is_addressed && !services[node].has_finished))
+      return;
+    names.insert(images::image_named(container_of(read, node).image).name);
+  }
+  throw CannotRun(
+      printable(fmt::format("the containers of {} sent each other no packet in a minute without faults, so "
+                            "they form no cluster. Do their "
+                            "commands or variables name their peers?",
+                            fmt::join(names, ", "))));
+}
+
+void note_job(scenario::Table& service) {
+  service.put({"member", {}, {{}, false}});
+  for (const char* const key :
+       {"write", "read", "agree", "invariants", "roles", "actions", "setup", "ready", "identity"})
+    service.put({key, {}, {{}, false}});
+}
+
+/// A job cannot answer requests, so the first look makes none but the healthcheck.
+void keep_only_the_start(scenario::Table& service) {
+  for (const char* const key : {"write", "delete", "read", "members", "agree", "roles", "actions", "remove",
+                                "join", "leave", "setup", "owned"})
+    service.erase(key);
+  std::erase_if(table_at(service, "invariants").members,
+                [](const scenario::Member& each) { return each.key != scenario::kHealthcheck; });
+}
+
+void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read) {
+  scenario::Table bare = tree;
+  for (NodeId node = 0; node < read.cluster.nodes; ++node)
+    for (scenario::Table* const table : {&table_at(bare, "nodes"), &table_of_node(bare, read, node)})
+      if (scenario::server_of(read.programs, node).container) keep_only_the_start(*table);
+  // Values that only the requests use are no mistake once a setting has changed [nodes].
+  const Services services =
+      outcome_of_one_run(
+          runner::load_text(
+              without_faults(bare), read.file,
+              {"clients.quiet=1s", "nodes.hangs_after=" + format_duration(read.programs.hangs_after)}))
+          .programs.value()
+          .traffic.services;
+  for (const NodeId node : nodes_with_images(read)) {
+    scenario::Table& service = table_of_node(tree, read, node);
+    const bool is_job = container_of(read, node).is_job.value_or(services.at(node).has_finished);
+    add_missing(table_at(service, "container"), "job", is_job);
+    if (is_job) note_job(service);
+    if (is_job) add_missing(table_at(tree, "search"), "without", scenario::Array{scenario::node_of("join")});
+    if (const std::uint16_t port = lasting_port_of(services[node]);
+        port != 0 && table_at(tree, "nodes").find("port") == nullptr)
+      add_missing(service, "port", std::int64_t{port});
+  }
+  if (has_requests(read.programs.server.value())) return;
+  refuse_silence(read, services);
+  add_requests_of_known_server(tree, read, services);
+}
+
+}  // namespace
+
+void complete_images(scenario::Table& tree, const scenario::Scenario& read) {
+  host::be_guarded();
+  const std::vector<NodeId> nodes = nodes_with_images(read);
+  const bool is_complete =
+      std::ranges::all_of(nodes, [&](NodeId node) { return container_of(read, node).is_job.has_value(); });
+  for (const NodeId node : nodes) {
+    const images::Image& image = images::image_named(container_of(read, node).image);
+    scenario::Table& service = table_of_node(tree, read, node);
+    (service.find("image") != nullptr ? service : table_at(tree, "nodes")).find("image")->node.value =
+        scenario::node_of(image.pinned()).value;
+    if (!is_complete) add_healthcheck_of(image, service);
+  }
+  if (is_complete) return;
+  if (const scenario::Server& all = read.programs.server.value(); !all.one_host)
+    add_missing(table_at(tree, "nodes"), "subnet", scenario::node_of("172.18.0.0/16").value);
+  static std::map<std::string, scenario::Table> completed;
+  const std::string key = scenario::to_toml(tree);
+  if (!completed.contains(key)) {
+    add_what_a_run_shows(tree, read);
+    completed[key] = tree;
+  }
+  tree = completed.at(key);
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,78 @@
+#include "cli/try/compose_draft.hpp"
+
+#include <fmt/format.h>
+
+#include "base/unicode.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/calm_run.hpp"
+#include "cli/input/load.hpp"
+#include "cli/input/services.hpp"
+#include "cli/input/shell_command.hpp"
+#include "cli/try/drafted_requests.hpp"
+#include "programs/drafting/observed.hpp"
+#include "runner/interrupt.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/toml.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+constexpr std::string_view kOfCompose =
+    R"(# A description for Hearsay. Each service of the compose file is a group of nodes.
+#     {0} run {1}
+#     {0} try {1}
+extends = {2}
+
+# services.grafana = false                 # leaves a service out
+# services.web = {{ member = false }}        # gives one service its own keys of [nodes]
+
+[nodes]
+{3}
+# [[fault]]                                # `try` generates its own faults
+# kind = "kill"
+# nodes = {4}
+# at = "5s"
+# restart_after = "20s"
+)";
+
+/// The search for requests starts the first three nodes alone.
+DraftedRequests requests_of_services(const scenario::Scenario& scenario) {
+  bool can_look = scenario.cluster.nodes >= drafting::kNodes;
+  for (NodeId node = 0; can_look && node < drafting::kNodes; ++node)
+    can_look = scenario::server_of(scenario.programs, node).is_member;
+  const drafting::Listening seen =
+      can_look ? drafting::second_look(scenario.programs, runner::interrupted) : drafting::Listening();
+  const auto why_not = [&](const DraftedRequests& requests, std::string_view faults) {
+    scenario::Table tree = *scenario.written;
+    scenario::merge_nodes(
+        table_at(tree, "nodes"),
+        scenario::parse_toml(requests.headers + requests.versions + requests.members, "the draft"));
+    return trouble_of(without_faults(tree).append(faults), {"nodes.start_within=2m"});
+  };
+  if (seen.talks) return tried_requests(scenario.programs, seen, 0, why_not, true);
+  DraftedRequests guessed = guessed_requests(seen, 0);
+  return {.members = guessed.members,
+          .remarks = "the first three containers showed no requests; write \"members\" yourself\n"};
+}
+
+}  // namespace
+
+Drafted draft_for_compose(const std::filesystem::path& compose, const std::filesystem::path& file) {
+  const scenario::Scenario scenario = load(std::vector{compose.string()}, std::vector<std::string>()).front();
+  const DraftedRequests requests =
+      scenario.programs.server.value().members
+          ? DraftedRequests{.members =
+                                "# Hearsay knows this server, and how to ask it. Requests that you write "
+                                "here replace all of its own.\n"}
+          : requests_of_services(scenario);
+  const std::filesystem::path base =
+      std::filesystem::proximate(compose, std::filesystem::absolute(file).parent_path());
+  return {fmt::format(kOfCompose, program_name(), printable(shell_file(file)),
+                      scenario::toml_string(base.string()),
+                      requests.headers + requests.members + requests.versions,
+                      scenario::toml_string(scenario.programs.groups.front().name)),
+          requests.remarks};
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,26 @@
+#pragma once
+
+// What differs for the programs of a node that runs in an image.
+
+#include <csignal>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace hearsay::host {
+
+/// The kernel knows one user in a container. Each process is told the ids that it has asked for.
+struct Ids {
+  std::uint32_t user = 0;
+  std::uint32_t group = 0;
+};
+
+struct Container {
+  std::vector<std::string> environment = {};  ///< These take the place of the caller's variables.
+  std::string folder = "/";
+  Ids ids = {};
+  int stop_signal = SIGTERM;
+  bool has_init = false;  ///< The first process is not shown as process 1.
+};
+
+}  // namespace hearsay::host

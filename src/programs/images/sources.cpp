@@ -1,0 +1,146 @@
+#include "programs/images/sources.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <spawn.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <fstream>
+#include <iterator>
+#include <optional>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "programs/host/descriptor.hpp"
+
+namespace hearsay::images {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct ToolResult {
+  bool is_installed = false;
+  bool has_succeeded = false;
+  std::string output = {};
+  std::string complaint = {};  ///< It is the last line of standard error.
+};
+
+std::string all_of_file(const host::Descriptor& file) {
+  std::ifstream in(file.path());
+  return {std::istreambuf_iterator<char>(in), {}};
+}
+
+/// With `shows_progress`, its standard output goes to our standard error.
+ToolResult run_tool(std::vector<std::string> words, bool shows_progress = false) {
+  const host::Descriptor output(memfd_create("output", MFD_CLOEXEC));
+  const host::Descriptor errors(memfd_create("errors", MFD_CLOEXEC));
+  std::vector<char*> arguments(words.size() + 1);
+  std::ranges::transform(words, arguments.begin(), [](std::string& word) { return word.data(); });
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  posix_spawn_file_actions_adddup2(&files, shows_progress ? STDERR_FILENO : output.number(), STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&files, errors.number(), STDERR_FILENO);
+  pid_t process = 0;
+  const int error = posix_spawnp(&process, arguments[0], &files, nullptr, arguments.data(), environ);
+  posix_spawn_file_actions_destroy(&files);
+  if (error != 0) return {};
+  int status = -1;
+  while (waitpid(process, &status, 0) < 0 && errno == EINTR) continue;
+  const std::string said(trimmed(all_of_file(errors)));
+  const std::string last = said.substr(said.rfind('\n') + 1);
+  const std::size_t message = last.find(" msg=");
+  return {
+      true, status == 0, all_of_file(output),
+      fmt::format("{} says: {}", words[0], last.substr(message == std::string::npos ? 0 : message + 5, 600))};
+}
+
+void download(const std::vector<std::string>& words) {
+  if (const ToolResult result = run_tool(words, true); !result.has_succeeded)
+    throw CannotRun(result.complaint);
+}
+
+std::optional<fs::path> file_named(const std::string& name) {
+  for (const std::string_view kind : {"docker-archive:", "oci-archive:"})
+    if (name.starts_with(kind)) return name.substr(kind.size());
+  const auto ends_with = [&](std::string_view end) { return name.ends_with(end); };
+  const bool looks_like_one =
+      name.find_first_of("./") == 0 ||
+      (name.find(':') == std::string::npos &&
+       std::ranges::any_of(std::array{".tar", ".tar.gz", ".tgz", ".tar.zst", ".oci"}, ends_with));
+  return looks_like_one ? std::optional<fs::path>(name) : std::nullopt;
+}
+
+Source file_source(const fs::path& file) {
+  struct stat is = {};
+  if (stat(file.c_str(), &is) != 0 || !S_ISREG(is.st_mode))
+    return {.why_not = "there is no such file", .is_file = true};
+  return {
+      fmt::format("{}-{}-{}-{}.{}", is.st_dev, is.st_ino, is.st_size, is.st_ctim.tv_sec, is.st_ctim.tv_nsec),
+      [file](const fs::path& scratch) { return packed_in_archive(file, scratch); }};
+}
+
+/// `why_not` stays empty if the engine does not answer.
+Source engine_source(const std::string& engine, const std::string& name) {
+  const std::vector<std::string> inspect = {engine, "image", "inspect", "--format", "{{.Id}}", name};
+  ToolResult found = run_tool(inspect);
+  if (!found.has_succeeded) {
+    if (!found.is_installed || !run_tool({engine, "info"}).has_succeeded) return {};
+    const ToolResult pulled = run_tool({engine, "pull", name}, true);
+    found = pulled.has_succeeded ? run_tool(inspect) : pulled;
+  }
+  if (!found.has_succeeded) return {.why_not = found.complaint};
+  return {digest_of(found.output), [engine, name](const fs::path& scratch) {
+            download({engine, "save", "--output", scratch / "saved.tar", name});
+            return packed_in_archive(scratch / "saved.tar", scratch);
+          }};
+}
+
+bool is_on_loopback(const std::string& name) {
+  const std::string host = name.substr(0, name.find_first_of(":/"));
+  return name.find('/') != std::string::npos &&
+         (host == "localhost" ||
+          (host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string::npos));
+}
+
+/// skopeo takes a tag or a digest, but not both.
+Source skopeo_source(const std::string& name) {
+  const std::size_t digest = name.find('@');
+  const std::size_t tag = name.find(':', name.rfind('/') + 1);
+  const std::string place =
+      "docker://" +
+      (digest == std::string::npos || tag > digest ? name : name.substr(0, tag) + name.substr(digest));
+  const std::string tls = fmt::format("tls-verify={}", !is_on_loopback(name));
+  const ToolResult found = run_tool({"skopeo", "inspect", "--raw", "--" + tls, place});
+  if (!found.has_succeeded) return {.why_not = found.complaint};
+  return {digest_of(found.output), [place, tls](const fs::path& scratch) {
+            download({"skopeo", "copy", "--src-" + tls, place, "dir:" + (scratch / "parts").string()});
+            return packed_in_folder(scratch / "parts");
+          }};
+}
+
+}  // namespace
+
+Source source_of(const std::string& name) {
+  if (const std::optional<fs::path> file = file_named(name)) return file_source(*file);
+  if (name.starts_with('-')) return {.why_not = "that is no name of an image"};
+  std::vector<std::string> reasons;
+  for (const std::string_view tool : {"docker", "podman", "skopeo"}) {
+    Source source = tool == "skopeo" ? skopeo_source(name) : engine_source(std::string(tool), name);
+    if (source.fetch) return source;
+    if (!source.why_not.empty()) reasons.push_back(source.why_not);
+  }
+  return {.why_not = reasons.empty()
+                         ? "neither Docker nor Podman answers, and skopeo is not installed. Install one of "
+                           "them, or name a file from `docker save`"
+                         : fmt::format("{}", fmt::join(reasons, "; "))};
+}
+
+}  // namespace hearsay::images

@@ -1,0 +1,242 @@
+#include "scenario/compose/compose.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "scenario/compose/mounts.hpp"
+#include "scenario/compose/service.hpp"
+#include "scenario/deployment_reader.hpp"
+#include "scenario/programs.hpp"
+#include "scenario/words.hpp"
+
+namespace hearsay::scenario::compose {
+namespace {
+
+struct Service {
+  const Yaml* yaml;
+  NodeId first;
+  NodeId count;
+  std::vector<ServiceMount> mounts;
+};
+
+NodeId replicas_of(const Yaml& service) {
+  const Yaml& written = service["deploy"]["replicas"] ? service["deploy"]["replicas"] : service["scale"];
+  const std::optional<NodeId> count = written ? parse_number<NodeId>(written.text) : 1;
+  if (!count || *count > kMostProcesses)
+    fail(written.where, fmt::format("{} must be a number from 0 to {}", quote(written.key), kMostProcesses));
+  return *count;
+}
+
+const Yaml& fixed_address_of(const Yaml& service) {
+  const std::vector<Yaml>& networks = service["networks"].items;
+  const auto found =
+      std::ranges::find_if(networks, [](const Yaml& each) { return bool(each["ipv4_address"]); });
+  return (found == networks.end() ? service : *found)["ipv4_address"];
+}
+
+class Translation {
+ public:
+  Translation(const Project& project, const Table& changes) : project_(project), changes_(changes) {}
+
+  Composed translate() {
+    const Location& where = project_["services"].where;
+    if (const Yaml& include = project_["include"])
+      fail(include.where,
+           "Hearsay cannot follow \"include\"; `docker compose config` writes a file without it");
+    check_changes();
+    for (const Yaml& service : project_["services"].items) add(service);
+    if (services_.empty()) fail(where, "no service is left to run");
+    for (const Service& service : services_) add_names_of(service);
+    Array groups;
+    for (const Service& service : services_) groups.push_back({service.yaml->where, group_for(service)});
+    Written nodes;
+    nodes.put("group", std::move(groups), where)
+        .put("names", names(), where)
+        .put("member", false, where)
+        .text("subnet", subnet(), where)
+        .text("start_within", "5m", where);
+    Written tree;
+    tree.put("cluster", Written().put("nodes", std::int64_t{nodes_}, where).table, where)
+        .put("nodes", nodes.table, where);
+    return {tree.table, notes()};
+  }
+
+ private:
+  void check_changes() const {
+    const std::vector<std::string_view> known = names_of(project_["services"].items, &Yaml::key);
+    for (const Member& change : changes_.members)
+      if (std::ranges::count(known, change.key) == 0)
+        fail(change.where, fmt::format("the compose file has no service {}{}", quote(change.key),
+                                       suggestion(change.key, known)));
+      else if (change.node.as<Table>() == nullptr && change.node.as<bool>() == nullptr)
+        fail(change.node.where,
+             "a service in \"services\" must be false, true, or a table with keys of [nodes]");
+  }
+
+  /// A description that names a service decides. Else one of its profiles must be active, if it has any.
+  bool is_wanted(const Yaml& service) const {
+    if (const Member* const change = changes_.find(service.key))
+      return change->node.as<bool>() == nullptr || *change->node.as<bool>();
+    const std::string active = ',' + project_.variable("COMPOSE_PROFILES").value_or("") + ',';
+    const std::vector<Yaml> profiles = list_of(service["profiles"]);
+    return profiles.empty() || active == ",*," || std::ranges::any_of(profiles, [&](const Yaml& each) {
+             return active.find(',' + text_of(each) + ',') != std::string::npos;
+           });
+  }
+
+  void add(const Yaml& service) {
+    if (!is_wanted(service) || replicas_of(service) == 0) return;
+    check_keys_of(service, ignored_);
+    services_.push_back({&service, nodes_, replicas_of(service), mounts_of(service, project_)});
+    nodes_ += services_.back().count;
+    if (nodes_ > kMostProcesses)
+      fail(service.where, fmt::format("at most {} containers are possible", kMostProcesses));
+    for (const ServiceMount& mount : services_.back().mounts) users_[mount.source] += services_.back().count;
+  }
+
+  const Service* find(std::string_view name) const {
+    const auto found = std::ranges::find(services_, name, [](const Service& each) { return each.yaml->key; });
+    return found == services_.end() ? nullptr : &*found;
+  }
+
+  void add_name(const std::string& name, const Service& service) {
+    for (NodeId i = 0; i < service.count; ++i) names_[lower_case(name)].insert(service.first + i);
+  }
+
+  /// A link or an extra host gives its name to all containers, not only to the one that has it.
+  void add_names_of(const Service& service) {
+    const Yaml& yaml = *service.yaml;
+    if (yaml["container_name"]) add_name(text_of(yaml["container_name"]), service);
+    if (yaml["domainname"]) add_name(hostname_for(service) + '.' + text_of(yaml["domainname"]), service);
+    for (NodeId i = 0; i < service.count && !yaml["container_name"]; ++i)
+      if (const std::string name = fmt::format("{}-{}-{}", project_.name(), yaml.key, i + 1);
+          domain_name().read({{}, Text{name, {}}}).value)
+        names_[lower_case(name)].insert(service.first + i);
+    for (const Yaml& network : entries_of(yaml["networks"]))
+      for (const Yaml& alias : list_of(network["aliases"])) add_name(text_of(alias), service);
+    for (const Yaml& link : list_of(yaml["links"]))
+      if (const std::size_t colon = text_of(link).find(':');
+          const Service* const other = find(link.text.substr(0, colon)))
+        add_name(link.text.substr(colon + 1), *other);
+    for (const Yaml& host : entries_of(yaml["extra_hosts"])) {
+      const std::size_t sign = host.key.find_first_of("=:");
+      const std::string address = host ? host.text : host.key.substr(sign + 1);
+      const auto owner = std::ranges::find(
+          services_, address, [](const Service& each) { return fixed_address_of(*each.yaml).text; });
+      owner != services_.end() ? add_name(host.key.substr(0, sign), *owner)
+                               : static_cast<void>(ignored_.insert("extra_hosts"));
+    }
+  }
+
+  /// The name of a service is that of its group already.
+  Table names() const {
+    const Location& where = project_["services"].where;
+    Written all;
+    for (const auto& [name, nodes] : names_) {
+      if (std::ranges::count(services_, name,
+                             [](const Service& each) { return lower_case(each.yaml->key); }) > 0)
+        continue;
+      Array ids;
+      for (const NodeId node : nodes) ids.push_back({where, std::int64_t{node}});
+      all.put(name, std::move(ids), where);
+    }
+    return all.table;
+  }
+
+  /// The first fixed address decides. Without one, the network is the one that Docker would choose first.
+  std::string subnet() const {
+    for (const Service& service : services_)
+      for (const Yaml& network : (*service.yaml)["networks"].items) {
+        if (!network["ipv4_address"]) continue;
+        for (const Yaml& range : list_of(project_["networks"][network.key]["ipam"]["config"]))
+          if (range["subnet"].text.find('.') != std::string::npos) return range["subnet"].text;
+        return network["ipv4_address"].text + "/16";
+      }
+    return "172.18.0.0/16";
+  }
+
+  static std::string hostname_for(const Service& service) {
+    const Yaml& yaml = *service.yaml;
+    return (yaml["hostname"] ? text_of(yaml["hostname"]) : yaml.key) + (service.count > 1 ? "-{id+1}" : "");
+  }
+
+  /// Nobody waits for a service that is left out.
+  Table dependencies_of(const Yaml& service) const {
+    Written all;
+    for (const Yaml& link : list_of(service["links"]))
+      if (const std::string name = link.text.substr(0, link.text.find(':')); find(name) != nullptr)
+        all.text(lower_case(name), "started", link.where);
+    for (const Yaml& entry : entries_of(service["depends_on"])) {
+      const std::map<std::string, std::string> conditions = {{"", "started"},
+                                                             {"service_started", "started"},
+                                                             {"service_healthy", "healthy"},
+                                                             {"service_completed_successfully", "completed"}};
+      if (!project_["services"][entry.key])
+        fail(entry.where, fmt::format("there is no service {}", quote(entry.key)));
+      if (!conditions.contains(entry["condition"].text))
+        fail(entry["condition"].where,
+             "\"condition\" must be service_started, service_healthy or service_completed_successfully");
+      if (find(entry.key) != nullptr)
+        all.text(lower_case(entry.key), conditions.at(entry["condition"].text), entry.where);
+    }
+    return all.table;
+  }
+
+  Table group_for(const Service& service) const {
+    const Yaml& yaml = *service.yaml;
+    Written container = container_of_service(yaml, project_);
+    Array mounts;
+    for (ServiceMount mount : service.mounts) {
+      if (!mount.source.empty() && users_.at(mount.source) > 1)
+        mount.written.text("shared", mount.source, yaml.where);
+      mounts.push_back({yaml.where, mount.written.table});
+    }
+    if (!mounts.empty()) container.put("mounts", std::move(mounts), yaml.where);
+    if (Table all = dependencies_of(yaml); !all.members.empty())
+      container.put("depends_on", std::move(all), yaml.where);
+    if (const Yaml& address = fixed_address_of(yaml))
+      container.text("address", text_of(address), address.where);
+    Written group = group_of_service(yaml, project_);
+    group.put("container", container.table, yaml.where)
+        .text("hostname", hostname_for(service), yaml["hostname"] ? yaml["hostname"].where : yaml.where)
+        .text("nodes", fmt::format("{}..{}", service.first, service.first + service.count - 1), yaml.where);
+    if (const Member* const change = changes_.find(yaml.key);
+        change != nullptr && change->node.as<Table>() != nullptr)
+      merge_nodes(group.table, Table(*change->node.as<Table>()));
+    return group.table;
+  }
+
+  std::vector<std::string> notes() const {
+    std::vector<std::string> all;
+    const std::string& file = project_["services"].where.file;
+    if (!ignored_.empty())
+      all.push_back(fmt::format("{}: Hearsay ignores {}", file, fmt::join(ignored_, ", ")));
+    if (!project_.unset().empty())
+      all.push_back(fmt::format("{}: these variables are not set, and count as empty: {}", file,
+                                fmt::join(project_.unset(), ", ")));
+    return all;
+  }
+
+  const Project& project_;
+  const Table& changes_;
+  std::vector<Service> services_;
+  NodeId nodes_ = 0;
+  std::map<std::string, NodeId> users_;  // So many containers mount each source.
+  std::map<std::string, std::set<NodeId>> names_;
+  std::set<std::string> ignored_;
+};
+
+}  // namespace
+
+Composed description_of(const Project& project, const Table& services) {
+  return Translation(project, services).translate();
+}
+
+}  // namespace hearsay::scenario::compose

@@ -1,0 +1,104 @@
+#include "scenario/compose/project.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/types.hpp"
+
+namespace hearsay::scenario::compose {
+namespace {
+
+[[noreturn]] void refuse_form(const Yaml& value, std::string_view form) {
+  fail(value.where, fmt::format("{} must be {}", value.key.empty() ? "this entry" : quote(value.key), form));
+}
+
+}  // namespace
+
+Project::Project(const std::string& text, const std::filesystem::path& path, ReadFile read)
+    : root_(parse_yaml(text, path.string())), folder_(path.parent_path()), read_(std::move(read)) {
+  if (root_["apiVersion"])
+    fail({path.string()},
+         "is a manifest of Kubernetes. Hearsay reads compose files, and descriptions in TOML");
+  if (root_["services"].is != Yaml::Is::map && !root_["include"])
+    fail({path.string()}, "is no compose file: it has no \"services\". Any other description must be TOML");
+  if (std::error_code error; std::filesystem::is_regular_file(folder_ / ".env", error))
+    of_file_ = variables_in(read_(folder_ / ".env", {path.string()}), folder_ / ".env",
+                            [this](const std::string& name) { return variable(name); });
+  for (Yaml& part : root_.items)
+    if (!part.key.starts_with("x-")) interpolate(part);
+}
+
+void Project::interpolate(Yaml& value) {
+  constexpr std::size_t kMostBytes = 16 << 20;
+  value.text = interpolated(
+      value.text, [this](const std::string& name) { return variable(name); }, value.where, unset_);
+  bytes_ += value.text.size();
+  if (bytes_ > kMostBytes) fail(value.where, "with its variables, the file has more than 16 MiB");
+  for (Yaml& item : value.items) interpolate(item);
+}
+
+std::string Project::name() const {
+  static const Pattern odd("^[_-]+|[^a-z0-9_-]");
+  const std::string folder =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(folder_ / "file")).parent_path().filename();
+  return odd.replaced(
+      lower_case(variable("COMPOSE_PROJECT_NAME").value_or(root_["name"] ? root_["name"].text : folder)), "");
+}
+
+std::optional<std::string> Project::variable(const std::string& name) const {
+  if (const char* const value = std::getenv(name.c_str())) return value;
+  return of_file_.contains(name) ? std::optional(of_file_.at(name)) : std::nullopt;
+}
+
+std::filesystem::path Project::path_of(const std::string& written) const {
+  const bool is_at_home = written == "~" || written.starts_with("~/");
+  return (folder_ / (is_at_home ? variable("HOME").value_or("") + written.substr(1) : written))
+      .lexically_normal();
+}
+
+const std::string& text_of(const Yaml& value) {
+  if (value.is != Yaml::Is::scalar) refuse_form(value, "a text");
+  return value.text;
+}
+
+bool is_true(const Yaml& value) {
+  static const Pattern yes("(?i)^(?:true|yes|y|on)$");
+  static const Pattern no("(?i)^(?:false|no|n|off)$");
+  if (value && !yes.is_in(value.text) && !no.is_in(value.text)) refuse_form(value, "true or false");
+  return yes.is_in(value.text);
+}
+
+std::vector<Yaml> list_of(const Yaml& value) {
+  if (value.is == Yaml::Is::map) refuse_form(value, "a list");
+  return value.is == Yaml::Is::scalar ? std::vector{value} : value.items;
+}
+
+std::vector<Yaml> entries_of(const Yaml& value) {
+  if (value.is == Yaml::Is::scalar) refuse_form(value, "a list or a map");
+  std::vector<Yaml> all = value.items;
+  for (Yaml& each : all)
+    if (value.is == Yaml::Is::list) each = {.where = each.where, .key = text_of(each)};
+  return all;
+}
+
+Written& Written::put(std::string key, decltype(Node::value) value, const Location& where) {
+  table.put({std::move(key), where, {where, std::move(value)}});
+  return *this;
+}
+
+Written& Written::text(std::string key, std::string text, const Location& where) {
+  return put(std::move(key), Text{std::move(text), where}, where);
+}
+
+Written& Written::words(std::string key, const std::vector<std::string>& words, const Location& where) {
+  Array all;
+  for (const std::string& word : words) all.push_back({where, Text{word, where}});
+  return put(std::move(key), std::move(all), where);
+}
+
+}  // namespace hearsay::scenario::compose

@@ -1,0 +1,68 @@
+#pragma once
+
+// A compose file with its variables, and the helpers that turn its values into those of a description.
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "scenario/compose/variables.hpp"
+#include "scenario/compose/yaml.hpp"
+#include "scenario/tree.hpp"
+
+namespace hearsay::scenario::compose {
+
+/// Returns the text of a file. Throws InputError at `where` if there is none.
+using ReadFile = std::function<std::string(const std::filesystem::path& path, const Location& where)>;
+
+class Project {
+ public:
+  /// Reads the text, and the file .env beside it. Throws InputError.
+  Project(const std::string& text, const std::filesystem::path& path, ReadFile read);
+
+  const Yaml& operator[](std::string_view key) const { return root_[key]; }
+  const Yaml& root() const { return root_; }
+  std::string name() const;
+
+  /// The variables of the caller win over those of .env.
+  std::optional<std::string> variable(const std::string& name) const;
+  const std::set<std::string>& unset() const { return unset_; }
+
+  /// Returns a path of the file as one from the current folder.
+  std::filesystem::path path_of(const std::string& written) const;
+  std::string read(const Yaml& path) const { return read_(path_of(path.text), path.where); }
+
+ private:
+  void interpolate(Yaml& value);
+
+  Yaml root_;
+  std::filesystem::path folder_;
+  ReadFile read_;
+  Variables of_file_;
+  std::set<std::string> unset_;
+  std::size_t bytes_ = 0;
+};
+
+// Each of these throws InputError if the value has another form.
+const std::string& text_of(const Yaml& value);
+bool is_true(const Yaml& value);
+
+/// A single value counts as a list of one, and a null as an empty one.
+std::vector<Yaml> list_of(const Yaml& value);
+
+/// A list of names counts as a map of nulls.
+std::vector<Yaml> entries_of(const Yaml& value);
+
+/// A table of a description. Its keys have the places of the values that they come from.
+struct Written {
+  Table table = {};
+
+  Written& put(std::string key, decltype(Node::value) value, const Location& where);
+  Written& text(std::string key, std::string text, const Location& where);
+  Written& words(std::string key, const std::vector<std::string>& words, const Location& where);
+};
+
+}  // namespace hearsay::scenario::compose

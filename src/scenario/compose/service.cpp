@@ -1,0 +1,163 @@
+#include "scenario/compose/service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "scenario/container.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/types.hpp"
+
+namespace hearsay::scenario::compose {
+namespace {
+
+std::vector<std::string> arguments_in(const Yaml& value) {
+  if (value.is == Yaml::Is::scalar) return words_of(value.text, value.where);
+  std::vector<std::string> words;
+  for (const Yaml& each : list_of(value)) words.push_back(text_of(each));
+  return words;
+}
+
+/// Later files win over earlier ones, and `environment` wins over all. A name alone takes the caller's value.
+Table environment_of(const Yaml& service, const Project& project) {
+  Variables all;
+  const Lookup lookup = [&](const std::string& name) {
+    const std::optional<std::string> value = project.variable(name);
+    return value || !all.contains(name) ? value : all.at(name);
+  };
+  for (const Yaml& entry : list_of(service["env_file"])) {
+    const Yaml& path = entry.is == Yaml::Is::map ? entry["path"] : entry;
+    if (entry["format"]) fail(entry["format"].where, R"(Hearsay cannot read an "env_file" with "format")");
+    if (std::error_code error; entry["required"] && !is_true(entry["required"]) &&
+                               !std::filesystem::exists(project.path_of(text_of(path)), error))
+      continue;
+    for (const auto& [name, value] : variables_in(project.read(path), project.path_of(path.text), lookup))
+      all[name] = value;
+  }
+  for (const Yaml& entry : entries_of(service["environment"])) {
+    const std::size_t sign = entry ? std::string::npos : entry.key.find('=');
+    const std::optional<std::string> value = entry                       ? text_of(entry)
+                                             : sign != std::string::npos ? entry.key.substr(sign + 1)
+                                                                         : project.variable(entry.key);
+    value ? static_cast<void>(all[entry.key.substr(0, sign)] = *value)
+          : static_cast<void>(all.erase(entry.key));
+  }
+  Written written;
+  for (const auto& [name, value] : all) written.text(name, value, service.where);
+  return written.table;
+}
+
+std::string restart_policy_of(const Yaml& service) {
+  const Yaml& policy = service["deploy"]["restart_policy"];
+  if (!policy)
+    return service["restart"].text == "false"
+               ? "no"
+               : service["restart"].text.substr(0, service["restart"].text.find(':'));
+  return policy["condition"].text == "none"         ? "no"
+         : policy["condition"].text == "on-failure" ? "on-failure"
+                                                    : "always";
+}
+
+/// Quotes a word for a shell. Two quotes after each brace keep it from beginning a placeholder.
+std::string literal_word(const std::string& word) {
+  static const Pattern plain(R"(^[\w/.:=@,+-]+$)");
+  if (plain.is_in(word)) return word;
+  std::string quoted = "'";
+  for (const char letter : word)
+    quoted += letter == '\'' ? R"('"'"')" : letter == '{' ? "{''" : std::string(1, letter);
+  return quoted + '\'';
+}
+
+}  // namespace
+
+void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
+  static const Pattern read(
+      "^(?:x-.*|image|entrypoint|command|environment|env_file|user|working_dir|hostname|domainname|container_"
+      "name|volumes|"
+      "tmpfs|configs|secrets|restart|scale|deploy|profiles|init|links|extra_hosts|networks|depends_on|"
+      "healthcheck|"
+      "stop_signal|stop_grace_period)$");
+  static const Pattern harmless(
+      "^(?:build|ports|expose|labels?(?:_file)?|annotations|logging|mem\\w*|cpu\\w*|blkio_config|oom_\\w+|"
+      "pids_limit|"
+      "shm_size|ulimits|cap_add|cap_drop|privileged|security_opt|read_only|group_add|sysctls|tty|stdin_open|"
+      "attach|"
+      "pull_policy|platform|develop|dns\\w*|mac_address|cgroup\\w*|storage_opt|userns_mode|runtime|isolation)"
+      "$");
+  if (service.is != Yaml::Is::map)
+    fail(service.where, fmt::format("the service {} must be a map with an \"image\"", quote(service.key)));
+  for (const Yaml& entry : service.items)
+    if (harmless.is_in(entry.key) || (entry.key == "network_mode" && entry.text == "bridge"))
+      ignored.insert(entry.key);
+    else if (!read.is_in(entry.key))
+      fail(entry.where,
+           fmt::format("Hearsay cannot follow {} of the service {}, and a run without it might give a wrong "
+                       "verdict. {}",
+                       quote(entry.key), quote(service.key),
+                       entry.key == "extends"
+                           ? "`docker compose config` writes a file without it"
+                           : fmt::format("Remove the key, or leave the service out: a description "
+                                         "that extends this file takes services.{} = false",
+                                         service.key)));
+  for (const Yaml& entry : service["deploy"].items)
+    if (entry.key != "replicas" && entry.key != "restart_policy") ignored.insert("deploy." + entry.key);
+}
+
+Written group_of_service(const Yaml& service, const Project& project) {
+  if (!service["image"] && !service["build"])
+    fail(service.where, fmt::format("the service {} has no \"image\"", quote(service.key)));
+  if (!service["image"])
+    fail(service["build"].where,
+         fmt::format(
+             "Hearsay builds no images. Give the service {} a name in \"image\", such as {}-{}, and run "
+             "`docker compose build` first",
+             quote(service.key), project.name(), service.key));
+  Written group;
+  group.text("name", service.key, service.where)
+      .text("image", text_of(service["image"]), service["image"].where)
+      .put("member", true, service.where);
+  if (const std::string policy = restart_policy_of(service); !policy.empty())
+    group.text("restart", policy, service.where);
+  const Yaml& health = service["healthcheck"];
+  const Yaml& test = health["test"];
+  if (is_true(health["disable"]) || test) {
+    const std::vector<std::string> words = is_true(health["disable"]) ? std::vector<std::string>()
+                                           : test.is == Yaml::Is::scalar
+                                               ? std::vector<std::string>{"CMD-SHELL", test.text}
+                                               : arguments_in(test);
+    const Node invariant = invariant_of_health(words, health.where);
+    if (invariant.as<bool>() != nullptr && !words.empty() && words.front() != "NONE")
+      fail(test.where,
+           R"("test" must be a command, or a list that begins with "CMD", "CMD-SHELL" or "NONE")");
+    group.put("invariants", Written().put(std::string(kHealthcheck), invariant.value, health.where).table,
+              health.where);
+  }
+  return group;
+}
+
+Written container_of_service(const Yaml& service, const Project& project) {
+  Written container;
+  for (const auto& [theirs, ours] : {std::pair("entrypoint", "entrypoint"), {"command", "args"}})
+    if (const Yaml& value = service[theirs]) container.words(ours, arguments_in(value), value.where);
+  for (const auto& [theirs, ours] : {std::pair("user", "user"),
+                                     {"working_dir", "working_dir"},
+                                     {"stop_signal", "stop_signal"},
+                                     {"stop_grace_period", "stop_grace"}})
+    if (const Yaml& value = service[theirs]; value && !text_of(value).empty())
+      container.text(ours, value.text, value.where);
+  if (is_true(service["init"])) container.put("init", true, service["init"].where);
+  if (Table environment = environment_of(service, project); !environment.members.empty())
+    container.put("env", std::move(environment), service.where);
+  return container;
+}
+
+Node invariant_of_health(const std::vector<std::string>& test, const Location& where) {
+  if (test.size() < 2 || (test.front() != "CMD" && test.front() != "CMD-SHELL")) return {where, false};
+  std::vector<std::string> words(test.begin() + 1, test.end());
+  if (test.front() == "CMD-SHELL") words.insert(words.begin(), {"/bin/sh", "-c"});
+  std::ranges::transform(words, words.begin(), literal_word);
+  return {where, Written().text("run", fmt::format("{}", fmt::join(words, " ")), where).table};
+}
+
+}  // namespace hearsay::scenario::compose

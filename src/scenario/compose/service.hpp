@@ -1,0 +1,25 @@
+#pragma once
+
+// Turns what one service of a compose file says about itself into the keys of a group.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "scenario/compose/project.hpp"
+
+namespace hearsay::scenario::compose {
+
+/// Refuses keys that would change the verdict, and adds those that do not matter to `ignored`. Throws
+/// InputError.
+void check_keys_of(const Yaml& service, std::set<std::string>& ignored);
+
+/// Returns the keys of its group, and those of its container that need no other service.
+Written group_of_service(const Yaml& service, const Project& project);
+Written container_of_service(const Yaml& service, const Project& project);
+
+/// Returns the invariant for a test of health: "CMD" and its words, or "CMD-SHELL" and a script. Any other
+/// test gives false.
+Node invariant_of_health(const std::vector<std::string>& test, const Location& where);
+
+}  // namespace hearsay::scenario::compose

@@ -1,0 +1,196 @@
+#include "scenario/container_reader.hpp"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <functional>
+#include <set>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "scenario/declared/containers.hpp"
+#include "scenario/declared/nodes.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+/// Calls `take` for each entry of a table whose values have this type.
+void read_entries(Fields& fields, const DeclaredKey& key, const ValueType<std::string>& type,
+                  const std::function<void(const std::string& name, const std::string& value)>& take) {
+  const Member* const member = fields.take(key);
+  if (member == nullptr) return;
+  const Table* const table = member->node.as<Table>();
+  const auto is_right = [&](const Member& each) { return type.read(each.node).value.has_value(); };
+  if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+    return fields.refuse(*member, "must be " + key.allowed({}).text);
+  for (const Member& each : table->members) take(each.key, type.read(each.node).value.value());
+}
+
+Mount read_mount(Node& node, std::vector<Problem>& problems) {
+  const auto& keys = declared<MountKeys>();
+  Fields fields(std::get<Table>(node.value), node.where, " in a mount", problems);
+  Mount mount;
+  fields.require(keys.at, mount.path);
+  fields.read(keys.from, mount.from);
+  fields.read(keys.text, mount.text);
+  fields.read(keys.shared, mount.shared);
+  fields.read(keys.temporary, mount.is_temporary);
+  fields.finish();
+  return mount;
+}
+
+/// Returns whether a group waits for itself, by way of others. `chain` has the groups that wait for this one.
+bool waits_in_a_circle(const Programs& programs, const std::string& name, std::vector<std::string>& chain,
+                       std::set<std::string>& sound) {
+  const auto group = std::ranges::find(programs.groups, name, &Group::name);
+  if (group == programs.groups.end() || !group->server || !group->server->container || sound.contains(name))
+    return false;
+  chain.push_back(name);
+  if (std::ranges::count(chain, name) > 1) return true;
+  for (const auto& [other, dependency] : group->server->container->dependencies)
+    if (waits_in_a_circle(programs, other, chain, sound)) return true;
+  chain.pop_back();
+  sound.insert(name);
+  return false;
+}
+
+}  // namespace
+
+int signal_named(std::string_view name) {
+  if (const std::optional<int> number = parse_number<int>(name))
+    return *number > 0 && *number < NSIG ? *number : 0;
+  if (name.starts_with("SIG")) name.remove_prefix(3);
+  constexpr std::string_view kRealTime = "RTMIN+";
+  if (name.starts_with(kRealTime))
+    return signal_named(
+        std::to_string(SIGRTMIN + parse_number<std::uint8_t>(name.substr(kRealTime.size())).value_or(NSIG)));
+  for (int number = 1; number < SIGRTMIN; ++number)
+    if (const char* const own = sigabbrev_np(number); own != nullptr && name == own) return number;
+  return 0;
+}
+
+ValueType<std::string> literal_text() {
+  return {"a string", [](const Node& node) -> Reading<std::string> {
+            const Text* const text = node.as<Text>();
+            if (text == nullptr || text->text.find('\0') != std::string::npos)
+              return {{}, mismatch("a string", node)};
+            return {text->text};
+          }};
+}
+
+ValueType<std::vector<std::string>> literal_words() {
+  const std::string allowed = R"(a list of strings, such as ["serve", "--port=80"])";
+  return {allowed, [allowed](const Node& node) -> Reading<std::vector<std::string>> {
+            if (node.as<Array>() == nullptr) return {{}, mismatch(allowed, node)};
+            std::vector<std::string> words;
+            for (const Node& each : *node.as<Array>()) {
+              const Reading<std::string> word = literal_text().read(each);
+              if (!word.value) return {{}, mismatch(allowed, node)};
+              words.push_back(*word.value);
+            }
+            return {words};
+          }};
+}
+
+ValueType<std::string> path_in_image() {
+  return text_that(R"(an absolute path outside of /proc and /sys, such as "/data")",
+                   [](std::string_view text) {
+                     const std::string path = std::filesystem::path(text).lexically_normal();
+                     return path.starts_with('/') && path != "/" && !is_at_or_below(path, "/proc") &&
+                            !is_at_or_below(path, "/sys");
+                   });
+}
+
+ValueType<std::uint32_t> fixed_address() {
+  const std::string allowed = R"(an address of IPv4 in "subnet", such as "10.0.0.5")";
+  return {
+      allowed, [allowed](const Node& node) -> Reading<std::uint32_t> {
+        in_addr address = {};
+        if (node.as<Text>() == nullptr || inet_pton(AF_INET, node.as<Text>()->text.c_str(), &address) != 1)
+          return {{}, mismatch(allowed, node)};
+        return {ntohl(address.s_addr)};
+      }};
+}
+
+bool has_images(const Table& nodes) {
+  const Member* const groups = nodes.find("group");
+  return nodes.find("image") != nullptr ||
+         (groups != nullptr && groups->node.is_array_of<Table>() &&
+          std::ranges::any_of(*groups->node.as<Array>(),
+                              [](const Node& each) { return each.as<Table>()->find("image") != nullptr; }));
+}
+
+std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& problems) {
+  const auto& keys = declared<ContainerKeys>();
+  Container container;
+  const bool has_image = nodes.read(declared<NodesKeys>().image, container.image);
+  Member* const member = nodes.take(declared<NodesKeys>().container);
+  if (member == nullptr) return has_image ? std::optional(container) : std::nullopt;
+  Table* const table = std::get_if<Table>(&member->node.value);
+  if (table == nullptr || nodes.find("image") == nullptr) {
+    nodes.refuse(*member, table == nullptr ? "must be a table" : "needs \"image\"");
+    return {};
+  }
+  Fields fields(*table, member->node.where, " in \"container\"", problems);
+  fields.read(keys.entrypoint, container.entrypoint);
+  fields.read(keys.args, container.arguments);
+  fields.read(keys.user, container.user);
+  fields.read(keys.working_dir, container.folder);
+  fields.read(keys.stop_signal, container.stop_signal);
+  fields.read(keys.stop_grace, container.stop_grace);
+  fields.read(keys.init, container.has_init);
+  fields.read(keys.job, container.is_job);
+  fields.read(keys.address, container.address);
+  read_entries(fields, keys.env, literal_text(), [&](const std::string& name, const std::string& value) {
+    container.environment.push_back(name + '=' + value);
+  });
+  read_entries(fields, keys.depends_on, choice({"started", "healthy", "completed"}),
+               [&](const std::string& name, const std::string& value) {
+                 container.dependencies[name] = value == "started"   ? Dependency::started
+                                                : value == "healthy" ? Dependency::healthy
+                                                                     : Dependency::completed;
+               });
+  for (Node& node : fields.tables(keys.mounts)) container.mounts.push_back(read_mount(node, problems));
+  fields.finish();
+  return container;
+}
+
+void check_containers(const Programs& programs, NodeId nodes, const Location& where,
+                      std::vector<Problem>& problems) {
+  const auto refuse = [&](NodeId node, const std::string& why) {
+    const Group* const group = group_of(programs, node);
+    if (problems.empty())
+      problems.push_back(
+          {where, fmt::format("node {}{} {}", node,
+                              group == nullptr || group->name.empty() ? "" : " (" + group->name + ')', why)});
+  };
+  std::set<std::uint32_t> addresses;
+  std::set<std::string> sound;
+  for (NodeId node = 0; node < std::min(nodes, kMostProcesses); ++node) {
+    const Group* const group = group_of(programs, node);
+    const Server& server = server_of(programs, node);
+    if (!server.container && (group != nullptr ? group->command : programs.command) == kOwnArguments)
+      refuse(node, R"(has neither "image" nor "command"; a compose file decides the number of nodes itself)");
+    if (!server.container) continue;
+    if (server.one_process) refuse(node, R"(has an image, which cannot be combined with "one_process")");
+    if (const std::optional<std::uint32_t> address = server.container->address) {
+      if (!programs.subnet || *address <= programs.subnet->first || *address >= programs.subnet->broadcast())
+        refuse(node, "has a fixed address that does not lie in \"subnet\"");
+      if (!addresses.insert(*address).second) refuse(node, "has the fixed address of another node");
+    }
+    for (const auto& [name, dependency] : server.container->dependencies)
+      if (std::ranges::count(programs.groups, name, &Group::name) == 0)
+        refuse(node, fmt::format("depends on {}, but no group has that name", quote(name)));
+    if (std::vector<std::string> chain;
+        group != nullptr && waits_in_a_circle(programs, group->name, chain, sound))
+      refuse(node, fmt::format("waits for ever: {}", fmt::join(chain, " depends on ")));
+  }
+}
+
+}  // namespace hearsay::scenario

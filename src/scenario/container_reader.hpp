@@ -1,0 +1,29 @@
+#pragma once
+
+// Reads `image` and `container` in [nodes] or in a group.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "scenario/fields.hpp"
+#include "scenario/programs.hpp"
+
+namespace hearsay::scenario {
+
+ValueType<std::vector<std::string>> literal_words();
+ValueType<std::string> literal_text();
+ValueType<std::string> path_in_image();
+ValueType<std::uint32_t> fixed_address();
+
+/// Whether this table [nodes], or one of its groups, has an image.
+bool has_images(const Table& nodes);
+
+/// Returns nothing if there is no image.
+std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& problems);
+
+/// Reports what does not fit the other nodes. `where` is the place of [nodes].
+void check_containers(const Programs& programs, NodeId nodes, const Location& where,
+                      std::vector<Problem>& problems);
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,68 @@
+#pragma once
+
+// The keys that say how a node runs in its image.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenario/container_reader.hpp"
+#include "scenario/declared/key.hpp"
+#include "scenario/programs_reader.hpp"
+
+namespace hearsay::scenario {
+
+struct ContainerKeys : KeysOfTable {
+  ContainerKeys() : KeysOfTable("nodes.container") {}
+
+  TypedKey<std::vector<std::string>> entrypoint =
+      add("entrypoint", literal_words(),
+          {"the program and its first arguments; with this, the image's command is dropped",
+           "that of the image"});
+  TypedKey<std::vector<std::string>> args =
+      add("args", literal_words(),
+          {"the further arguments, without a shell or placeholders; \"command\" in [nodes] replaces them",
+           "the command of the image"});
+  DeclaredKey env = add("env", "a table of strings, such as { LEVEL = \"debug\" }",
+                        {"variables without placeholders, besides those of the image", "none"});
+  TypedKey<std::string> user =
+      add("user", plain_text("1000:1000"), {"the user, and after a colon the group", "that of the image"});
+  TypedKey<std::string> working_dir =
+      add("working_dir", absolute_path(), {"the folder in which it starts", "that of the image"});
+  TypedKey<std::string> stop_signal =
+      add("stop_signal",
+          text_that("a signal, such as \"SIGINT\"",
+                    [](std::string_view text) { return signal_named(text) != 0; }),
+          {"the signal that asks process 1 to stop", "that of the image, or SIGTERM"});
+  TypedKey<Duration> stop_grace =
+      add("stop_grace", duration(0, "1m"),
+          {"how long it may take to stop, unless the fault has another \"grace\" than its default", "10s"});
+  TypedKey<bool> init =
+      add("init", yes_or_no(),
+          {"the program is not process 1, so a signal that it does not handle ends it", "false"});
+  TypedKey<bool> job = add("job", yes_or_no(),
+                           {"it works once and exits with 0; the cluster has formed only after that",
+                            "true if it exits with 0 in a run without faults"});
+  TypedKey<std::uint32_t> address = add("address", fixed_address(), {"its fixed address", "none"});
+  DeclaredKey depends_on =
+      add("depends_on", R"(a table of "started", "healthy" or "completed", such as { seed = "healthy" })",
+          {"the groups for which its first start waits", "none"});
+  DeclaredKey mounts = add_table("mounts", "nodes.container.mounts");
+};
+
+struct MountKeys : KeysOfTable {
+  MountKeys() : KeysOfTable("nodes.container.mounts", true) {}
+
+  TypedKey<std::string> at = add(
+      "path", path_in_image(), {"where the node has this volume; it begins with the files of the image", ""});
+  TypedKey<std::string> from =
+      add("from", plain_text("conf/node.conf"), {"it begins as a copy of this real file or folder", "none"});
+  TypedKey<std::string> text = add("text", literal_text(), {"it is a file with this text", "none"});
+  TypedKey<std::string> shared =
+      add("shared", plain_text("data"),
+          {"all mounts with this name show the same folder, which loses no power", "none"});
+  TypedKey<bool> temporary = add("temporary", yes_or_no(), {"it is empty at each start", "false"});
+};
+
+}  // namespace hearsay::scenario
