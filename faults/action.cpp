@@ -134,7 +134,7 @@ Kind action() {
                          .parameters =
                              {{"do", ParameterType::name, "", "one of [nodes.actions], or \"remove\""},
                               {"nodes", ParameterType::nodes, "*",
-                               "where; a random choice is drawn at each opening"},
+                               "where; a random choice is made anew each time the fault starts"},
                               {"target", ParameterType::nodes, "none",
                                "the nodes to remove, or those for {target}; they are not asked themselves"}},
                          .worlds = "servers"},

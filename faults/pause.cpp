@@ -24,20 +24,20 @@ std::vector<Drawing> drawings_of_pause() {
 }  // namespace
 
 Kind pause() {
-  return {.known = {.declaration =
-                        {.name = "pause",
-                         .summary =
-                             "freezes nodes while it is open: their timers and messages wait until it closes",
-                         .parameters = {{"nodes", ParameterType::nodes, "",
-                                         "which nodes; a random choice is drawn at each opening"}},
-                         .worlds = "sim, live, programs"},
-                    .on_messages = false,
-                    .lasting = true,
-                    .effect = Effect::pauses},
-          .drawings = drawings_of_pause(),
-          .instruction = "Freeze {nodes}",
-          .narration = "{nodes} {is} frozen",
-          .on_nodes = new_fault<Pause>};
+  return {
+      .known = {.declaration =
+                    {.name = "pause",
+                     .summary = "freezes nodes while it lasts: their timers and messages wait until it ends",
+                     .parameters = {{"nodes", ParameterType::nodes, "",
+                                     "which nodes; a random choice is made anew each time the fault starts"}},
+                     .worlds = "sim, live, programs"},
+                .on_messages = false,
+                .lasting = true,
+                .effect = Effect::pauses},
+      .drawings = drawings_of_pause(),
+      .instruction = "Freeze {nodes}",
+      .narration = "{nodes} {is} frozen",
+      .on_nodes = new_fault<Pause>};
 }
 
 }  // namespace hearsay::faults

@@ -153,8 +153,8 @@ std::vector<Instruction> instructions_for(const measure::Journal& journal, const
                                                         : std::string(kind.instruction)) +
                        '.';
     if (const std::optional<scenario::When>& when = scenario.faults.at(step.fault - 1U).when)
-      text += fmt::format(" This begins {} after a line of a log that fits {}.", format_duration(when->after),
-                          quote(when->log));
+      text += fmt::format(" This begins {} after a line of a log that matches {}.",
+                          format_duration(when->after), quote(when->log));
     all.push_back({step.at, rule.name, std::move(text)});
   }
   std::ranges::stable_sort(all, {}, &Instruction::at);

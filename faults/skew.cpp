@@ -65,7 +65,7 @@ Kind skew() {
                     "makes the clocks and timers of nodes run fast or slow, or lets their wall clocks jump",
                 .parameters =
                     {{"nodes", ParameterType::nodes, "",
-                      "which nodes; a random choice is drawn at each opening"},
+                      "which nodes; a random choice is made anew each time the fault starts"},
                      {"factor", ParameterType::factor, "none",
                       "speed of the nodes' clocks; 0.5: half as fast"},
                      Parameter{"step", ParameterType::step, "none",

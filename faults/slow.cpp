@@ -35,18 +35,18 @@ class Slow final : public Lasting, private Slowness {
 
 Kind slow() {
   return {
-      .known =
-          {.declaration = {.name = "slow",
-                           .summary = "makes nodes handle one message at a time, and slowly",
-                           .parameters = {{"nodes", ParameterType::nodes, "",
-                                           "which nodes; a random choice is drawn at each opening"},
-                                          {"delay", ParameterType::duration_range, "",
-                                           "time for each message; a range or a distribution is drawn anew"}},
-                           .worlds = "sim, live, programs"},
-           .on_messages = false,
-           .lasting = true,
-           .ramps = {"delay"},
-           .effect = Effect::slows},
+      .known = {.declaration =
+                    {.name = "slow",
+                     .summary = "makes nodes handle one message at a time, and slowly",
+                     .parameters = {{"nodes", ParameterType::nodes, "",
+                                     "which nodes; a random choice is made anew each time the fault starts"},
+                                    {"delay", ParameterType::duration_range, "",
+                                     "time for each message; a range or a distribution gives each its own"}},
+                     .worlds = "sim, live, programs"},
+                .on_messages = false,
+                .lasting = true,
+                .ramps = {"delay"},
+                .effect = Effect::slows},
       .drawings =
           {{.name = "slow node",
             .noun = "a slow node",

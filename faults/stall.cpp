@@ -37,7 +37,7 @@ Kind stall() {
                      .summary =
                          "makes one thread of a server late at a system call, while its other threads run on",
                      .parameters = {{"nodes", ParameterType::nodes, "*",
-                                     "which nodes; a random choice is drawn at each opening"},
+                                     "which nodes; a random choice is made anew each time the fault starts"},
                                     {"probability", ParameterType::share, "6%",
                                      "for each call that reads, writes or connects"},
                                     Parameter::duration(

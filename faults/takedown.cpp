@@ -75,7 +75,8 @@ scenario::Fault keeping_the_node(scenario::Fault rule) {
 }
 
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own) {
-  return {{"nodes", ParameterType::nodes, "", "which nodes; a random choice is drawn at each opening"},
+  return {{"nodes", ParameterType::nodes, "",
+           "which nodes; a random choice is made anew each time the fault starts"},
           {kRestart, ParameterType::duration_range, "never", "how long the nodes stay down"},
           Parameter::choice("state", std::move(states),
                             "what a restarted node still holds. wipe: nothing; keep: all it held"),

@@ -145,7 +145,8 @@ class BugReport {
 
   std::string repeat() const {
     return fmt::format(
-        "\n## To repeat\n{}\n{} `page.html` shows every message.\n", report::markdown_code(result_.command),
+        "\n## To reproduce\n{}\n{} `page.html` shows every message.\n",
+        report::markdown_code(result_.command),
         result_.outcome.lag
             ? "This program runs in real time, so another run may differ."
             : "Hearsay runs the unmodified program in virtual time, so the same seed gives the same run.");

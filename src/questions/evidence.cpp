@@ -145,7 +145,7 @@ std::string Evidence::answers() const {
     }
     std::string request = scenario::filled(ask->text + ' ' + ask->body, {scenario.programs.values});
     std::erase(request, '\r');
-    const std::string how = ask->text.empty() ? "watches for lines that fit" : "makes this request";
+    const std::string how = ask->text.empty() ? "watches for lines that match" : "makes this request";
     text += fmt::format(
         "\nFor `{}`, Hearsay {}:\n{}{}", key, how,
         as_block(std::string(trimmed(ask->text.empty() ? ask->match + '\n' + ask->gone : request)) +

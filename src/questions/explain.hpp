@@ -52,7 +52,7 @@ struct Explanation {
   std::size_t versions = 0;
   std::vector<Version> lost = {};
   std::optional<std::vector<Version>> lost_live = {};  ///< of a scenario in the live world: what that lost
-  bool has_real_time = false;  ///< programs ran in real time, so no run repeats exactly
+  bool has_real_time = false;  ///< programs ran in real time, so no run reproduces exactly
 
   /// Broken expectations, the gravest first. Of those on lost versions, it has only a mistake of a program.
   std::vector<verdict::Failure> failures = {};

@@ -99,7 +99,7 @@ class SearchOfRuns {
     else if (tried.held > 0)
       tried.verdict = verdict::Verdict::pass;
     else if (tried_.empty())
-      throw InputError(fmt::format("--until: no run shows that figure: {}",
+      throw InputError(fmt::format("--until: no run shows that metric: {}",
                                    verdict::judge(scenario, *outcome).expectations.front().why));
     tried_.insert_or_assign(row, tried);
     return true;

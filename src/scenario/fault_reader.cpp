@@ -152,7 +152,7 @@ class FaultReader {
     fields.read(keys.after, when.after);
     fields.read(keys.within, when.within);
     fields.finish();
-    refuse_key("until", "with \"when\", only the run tells when it opens", "\"for\"");
+    refuse_key("until", "with \"when\", only the run tells when it starts", "\"for\"");
   }
 
   void read_window(bool lasting) {

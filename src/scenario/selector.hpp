@@ -35,7 +35,7 @@ struct Selector {
     ids,        ///< 3, "0..9", [1, 4], groups: `ranges` and `groups` together
     count,      ///< { count = 2 }: that many random nodes
     share,      ///< { share = "10%" }: a random tenth of the nodes, rounded to nearest, at least one
-    role,       ///< { role = "replica", of = 2, count = 1 }: the nodes that have it when the fault opens
+    role,       ///< { role = "replica", of = 2, count = 1 }: the nodes that have it when the fault starts
   };
 
   Kind kind = Kind::all;

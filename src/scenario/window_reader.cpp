@@ -29,7 +29,7 @@ class WindowReader {
     if (const Member* at = fields_.find("at"); at != nullptr && last && latest_at() > *last)
       fields_.refuse(
           *at,
-          fmt::format("is after the last deadline, {}: the fault would never open", format_duration(*last)),
+          fmt::format("is after the last deadline, {}: the fault would never start", format_duration(*last)),
           "at most " + format_duration(*last));
     spread_.earliest = window_;
     return spread_;
@@ -56,8 +56,8 @@ class WindowReader {
         fields_.refuse(*end, "cannot be combined with \"for\": remove one of them", kEither);
     } else if (ends && until <= latest_at()) {
       fields_.refuse(*end,
-                     fmt::format("must be after the fault opens, at {}, not {}", format_duration(latest_at()),
-                                 format_duration(until)),
+                     fmt::format("must be after the fault starts, at {}, not {}",
+                                 format_duration(latest_at()), format_duration(until)),
                      "after " + format_duration(latest_at()));
     } else if (ends) {
       window_.length = until - window_.at;
@@ -107,7 +107,7 @@ class WindowReader {
 
 ValueType<Times> times(Duration least, std::string_view example) {
   ValueType<Duration> one = duration(least, example);
-  const std::string allowed = one.allowed + ", or a range from which the seed draws, such as \"10s..40s\"";
+  const std::string allowed = one.allowed + ", or a range from which the seed picks, such as \"10s..40s\"";
   return {allowed, [allowed, least, read = std::move(one.read)](const Node& node) -> Reading<Times> {
             const Text* text = node.as<Text>();
             if (text == nullptr || text->text.find("..") == std::string::npos) {

@@ -15,7 +15,7 @@ struct Times {
   Duration most;
 };
 
-/// A duration, or a range from which the seed draws one.
+/// A duration, or a range from which the seed picks one.
 ValueType<Times> times(Duration least, std::string_view example);
 
 /// The course of a run. Windows are checked against it, and take their defaults from it.

@@ -66,7 +66,7 @@ TEST_F(Membership, APatternForDeathsThatNeverFitsGetsAWarning) {
               server("", "members = { log = '(\\S+) is alive', gone = '(\\S+) is dead now' }\n" + kill()),
               {"--set", "run.length=1s"})
           .out,
-      HasSubstr("has fit no line, so it may be wrong; this line came closest: \"127.0.1.3 is dead\""));
+      HasSubstr("has matched no line, so it may be wrong; this line came closest: \"127.0.1.3 is dead\""));
 }
 
 TEST_F(Membership, AFigureThatNoRunShowsIsInconclusive) {

@@ -74,7 +74,7 @@ TEST_F(Operations, AFaultWaitsForItsLine) {
               ::testing::ContainsRegex(R"(:1020[0-9]{3},"type":"node","node":2,"event":"killed")"));
   const Ended never = play(leaders(death));
   EXPECT_EQ(never.exit_code, 2);
-  EXPECT_THAT(never.out, HasSubstr("no line of a log fit \"when\""));
+  EXPECT_THAT(never.out, HasSubstr("no line of a log matched \"when\""));
 }
 
 TEST_F(Operations, AnInvariantMayMendUnlessItMustAlwaysHold) {
@@ -108,7 +108,7 @@ TEST_F(Operations, TheReportHasAllThatAMaintainerNeeds) {
   for (const char* part :
        {"- Program: python3 (Python 3.", "- Found by: hearsay ", "## Expected", "its data is spoiled",
         "leader.py 127.0.1.2 127.0.1.1 hello", "| 1s | Run the action \"spoil\" on node 1. | spoil |",
-        "1.000  spoiled", "## To repeat"})
+        "1.000  spoiled", "## To reproduce"})
     EXPECT_THAT(kept("report.md"), HasSubstr(part));
 }
 

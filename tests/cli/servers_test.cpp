@@ -147,7 +147,7 @@ TEST_F(Servers, ADescriptionThatSeesNothingIsWrongEvenUnderFaults) {
   EXPECT_THAT(refusal_of(server("", "read = { log = 'got versions (\\d+)' }\n" +
                                         fault("loss", "drop", "probability = 0.1"))),
               HasSubstr("no read showed any version: the pattern of \"read\" in [nodes], 'got versions "
-                        "(\\d+)', fits no line; these lines came closest: | got version"));
+                        "(\\d+)', matches no line; these lines came closest: | got version"));
   EXPECT_THAT(refusal_of(server("", "read = { log = 'version \\d+' }")),
               HasSubstr("finds \"version 2\", which is not a version that was written; put parentheses"));
   EXPECT_THAT(refusal_of(server("", "read = { http = 'GET /all', every = '1s' }")),

@@ -166,8 +166,8 @@ TEST_F(Shards, OfASearchReportEachKindOfFailureOnce) {
   EXPECT_EQ(all.exit_code, 1);
   EXPECT_THAT(
       all.err,
-      AllOf(HasSubstr("2 of 4 shards found a failure with the signature \"loses\":\nto repeat: repeat-2"),
-            HasSubstr("to repeat: repeat-3"), Not(HasSubstr("repeat-4"))));
+      AllOf(HasSubstr("2 of 4 shards found a failure with the signature \"loses\":\nto reproduce: repeat-2"),
+            HasSubstr("to reproduce: repeat-3"), Not(HasSubstr("repeat-4"))));
   const nlohmann::json json = nlohmann::json::parse(all.out);
   std::vector<std::string> rows;
   for (const nlohmann::json& row : json["rows"]) rows.push_back(row["text"].get<std::string>());

@@ -69,7 +69,7 @@ TEST(TryCommand, RunsOneTestByItsName) {
   const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
   const Ended tried = hearsay({"try", "--workload", "broadcast", "--only", "slow links", node});
   EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
-  EXPECT_THAT(tried.out, ::testing::AllOf(HasSubstr("✓  slow links"), HasSubstr("Rows: 1 passed")));
+  EXPECT_THAT(tried.out, ::testing::AllOf(HasSubstr("✓  slow links"), HasSubstr("Tests: 1 passed")));
   EXPECT_THAT(hearsay({"try", "--only", "loss", "--runs", "5", node}).err, HasSubstr("add --only search"));
 }
 

@@ -100,12 +100,12 @@ TEST(ComparisonJunit, ARowIsASuiteThatFailsWhereItIsWorse) {
   comparison.missing.push_back({.why = "cannot run here: port 8000 is taken"});
   const std::string text = to_junit(comparison);
   EXPECT_THAT(hearsay::testing::junit_violations(text), ::testing::IsEmpty());
-  EXPECT_THAT(
-      text,
-      AllOf(HasSubstr("name=\"thirty percent loss fault.bad wifi.probability=30% gossip.fanout=3\""),
-            HasSubstr("name=\"gossip.fanout\" value=\"3\""),
-            HasSubstr("<failure type=\"fail\" message=\"commit rate: 95% before, 70% now\">"),
-            HasSubstr("to repeat: hearsay compare a.toml --loss 0..30%\n"), HasSubstr("port 8000 is taken")));
+  EXPECT_THAT(text,
+              AllOf(HasSubstr("name=\"thirty percent loss fault.bad wifi.probability=30% gossip.fanout=3\""),
+                    HasSubstr("name=\"gossip.fanout\" value=\"3\""),
+                    HasSubstr("<failure type=\"fail\" message=\"commit rate: 95% before, 70% now\">"),
+                    HasSubstr("to reproduce: hearsay compare a.toml --loss 0..30%\n"),
+                    HasSubstr("port 8000 is taken")));
 }
 
 }  // namespace

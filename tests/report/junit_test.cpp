@@ -92,7 +92,7 @@ TEST(Junit, SeedAndCommandAreProperties) {
   EXPECT_EQ(xml.property("seed"), "7");
   EXPECT_EQ(xml.property("command"), result.command);
   EXPECT_THAT(text_of(xml.test("commit_rate >= 99%").child("error")),
-              HasSubstr("to repeat: " + result.command));
+              HasSubstr("to reproduce: " + result.command));
 }
 
 TEST(Junit, NoProblemIsInvisibleWithoutExpectations) {

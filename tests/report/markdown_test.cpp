@@ -39,7 +39,7 @@ TEST(Markdown, ShowsVerdictsExpectationsEvidenceAndHowToRepeat) {
 
 - lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the others; 1 message to the others failed
 
-To repeat:
+To reproduce:
 
 ```
 hearsay run scenarios/loss-30.toml --world live --seed 7

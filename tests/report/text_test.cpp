@@ -12,20 +12,7 @@ using ::testing::Not;
 
 TEST(Text, ShowsAllOfALossyRun) {
   EXPECT_EQ(to_text(lossy(), {.width = 200}), R"(thirty percent loss  (live, 50 nodes, seed 7, 31s)
-  versions     20 published: 19 committed, 1 lost
-  commit rate  95% (the true rate is within 75.13%..99.87% in 19 of 20 cases)
-  latency      min 2.11s, p50 3.11s, p90 3.91s, p99 lost, max lost
-  coverage     99.8%
-  messages     15030 sent = 10521 delivered + 4500 dropped + 9 failed + 0 in flight
-               752 a version, redundancy 14.1
-  lag          p50 120us, p99 1.5ms, max 20ms
-
-  fault     kind   eligible   hit  observed  interval        expected
-  bad wifi  drop      15030  4500    29.94%  29.21%..30.68%       30%
-  slow      delay         0     0         -                         -  off
-  late      kill          0     0         -                         -  never opened
-
-  lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the others; 1 message to the others failed
+  verdict: fail
 
   ?  commit_rate >= 99%        19 of 20 versions committed
   ✗  commit_latency.max <= 8s  it is infinite, since a version was lost
@@ -33,20 +20,33 @@ TEST(Text, ShowsAllOfALossyRun) {
 
   ?  fault "late" never hit: its window never opened
 
-  verdict: fail
+  versions     20 published: 19 committed, 1 lost
+  commit rate  95% (95 % confidence: 75.13%..99.87%)
+  latency      min 2.11s, p50 3.11s, p90 3.91s, p99 lost, max lost
+  coverage     99.8%
+  messages     15030 sent = 10521 delivered + 4500 dropped + 9 failed + 0 in flight
+               752 per version, 14.1 needless per useful one
+  machine lag  p50 120us, p99 1.5ms, max 20ms
+
+  fault     kind   matched   hit  observed  interval        expected
+  bad wifi  drop     15030  4500    29.94%  29.21%..30.68%       30%
+  slow      delay        0     0         -                         -  off
+  late      kill         0     0         -                         -  never started
+
+  lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the others; 1 message to the others failed
 )");
 }
 
 TEST(Text, ShowsThatNothingHasSettled) {
   EXPECT_EQ(to_text(unsettled(), {.width = 200}), R"(empty  (sim, 3 nodes, seed 1, 0s)
+  verdict: inconclusive
+
   versions     1 published: 0 committed, 0 lost, 1 open
   commit rate  no version has settled
   latency      no version has settled
   coverage     no version has settled
   messages     0 sent = 0 delivered + 0 dropped + 0 failed + 0 in flight
-               0 a version, redundancy 0
-
-  verdict: inconclusive
+               0 per version, 0 needless per useful one
 )");
 }
 

@@ -205,7 +205,7 @@ TEST(Window, TheSeedDrawsItsTimesFromRanges) {
   EXPECT_GE(*begins.begin(), kSecond);
   EXPECT_LE(*begins.rbegin(), 3 * kSecond);
   EXPECT_THAT(fault_refusal("kind = 'drop'\nprobability = 1\nat = '1s..6s'\nuntil = '5s'"),
-              HasSubstr("must be after the fault opens, at 6s"));
+              HasSubstr("must be after the fault starts, at 6s"));
 }
 
 }  // namespace

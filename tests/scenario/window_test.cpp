@@ -28,7 +28,7 @@ TEST(Until, IsRefusedWhereItCannotBe) {
   EXPECT_EQ(bad(kDropX + "for = '1s'\nuntil = '7s'"),
             "t.toml:7:9: \"until\" in fault \"x\" cannot be combined with \"for\": remove one of them");
   EXPECT_EQ(bad(kDropX + "at = '5s'\nuntil = '5s'"),
-            "t.toml:7:9: \"until\" in fault \"x\" must be after the fault opens, at 5s, not 5s");
+            "t.toml:7:9: \"until\" in fault \"x\" must be after the fault starts, at 5s, not 5s");
   EXPECT_EQ(
       bad(kDropX + "at = '5s'\nuntil = '8s'\nevery = '2s'"),
       "t.toml:8:9: \"every\" in fault \"x\" must be at least the length of the first window, 3s, not 2s");

@@ -104,7 +104,7 @@ TEST(During, IsOfWhatIsKnownByPhase) {
               "\"during\" does not work with messages." + field +
                   ", only with messages.sent, dropped, duplicated, delayed, per_version and redundancy");
   EXPECT_EQ(refusal("fault.wifi.hit > 0"),
-            "\"during\" does not work with faults: they count only while their own windows are open");
+            "\"during\" does not work with faults: they count only while they last");
   EXPECT_EQ(refusal("recovery <= 1s"),
             "\"during\" does not work with recovery, which begins when all faults have healed");
 }

@@ -20,9 +20,9 @@ std::string reason(const measure::Evidence& evidence, Tick at = 0) {
 
 TEST(Judge, AFaultThatCouldHaveHitAndDidNotIsInconclusive) {
   EXPECT_EQ(reason({.name = "late", .kind = "drop"}, 40 * kSecond),
-            "fault \"late\" never hit: its window never opened (it opens at 40s, after the end)");
+            "fault \"late\" never hit: it never started (it starts at 40s, after the end)");
   EXPECT_EQ(reason({.name = "aside", .kind = "drop", .opened = true}),
-            "fault \"aside\" never hit: nothing matched it while its window was open");
+            "fault \"aside\" never hit: nothing matched it while it lasted");
   EXPECT_EQ(reason({.name = "rare", .kind = "drop", .eligible = 12, .opened = true, .expected_hits = 0.012}),
             "fault \"rare\" never hit: 0.012 hits were expected among 12 eligible messages");
   EXPECT_EQ(reason({.name = "vain", .kind = "drop", .eligible = 3, .opened = true, .expected_hits = 3}),

@@ -142,7 +142,7 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
   const auto text = [&](std::size_t format) { return report::check_formats()[format].write(checks); };
   exit_code = worse(exit_code, options.outputs.write(text));
   if (exit_code != kPass && exit_code != kInterrupted)
-    options.outputs.say("to repeat: " + command_of(options) + "\n");
+    options.outputs.say("to reproduce: " + command_of(options) + "\n");
   return exit_code;
 }
 

@@ -174,7 +174,7 @@ void say_failures(const questions::Explanation& found, const ExplainOptions& opt
     outputs.say_line((all_arrive ? "no version is lost, but " : "") + failure.text());
   if (found.cause) say_cause(*found.cause, outputs);
   if (found.has_real_time)
-    outputs.say_line("in real time no run repeats exactly: some differences are only chance");
+    outputs.say_line("in real time no run reproduces exactly: some differences are only chance");
 }
 
 int explain(const ExplainOptions& options) {

@@ -94,8 +94,9 @@ void show(const Declaration& declaration, const std::vector<std::string>& senten
 
 void add_window(const scenario::FaultKind& kind, report::Table& table) {
   if (kind.lasting) {
-    table.add({"at, every", "when it opens (default: after the warmup), and after what time it opens again"});
-    table.add({"for, until", "how long it stays open, or when it closes; default: until the run settles"});
+    table.add(
+        {"at, every", "when it starts (default: after the warmup), and after what time it starts again"});
+    table.add({"for, until", "how long it lasts, or when it ends; default: until the run settles"});
   } else {
     table.add({"at, every",
                "when it acts (before the first publish it hits nothing), and after what time it acts again"});
@@ -207,7 +208,7 @@ void add_list(CLI::App& app, int&) {
   command.require_subcommand(1);
   command.add_subcommand("faults", "Kinds of faults, with parameters, units, defaults, worlds")
       ->callback(list_faults);
-  command.add_subcommand("checks", "The figures of programs that expectations may name")
+  command.add_subcommand("checks", "The metrics of programs that expectations may name")
       ->callback(list_checks);
   command
       .add_subcommand("protocols", "Gossip protocols, with parameters, what they promise, and their sources")

@@ -306,7 +306,7 @@ void add_test(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<TestOptions>();
   questions::MaelstromTest& test = options->test;
   CLI::App& command = *app.add_subcommand(
-      "test", "Take the command line of `maelstrom test`, and print Maelstrom's figures and a verdict");
+      "test", "Take the command line of `maelstrom test`, and print Maelstrom's metrics and a verdict");
   const auto add = [&command](const char* name, auto& value, const char* type, const std::string& meaning) {
     return command.add_option(name, value, meaning)->type_name(type);
   };
@@ -341,7 +341,7 @@ void add_test(CLI::App& app, int& exit_code) {
   add("--test-count", options->count, "N", "Test so many seeds, until one fails")
       ->check(number_from(1, 10'000));
   command.add_flag("--log-stderr", options->log_stderr, "Print what the nodes wrote to standard error");
-  add("--seed", test.seed, "N", "Another seed draws other operations and partitions; default: 1");
+  add("--seed", test.seed, "N", "Another seed generates other operations and partitions; default: 1");
   command.add_flag("--print-scenario", options->print_scenario,
                    "Run nothing, and print the scenario, for run, explain or shrink");
   options->outputs.add_all_to(command);

@@ -59,7 +59,7 @@ int try_shard(questions::TryPlan plan, const TryOptions& options, record::Record
   outputs.say(fmt::format("{} has this part already:\n{}", options.store,
                           report::text_of_lines(tried.summary.lines, outputs.style())));
   if (const record::Bug* failure = tried.summary.first_new())
-    outputs.say("\nto repeat: " + failure->example.repeat + "\n");
+    outputs.say("\nto reproduce: " + failure->example.repeat + "\n");
   outputs.say(report::summary_of(tried.summary, outputs.style()));
   return outputs.conclude(tried);
 }
@@ -141,11 +141,12 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
       "try", "Test your own program: run it as a cluster under faults, and say what it does wrong");
   command.add_flag("--crash", options->subject.crash,
                    "Also kill nodes and start them again: for programs that write to disk");
-  command.add_option("--seed", options->seed, "Another seed drops other messages, and draws other faults")
+  command
+      .add_option("--seed", options->seed, "Another seed drops other messages, and generates other faults")
       ->capture_default_str();
-  add_duration(
-      command, "--for", options->time,
-      "Search for this long, by the wall clock; a longer search also draws longer faults and more writes");
+  add_duration(command, "--for", options->time,
+               "Search for this long, by the wall clock; a longer search also generates longer faults and "
+               "more writes");
   command
       .add_option("--runs", options->runs,
                   "Make this many runs of the search; default: as many as a fixed amount of work pays for")

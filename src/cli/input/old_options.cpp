@@ -44,8 +44,7 @@ constexpr std::array kOldWords = std::to_array<OldWord>({
      "has no effect: at most one command in 10,000 gives a false alarm"},
     {"check", "--max-lag", OldWord::Takes::duration, kSlowMachine},
     {"limit", "--max-runs", OldWord::Takes::runs, ""},
-    {"limit", "--confidence", OldWord::Takes::share,
-     "has no effect: the answer is right in 19 of 20 searches"},
+    {"limit", "--confidence", OldWord::Takes::share, "has no effect: the answer has 95 % confidence"},
     {kOfExpect, "confidence", OldWord::Takes::share,
      "has no effect: intervals have a confidence of 95 %, and good rates fail at most once in 1,000 "
      "commands"},

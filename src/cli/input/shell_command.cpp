@@ -83,7 +83,7 @@ std::string damage_in(std::string_view line, const std::string& script) {
   const bool has_mark = line.starts_with(kMarkOfUtf8);
   const bool has_returns = line.ends_with('\r');
   if (!has_mark && !has_returns) return "";
-  return fmt::format("{} has {}{}{}; to mend it: sed -i '{}{}' {}", file, has_mark ? "a byte order mark" : "",
+  return fmt::format("{} has {}{}{}; to fix it: sed -i '{}{}' {}", file, has_mark ? "a byte order mark" : "",
                      has_mark && has_returns ? " and " : "", has_returns ? "Windows line ends (CRLF)" : "",
                      has_mark ? R"(1s/^\xEF\xBB\xBF//;)" : "", has_returns ? R"(s/\r$//)" : "", file);
 }

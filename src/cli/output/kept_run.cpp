@@ -155,9 +155,9 @@ std::string TrialOutputs::in_format(const report::Tried& tried, std::size_t form
 }
 
 void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
-  add_to(command, "json", "the rows, the verdict and the failure as JSON");
-  add_to(command, "junit", "JUnit XML, with one case for each row");
-  add_to(command, "markdown", "the rows and the story, for the summary of a CI job");
+  add_to(command, "json", "the tests, the verdict and the failure as JSON");
+  add_to(command, "junit", "JUnit XML, with one case for each test");
+  add_to(command, "markdown", "the tests and the story, for the summary of a CI job");
   if (has_page) add_to(command, "html", "a page with the signatures, how they came, and what was tested");
   add_keep(
       command, folder_,
@@ -202,7 +202,7 @@ void TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
   say("\n");
   say_line(fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", path));
   if (!kept->failures.empty()) say_line(fmt::format("a report for its maintainers is in {}/report.md", path));
-  if (kept->has_real_time) say("in real time no run repeats exactly, so that one may differ\n");
+  if (kept->has_real_time) say("in real time no run reproduces exactly, so that one may differ\n");
 }
 
 void TrialOutputs::save(report::Tried tried) const {

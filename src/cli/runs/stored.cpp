@@ -46,7 +46,7 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
     if (method == measure::Method::third)
       lines.back() += " Its commits and latencies of programs have another meaning than today.";
     if (method < measure::Method::third)
-      lines.back() += " Its coverage, and its figures of programs, may have another meaning than today.";
+      lines.back() += " Its coverage, and its metrics of programs, may have another meaning than today.";
   }
   return lines;
 }

@@ -92,7 +92,7 @@ class Suite {
     };
     exit_code_ = worse(exit_code_, options_.outputs.write(text));
     options_.outputs.say(annotations_of(report::test_suites(all_)));
-    for (const std::string& command : to_repeat_) options_.outputs.say("to repeat: " + command + "\n");
+    for (const std::string& command : to_repeat_) options_.outputs.say("to reproduce: " + command + "\n");
     return exit_code_;
   }
 

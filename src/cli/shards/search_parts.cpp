@@ -181,7 +181,7 @@ std::string text_of_search(const record::Record& search, const report::TextStyle
     for (const std::string& line : failure.thresholds)
       text += "  " + report::wrapped(line, 4, columns_of(1)) + '\n';
     for (const std::string& line : failure.story) text += "  " + line + '\n';
-    if (!failure.repeat.empty()) text += "to repeat: " + failure.repeat + '\n';
+    if (!failure.repeat.empty()) text += "to reproduce: " + failure.repeat + '\n';
   }
   return text;
 }

@@ -54,7 +54,7 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 # [nodes.files]                          # each node finds these in {{dir}}
 # "node.conf" = "listen {{address}}:{{port}}"
 
-# [[fault]]                              # `try` draws its own faults
+# [[fault]]                              # `try` generates its own faults
 # kind = "drop"
 # probability = "20%"
 {log})";

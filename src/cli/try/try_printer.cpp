@@ -51,7 +51,7 @@ void print_loss(const questions::Loss& loss, const std::string& to_repeat, const
               '\n');
   for (const std::string& line : loss.thresholds)
     outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
-  outputs.say(report::line_of_command("to repeat: ", to_repeat, outputs.style()));
+  outputs.say(report::line_of_command("to reproduce: ", to_repeat, outputs.style()));
 }
 
 }  // namespace
@@ -221,7 +221,7 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
       scenario::toml_string(told.signature),
       failure.names_a_symptom ? "  # This signature names only a symptom, so it accepts other bugs, too.\n"
                               : "",
-      report::line_of_command("to repeat: ", told.repeat, outputs_.style()),
+      report::line_of_command("to reproduce: ", told.repeat, outputs_.style()),
       options_.keeps_going ? "\n" : ""));
 }
 
@@ -253,7 +253,7 @@ int TryPrinter::keep_warning() {
   outputs_.keep_scenario(warning);
   outputs_.keep_run_of(warning);
   if (warning.folder.empty()) return kCannotRun;
-  outputs_.say("to repeat: " + warning.repeat + '\n');
+  outputs_.say("to reproduce: " + warning.repeat + '\n');
   return kPass;
 }
 

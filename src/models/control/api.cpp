@@ -28,7 +28,7 @@ constexpr std::string_view kNodes = "/nodes/";
 // Parameters that all kinds on messages have (`from`, `to`), and all kinds that last (`for`).
 const Parameter kFrom = {"from", ParameterType::nodes, "*", "which senders"};
 const Parameter kTo = {"to", ParameterType::nodes, "*", "which receivers"};
-const Parameter kFor = {"for", ParameterType::duration, "never", "how long it is open"};
+const Parameter kFor = {"for", ParameterType::duration, "never", "how long it lasts"};
 
 std::string_view name_of(ParameterType type) {
   constexpr std::string_view kNames[] = {"share",   "duration", "duration_range", "count", "number",

@@ -133,7 +133,7 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
            !losses.empty())
     text += ". " + losses;
   if (is_young && talks)
-    return {.text = text + ". A longer \"quiet\" may mend that",
+    return {.text = text + ". A longer \"quiet\" may fix that",
             .flaw = kStillDead,
             .node = node,
             .at = declared,

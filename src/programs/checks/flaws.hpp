@@ -136,14 +136,14 @@ inline const measure::Flaw kNotSynced = {"not-synced",
 inline const measure::Flaw kWallClock = {"wall-clock", "a node should measure silence by a monotonic clock"};
 inline const measure::Flaw kKeepsUnsynced = {"keeps-unsynced", "a node should keep its data in its folder"};
 inline const measure::Flaw kCommandFails = {"command-fails", "the commands of an operator should succeed"};
-inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should fit only versions"};
+inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should match only versions"};
 inline const measure::Flaw kNotFormed = {"not-formed",
                                          "clients should begin only when the cluster has formed"};
 inline const measure::Flaw kUnreadAssertion = {
     "unread-assertion", "each line of the file of assertions should be a short object of JSON"};
 inline const measure::Flaw kUnseen = {"unseen", "a read should show all that a node has"};
 inline const measure::Flaw kUnseenDeath = {"unseen-death",
-                                           "a pattern should fit the lines that tell of a death"};
+                                           "a pattern should match the lines that tell of a death"};
 inline const measure::Flaw kOwnUnseen = {"own-unseen",
                                          "a read should also show what was written at its node"};
 inline const measure::Flaw kOfMachine = {"machine", "a node should need only what its virtual machine has"};

@@ -39,7 +39,7 @@ class Forbid final : public Check {
     const std::string when = history_.has_begun() ? "at " + shown_time(line->at) : "while it started";
     found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when,
                                                 shown(history::readable_line(line->text))),
-                            .flaw = {"forbidden-line", "no line of a log should fit \"forbid\""},
+                            .flaw = {"forbidden-line", "no line of a log should match \"forbid\""},
                             .node = line->node,
                             .at = history_.has_begun() ? line->at : 0,
                             .counts_as = std::to_string(line->node),
@@ -71,10 +71,10 @@ Kind forbid() {
   return {
       .name = "forbid",
       .figures = {{.name = kForbidden,
-                   .meaning = "nodes that logged a line which fits \"forbid\"",
+                   .meaning = "nodes that logged a line which matches \"forbid\"",
                    .gravity = 5,
                    .title = "Node {node} logs a forbidden line"}},
-      .keys = {{"forbid", ParameterType::pattern, "none", "a pattern that no line of a log may fit"}},
+      .keys = {{"forbid", ParameterType::pattern, "none", "a pattern that no line of a log may match"}},
       .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("forbid"); },
       .needs = "no line is forbidden; this needs \"forbid\" in [nodes]",
       .make = make<Forbid>,

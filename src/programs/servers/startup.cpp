@@ -144,7 +144,7 @@ std::string Startup::why_not_ready(NodeId node) const {
   if (is_job(server)) return "it is a job, and has not ended";
   if (!server.ready && ready_of(node)) return "its healthcheck failed: " + nodes_[node].failure;
   if (server.ready && log_patterns_[node])
-    return fmt::format("no line of its log fits '{}'{}{}", shortened(server.ready->match),
+    return fmt::format("no line of its log matches '{}'{}{}", shortened(server.ready->match),
                        nodes_[node].failure.empty() ? "" : "; ", nodes_[node].failure);
   if (server.ready)
     return nodes_[node].failure.empty() ? "\"ready\" got no answer"

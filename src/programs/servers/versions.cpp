@@ -191,7 +191,7 @@ void Versions::note_stray(NodeId node, const std::string& number) {
     throw CannotRun(
         fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
                     "run: keep that in the folder {{dir}}. "
-                    "Or the pattern of \"read\" in [nodes], '{}', also fits other numbers",
+                    "Or the pattern of \"read\" in [nodes], '{}', also matches other numbers",
                     node, number, shortened(read.match)));
   measure::Finding finding = {
       .text = fmt::format("node {} shows version {} at {}, which nobody wrote", node, number,
@@ -205,7 +205,7 @@ void Versions::note_stray(NodeId node, const std::string& number) {
     finding = {.text = fmt::format(
                    "\"read\" takes any number for a version, and node {} showed {}, which nobody had "
                    "written. Hearsay ignores that, but a "
-                   "smaller one would pass for a version: give \"read\" a \"match\" that fits only versions",
+                   "smaller one would pass for a version: give \"read\" a \"match\" that finds only versions",
                    node, number),
                .flaw = checks::kStrayNumber,
                .node = node};

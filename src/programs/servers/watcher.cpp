@@ -225,7 +225,7 @@ std::string Watcher::doubt_of_gone() const {
   const auto& [own, match, gone, list] = all_ways_.front();
   if (!gone || saw_gone_) return "";
   const std::string best = lines_.best_for(own.gone);
-  return fmt::format("the pattern \"gone\" in [nodes], '{}', has fit no line, so it may be wrong{}",
+  return fmt::format("the pattern \"gone\" in [nodes], '{}', has matched no line, so it may be wrong{}",
                      shortened(own.gone), best.empty() ? "" : "; this line came closest: " + shown(best));
 }
 
@@ -251,7 +251,7 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
   if (!lines_.empty() && list)
     return fmt::format("{} finds nothing in what '{}' picks from the log{}", pattern, shortened(own.list),
                        lines_.closest_to(own.list));
-  if (!lines_.empty()) return pattern + " fits no line" + lines_.closest_to(own.match);
+  if (!lines_.empty()) return pattern + " matches no line" + lines_.closest_to(own.match);
   if (own.json)
     return fmt::format("no answer to {} in [nodes] has anything at {}", quote(key_), shown(*own.json));
   if (own.form == scenario::Ask::Form::wire)

@@ -183,7 +183,7 @@ function plotLasting(journal, plot, { node, shows_us = 0 }) {
   if (lost.length) tell(plot, lost[0], 'The first lost message.');
   if (end) suspect(plot, ...said(end));
   else if (lost.length)
-    suspect(plot, lost[lost.length - 1], 'The last lost message. Nothing mends the cluster after it.');
+    suspect(plot, lost[lost.length - 1], 'The last lost message. Nothing repairs the cluster after it.');
   else suspect(plot, first, 'The first step.');
   tellMoment(journal, plot, { at: shows_us, node, isOwnFault: false });
 }

@@ -14,7 +14,7 @@ export function showRecipe({ recipe }) {
   const commands = recipe.commands.map(([node, command]) => `# node ${node}\n${command}`).join('\n');
   refill(
     details,
-    make('summary', {}, `${recipe.program}: ${counted(steps.length, 'step')}, and how to repeat them`),
+    make('summary', {}, `${recipe.program}: ${counted(steps.length, 'step')}, and how to reproduce them`),
     make('ol', {}, ...steps),
     make('pre', { tabindex: 0 }, commands),
     recipe.repeat && make('pre', { tabindex: 0 }, recipe.repeat),

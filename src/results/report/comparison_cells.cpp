@@ -226,7 +226,7 @@ std::vector<std::string> cells(const Comparison& comparison, const Row& row) {
 }
 
 std::string legend(bool intervals) {
-  return std::string(intervals ? "The true rate lies in its interval in 19 of 20 cases.\n" : "") +
+  return std::string(intervals ? "Each interval has the true rate with 95 % confidence.\n" : "") +
          "Better, worse: compared with the first row or --reference. A difference counts\n"
          "if it is sure and large enough: 0.1 points of commits or reach (nodes that got\n"
          "a version), 10 % of latency, or 1 % more messages for no gain.\n";

@@ -25,7 +25,7 @@ TestCase difference_case(const Row& row, const std::string& command) {
   if (row.standing->is != Standing::Is::worse) return shown;
   shown.end = TestCase::End::fail;
   shown.type = "fail";
-  shown.details += "to repeat: " + command + '\n';
+  shown.details += "to reproduce: " + command + '\n';
   return shown;
 }
 

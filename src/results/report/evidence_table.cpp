@@ -52,7 +52,7 @@ std::string units_hit(const measure::HitUnits& units) {
 
 std::string remark(const Evidence& fault, std::uint32_t runs) {
   if (fault.off) return "off";
-  return fault.opened ? times(fault, runs) + units_hit(fault.units) : "never opened";
+  return fault.opened ? times(fault, runs) + units_hit(fault.units) : "never started";
 }
 
 }  // namespace
@@ -60,7 +60,7 @@ std::string remark(const Evidence& fault, std::uint32_t runs) {
 Table faults_of(const measure::Outcome& outcome) {
   Table table({{"fault", Align::left},
                {"kind", Align::left, 4},
-               {"eligible", Align::right, 2},
+               {"matched", Align::right, 2},
                {"hit", Align::right},
                {"observed", Align::right},
                {"interval", Align::left, 5},

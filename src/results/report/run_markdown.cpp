@@ -20,7 +20,7 @@ std::string heading(const scenario::Scenario& scenario, std::string_view end) {
 }
 
 std::string how_to_repeat(const std::string& command) {
-  return command.empty() ? "" : "\nTo repeat:\n" + markdown_code(command);
+  return command.empty() ? "" : "\nTo reproduce:\n" + markdown_code(command);
 }
 
 std::vector<std::string> bugs(const verdict::Judgement& judgement) {

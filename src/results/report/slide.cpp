@@ -291,7 +291,7 @@ Slide slide_of(const Comparison& comparison) {
       slide.below = "The headline is about " + slide.lines.front().name + ". ";
   }
   if (slide.has_rate)
-    slide.below += next_setting(comparison, key) + "Bars: the true rate lies there in 19 of 20 cases.";
+    slide.below += next_setting(comparison, key) + "Bars: 95 % confidence intervals of the true rate.";
   if (std::ranges::any_of(comparison.rows,
                           [](const Row& row) { return verdict::has_lagged(row.result.outcome); }))
     slide.below.insert(0, "The machine lagged, so latencies may be too long. ");

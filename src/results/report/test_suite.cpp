@@ -14,7 +14,7 @@ using End = TestCase::End;
 using verdict::Verdict;
 
 std::string to_repeat(const std::string& command) {
-  return command.empty() ? "" : "to repeat: " + command + "\n";
+  return command.empty() ? "" : "to reproduce: " + command + "\n";
 }
 
 End end_of(const verdict::Judged& judged) {

@@ -81,7 +81,7 @@ std::string commit_rate(const Outcome& outcome) {
     return rounded_share(*rate.value()) +
            " in this run; its versions depend on each other, so only more runs (--repeat) show the true rate";
   const verdict::Interval interval = rate.interval();
-  return fmt::format("{} (the true rate is within {}..{} in 19 of 20 cases)", rounded_share(*rate.value()),
+  return fmt::format("{} (95 % confidence: {}..{})", rounded_share(*rate.value()),
                      rounded_share(interval.low), rounded_share(interval.high));
 }
 
@@ -128,9 +128,10 @@ std::string further_messages(const Result& result, const Summary& summary) {
     return rounded_number(static_cast<double>(messages.sent) / seconds / outcome.nodes) +
            " a second for each node";
   }
-  std::string text = rounded_number(summary.per_version) + " a version";
+  std::string text = rounded_number(summary.per_version) + " per version";
   // Nobody knows for sure which versions the message of a program tells.
-  if (!outcome.programs) text += ", redundancy " + rounded_number(summary.redundancy);
+  if (!outcome.programs)
+    text += fmt::format(", {} needless per useful one", rounded_number(summary.redundancy));
   const auto add = [&](std::uint64_t count, std::string_view what) {
     if (count > 0) text += fmt::format(", {} {}", count, what);
   };
@@ -233,7 +234,7 @@ std::string figures(const Result& result, const TextStyle& style) {
   if (outcome.served) table.add({"staleness", staleness(*outcome.served)});
   if (outcome.programs && outcome.programs->maelstrom.operations > 0)
     table.add({"Maelstrom", as_maelstrom(*outcome.programs, outcome.runs)});
-  if (outcome.lag) table.add({"lag", lag(*outcome.lag)});
+  if (outcome.lag) table.add({"machine lag", lag(*outcome.lag)});
   return table.text("  ", style.width);
 }
 
@@ -331,12 +332,13 @@ std::string end_of_log(const measure::Finding& crash) {
 std::string to_text(const Result& result, const TextStyle& style) {
   const verdict::Verdict verdict = result.judgement.verdict;
   const bool expects_nothing = verdict == verdict::Verdict::pass && result.judgement.expectations.empty();
-  return heading(result, style) + figures(result, style) + faults(result, style) +
-         lost(result.outcome, style) + expectations(result.judgement, style) + first_crash(result.outcome) +
-         warnings(result.outcome, style) + outside_of_checks(result.scenario, style) +
-         repeats(result.outcome, style) + reasons(result.judgement, style) +
-         fmt::format("\n  verdict: {}{}\n", coloured(verdict, verdict::to_string(verdict), style),
-                     expects_nothing ? "; the scenario has no expectations" : "");
+  return heading(result, style) +
+         fmt::format("  verdict: {}{}\n", coloured(verdict, verdict::to_string(verdict), style),
+                     expects_nothing ? "; the scenario has no expectations" : "") +
+         expectations(result.judgement, style) + reasons(result.judgement, style) +
+         first_crash(result.outcome) + warnings(result.outcome, style) +
+         outside_of_checks(result.scenario, style) + '\n' + figures(result, style) + faults(result, style) +
+         lost(result.outcome, style) + repeats(result.outcome, style);
 }
 
 }  // namespace hearsay::report

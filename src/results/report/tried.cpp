@@ -30,7 +30,7 @@ std::string about_failure(const record::Example& failure) {
     if (!lines->empty()) text += fmt::format("{}\n\n", fmt::join(*lines, "\n"));
   if (!failure.signature.empty()) text += fmt::format("signature: {}\n", failure.signature);
   if (!failure.folder.empty()) text += fmt::format("logs, messages and the page: {}\n", failure.folder);
-  if (!failure.repeat.empty()) text += fmt::format("to repeat: {}\n", failure.repeat);
+  if (!failure.repeat.empty()) text += fmt::format("to reproduce: {}\n", failure.repeat);
   return printable(text, "\n\t");
 }
 

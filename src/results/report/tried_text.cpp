@@ -57,10 +57,10 @@ std::string table_of_signatures(std::vector<record::Bug> bugs, const TextStyle& 
   return text;
 }
 
-/// "Rows: 19 passed, 3 warned, 1 failed, 2 not tested."
+/// "Tests: 19 passed, 3 warned, 1 failed, 2 not tested."
 std::string counts_of_lines(const record::Summary& summary) {
   const auto count = [&](LineEnd end) { return std::ranges::count(summary.lines, end, &record::Line::end); };
-  return fmt::format("Rows: {} passed, {} warned, {} failed, {} not tested.\n", count(LineEnd::passed),
+  return fmt::format("Tests: {} passed, {} warned, {} failed, {} not tested.\n", count(LineEnd::passed),
                      count(LineEnd::warning), count(LineEnd::failed),
                      count(LineEnd::untested) + count(LineEnd::not_run));
 }
@@ -117,7 +117,7 @@ std::string summary_of(const record::Summary& summary, const TextStyle& style, c
   std::string text = summary.has_stopped ? "" : '\n' + text_of_coverage(summary, style.width);
   if (!summary.bugs.empty()) text += '\n' + table_of_signatures(summary.bugs, style);
   if (!keep.empty()) text += '\n' + line_of_command("to keep it as a regression test: ", keep, style);
-  if (!repeat.empty()) text += '\n' + line_of_command("to repeat this search: ", repeat, style);
+  if (!repeat.empty()) text += '\n' + line_of_command("to reproduce this search: ", repeat, style);
   return fmt::format("{}\n{}{}\nVerdict: {}\n", text, counts_of_lines(summary),
                      wrapped(sentence_of_verdict(summary), 0, style.width),
                      coloured(summary.verdict, verdict::to_string(summary.verdict), style));

@@ -23,7 +23,7 @@ bool counts_messages(const Condition& condition) {
 std::optional<std::string> not_of_a_phase(const Condition& condition) {
   switch (condition.metric) {
     case Metric::fault:
-      return "\"during\" does not work with faults: they count only while their own windows are open";
+      return "\"during\" does not work with faults: they count only while they last";
     case Metric::recovery:
       return "\"during\" does not work with recovery, which begins when all faults have healed";
     case Metric::figure:

@@ -22,15 +22,15 @@ std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration f
   const Tick opens = rule.window.at;
   if (!fault.opened && scenario::is_cued(rule)) {
     const bool has_roles = !scenario::roles_in(rule).empty();
-    return fmt::format("{}{}{}", rule.when ? "no line of a log fit \"when\"" : "",
+    return fmt::format("{}{}{}", rule.when ? "no line of a log matched \"when\"" : "",
                        rule.when && has_roles ? ", or " : "", has_roles ? "no node had its role" : "");
   }
   if (!fault.opened) {
-    return fmt::format("its window never opened (it opens at {}, after the end)", format_duration(opens));
+    return fmt::format("it never started (it starts at {}, after the end)", format_duration(opens));
   }
-  if (rule.effect == scenario::Effect::misleads) return "no node looked up such a name while it was open";
+  if (rule.effect == scenario::Effect::misleads) return "no node looked up such a name while it lasted";
   if (fault.on_nodes) return cause_on_nodes(fault, first_publish);
-  if (fault.eligible == 0) return "nothing matched it while its window was open";
+  if (fault.eligible == 0) return "nothing matched it while it lasted";
   if (fault.expected_hits < static_cast<double>(fault.eligible)) {
     return fmt::format("{:.3g} hits were expected among {} eligible messages", fault.expected_hits,
                        fault.eligible);

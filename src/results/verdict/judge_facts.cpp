@@ -77,7 +77,7 @@ std::string why_no_figure(const checks::Figure& figure, const Outcome& outcome) 
   const bool has_none = figure.story == checks::Figure::Story::version && !outcome.interrupted &&
                         (outcome.versions.empty() || outcome.runs > 1);
   return outcome.programs->cut_short || has_none ? why_no_version(outcome)
-                                                 : "the run does not show this figure";
+                                                 : "the run does not show this metric";
 }
 
 std::string why_unobserved(const Condition& condition, const Outcome& outcome) {

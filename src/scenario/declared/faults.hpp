@@ -42,17 +42,16 @@ struct FaultKeys : KeysOfTable {
       {"a fault on the messages of servers hits only the connections of TCP that these nodes opened", "*"});
   TypedKey<Times> at = add(
       "at", times(0, "5s"),
-      {"when the fault opens, counted from the start of the run; from a range, each seed draws its own time",
+      {"when the fault starts, counted from the start of the run; from a range, each seed picks its own time",
        "the end of the warmup"});
-  TypedKey<Times> length =
-      add("for", times(1, "10s"), {"how long the fault stays open", "until the run settles"});
+  TypedKey<Times> length = add("for", times(1, "10s"), {"how long the fault lasts", "until the run settles"});
   TypedKey<Times> until =
       add("until", times(1, "30s"), {"when the fault closes; in place of \"for\"", "when the run settles"});
   TypedKey<Duration> every =
-      add("every", duration(1, "20s"), {"the fault opens again and again, with this period", "only once"});
+      add("every", duration(1, "20s"), {"the fault starts again and again, with this period", "only once"});
   DeclaredKey when = add("when", "a table, such as { log = 'elected', on = 2, after = \"20ms\" }",
-                         {.meaning = "for programs: the fault opens \"after\" the first line from \"at\" on "
-                                     "that fits \"log\", \"on\" these nodes and \"within\" this time",
+                         {.meaning = "for programs: the fault starts \"after\" the first line from \"at\" on "
+                                     "that matches \"log\", \"on\" these nodes and \"within\" this time",
                           .fallback = "none",
                           .holds = "fault.when"});
   TypedKey<std::int64_t> limit = add("limit", whole_number(1, kNoBound, 5),
@@ -70,10 +69,10 @@ struct WhenKeys : KeysOfTable {
   WhenKeys() : KeysOfTable("fault.when") {}
 
   TypedKey<std::string> log =
-      add("log", regular_expression(), {"a pattern for the line of a log that opens the fault", ""});
+      add("log", regular_expression(), {"a pattern for the line of a log that starts the fault", ""});
   TypedKey<Selector> on = add("on", selector_in<Selects::nodes>, {"only the logs of these nodes count", "*"});
   TypedKey<Duration> after =
-      add("after", duration(0, "20ms"), {"the fault opens this long after the line", "0s"});
+      add("after", duration(0, "20ms"), {"the fault starts this long after the line", "0s"});
   TypedKey<Duration> within =
       add("within", duration(1, "10s"),
           {"a line that comes more than this after \"at\" does not count", "no limit"});
@@ -85,7 +84,7 @@ struct RampKeys : KeysOfTable {
   DeclaredKey of = add("of", "a key of the fault that can ramp, such as \"probability\"",
                        {"the key that changes", "the one that fits \"from\""});
   DeclaredKey from =
-      add("from", "a share or a duration, as that key does", {"its value when the fault opens", ""});
+      add("from", "a share or a duration, as that key does", {"its value when the fault starts", ""});
   DeclaredKey to = add("to", "a share or a duration, as that key does",
                        {"its value at the end of the ramp, and from then on", ""});
   TypedKey<Duration> over = add("over", duration(1, "10s"), {"how long the change takes", ""});

@@ -134,10 +134,10 @@ struct RunKeys : KeysOfTable {
            "1m with \"members\", else none"});
   TypedKey<Duration> warmup =
       add("warmup", duration(0, "5s"),
-          {"faults without \"at\" open after this time", format_duration(plain().run.warmup)});
+          {"faults without \"at\" start after this time", format_duration(plain().run.warmup)});
   TypedKey<Duration> settle =
       add("settle", duration(0, "10s"),
-          {"faults without \"for\" or \"until\" close this long before publishing ends; 0s: they stay open",
+          {"faults without \"for\" or \"until\" end this long before publishing ends; 0s: they last",
            format_duration(plain().run.settle)});
   TypedKey<std::int64_t> repeat =
       add("repeat", whole_number(1, 1'000'000, 20),

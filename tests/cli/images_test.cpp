@@ -1,0 +1,130 @@
+// Nodes in container images, from compose files.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class Images : public WithServers {
+ protected:
+  void make_image(const std::string& quirks = "") const {
+    const std::string line =
+        "python3 " HEARSAY_SOURCE_DIR "/tests/images/image.py '" + folder_.path("box.tar") + "' " + quirks;
+    // NOLINTNEXTLINE(bugprone-command-processor,cert-env33-c,concurrency-mt-unsafe)
+    ASSERT_EQ(std::system(line.c_str()), 0);
+  }
+
+  /// The services n1 and n2 run `start`, and then call each other once a second. `more` continues their keys.
+  void write_compose(const std::string& start, const std::string& more = "",
+                     const std::string& others = "") const {
+    folder_.write(
+        "node.sh",
+        start +
+            "\nhttpd -p 80 -h /tmp\nwhile sleep 1; do wget -q -O- http://n1 http://n2 2>/dev/null; done\n");
+    folder_.write("compose.yaml",
+                  "services:\n  n1: &node\n    image: box.tar\n    volumes: ['./node.sh:/node.sh']\n    "
+                  "entrypoint: [sh, /node.sh]\n" +
+                      more + "  n2: *node\n" + others);
+  }
+
+  Ended run(const std::string& file, const std::vector<std::string>& more = {}) const {
+    std::vector<std::string> words = {"run", file, "--repeat=1", "--set=nodes.logs=logs"};
+    words.insert(words.end(), more.begin(), more.end());
+    return hearsay(
+        words, {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache"), "COLUMNS=1000", "OF_CALLER=seen"},
+                .folder = folder_.path("")});
+  }
+
+  Ended run_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
+    return run(folder_.write("it.toml",
+                             "extends = 'compose.yaml'\nrun.length = '10s'\nclients.quiet = '10s'\n" + keys),
+               more);
+  }
+
+  std::string log_of(int node) const {
+    return text_of(folder_.path("logs/n" + std::to_string(node) + ".log"));
+  }
+};
+
+TEST_F(Images, ANodeFindsWhatDockerWouldGive) {
+  make_image();
+  write_compose(R"(echo "[$1] $(id -un) $$ $(hostname) $(pwd) $SHADE ${OF_CALLER:-none} $(ls /data)")",
+                "    command: [\"{id} $$HOME\"]\n    user: app\n    working_dir: /data\n    environment: [SHADE=dark]\n"
+                "    mem_limit: 64m\n");
+  const Ended ended = run_with("");
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_THAT(ended.err,
+              AllOf(HasSubstr("Hearsay ignores mem_limit"), HasSubstr("Hearsay judges only crashes")));
+  EXPECT_THAT(log_of(1), HasSubstr("[{id} $HOME] app 1 n2 /data dark none kept\n"));
+}
+
+TEST_F(Images, AJobRunsOnceAndOthersWaitForIt) {
+  make_image();
+  write_compose("echo found $(cat /shared/note)",
+                "    tmpfs: /run\n    depends_on: { job: { condition: service_completed_successfully } }\n",
+                "  job:\n    image: box.tar\n    volumes: ['shared:/shared']\n    command: sh -c 'sleep 5; "
+                "echo done >/shared/note'\n");
+  std::string compose = text_of(folder_.path("compose.yaml"));
+  folder_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'shared:/shared', "));
+  EXPECT_EQ(run_with("").exit_code, 0);
+  EXPECT_THAT(log_of(0), HasSubstr("found done"));
+}
+
+TEST_F(Images, AHealthcheckThatStaysBadFailsAndReproducesFromTheCache) {
+  make_image();
+  write_compose("echo life >>/data/lives", "    healthcheck: { test: 'test $$(wc -l </data/lives) = 1' }\n");
+  const Ended failed =
+      run_with(fault("down", "kill", "nodes = 'n2'\nat = '1s'\nrestart_after = '1s'"), {"--keep", "kept"});
+  EXPECT_EQ(failed.exit_code, 1) << failed.err;
+  EXPECT_THAT(failed.out, HasSubstr("node 1 breaks the invariant \"healthcheck\""));
+  std::filesystem::remove(folder_.path("box.tar"));
+  EXPECT_EQ(run("kept/scenario.toml").exit_code, 1);
+}
+
+TEST_F(Images, OnlyProcessOneGetsTheStopSignal) {
+  make_image();
+  write_compose("trap 'echo got INT; exit' INT", "    stop_signal: SIGINT\n");
+  EXPECT_EQ(run_with(fault("down", "stop", "nodes = 0\nat = '1s'\nrestart_after = '1s'")).exit_code, 0);
+  EXPECT_THAT(log_of(0), HasSubstr("got INT"));
+}
+
+TEST_F(Images, ALayerWritesNothingOutsideOfTheCache) {
+  std::filesystem::create_directory(folder_.path("real"));
+  folder_.write("real/old", "");
+  make_image("escapes=" + folder_.path("real"));
+  write_compose("ls /link/");
+  EXPECT_EQ(run_with("").exit_code, 0);
+  EXPECT_THAT(log_of(0), HasSubstr("new"));
+  EXPECT_EQ(std::vector<std::filesystem::path>(std::filesystem::directory_iterator(folder_.path("real")), {}),
+            std::vector<std::filesystem::path>{folder_.path("real/old")});
+}
+
+TEST_F(Images, WhatCannotRunIsRefusedByName) {
+  write_compose("");
+  EXPECT_THAT(run("compose.yaml").err, HasSubstr("box.tar cannot be used: there is no such file"));
+  make_image("damaged");
+  EXPECT_THAT(run("compose.yaml").err, HasSubstr("does not have its digest"));
+  make_image("foreign");
+  EXPECT_THAT(run("compose.yaml").err, HasSubstr("built for linux/s390x"));
+  make_image();
+  write_compose("exec sleep 1000");
+  EXPECT_THAT(run("compose.yaml").err, HasSubstr("sent each other no packet"));
+  write_compose("", "", "  web:\n    image: box.tar\n    network_mode: host\n");
+  EXPECT_THAT(run("compose.yaml").err, AllOf(HasSubstr("compose.yaml:9:5"), HasSubstr("\"network_mode\"")));
+  EXPECT_THAT(run_with("services.web = false\n").err, Not(HasSubstr("network_mode")));
+}
+
+}  // namespace
+}  // namespace hearsay::cli

@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+"""Writes an image of Debian's BusyBox, in the format of `docker save`.
+
+    image.py FILE [QUIRK...]
+
+The quirk "damaged" changes a layer after its digest was taken, "foreign" names another processor, and "escapes=PATH"
+adds a link to PATH with files below it.
+"""
+import hashlib
+import io
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+# A text is the target of a link, and None is a folder.
+Entries = dict[str, bytes | str | None]
+
+
+def tar_of(entries: Entries) -> bytes:
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as tar:
+        for name, content in entries.items():
+            entry = tarfile.TarInfo(name)
+            entry.mode = 0o755
+            if isinstance(content, bytes):
+                entry.size = len(content)
+            else:
+                entry.type, entry.linkname = (tarfile.SYMTYPE, content) if content else (tarfile.DIRTYPE, "")
+            tar.addfile(entry, io.BytesIO(content) if isinstance(content, bytes) else None)
+    return packed.getvalue()
+
+
+def layers_for(quirks: list[str]) -> list[Entries]:
+    busybox = shutil.which("busybox") or sys.exit("install Debian's busybox-static")
+    programs = subprocess.run([busybox, "--list"], check=True, capture_output=True, text=True).stdout.split()
+    base: Entries = {f"bin/{name}": "busybox" for name in programs}
+    base |= {
+        "bin/busybox": Path(busybox).read_bytes(),
+        "tmp": None,
+        "etc/passwd": b"root:x:0:0::/root:/bin/sh\napp:x:4100:4100::/data:/bin/sh\n",
+        "etc/group": b"root:x:0:\napp:x:4100:\n",
+        "data/kept": b"shipped\n",
+        "data/removed": b"",
+    }
+    last: Entries = {"data/.wh.removed": b""}
+    for target in (quirk.partition("=")[2] for quirk in quirks if quirk.startswith("escapes=")):
+        base["link"] = target
+        last |= {"link/new": b"", "link/.wh.old": b"", f"../../../../../../../../..{target}/other": b""}
+    return [base, last]
+
+
+def main(file: str, quirks: list[str]) -> None:
+    layers = [tar_of(entries) for entries in layers_for(quirks)]
+    own = "amd64" if os.uname().machine == "x86_64" else "arm64"
+    config = json.dumps({
+        "os": "linux",
+        "architecture": "s390x" if "foreign" in quirks else own,
+        "config": {"Cmd": ["sh"], "Env": ["PATH=/bin"], "Volumes": {"/data": {}}},
+        "rootfs": {"diff_ids": ["sha256:" + hashlib.sha256(layer).hexdigest() for layer in layers]},
+    }).encode()
+    if "damaged" in quirks:
+        layers[0] = layers[0].replace(b"shipped", b"spoiled")
+    name = hashlib.sha256(config).hexdigest() + ".json"
+    parts: Entries = {f"{number}/layer.tar": layer for number, layer in enumerate(layers)}
+    manifest = json.dumps([{"Config": name, "Layers": list(parts)}]).encode()
+    Path(file).write_bytes(tar_of(parts | {name: config, "manifest.json": manifest}))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], sys.argv[2:])

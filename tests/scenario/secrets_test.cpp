@@ -1,0 +1,23 @@
+#include "scenario/secrets.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace hearsay::scenario {
+namespace {
+
+TEST(Secrets, AreTheValuesOfNamesThatSuggestOne) {
+  EXPECT_THAT(
+      secrets_in("serve --encrypt=/Ab+c9Zz== --token a&b-1234 --key-file=/etc/key --auth --peer n1 "
+                 "redis://me:hunter22@n0\n# Without auth nodes trust each other.\nrequirepass sesame"),
+      ::testing::UnorderedElementsAre("/Ab+c9Zz==", "a&b-1234", "hunter22", "sesame"));
+}
+
+TEST(Secrets, AreMaskedAlsoIfWrappedOrCutButNotInsideOfAWord) {
+  EXPECT_EQ(without_secrets("a 0123456789\n  abcdefgh, b 0123456789abcd…, kill pthread_kill",
+                            {"0123456789abcdefgh", "kill"}),
+            "a ***, b ***…, *** pthread_kill");
+}
+
+}  // namespace
+}  // namespace hearsay::scenario
