@@ -122,10 +122,8 @@ struct Stage {
 
   /// Whether a node that is new or empty has a way into the cluster.
   bool can_join() const {
-    return program.server &&
-           (program.server->join || ((!program.server->setup || !program.server->setup->on_first) &&
-                                     std::ranges::none_of(scenario::servers_in(program),
-                                                          [](const auto* each) { return is_job(*each); })));
+    if (!program.server || (!program.server->setup && scenario::has_jobs(program))) return false;
+    return program.server->join || !program.server->setup || !program.server->setup->on_first;
   }
 };
 

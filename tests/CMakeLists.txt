@@ -192,7 +192,7 @@ if(NOT HEARSAY_SANITIZE)
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
     set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000 LABELS gate)
   endforeach()
-  set_tests_properties(docs/guide.md docs/maelstrom.md PROPERTIES LABELS slow)
+  set_tests_properties(docs/tutorial.md docs/maelstrom.md PROPERTIES LABELS slow)
   add_test(NAME docs/reference.md COMMAND bash -c
            "'${PROJECT_SOURCE_DIR}/tools/reference' '$<TARGET_FILE:hearsay>' | diff - '${PROJECT_SOURCE_DIR}/docs/reference.md'")
 endif()

@@ -169,7 +169,10 @@ void Cluster::set_late(NodeId node, bool is_listed) {
   of(node).is_listed = is_listed;
 }
 
+/// Among containers, the first one may be a job or a helper, which no node could join.
 NodeId Cluster::first() const {
+  for (NodeId node = 0; scenario::has_containers(programs_) && node < nodes_; ++node)
+    if (!of(node).is_late && server(node).is_member) return node;
   return static_cast<NodeId>(std::ranges::find(all_, false, &Machine::is_late) - all_.begin());
 }
 
@@ -203,6 +206,9 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr};
   if (machine.container) {
     setup.command.container = machine.container->settings();
+    setup.command.environment.insert(setup.command.environment.end(),
+                                     setup.command.container->environment.begin(),
+                                     setup.command.container->environment.end());
     if (!is_client) setup.command.words = machine.container->words_for(setup.command.line);
     if (is_client)
       setup.process_of_server = [&machine](pid_t shown) { return machine.program->process_to_signal(shown); };

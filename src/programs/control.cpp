@@ -11,6 +11,7 @@
 #include "faults/kinds.hpp"
 #include "faults/selection.hpp"
 #include "programs/checks/flaws.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -69,9 +70,32 @@ void Control::start_all(Duration within) {
     set_command(node, "");
     const auto drawn = static_cast<Duration>(
         scaled(static_cast<std::uint64_t>(within - head_start), offsets.block(node, 0, 0, 0)[0]));
-    if (cluster_.has_joined(node) && !orchestrator_.holds_back(node, drawn))
+    if (is_replaced_by_setup(node))
+      leave_out(node);
+    else if (cluster_.has_joined(node) && !orchestrator_.holds_back(node, drawn))
       start(node, head_start > 0 && node == cluster_.first() ? 0 : head_start + drawn);
   }
+}
+
+/// A job that forms the cluster would fail without a node that joins late. `setup` then forms the cluster
+/// alone.
+bool Control::is_replaced_by_setup(NodeId node) const {
+  const scenario::Programs& programs = scenario_.programs;
+  const scenario::Group* const group = scenario::group_of(programs, node);
+  if (group == nullptr || !programs.server || !programs.server->setup || !is_job(cluster_.server(node)))
+    return false;
+  return !faults::late_nodes(scenario_).empty() &&
+         std::ranges::none_of(scenario::servers_in(programs), [group](const scenario::Server* each) {
+           return each->container && each->container->dependencies.contains(group->name);
+         });
+}
+
+void Control::leave_out(NodeId job) {
+  cluster_.start(job);
+  tell(job, NodeChange::What::starts, "");
+  history_.add(
+      NodeChange{.at = now(), .node = job, .what = NodeChange::What::killed, .ending = Ending::of_wait(0)});
+  cluster_.kill(job, false);
 }
 
 void Control::start_due() {

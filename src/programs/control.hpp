@@ -83,6 +83,8 @@ class Control final : public faults::NodeControl {
 
   Tick now() const { return cluster_.run_time(); }
   void start(NodeId node, Duration after, std::string words = "");
+  bool is_replaced_by_setup(NodeId node) const;
+  void leave_out(NodeId job);
   void go_down(NodeId node, const Departure& departure, bool has_exited = false);
   void tell(NodeId node, history::NodeChange::What what, std::string words,
             std::optional<NodeId> removes = {});

@@ -35,6 +35,10 @@ std::vector<const Server*> servers_in(const Programs& programs) {
   return all;
 }
 
+bool has_jobs(const Programs& programs) {
+  return std::ranges::any_of(servers_in(programs), [](const Server* each) { return is_job(*each); });
+}
+
 bool has_fixed_addresses(const Programs& programs) {
   return std::ranges::any_of(servers_in(programs), [](const Server* each) {
     return each->one_host || (each->container && each->container->address);

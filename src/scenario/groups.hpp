@@ -27,6 +27,8 @@ inline bool has_identities(const Programs& programs) { return programs.server &&
 /// Whether some node runs in an image.
 inline bool has_containers(const Programs& programs) { return programs.server && programs.server->container; }
 
+bool has_jobs(const Programs& programs);
+
 /// Whether no node can get a new address: they share one, or one of them has a fixed one.
 bool has_fixed_addresses(const Programs& programs);
 

@@ -93,6 +93,15 @@ TEST_F(Images, AHealthcheckThatStaysBadFailsAndReproducesFromTheCache) {
   EXPECT_EQ(run("kept/scenario.toml").exit_code, 1);
 }
 
+TEST_F(Images, TryGivesAVerdictWithoutAnyRequest) {
+  make_image();
+  write_compose("");
+  const Ended ended =
+      hearsay({"try", "--only", "rolling restart", "compose.yaml"},
+              {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache")}, .folder = folder_.path("")});
+  EXPECT_EQ(ended.exit_code, 0) << ended.out;
+}
+
 TEST_F(Images, OnlyProcessOneGetsTheStopSignal) {
   make_image();
   write_compose("trap 'echo got INT; exit' INT", "    stop_signal: SIGINT\n");

@@ -152,7 +152,7 @@ void list_protocols() {
 
 void list_checks() {
   constexpr std::array kUnits = {"a count", "a time", "a share"};
-  report::Table table({{"figure", report::Align::left},
+  report::Table table({{"metric", report::Align::left},
                        {"unit", report::Align::left},
                        {"expected", report::Align::left},
                        {"is", report::Align::left}});

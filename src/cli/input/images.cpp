@@ -10,6 +10,7 @@
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "cli/input/arguments.hpp"
 #include "cli/input/calm_run.hpp"
 #include "cli/input/recognition.hpp"
 #include "cli/input/services.hpp"
@@ -20,6 +21,7 @@
 #include "scenario/compose/service.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -58,16 +60,36 @@ std::uint16_t lasting_port_of(const measure::Programs::Service& service) {
   return 0;
 }
 
-void refuse_silence(const scenario::Scenario& read, const Services& services) {
+std::string name_of_service(const scenario::Scenario& read, NodeId node) {
+  const scenario::Group* const group = scenario::group_of(read.programs, node);
+  return group != nullptr && !group->name.empty() ? group->name : scenario::name_of_node(node);
+}
+
+/// Says which node is which service, and what the first run has shown of it.
+void tell_of_services(const scenario::Scenario& read, const Services& services) {
+  std::vector<std::string> all;
+  for (const NodeId node : nodes_with_images(read))
+    all.push_back(fmt::format("node {} is {}{}", node, name_of_service(read, node),
+                              services.at(node).has_finished ? " (a job, since it exits with 0)"
+                              : !services[node].is_addressed ? " (no other node talks to it by itself)"
+                                                             : ""));
+  if (read.programs.groups_differ)
+    tell_once(printable(fmt::format("{}: {}", read.file, fmt::join(all, ", "))));
+}
+
+bool is_silent(const Services& services) {
+  return std::ranges::none_of(services, [](const auto& each) {
+    return each.has_crashed || (each.is_addressed && !each.has_finished);
+  });
+}
+
+[[noreturn]] void refuse_silence(const scenario::Scenario& read) {
   std::set<std::string> names;
-  for (const NodeId node : nodes_with_images(read)) {
-    if (services.at(node).has_crashed || (services[node].is_addressed && !services[node].has_finished))
-      return;
+  for (const NodeId node : nodes_with_images(read))
     names.insert(images::image_named(container_of(read, node).image).name);
-  }
   throw CannotRun(
-      printable(fmt::format("the containers of {} sent each other no packet in a minute without faults, so "
-                            "they form no cluster. Do their "
+      printable(fmt::format("the containers of {} sent each other no packet in a run without faults, so they "
+                            "form no cluster. Do their "
                             "commands or variables name their peers?",
                             fmt::join(names, ", "))));
 }
@@ -93,27 +115,40 @@ void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read)
   for (NodeId node = 0; node < read.cluster.nodes; ++node)
     for (scenario::Table* const table : {&table_at(bare, "nodes"), &table_of_node(bare, read, node)})
       if (scenario::server_of(read.programs, node).container) keep_only_the_start(*table);
-  // Values that only the requests use are no mistake once a setting has changed [nodes].
-  const Services services =
-      outcome_of_one_run(
-          runner::load_text(
-              without_faults(bare), read.file,
-              {"clients.quiet=1s", "nodes.hangs_after=" + format_duration(read.programs.hangs_after)}))
-          .programs.value()
-          .traffic.services;
+  const auto look = [&](const std::string& length) {
+    // Values that only the requests use are no mistake once a setting has changed [nodes].
+    const std::vector<std::string> settings = {
+        "clients.quiet=1s", "run.length=" + length,
+        "nodes.hangs_after=" + format_duration(read.programs.hangs_after)};
+    return outcome_of_one_run(runner::load_text(without_faults(bare), read.file, settings))
+        .programs.value()
+        .traffic.services;
+  };
+  const auto may_still_end = [](const measure::Programs::Service& each) {
+    return !each.has_finished && !each.has_crashed && each.tcp.empty() && each.udp.empty();
+  };
+  Services services = look("1m");
+  if (std::ranges::any_of(services, may_still_end)) services = look("5m");
+  tell_of_services(read, services);
   for (const NodeId node : nodes_with_images(read)) {
     scenario::Table& service = table_of_node(tree, read, node);
     const bool is_job = container_of(read, node).is_job.value_or(services.at(node).has_finished);
     add_missing(table_at(service, "container"), "job", is_job);
     if (is_job) note_job(service);
-    if (is_job) add_missing(table_at(tree, "search"), "without", scenario::Array{scenario::node_of("join")});
     if (const std::uint16_t port = lasting_port_of(services[node]);
         port != 0 && table_at(tree, "nodes").find("port") == nullptr)
       add_missing(service, "port", std::int64_t{port});
   }
   if (has_requests(read.programs.server.value())) return;
-  refuse_silence(read, services);
-  add_requests_of_known_server(tree, read, services);
+  if (add_requests_of_known_server(tree, read, services, is_silent(services))) return;
+  if (is_silent(services)) refuse_silence(read);
+  tell_once(
+      fmt::format("Hearsay judges only crashes, hangs, restart loops, healthchecks, storms and islands. It "
+                  "does not see whether nodes "
+                  "agree on their members, or whether writes arrive. A description that has \"members\", or "
+                  "\"write\" and \"read\", adds "
+                  "that; `{} init` drafts one from a compose file",
+                  program_name()));
 }
 
 }  // namespace

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "cli/input/arguments.hpp"
 #include "cli/input/calm_run.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/services.hpp"
@@ -22,13 +21,6 @@ namespace {
 using scenario::Member;
 using scenario::Table;
 using Keys = std::vector<std::string>;
-
-constexpr std::string_view kWithoutRequests =
-    "Hearsay judges only crashes, hangs, restart loops, healthchecks, storms and islands. It does not see "
-    "whether nodes "
-    "agree on their members, or whether writes arrive. A description that has \"members\", or \"write\" and "
-    "\"read\", adds "
-    "that; `{} init` drafts one from a compose file";
 
 /// Each check of a known server is tried with the keys that it needs.
 const std::vector<Keys>& checks_to_try() {
@@ -46,7 +38,7 @@ class Recognition {
         nodes_(std::move(nodes)),
         shipped_(asking_of(program_).value()) {}
 
-  void add(const std::vector<measure::Programs::Service>& services) {
+  bool add(const std::vector<measure::Programs::Service>& services, bool is_silent) {
     const auto usual = static_cast<std::uint16_t>(*asks().find("port")->node.as<std::int64_t>());
     Table plain = tree_;
     for (NodeId node = 0; node < read_.cluster.nodes; ++node) {
@@ -57,16 +49,19 @@ class Recognition {
         service.put(*asks().find("port"));
     }
     tree_ = with(tree_, {"values", "files", "absent"});
+    if (is_silent || std::ranges::any_of(services, &measure::Programs::Service::has_finished))
+      tree_ = with(tree_, {"setup"});
     const Keys taken = working_checks();
     if (taken.empty()) {
       tree_ = std::move(plain);
-      return tell_once(fmt::format(fmt::runtime(kWithoutRequests), program_name()));
+      return false;
     }
     if (std::ranges::count(taken, "write") > 0) add_expectations();
     tell_once(fmt::format("The containers run {}, so Hearsay asks them as it asks that server: {}", program_,
                           fmt::join(taken, ", ")));
     if (std::ranges::count(taken, "invariants") > 0 && std::ranges::count(taken, "members") > 0)
       add_operations();
+    return true;
   }
 
  private:
@@ -167,17 +162,16 @@ class Recognition {
 }  // namespace
 
 /// Of several known servers, the one with most nodes counts.
-void add_requests_of_known_server(Table& tree, const scenario::Scenario& read,
-                                  const std::vector<measure::Programs::Service>& services) {
+bool add_requests_of_known_server(Table& tree, const scenario::Scenario& read,
+                                  const std::vector<measure::Programs::Service>& services, bool is_silent) {
   std::map<std::string, std::vector<NodeId>> known;
   for (NodeId node = 0; node < services.size(); ++node)
     if (scenario::server_of(read.programs, node).container && !services[node].tcp.empty() &&
         asking_of(services[node].program))
       known[services[node].program].push_back(node);
   const auto most = std::ranges::max_element(known, {}, [](const auto& each) { return each.second.size(); });
-  if (most == known.end() || most->second.size() < 2)
-    return tell_once(fmt::format(fmt::runtime(kWithoutRequests), program_name()));
-  Recognition(tree, read, most->first, most->second).add(services);
+  return most != known.end() && most->second.size() > 1 &&
+         Recognition(tree, read, most->first, most->second).add(services, is_silent);
 }
 
 }  // namespace hearsay::cli

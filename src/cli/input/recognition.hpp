@@ -10,9 +10,10 @@
 
 namespace hearsay::cli {
 
-/// Adds those requests that work in a run without faults, and tells the user what is judged. `services` is
-/// what such a run has shown of each node.
-void add_requests_of_known_server(scenario::Table& tree, const scenario::Scenario& read,
-                                  const std::vector<measure::Programs::Service>& services);
+/// Adds those requests that work in a run without faults, and names the others. `services` is what such a run
+/// has shown of each node. If it `is_silent`, the server's `setup` may form the cluster. Returns whether any
+/// request was added.
+bool add_requests_of_known_server(scenario::Table& tree, const scenario::Scenario& read,
+                                  const std::vector<measure::Programs::Service>& services, bool is_silent);
 
 }  // namespace hearsay::cli

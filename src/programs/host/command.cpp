@@ -127,7 +127,6 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
   Launch shell = {
       .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .folder = command.folder};
   if (command.container) {
-    shell.environment = command.container->environment;
     shell.folder = std::filesystem::path(command.container->folder) / command.folder;
   } else {
     for (char** variable = environ; *variable != nullptr; ++variable)

@@ -16,7 +16,7 @@ struct Ids {
 };
 
 struct Container {
-  std::vector<std::string> environment = {};  ///< These take the place of the caller's variables.
+  std::vector<std::string> environment = {};  ///< A command in it gets none of the caller's variables.
   std::string folder = "/";
   Ids ids = {};
   int stop_signal = SIGTERM;

@@ -237,7 +237,7 @@ void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vec
     tester_.listener.takes_long(
         fmt::format("this program is slow: a run without faults took {}, so the next {} may take up to {} "
                     "on one processor",
-                    runner::in_words(one), shown_count(rows.size(), "row"), runner::in_words(one * runs)));
+                    runner::in_words(one), shown_count(rows.size(), "test"), runner::in_words(one * runs)));
 }
 
 void FixedRows::take(const Row& row, const scenario::Haste& haste, runner::Runs run) {

@@ -113,10 +113,13 @@ bool TestResult::lacks_verdict() const {
          });
 }
 
+/// Containers are judged even without any request.
 bool TestResult::is_judged() const {
-  return !lacks_verdict() && std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
+  const auto has_seen_a_state = [this](const checks::Figure* figure) {
     return figure->state != checks::Figure::State::none && found().tally_of(figure->name);
-  });
+  };
+  return !lacks_verdict() &&
+         (!found().traffic.services.empty() || std::ranges::any_of(checks::figures(), has_seen_a_state));
 }
 
 bool TestResult::has_judged_versions() const {

@@ -125,7 +125,7 @@ std::string in_brief(const Row& row, const TestResult& result,
   for (const std::string& part : parts)
     if (!part.empty() && text.size() + part.size() + (text.empty() ? 0 : 2) <= kMostColumns)
       text += (text.empty() ? "" : "; ") + part;
-  return text;
+  return text.empty() && !found.traffic.services.empty() ? "no crash and no hang" : text;
 }
 
 std::string how_late(const measure::Overtime& overtime) {

@@ -178,7 +178,9 @@ class ServerRows {
     change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kEarly))
         .why_not =
         can_join() ? ""
-                   : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
+        : scenario::has_jobs(subject_.file.programs)
+            ? "a job may need all nodes from the start"
+            : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
     change("rolling restart", "One node after the other is stopped, and starts again.",
            drawn_step("rolling restart", blank_, subject_, kEarly, 0),
            kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);
@@ -247,6 +249,7 @@ std::string title_of_server(const Subject& subject) {
   if (subject.has_members()) parts.emplace_back("members");
   if (subject.has_agree()) parts.emplace_back("a text to agree on");
   if (subject.has_invariants()) parts.emplace_back("invariants");
+  if (parts.empty()) return "containers without any request, on a virtual network";
   if (parts.size() > 2)
     return fmt::format("a server with {}, and {}, on a virtual network",
                        fmt::join(parts.begin(), parts.end() - 1, ", "), parts.back());

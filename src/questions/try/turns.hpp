@@ -8,8 +8,8 @@
 
 namespace hearsay::questions {
 
-/// Makes all runs. If the program fails without faults, there are no others. After any other new failure,
-/// only the fixed rows go on, without the dear ones.
+/// Makes all runs. If the program fails without faults, there are no others. A new failure ends them,
+/// unless the search keeps going.
 void take_turns(Tester& tester);
 
 }  // namespace hearsay::questions

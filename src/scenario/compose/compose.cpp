@@ -216,6 +216,11 @@ class Translation {
   std::vector<std::string> notes() const {
     std::vector<std::string> all;
     const std::string& file = project_["services"].where.file;
+    if (std::filesystem::path other = file;
+        std::filesystem::exists(other.replace_extension(".override" + other.extension().string())))
+      all.push_back(
+          fmt::format("{}: Hearsay does not read {}; `docker compose config` joins both files into one", file,
+                      other.string()));
     if (!ignored_.empty())
       all.push_back(fmt::format("{}: Hearsay ignores {}", file, fmt::join(ignored_, ", ")));
     if (!project_.unset().empty())

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "scenario/container.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/types.hpp"
@@ -17,6 +18,29 @@ std::vector<std::string> arguments_in(const Yaml& value) {
   std::vector<std::string> words;
   for (const Yaml& each : list_of(value)) words.push_back(text_of(each));
   return words;
+}
+
+/// A file with an image lies beside the compose file, as any other file that it names.
+std::string image_of(const Yaml& service, const Project& project) {
+  const std::string& name = text_of(service["image"]);
+  const std::filesystem::path file = project.path_of(name);
+  std::error_code error;
+  const bool is_file = name.find('.') != std::string::npos && std::filesystem::is_regular_file(file, error);
+  return is_file && file != std::filesystem::path(name).lexically_normal() ? file.string() : name;
+}
+
+/// Compose reads a value without quotes as a number or a truth value, and writes that in its usual form.
+std::string value_of_variable(const Yaml& entry) {
+  static const Pattern truth("^(?:True|TRUE|False|FALSE)$");
+  static const Pattern whole(R"(^[-+]?(?:0x[\da-fA-F_]{1,15}|0[0-7_]{0,18}|[1-9][\d_]{0,17})$)");
+  static const Pattern fraction(R"(^[-+]?(?:\d{1,6}\.\d{1,9}|\d(?:\.\d+)?[eE]\+?[0-5])$)");
+  std::string text = text_of(entry);
+  if (!entry.is_plain) return text;
+  if (truth.is_in(text)) return lower_case(text);
+  if (fraction.is_in(text)) return fmt::to_string(std::stod(text));
+  if (!whole.is_in(text)) return text;
+  std::erase(text, '_');
+  return std::to_string(std::stoll(text, nullptr, 0));
 }
 
 /// Later files win over earlier ones, and `environment` wins over all. A name alone takes the caller's value.
@@ -37,7 +61,7 @@ Table environment_of(const Yaml& service, const Project& project) {
   }
   for (const Yaml& entry : entries_of(service["environment"])) {
     const std::size_t sign = entry ? std::string::npos : entry.key.find('=');
-    const std::optional<std::string> value = entry                       ? text_of(entry)
+    const std::optional<std::string> value = entry                       ? value_of_variable(entry)
                                              : sign != std::string::npos ? entry.key.substr(sign + 1)
                                                                          : project.variable(entry.key);
     value ? static_cast<void>(all[entry.key.substr(0, sign)] = *value)
@@ -115,7 +139,7 @@ Written group_of_service(const Yaml& service, const Project& project) {
              quote(service.key), project.name(), service.key));
   Written group;
   group.text("name", service.key, service.where)
-      .text("image", text_of(service["image"]), service["image"].where)
+      .text("image", image_of(service, project), service["image"].where)
       .put("member", true, service.where);
   if (const std::string policy = restart_policy_of(service); !policy.empty())
     group.text("restart", policy, service.where);

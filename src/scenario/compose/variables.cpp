@@ -116,6 +116,8 @@ Variables variables_in(std::string_view text, const std::string& file, const Loo
     return value || !all.contains(name) ? value : all.at(name);
   };
   const auto line = [&] { return text.substr(0, text.find('\n')); };
+  if (constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF"; text.starts_with(kByteOrderMark))
+    text.remove_prefix(kByteOrderMark.size());
   for (Location where = {file, 1, 1}; !text.empty(); ++where.line) {
     text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
     if (!line().empty() && !line().starts_with('#')) {
@@ -154,12 +156,14 @@ std::vector<std::string> words_of(std::string_view command, const Location& wher
     const bool is_blank = mark == 0 && trimmed(command.substr(at, 1)).empty();
     if (!std::exchange(is_in_word, !is_blank) && !is_blank) words.emplace_back();
     if (is_blank) continue;
-    if (letter == '\\' && mark != '\'' && at + 1 < command.size())
-      words.back() += command[++at];
-    else if (mark == 0 ? letter == '"' || letter == '\'' : letter == mark)
+    if (letter == '\\' && mark != '\'' && at + 1 < command.size()) {
+      const char next = command[++at];
+      words.back() += next == 'n' ? '\n' : next == 't' ? '\t' : next;
+    } else if (mark == 0 ? letter == '"' || letter == '\'' : letter == mark) {
       mark = mark == 0 ? letter : '\0';
-    else
+    } else {
       words.back() += letter;
+    }
   }
   if (mark != 0) fail(where, "this command lacks a closing quote");
   return words;

@@ -88,6 +88,7 @@ class YamlParser {
       value.text = text_of(event->scalar.value);
       const bool is_plain =
           event->scalar.value == nullptr || fy_token_scalar_style(event->scalar.value) == FYSS_PLAIN;
+      value.is_plain = is_plain && event->scalar.tag == nullptr;
       if (!is_plain || !std::set<std::string>{"", "~", "null", "Null", "NULL"}.contains(value.text))
         value.is = Yaml::Is::scalar;
     } else if (event->type == FYET_SEQUENCE_START) {
