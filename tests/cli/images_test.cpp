@@ -60,9 +60,10 @@ class Images : public WithServers {
 
 TEST_F(Images, ANodeFindsWhatDockerWouldGive) {
   make_image();
-  write_compose(R"(echo "[$1] $(id -un) $$ $(hostname) $(pwd) $SHADE ${OF_CALLER:-none} $(ls /data)")",
-                "    command: [\"{id} $$HOME\"]\n    user: app\n    working_dir: /data\n    environment: [SHADE=dark]\n"
-                "    mem_limit: 64m\n");
+  write_compose(
+      "echo \"[$1]\" $(id -un) $$ $(hostname) $(pwd) $SHADE ${OF_CALLER:-none} $(ls /data)",
+      "    command: ['{id} $$HOME']\n    user: app\n    working_dir: /data\n    environment: [SHADE=dark]\n"
+      "    mem_limit: 64m\n");
   const Ended ended = run_with("");
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(ended.err,
