@@ -65,6 +65,14 @@ TEST(Growth, APoolOrALateCollectorIsNoLeak) {
   EXPECT_TRUE(after_repeats(&measure::Usage::memory, [](auto i) { return (100 + 2 * i) << 20; }).empty());
 }
 
+/// Packets connect all nodes, so the cluster has no islands.
+void connect_all(Written& run, const scenario::Scenario& scenario, Tick at) {
+  for (NodeId node = 1; node < scenario.cluster.nodes; ++node) {
+    run.add(history::Message{at, 0, node, history::Message::What::delivered});
+    run.add(history::Message{at, node, 0, history::Message::What::delivered});
+  }
+}
+
 /// Node 0 sends a packet each second until `busy_until`, and a calm run sends so many in ten.
 std::vector<measure::Finding> after_traffic(Tick busy_until, std::uint64_t calm) {
   scenario::Scenario scenario = written_server();
@@ -72,6 +80,7 @@ std::vector<measure::Finding> after_traffic(Tick busy_until, std::uint64_t calm)
   Written run(scenario);
   for (Tick at = kSecond; at < 5 * kMinute; at += kSecond) {
     if (at < busy_until) run.add(history::Message{at, 0, 1, history::Message::What::sent});
+    connect_all(run, scenario, at);
     run.add(history::Step{at});
     if (at != kMinute) continue;
     run.conclude(at);
@@ -99,6 +108,7 @@ TEST(Rest, TrafficAsBeforeTheFaultsNeedsNoSecondRun) {
     for (Tick at = 0; at < kMinute; at += kSecond) {
       for (int i = 0; i < (at < 10 * kSecond ? 1 : packets); ++i)
         run.add(history::Message{at, 0, 1, history::Message::What::sent});
+      connect_all(run, scenario, at);
       run.add(history::Step{at});
     }
     run.conclude();

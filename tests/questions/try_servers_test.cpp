@@ -332,8 +332,10 @@ TEST_F(TryServers, ReleasesThatFormNoClusterTogetherFailButOneThatCannotStartIsA
   EXPECT_THROW(tried(refusing([](const auto& releases) { return releases.contains("old"); })), CannotRun);
 }
 
-TEST_F(TryServers, EvenBestEffortMustDeliverWithoutFaults) {
+TEST_F(TryServers, OnlyAKnownServerMustDeliverWithoutFaultsIfLossesWarn) {
   plan_.subject = best_effort();
+  EXPECT_TRUE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).failures.empty());
+  plan_.subject.is_known_server = true;
   EXPECT_FALSE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).failures.empty());
 }
 

@@ -29,11 +29,11 @@ TEST(Markdown, ShowsVerdictsExpectationsEvidenceAndHowToRepeat) {
 | ✗ | commit\_latency.max \<= 8s | it is infinite, since a version was lost |
 | ✓ | lost \<= 1 | it is 1 |
 
-| fault | kind | eligible | hit | observed | interval | expected |  |
+| fault | kind | matched | hit | observed | interval | expected |  |
 | :--- | :--- | ---: | ---: | ---: | :--- | ---: | :--- |
 | bad wifi | drop | 15030 | 4500 | 29.94% | 29.21%..30.68% | 30% |  |
 | slow | delay | 0 | 0 | - |  | - | off |
-| late | kill | 0 | 0 | - |  | - | never opened |
+| late | kill | 0 | 0 | - |  | - | never started |
 
 - fault "late" never hit: its window never opened
 

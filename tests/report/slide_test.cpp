@@ -55,7 +55,7 @@ TEST(Slide, SaysWhereTheCurveBends) {
     return slide.bend ? slide.bend->text : "";
   };
   EXPECT_EQ(bend(10, 10, 0), "the rate falls after 40%");
-  EXPECT_EQ(bend(10, 4, 0), "the rate bends at 20%");
+  EXPECT_EQ(bend(10, 4, 0), "the rate falls after 20%");
   EXPECT_EQ(bend(7, 3, 0), "") << "a straight line";
   EXPECT_EQ(bend(10, 10, 8), "") << "the fall may be chance";
 }

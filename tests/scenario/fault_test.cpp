@@ -179,10 +179,7 @@ TEST(BadFault, SaysWhatIsWrongWithParameters) {
 TEST(BadFault, SaysWhatIsWrongWithNamesAndKinds) {
   const std::string allowed = "must be 1 to 64 letters, digits, spaces, - and _, such as \"bad wifi\", not ";
   const std::string nodes = "cluster.nodes = 10\n";
-  EXPECT_EQ(
-      errors(nodes + "[[fault]]\n" + kDrop),
-      "t.toml:2:1: missing key \"name\" in fault 1: 1 to 64 letters, digits, spaces, - and _, such as \"bad "
-      "wifi\"");
+  EXPECT_EQ(errors(nodes + "[[fault]]\n" + kDrop), "");
   EXPECT_EQ(errors(nodes + "[[fault]]\nname = 'a.b'\n" + kDrop),
             "t.toml:3:8: \"name\" in fault \"a.b\" " + allowed + "\"a.b\"");
   EXPECT_EQ(errors(nodes + "[[fault]]\nname = ''\n" + kDrop),

@@ -62,7 +62,7 @@ TEST(Hostile, ManyOfEverythingIsReadInNoTime) {
   std::string keys;
   for (int i = 0; i < kMany; ++i) keys += fmt::format("k{}=1\n", i);
   EXPECT_THAT(errors(keys), AllOf(HasSubstr("unknown key \"k0\""), HasSubstr("more is wrong")));
-  EXPECT_THAT(errors("[[fault]]\nkind = 'x'\n" + keys), HasSubstr("missing key \"name\" in fault 1"));
+  EXPECT_THAT(errors("[[fault]]\nkind = 'x'\n" + keys), HasSubstr(R"("kind" in fault "x" must be)"));
   EXPECT_THAT(errors(repeated("[[fault]]\n", kMany)),
               HasSubstr(fmt::format("{} faults; a scenario has at most 250", kMany)));
   EXPECT_THAT(errors(repeated("[[expect]]\n", kMany)),
