@@ -64,7 +64,8 @@ class Api(BaseHTTPRequestHandler):
             if self.path == "/entries":
                 self.answer(200, {"entries": [{"text": text} for text in sorted(entries)]})
             elif self.path == "/members":
-                self.answer(200, [{"address": peer, "state": "alive" if peer in alive() else "dead"} for peer in last_heard])
+                states = {peer: "alive" if peer in alive() else "dead" for peer in last_heard}
+                self.answer(200, [{"address": peer, "state": state} for peer, state in states.items()])
             else:
                 self.answer(404, {"error": "no such path"})
 

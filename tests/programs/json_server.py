@@ -30,7 +30,8 @@ def store(item):
 def look():
     """A haunted server never drops a key whose address still answers."""
     last = {address: max(at for at, other in heard.values() if other == address) for _, address in heard.values()}
-    now = {key for key, (at, address) in heard.items() if time.time() - (last[address] if "haunted" in QUIRKS else at) < 4}
+    times = {key: last[address] if "haunted" in QUIRKS else at for key, (at, address) in heard.items()}
+    now = {key for key, at in times.items() if time.time() - at < 4}
     if "views" in QUIRKS and now != alive:
         print(f"view of {len(now)} others: [{', '.join(sorted(heard[key][1] for key in now))}]", flush=True)
     for key in sorted(now ^ alive) if "views" not in QUIRKS else []:
@@ -48,8 +49,9 @@ def answer(request):
         store(int(body))
         return 200, {}
     members = [{"key": key, "state": "alive" if key in alive else "dead"} for key in heard]
-    routes = {} if "no-api" in QUIRKS else {"GET /id": {"key": KEY}, "GET /members": members, "GET /items": {"count": len(items), "items": sorted(items)}}
-    return (200, routes[route]) if route in routes else (404, {})
+    data = {"count": len(items), "items": sorted(items)}
+    routes = {"GET /id": {"key": KEY}, "GET /members": members, "GET /items": data}
+    return (200, routes[route]) if route in routes and "no-api" not in QUIRKS else (404, {})
 
 
 def main():
