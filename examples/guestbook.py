@@ -6,6 +6,7 @@
 Each node has a JSON API on port 8000: POST /entries, GET /entries and GET /members. Twice a second, it sends its
 entries and the addresses of its members to its peers, over UDP. A new node learns the others from the seed.
 """
+import contextlib
 import json
 import socket
 import sys
@@ -35,7 +36,8 @@ def gossip() -> None:
             peers = alive()
             packet = json.dumps({"entries": sorted(entries), "members": alive()}).encode()
             for peer in peers + sorted(to_greet):
-                udp.sendto(packet, (peer, PORT))
+                with contextlib.suppress(OSError):
+                    udp.sendto(packet, (peer, PORT))
 
 
 def listen() -> None:

@@ -7,5 +7,6 @@ for _, node in ipairs(all) do
   if node.slots ~= '' then owners, voters = owners + 1, voters + (node.up and 1 or 0) end
 end
 local age = tonumber(string.match(redis.call('info', 'replication'), 'link_down_since_seconds:(%S+)') or 0)
-if 2 * voters <= owners or (validity > 0 and (age < 0 or age > 10 + timeout * validity)) then return { ok = 'holds' } end
+local is_too_old = validity > 0 and (age < 0 or age > 10 + timeout * validity)
+if 2 * voters <= owners or is_too_old then return { ok = 'holds' } end
 return { ok = mine.emptied and 'it has not replaced its emptied primary' or 'it has not replaced its dead primary' }
