@@ -70,13 +70,13 @@ struct Programs {
   std::optional<Server> server = {};
   Parameters checks = {};  ///< the keys that checks declare
   bool durable = true;     ///< what a node acknowledged must survive a kill or a stop
+  bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
   Transport transport = Transport::lines;
   std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
 
   Duration hangs_after = 20 * kSecond;   ///< of processor time in one instant
   std::optional<Duration> expires = {};  ///< no node needs a version that is older
   std::vector<std::string> absent = {};  ///< the paths of files that no node can open
-  bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
 
   std::string coverage = {};  ///< This folder collects the counters of coverage, unless it is empty.
 
@@ -87,8 +87,8 @@ struct Programs {
   std::map<std::string, Selector> names = {};  ///< each stands for fixed nodes; in small letters
 
   // Commands set these for one run. No file does, and they change no verdict.
-  bool keeps_journal = false;
   std::optional<Stop> stop = {};
+  bool keeps_journal = false;
   bool meters_usage = false;
   bool is_second_run = false;            ///< it only answers a question about another run
   std::optional<Schedule> follows = {};  ///< No write and no round begins sooner than in this schedule.

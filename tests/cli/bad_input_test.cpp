@@ -35,7 +35,8 @@ TEST(BadUsage, IsRefused) {
            {{}, "hearsay run my.toml"},
            {{"nonsense"},
             "hearsay: there is no command \"nonsense\"; known names: \"try\", \"init\", \"run\", "
-            "\"check\", \"explain\", \"shrink\", \"compare\", \"limit\", \"sweep\", \"report\", \"merge\", "
+            "\"check\", \"explain\", \"shrink\", \"keep\", \"compare\", \"limit\", \"sweep\", \"report\", "
+            "\"merge\", "
             "\"test\", \"up\" and \"list\""},
            {{"rnu", file}, "hearsay: there is no command \"rnu\"; did you mean \"run\"?"},
            {{"list", "fautls"}, "list: there is no command \"fautls\"; did you mean \"faults\"?"},

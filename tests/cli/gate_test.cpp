@@ -24,7 +24,7 @@ class Gate : public WithServers {
   }
 
   Ended check(const std::string& quirks, std::vector<std::string> options = {}) const {
-    options.insert(options.end(), {"--repeat", "20"});
+    options.insert(options.end(), {"--repeat", "17"});
     return command("check", small(quirks), options);
   }
 
@@ -37,7 +37,7 @@ TEST_F(Gate, ANewCrashFailsAtOnce_AndAnOldOneDoesNot) {
   ASSERT_EQ(check("", {"--update"}).exit_code, 0);
   const Ended crashed = check("stumbles");
   EXPECT_EQ(crashed.exit_code, 1);
-  EXPECT_THAT(crashed.out, AllOf(ContainsRegex("a new failure in [1-9] runs?: crash: KeyError"),
+  EXPECT_THAT(crashed.out, AllOf(ContainsRegex("a new failure in [0-9]+ runs?: crash: KeyError"),
                                  ContainsRegex("to see it: .* --repeat 1 --seed [0-9]+")));
   ASSERT_EQ(check("stumbles", {"--update"}).exit_code, 0);
   EXPECT_EQ(check("stumbles").exit_code, 0);

@@ -137,7 +137,8 @@ TEST_P(PrivatePath, LeavesWhatIsBesideItAsItWas) {
       log_of("echo $1 >>$M/old; echo $1 >>$M/new; sleep 0.1; echo new $(sort $M/new) $(cat $M/real/file).",
              own("data") + fault("wipe", "kill", kAgain));
   EXPECT_THAT(said, HasSubstr("new 0 0 1 real."));
-  EXPECT_EQ(lines_of(text_of(machine_ + "/old")).size(), 3);
+  // These nodes never talk, so the check for islands runs both once more.
+  EXPECT_EQ(lines_of(text_of(machine_ + "/old")).size(), 3 + 2);
   EXPECT_FALSE(fs::exists(machine_ + "/data"));
 }
 

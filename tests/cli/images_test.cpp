@@ -87,7 +87,8 @@ TEST_F(Images, AHealthcheckThatStaysBadFailsAndReproducesFromTheCache) {
   make_image();
   write_compose("echo life >>/data/lives", "    healthcheck: { test: 'test $$(wc -l </data/lives) = 1' }\n");
   const Ended failed =
-      run_with(fault("down", "kill", "nodes = 'n2'\nat = '1s'\nrestart_after = '1s'"), {"--keep", "kept"});
+      run_with(fault("down", "kill", "nodes = 'n2'\nstate = 'keep'\nat = '1s'\nrestart_after = '1s'"),
+               {"--keep", "kept"});
   EXPECT_EQ(failed.exit_code, 1) << failed.err;
   EXPECT_THAT(failed.out, HasSubstr("node 1 breaks the invariant \"healthcheck\""));
   std::filesystem::remove(folder_.path("box.tar"));

@@ -88,7 +88,8 @@ Ended interrupted_early(const std::string& scenario, std::vector<std::string> op
 TEST(Interrupted, ARunThatEndsByItselfAllTheSameIsTheLast) {
   const Ended ended = interrupted_early(quick(), {"--world", "sim"});
   EXPECT_EQ(ended.exit_code, 130);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("5 published: 5 committed"), Not(HasSubstr("second"))));
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("5 published: 5 committed"), HasSubstr("\nnot run "),
+                               Not(HasSubstr("second.toml: seed"))));
 }
 
 TEST(Interrupted, AnInterruptBeatsATimeout) {

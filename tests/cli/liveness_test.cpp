@@ -33,7 +33,7 @@ class Liveness : public WithServers {
   }
 
   static std::string told(const std::string& at) {
-    return fault("at " + at, "action", "do = 'repair'\nnodes = 0\nat = '" + at + "'");
+    return "[[fault]]\nkind = 'action'\ndo = 'repair'\nnodes = 0\nat = '" + at + "'\n";
   }
 
   Ended run(const std::string& scenario) const { return command("run", scenario, {"--repeat", "1"}); }
@@ -114,8 +114,9 @@ TEST_F(Liveness, CoverageKeepsTheCountersOfEachNodeAndRun) {
   const std::string node = folder_.write(
       "node.sh", "trap 'echo 1 >$GOCOVERDIR/covcounters.ab.1.1; exit' TERM\nsleep 1000 & wait\n");
   const std::string scenario =
-      "cluster.nodes = 2\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 0\ncommand = 'sh " + node +
-      "'\ncoverage = 'counters'\ninvariants.well = { run = 'true' }\n";
+      "cluster.nodes = 2\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 8000\nready = { run = "
+      "'true' }\ncommand = 'sh " +
+      node + "'\ncoverage = 'counters'\ninvariants.well = { run = 'true' }\n";
   for (int i = 0; i < 2; ++i) EXPECT_EQ(run(scenario).exit_code, 0);
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("counters")), {}), 4);
 }

@@ -34,7 +34,9 @@ class WithServers : public ::testing::Test {
   /// Runs a command on the scenario. What it prints comes in one line, with single spaces.
   Ended command(const std::string& name, const std::string& scenario,
                 std::vector<std::string> options = {}) const {
-    options.insert(options.begin(), {name, folder_.write("it.toml", scenario)});
+    // `try` gives all words after the file to the program.
+    options.insert(name == "try" ? options.end() : options.begin(), folder_.write("it.toml", scenario));
+    options.insert(options.begin(), name);
     Ended ended = hearsay(options, {.folder = folder_.path("")});
     for (std::string* text : {&ended.out, &ended.err}) {
       std::ranges::replace(*text, '\n', ' ');

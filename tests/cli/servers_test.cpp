@@ -134,7 +134,7 @@ TEST_F(Servers, ThatNeverGetReadySayWhy) {
               HasSubstr("node 0 was not ready within 2s: it does not listen on port 9000, but on TCP 8000 "
                         "and UDP 8000; its log ends: | listening"));
   EXPECT_THAT(refusal_of(server("", "ready = { log = 'Listening on' }")),
-              HasSubstr("fits 'Listening on'; these lines came closest: | listening"));
+              HasSubstr("matches 'Listening on'; these lines came closest: | listening"));
   EXPECT_THAT(refusal_of(server("", "setup = { http = 'POST /join' }")),
               HasSubstr("\"setup\" in [nodes] failed on node 0: the answer has status 404; its last line is "
                         "\"no such path\""));

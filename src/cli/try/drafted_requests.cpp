@@ -31,6 +31,7 @@ kind = "kill"
 nodes = 1
 at = "20s"
 restart_after = "1s"
+state = "keep"
 )";
 
 /// Patterns and filters are literal strings where they can be, so that they need no escapes.
@@ -146,6 +147,7 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
   if (suggested.lacks_credentials) remark("the server asks for credentials; give them in \"headers\"");
 
   std::vector<TriedLines> all;
+  all.reserve(suggested.members.size());
   for (const auto& [members, identity] : suggested.members)
     all.push_back(
         {(identity ? request_line("identity", *identity, port) : "") + request_line("members", members, port),

@@ -79,7 +79,7 @@ class TimedInvariants final : public Check {
     const bool is_due = inquiry.asked >= start() + ask.within;
     if (inquiry.holds == false) broken_[own->first] = inquiry.asked;
     own->second = is_due || (inquiry.holds == true && !may_break_later(own->first)) ? inquiry.asked : kEver;
-    if (auto silence = inquiry.holds ? silences_.extract(own->first) : typename Findings::node_type())
+    if (auto silence = inquiry.holds ? silences_.extract(own->first) : Findings::node_type())
       context_.found.add(kFigure, std::move(silence.mapped()));
     if (!is_due || inquiry.holds == true || (ask.is_always && !inquiry.is_excepted) ||
         !late_.emplace(own->first, start()).second)
