@@ -82,6 +82,8 @@ class NewWrites final : public Check {
     if (history_.is_any_down() &&
         !history_.islands_since(began).empty())  // The dead node may have been a relay.
       finding.scope.symptoms.push_back(measure::Symptom::refusal);
+    // If lost versions fail, or are known, a node that lacks them has this failure already.
+    finding.part_of = {kMissing, readers.front()};
     return calm_ ? finding : without_faults(finding);
   }
 

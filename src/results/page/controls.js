@@ -40,8 +40,11 @@ function ruleRow(run, fault) {
   const end = button(`end-${place}`, verb, () => ask('DELETE', path), `${verb} ${fault.name}`);
   const name = make('span', {}, faultName(run, fault), ` ${fault.kind === fault.name ? '' : fault.kind}`);
   if (fault.parameters.probability === undefined) return make('div', { class: 'control' }, name, end);
-  const [output, slider] = chanceSlider(place, fault.name, percentOf(fault.parameters.probability), (probability) =>
-    ask('PATCH', path, { probability }),
+  const [output, slider] = chanceSlider(
+    place,
+    fault.name,
+    percentOf(fault.parameters.probability),
+    (probability) => ask('PATCH', path, { probability }),
   );
   return make('div', { class: 'control' }, name, output, end, slider);
 }

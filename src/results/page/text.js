@@ -80,7 +80,9 @@ const TIME_FIELD = /^(?:@?[tT]ime(?:stamp|Stamp|Millis)?|@?t|ts|T|date(?:time)?|
 function fieldsOf(line) {
   if (!line.startsWith('{')) return null;
   try {
-    return JSON.parse(line.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (part) => (part[0] === '"' ? part : `"${part}"`)));
+    return JSON.parse(
+      line.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (part) => (part[0] === '"' ? part : `"${part}"`)),
+    );
   } catch {
     return null;
   }
