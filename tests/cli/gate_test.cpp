@@ -24,7 +24,7 @@ class Gate : public WithServers {
   }
 
   Ended check(const std::string& quirks, std::vector<std::string> options = {}) const {
-    options.insert(options.end(), {"--repeat", "17"});
+    options.insert(options.end(), {"--repeat", "20"});
     return command("check", small(quirks), options);
   }
 
