@@ -128,9 +128,10 @@ std::optional<scenario::Table> asking_of(std::string_view process) {
   const scenario::Table knobs = table_at(nodes, "knobs");
   for (const scenario::Member& knob : knobs.members)
     table_at(nodes, "values").put({knob.key, knob.where, knob.node.as<scenario::Array>()->front()});
-  for (scenario::Table* const table : {&table_at(nodes, "invariants"), &nodes})
-    std::erase_if(table->members,
-                  [](const scenario::Member& each) { return each.node.as<bool>() != nullptr; });
+  const auto is_taken_away = [](const scenario::Member& each) { return each.node.as<bool>() != nullptr; };
+  for (const char* const key : {"invariants", "actions"})
+    std::erase_if(table_at(nodes, key).members, is_taken_away);
+  std::erase_if(nodes.members, is_taken_away);
   return tree;
 }
 
