@@ -9,13 +9,16 @@ declare -A ip flags primary slots
 # ---- Requests.
 
 # ask ADDRESS COMMAND...: sets $answer. A connection that took long is given up, since the plan may be out of date.
+# Bash cannot limit a connect, and one to a silent machine takes minutes. So a child makes it, and is ended if it is late.
 ask() {
   local to=$1 began=$SECONDS
   shift
   answer=
-  {
+  read -r -t 4 -N 1000000 answer < <({
     ((SECONDS - began < 2)) && printf '%s\r\n' "$@" QUIT >&3 && read -r -t 2 -N 1000000 -u 3 answer
-  } 2>/dev/null 3<>"/dev/tcp/$to/{port}"
+    printf %s "$answer"
+  } 2>/dev/null 3<>"/dev/tcp/$to/{port}")
+  (($? > 128)) && kill $! 2>/dev/null
   answer=${answer//$'\r'/}
   [[ $answer ]]
 }
