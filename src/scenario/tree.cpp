@@ -89,6 +89,24 @@ void Table::erase(std::string_view key) {
   if (found != members.end() && found->key == key) members.erase(found);
 }
 
+Table& Table::set(std::string key, NodeValue value, const Location& where) {
+  put({std::move(key), where, {where, std::move(value)}});
+  return *this;
+}
+
+Table& Table::set_text(std::string key, std::string text, const Location& where) {
+  return set(std::move(key), Text{std::move(text), where}, where);
+}
+
+void Table::set_missing(std::string key, NodeValue value) {
+  if (find(key) == nullptr) set(std::move(key), std::move(value));
+}
+
+Table& Table::table_at(const std::string& key) {
+  if (find(key) == nullptr || find(key)->node.as<Table>() == nullptr) set(key, Table());
+  return std::get<Table>(find(key)->node.value);
+}
+
 bool is_merged_by_key(std::string_view key) {
   constexpr std::array<std::string_view, 10> kSections = {
       "groups", "env", "values", "files", "knobs", "roles", "invariants", "names", "headers", "container"};

@@ -19,7 +19,11 @@ struct Node;
 struct Member;
 struct Text;
 
+struct Date;
+struct Table;
+
 using Array = std::vector<Node>;
+using NodeValue = std::variant<std::int64_t, double, bool, Text, Date, Array, Table>;
 
 /// Members sorted by key, each key once.
 struct Table {
@@ -34,6 +38,16 @@ struct Table {
   /// Adds `member`, or replaces the one with the same key.
   void put(Member member);
   void erase(std::string_view key);
+
+  /// These set a key. Errors about it name the place `where`.
+  Table& set(std::string key, NodeValue value, const Location& where = {});
+  Table& set_text(std::string key, std::string text, const Location& where = {});
+
+  /// Sets a key only if the table lacks it.
+  void set_missing(std::string key, NodeValue value);
+
+  /// Returns the table at this key, and adds it if it is missing. A value of another type is replaced.
+  Table& table_at(const std::string& key);
 };
 
 struct Text {
@@ -53,7 +67,7 @@ struct Date {
 
 struct Node {
   Location where;
-  std::variant<std::int64_t, double, bool, Text, Date, Array, Table> value;
+  NodeValue value;
 
   template <typename T>
   const T* as() const {

@@ -48,7 +48,7 @@ bool has_requests(const scenario::Server& server) {
 void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
   const scenario::Node invariant = scenario::compose::invariant_of_health(image.healthcheck, {image.name});
   if (invariant.as<bool>() == nullptr)
-    add_missing(table_at(service, "invariants"), std::string(scenario::kHealthcheck), invariant.value);
+    service.table_at("invariants").set_missing(std::string(scenario::kHealthcheck), invariant.value);
 }
 
 /// Returns 0 if it has none.
@@ -95,10 +95,10 @@ bool is_silent(const Services& services) {
 }
 
 void note_job(scenario::Table& service) {
-  service.put({"member", {}, {{}, false}});
+  service.set("member", false);
   for (const char* const key :
        {"write", "read", "agree", "invariants", "roles", "actions", "setup", "ready", "identity"})
-    service.put({key, {}, {{}, false}});
+    service.set(key, false);
 }
 
 /// A job cannot answer requests, so the first look makes none but the healthcheck.
@@ -106,14 +106,14 @@ void keep_only_the_start(scenario::Table& service) {
   for (const char* const key : {"write", "delete", "read", "members", "agree", "roles", "actions", "remove",
                                 "join", "leave", "setup", "owned"})
     service.erase(key);
-  std::erase_if(table_at(service, "invariants").members,
+  std::erase_if(service.table_at("invariants").members,
                 [](const scenario::Member& each) { return each.key != scenario::kHealthcheck; });
 }
 
 void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read) {
   scenario::Table bare = tree;
   for (NodeId node = 0; node < read.cluster.nodes; ++node)
-    for (scenario::Table* const table : {&table_at(bare, "nodes"), &table_of_node(bare, read, node)})
+    for (scenario::Table* const table : {&bare.table_at("nodes"), &table_of_node(bare, read, node)})
       if (scenario::server_of(read.programs, node).container) keep_only_the_start(*table);
   const auto look = [&](const std::string& length) {
     // Values that only the requests use are no mistake once a setting has changed [nodes].
@@ -133,11 +133,11 @@ void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read)
   for (const NodeId node : nodes_with_images(read)) {
     scenario::Table& service = table_of_node(tree, read, node);
     const bool is_job = container_of(read, node).is_job.value_or(services.at(node).has_finished);
-    add_missing(table_at(service, "container"), "job", is_job);
+    service.table_at("container").set_missing("job", is_job);
     if (is_job) note_job(service);
     if (const std::uint16_t port = lasting_port_of(services[node]);
-        port != 0 && table_at(tree, "nodes").find("port") == nullptr)
-      add_missing(service, "port", std::int64_t{port});
+        port != 0 && tree.table_at("nodes").find("port") == nullptr)
+      service.set_missing("port", std::int64_t{port});
   }
   if (has_requests(read.programs.server.value())) return;
   if (add_requests_of_known_server(tree, read, services, is_silent(services))) return;
@@ -161,13 +161,13 @@ void complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   for (const NodeId node : nodes) {
     const images::Image& image = images::image_named(container_of(read, node).image);
     scenario::Table& service = table_of_node(tree, read, node);
-    (service.find("image") != nullptr ? service : table_at(tree, "nodes")).find("image")->node.value =
+    (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =
         scenario::node_of(image.pinned()).value;
     if (!is_complete) add_healthcheck_of(image, service);
   }
   if (is_complete) return;
   if (const scenario::Server& all = read.programs.server.value(); !all.one_host)
-    add_missing(table_at(tree, "nodes"), "subnet", scenario::node_of("172.18.0.0/16").value);
+    tree.table_at("nodes").set_missing("subnet", scenario::node_of("172.18.0.0/16").value);
   static std::map<std::string, scenario::Table> completed;
   const std::string key = scenario::to_toml(tree);
   if (!completed.contains(key)) {

@@ -11,7 +11,6 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/images.hpp"
-#include "cli/input/services.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_file.hpp"
 #include "runner/load.hpp"
@@ -124,13 +123,13 @@ std::optional<scenario::Table> asking_of(std::string_view process) {
     return {};
   scenario::Table tree = shipped_tree(known->like);
   scenario::merge(tree, shipped_tree(fmt::format("images/{}", known->like)));
-  scenario::Table& nodes = table_at(tree, "nodes");
-  const scenario::Table knobs = table_at(nodes, "knobs");
+  scenario::Table& nodes = tree.table_at("nodes");
+  const scenario::Table knobs = nodes.table_at("knobs");
   for (const scenario::Member& knob : knobs.members)
-    table_at(nodes, "values").put({knob.key, knob.where, knob.node.as<scenario::Array>()->front()});
+    nodes.table_at("values").put({knob.key, knob.where, knob.node.as<scenario::Array>()->front()});
   const auto is_taken_away = [](const scenario::Member& each) { return each.node.as<bool>() != nullptr; };
   for (const char* const key : {"invariants", "actions"})
-    std::erase_if(table_at(nodes, key).members, is_taken_away);
+    std::erase_if(nodes.table_at(key).members, is_taken_away);
   std::erase_if(nodes.members, is_taken_away);
   return tree;
 }

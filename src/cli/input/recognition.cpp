@@ -44,7 +44,7 @@ class Recognition {
     for (NodeId node = 0; node < read_.cluster.nodes; ++node) {
       Table& service = table_of_node(tree_, read_, node);
       if (std::ranges::count(nodes_, node) == 0)
-        service.put({"member", {}, {{}, false}});
+        service.set("member", false);
       else if (services[node].tcp.contains(usual) && scenario::server_of(read_.programs, node).port == 0)
         service.put(*asks().find("port"));
     }
@@ -65,7 +65,7 @@ class Recognition {
   }
 
  private:
-  Table& asks() { return table_at(shipped_, "nodes"); }
+  Table& asks() { return shipped_.table_at("nodes"); }
 
   /// Returns the tree with these keys of the known server on its nodes.
   Table with(Table tree, const Keys& keys) {
@@ -74,7 +74,7 @@ class Recognition {
         const Member* const member = asks().find(key);
         if (member == nullptr) continue;
         Table added = {{*member}};
-        Table& service = key == "absent" ? table_at(tree, "nodes") : table_of_node(tree, read_, node);
+        Table& service = key == "absent" ? tree.table_at("nodes") : table_of_node(tree, read_, node);
         scenario::merge_nodes(added, std::move(service));
         service = std::move(added);
       }
@@ -115,7 +115,7 @@ class Recognition {
   void add_expectations() {
     const Member* const theirs = shipped_.find("expect");
     if (theirs == nullptr) return;
-    add_missing(tree_, "expect", scenario::Array());
+    tree_.set_missing("expect", scenario::Array());
     auto& ours = std::get<scenario::Array>(tree_.find("expect")->node.value);
     for (const scenario::Node& each : *theirs->node.as<scenario::Array>()) {
       const std::string& that = each.as<Table>()->find_text("that")->text;
@@ -145,7 +145,7 @@ class Recognition {
     };
     asks().erase("setup");
     std::erase_if(asks().members, cannot_run);
-    std::erase_if(table_at(asks(), "actions").members, cannot_run);
+    std::erase_if(asks().table_at("actions").members, cannot_run);
     tree_ = with(tree_, {"join", "leave", "remove", "roles", "actions"});
     if (!left_out.empty())
       tell_once(fmt::format("The image lacks {}, so these operations are left out: {}",

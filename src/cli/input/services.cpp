@@ -12,18 +12,8 @@
 
 namespace hearsay::cli {
 
-scenario::Table& table_at(scenario::Table& table, const std::string& key) {
-  if (table.find(key) == nullptr || table.find(key)->node.as<scenario::Table>() == nullptr)
-    table.put({key, {}, {{}, scenario::Table()}});
-  return std::get<scenario::Table>(table.find(key)->node.value);
-}
-
-void add_missing(scenario::Table& table, const std::string& key, decltype(scenario::Node::value) value) {
-  if (table.find(key) == nullptr) table.put({key, {}, {{}, std::move(value)}});
-}
-
 scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& read, NodeId node) {
-  scenario::Table& nodes = table_at(tree, "nodes");
+  scenario::Table& nodes = tree.table_at("nodes");
   const scenario::Group* const group = scenario::group_of(read.programs, node);
   if (group == nullptr) return nodes;
   auto& groups = std::get<scenario::Array>(nodes.find("group")->node.value);
@@ -35,7 +25,7 @@ std::string without_faults(const scenario::Table& tree) {
   scenario::Table calm;
   for (const char* const key : {"cluster", "nodes"})
     if (const scenario::Member* const member = tree.find(key)) calm.put(*member);
-  for (const char* const key : {"logs", "coverage"}) table_at(calm, "nodes").erase(key);
+  for (const char* const key : {"logs", "coverage"}) calm.table_at("nodes").erase(key);
   return scenario::to_toml(calm);
 }
 

@@ -10,12 +10,6 @@
 
 namespace hearsay::cli {
 
-/// Returns the table at this key, and adds it if it is missing. A value of another type is replaced.
-scenario::Table& table_at(scenario::Table& table, const std::string& key);
-
-/// Sets a key that the table lacks.
-void add_missing(scenario::Table& table, const std::string& key, decltype(scenario::Node::value) value);
-
 /// Returns the table that describes a node: that of its group, or else [nodes].
 scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& read, NodeId node);
 

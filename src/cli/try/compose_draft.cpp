@@ -47,7 +47,7 @@ DraftedRequests requests_of_services(const scenario::Scenario& scenario) {
   const auto why_not = [&](const DraftedRequests& requests, std::string_view faults) {
     scenario::Table tree = *scenario.written;
     scenario::merge_nodes(
-        table_at(tree, "nodes"),
+        tree.table_at("nodes"),
         scenario::parse_toml(requests.headers + requests.versions + requests.members, "the draft"));
     return trouble_of(without_faults(tree).append(faults), {"nodes.start_within=2m"});
   };

@@ -56,16 +56,16 @@ class Translation {
     for (const Service& service : services_) add_names_of(service);
     Array groups;
     for (const Service& service : services_) groups.push_back({service.yaml->where, group_for(service)});
-    Written nodes;
-    nodes.put("group", std::move(groups), where)
-        .put("names", names(), where)
-        .put("member", false, where)
-        .text("subnet", subnet(), where)
-        .text("start_within", "5m", where);
-    Written tree;
-    tree.put("cluster", Written().put("nodes", std::int64_t{nodes_}, where).table, where)
-        .put("nodes", nodes.table, where);
-    return {tree.table, notes()};
+    Table nodes;
+    nodes.set("group", std::move(groups), where)
+        .set("names", names(), where)
+        .set("member", false, where)
+        .set_text("subnet", subnet(), where)
+        .set_text("start_within", "5m", where);
+    Table tree;
+    tree.set("cluster", Table().set("nodes", std::int64_t{nodes_}, where), where)
+        .set("nodes", nodes, where);
+    return {tree, notes()};
   }
 
  private:
@@ -138,16 +138,16 @@ class Translation {
   /// The name of a service is that of its group already.
   Table names() const {
     const Location& where = project_["services"].where;
-    Written all;
+    Table all;
     for (const auto& [name, nodes] : names_) {
       if (std::ranges::count(services_, name,
                              [](const Service& each) { return lower_case(each.yaml->key); }) > 0)
         continue;
       Array ids;
       for (const NodeId node : nodes) ids.push_back({where, std::int64_t{node}});
-      all.put(name, std::move(ids), where);
+      all.set(name, std::move(ids), where);
     }
-    return all.table;
+    return all;
   }
 
   /// The first fixed address decides. Without one, the network is the one that Docker would choose first.
@@ -169,10 +169,10 @@ class Translation {
 
   /// Nobody waits for a service that is left out.
   Table dependencies_of(const Yaml& service) const {
-    Written all;
+    Table all;
     for (const Yaml& link : list_of(service["links"]))
       if (const std::string name = link.text.substr(0, link.text.find(':')); find(name) != nullptr)
-        all.text(lower_case(name), "started", link.where);
+        all.set_text(lower_case(name), "started", link.where);
     for (const Yaml& entry : entries_of(service["depends_on"])) {
       const std::map<std::string, std::string> conditions = {{"", "started"},
                                                              {"service_started", "started"},
@@ -184,33 +184,33 @@ class Translation {
         fail(entry["condition"].where,
              "\"condition\" must be service_started, service_healthy or service_completed_successfully");
       if (find(entry.key) != nullptr)
-        all.text(lower_case(entry.key), conditions.at(entry["condition"].text), entry.where);
+        all.set_text(lower_case(entry.key), conditions.at(entry["condition"].text), entry.where);
     }
-    return all.table;
+    return all;
   }
 
   Table group_for(const Service& service) const {
     const Yaml& yaml = *service.yaml;
-    Written container = container_of_service(yaml, project_);
+    Table container = container_of_service(yaml, project_);
     Array mounts;
     for (ServiceMount mount : service.mounts) {
       if (!mount.source.empty() && users_.at(mount.source) > 1)
-        mount.written.text("shared", mount.source, yaml.where);
-      mounts.push_back({yaml.where, mount.written.table});
+        mount.written.set_text("shared", mount.source, yaml.where);
+      mounts.push_back({yaml.where, mount.written});
     }
-    if (!mounts.empty()) container.put("mounts", std::move(mounts), yaml.where);
+    if (!mounts.empty()) container.set("mounts", std::move(mounts), yaml.where);
     if (Table all = dependencies_of(yaml); !all.members.empty())
-      container.put("depends_on", std::move(all), yaml.where);
+      container.set("depends_on", std::move(all), yaml.where);
     if (const Yaml& address = fixed_address_of(yaml))
-      container.text("address", text_of(address), address.where);
-    Written group = group_of_service(yaml, project_);
-    group.put("container", container.table, yaml.where)
-        .text("hostname", hostname_for(service), yaml["hostname"] ? yaml["hostname"].where : yaml.where)
-        .text("nodes", fmt::format("{}..{}", service.first, service.first + service.count - 1), yaml.where);
+      container.set_text("address", text_of(address), address.where);
+    Table group = group_of_service(yaml, project_);
+    group.set("container", container, yaml.where)
+        .set_text("hostname", hostname_for(service), yaml["hostname"] ? yaml["hostname"].where : yaml.where)
+        .set_text("nodes", fmt::format("{}..{}", service.first, service.first + service.count - 1), yaml.where);
     if (const Member* const change = changes_.find(yaml.key);
         change != nullptr && change->node.as<Table>() != nullptr)
-      merge_nodes(group.table, Table(*change->node.as<Table>()));
-    return group.table;
+      merge_nodes(group, Table(*change->node.as<Table>()));
+    return group;
   }
 
   std::vector<std::string> notes() const {

@@ -11,7 +11,7 @@ namespace {
 namespace fs = std::filesystem;
 
 ServiceMount mount_at(const std::string& path, const Location& where) {
-  return {Written().text("path", path, where)};
+  return {Table().set_text("path", path, where)};
 }
 
 /// Docker makes a missing folder, so that is an empty volume.
@@ -23,7 +23,7 @@ ServiceMount bind_mount(const std::string& source, const std::string& target, co
   if (fs::is_other(status) || path.extension() == ".sock")
     fail(where, fmt::format("Hearsay cannot mount the socket or device {}", quote(path.string())));
   ServiceMount mount = mount_at(target, where);
-  if (fs::exists(status)) mount.written.text("from", path, where);
+  if (fs::exists(status)) mount.written.set_text("from", path, where);
   if (!fs::is_regular_file(status)) mount.source = (path / "").string();
   return mount;
 }
@@ -42,7 +42,7 @@ ServiceMount volume_of(const Yaml& entry, const Project& project) {
   }
   if (type == "bind") return bind_mount(source, target, entry.where, project);
   ServiceMount mount = mount_at(target, entry.where);
-  if (type == "tmpfs") return {mount.written.put("temporary", true, entry.where)};
+  if (type == "tmpfs") return {mount.written.set("temporary", true, entry.where)};
   if (type != "volume" || entry["volume"]["subpath"])
     fail(entry.where, R"(a volume must have the type "volume", "bind" or "tmpfs", and no "subpath")");
   const Yaml& options = project["volumes"][source]["driver_opts"];
@@ -61,11 +61,11 @@ ServiceMount given_file(const Yaml& entry, const std::string& kind, const fs::pa
   if (const fs::path file = project.path_of(given["file"].text); given["file"]) {
     if (std::error_code error; !fs::exists(file, error))
       fail(given["file"].where, fmt::format("there is no file {}", quote(file.string())));
-    mount.written.text("from", file, entry.where);
+    mount.written.set_text("from", file, entry.where);
   } else if (given["content"]) {
-    mount.written.text("text", text_of(given["content"]), entry.where);
+    mount.written.set_text("text", text_of(given["content"]), entry.where);
   } else if (const std::optional<std::string> value = project.variable(given["environment"].text)) {
-    mount.written.text("text", *value, entry.where);
+    mount.written.set_text("text", *value, entry.where);
   } else {
     fail(entry.where, fmt::format(R"({} in "{}" needs "file", "content", or an "environment" that is set)",
                                   quote(name), kind));
@@ -80,7 +80,7 @@ std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project)
   for (const Yaml& entry : list_of(service["volumes"])) all.push_back(volume_of(entry, project));
   for (const Yaml& entry : list_of(service["tmpfs"]))
     all.push_back({mount_at(text_of(entry).substr(0, entry.text.find(':')), entry.where)
-                       .written.put("temporary", true, entry.where)});
+                       .written.set("temporary", true, entry.where)});
   for (const Yaml& entry : list_of(service["configs"]))
     all.push_back(given_file(entry, "configs", "/", project));
   for (const Yaml& entry : list_of(service["secrets"]))

@@ -10,7 +10,7 @@
 namespace hearsay::scenario::compose {
 
 struct ServiceMount {
-  Written written;
+  Table written;
   std::string source = {};  ///< It names a folder that other containers may have, too. It may be empty.
 };
 

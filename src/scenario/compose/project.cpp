@@ -86,19 +86,4 @@ std::vector<Yaml> entries_of(const Yaml& value) {
   return all;
 }
 
-Written& Written::put(std::string key, decltype(Node::value) value, const Location& where) {
-  table.put({std::move(key), where, {where, std::move(value)}});
-  return *this;
-}
-
-Written& Written::text(std::string key, std::string text, const Location& where) {
-  return put(std::move(key), Text{std::move(text), where}, where);
-}
-
-Written& Written::words(std::string key, const std::vector<std::string>& words, const Location& where) {
-  Array all;
-  for (const std::string& word : words) all.push_back({where, Text{word, where}});
-  return put(std::move(key), std::move(all), where);
-}
-
 }  // namespace hearsay::scenario::compose

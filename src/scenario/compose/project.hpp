@@ -1,6 +1,6 @@
 #pragma once
 
-// A compose file with its variables, and the helpers that turn its values into those of a description.
+// A compose file with its variables, and the helpers that read its values.
 
 #include <filesystem>
 #include <functional>
@@ -55,14 +55,5 @@ std::vector<Yaml> list_of(const Yaml& value);
 
 /// A list of names counts as a map of nulls.
 std::vector<Yaml> entries_of(const Yaml& value);
-
-/// A table of a description. Its keys have the places of the values that they come from.
-struct Written {
-  Table table = {};
-
-  Written& put(std::string key, decltype(Node::value) value, const Location& where);
-  Written& text(std::string key, std::string text, const Location& where);
-  Written& words(std::string key, const std::vector<std::string>& words, const Location& where);
-};
 
 }  // namespace hearsay::scenario::compose

@@ -67,9 +67,9 @@ Table environment_of(const Yaml& service, const Project& project) {
     value ? static_cast<void>(all[entry.key.substr(0, sign)] = *value)
           : static_cast<void>(all.erase(entry.key));
   }
-  Written written;
-  for (const auto& [name, value] : all) written.text(name, value, service.where);
-  return written.table;
+  Table written;
+  for (const auto& [name, value] : all) written.set_text(name, value, service.where);
+  return written;
 }
 
 std::string restart_policy_of(const Yaml& service) {
@@ -83,7 +83,8 @@ std::string restart_policy_of(const Yaml& service) {
                                                     : "always";
 }
 
-/// Quotes a word for a shell. Two quotes after each brace keep it from beginning a placeholder.
+/// Quotes a word without backslashes, so that it also runs in an image that has no shell. Two quotes after each
+/// brace keep it from beginning a placeholder.
 std::string literal_word(const std::string& word) {
   static const Pattern plain(R"(^[\w/.:=@,+-]+$)");
   if (plain.is_in(word)) return word;
@@ -128,7 +129,7 @@ void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
     if (entry.key != "replicas" && entry.key != "restart_policy") ignored.insert("deploy." + entry.key);
 }
 
-Written group_of_service(const Yaml& service, const Project& project) {
+Table group_of_service(const Yaml& service, const Project& project) {
   if (!service["image"] && !service["build"])
     fail(service.where, fmt::format("the service {} has no \"image\"", quote(service.key)));
   if (!service["image"])
@@ -137,12 +138,12 @@ Written group_of_service(const Yaml& service, const Project& project) {
              "Hearsay builds no images. Give the service {} a name in \"image\", such as {}-{}, and run "
              "`docker compose build` first",
              quote(service.key), project.name(), service.key));
-  Written group;
-  group.text("name", service.key, service.where)
-      .text("image", image_of(service, project), service["image"].where)
-      .put("member", true, service.where);
+  Table group;
+  group.set_text("name", service.key, service.where)
+      .set_text("image", image_of(service, project), service["image"].where)
+      .set("member", true, service.where);
   if (const std::string policy = restart_policy_of(service); !policy.empty())
-    group.text("restart", policy, service.where);
+    group.set_text("restart", policy, service.where);
   const Yaml& health = service["healthcheck"];
   const Yaml& test = health["test"];
   if (is_true(health["disable"]) || test) {
@@ -154,25 +155,29 @@ Written group_of_service(const Yaml& service, const Project& project) {
     if (invariant.as<bool>() != nullptr && !words.empty() && words.front() != "NONE")
       fail(test.where,
            R"("test" must be a command, or a list that begins with "CMD", "CMD-SHELL" or "NONE")");
-    group.put("invariants", Written().put(std::string(kHealthcheck), invariant.value, health.where).table,
+    group.set("invariants", Table().set(std::string(kHealthcheck), invariant.value, health.where),
               health.where);
   }
   return group;
 }
 
-Written container_of_service(const Yaml& service, const Project& project) {
-  Written container;
+Table container_of_service(const Yaml& service, const Project& project) {
+  Table container;
   for (const auto& [theirs, ours] : {std::pair("entrypoint", "entrypoint"), {"command", "args"}})
-    if (const Yaml& value = service[theirs]) container.words(ours, arguments_in(value), value.where);
+    if (const Yaml& value = service[theirs]) {
+      Array words;
+      for (const std::string& word : arguments_in(value)) words.push_back({value.where, Text{word, value.where}});
+      container.set(ours, std::move(words), value.where);
+    }
   for (const auto& [theirs, ours] : {std::pair("user", "user"),
                                      {"working_dir", "working_dir"},
                                      {"stop_signal", "stop_signal"},
                                      {"stop_grace_period", "stop_grace"}})
     if (const Yaml& value = service[theirs]; value && !text_of(value).empty())
-      container.text(ours, value.text, value.where);
-  if (is_true(service["init"])) container.put("init", true, service["init"].where);
+      container.set_text(ours, value.text, value.where);
+  if (is_true(service["init"])) container.set("init", true, service["init"].where);
   if (Table environment = environment_of(service, project); !environment.members.empty())
-    container.put("env", std::move(environment), service.where);
+    container.set("env", std::move(environment), service.where);
   return container;
 }
 
@@ -181,7 +186,7 @@ Node invariant_of_health(const std::vector<std::string>& test, const Location& w
   std::vector<std::string> words(test.begin() + 1, test.end());
   if (test.front() == "CMD-SHELL") words.insert(words.begin(), {"/bin/sh", "-c"});
   std::ranges::transform(words, words.begin(), literal_word);
-  return {where, Written().text("run", fmt::format("{}", fmt::join(words, " ")), where).table};
+  return {where, Table().set_text("run", fmt::format("{}", fmt::join(words, " ")), where)};
 }
 
 }  // namespace hearsay::scenario::compose

@@ -15,8 +15,8 @@ namespace hearsay::scenario::compose {
 void check_keys_of(const Yaml& service, std::set<std::string>& ignored);
 
 /// Returns the keys of its group, and those of its container that need no other service.
-Written group_of_service(const Yaml& service, const Project& project);
-Written container_of_service(const Yaml& service, const Project& project);
+Table group_of_service(const Yaml& service, const Project& project);
+Table container_of_service(const Yaml& service, const Project& project);
 
 /// Returns the invariant for a test of health: "CMD" and its words, or "CMD-SHELL" and a script. Any other
 /// test gives false.
