@@ -50,6 +50,8 @@ TEST_F(Identities, AnEarlierLifeThatStaysAliveFailsAndTheReportHasNoToken) {
   EXPECT_EQ(restarted(described("haunted")).exit_code, 1);
   EXPECT_THAT(text_of(folder_.path("kept/report.md")),
               AllOf(HasSubstr("--token=***"), Not(HasSubstr("sesame"))));
+  EXPECT_THAT(text_of(folder_.path("kept/page.html")),
+              AllOf(HasSubstr("\"started own_key=k1"), Not(HasSubstr("sesame"))));
 }
 
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {

@@ -108,7 +108,6 @@ test('a short line of a log begins with what it says', () => {
     ['2361:M 01 Jan 2026 00:00:08.568 * Ready', '* Ready'],
     ['    2026/01/01 00:00:08 [INFO] serf: up', '[INFO] serf: up'],
     ['time="2026-01-01T00:00:08Z" level=info', 'level=info'],
-    ['{"pid":4,"msg":"peer \\"a\\", down","host":"b"}', 'peer "a", down pid=4 host=b'],
     ['the lease expired at 00:00:08 again', 'the lease expired at 00:00:08 again'],
   ])
     assert.equal(gist(line), short);

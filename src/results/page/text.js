@@ -74,30 +74,8 @@ export function shortened(text, most) {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
-const TIME_FIELD = /^(?:@?[tT]ime(?:stamp|Stamp|Millis)?|@?t|ts|T|date(?:time)?|asctime)$/;
-
-/** The fields of a line of JSON, with all digits. Null for any other line. @param {string} line @returns {Record<string, unknown> | null} */
-function fieldsOf(line) {
-  if (!line.startsWith('{')) return null;
-  try {
-    return JSON.parse(
-      line.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (part) => (part[0] === '"' ? part : `"${part}"`)),
-    );
-  } catch {
-    return null;
-  }
-}
-
-/** A line of a log from where it says something: after its time. Of JSON, the message and the other fields. @param {string} line */
+/** A line of a log from where it says something: after its time. @param {string} line */
 export function gist(line) {
-  const fields = fieldsOf(line);
-  if (fields) {
-    const message = ['msg', 'message', '@message', 'M', 'event'].find((key) => key in fields);
-    const others = Object.entries(fields)
-      .filter(([key]) => key !== message && !TIME_FIELD.test(key) && !/^@?(?:level|severity)$/.test(key))
-      .map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
-    return [...(message ? [fields[message]] : []), ...others].join(' ');
-  }
   return line.replace(/^(?:(?![a-z]{5}).){0,40}?\d\d:\d\d:\d\d[\d.,Z+:"\]-]*\s+(?=\S)/, '');
 }
 

@@ -19,6 +19,7 @@
 #include "faults/window.hpp"
 #include "measure/journal.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/history/json_log.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -95,7 +96,8 @@ void add_messages(Json& traffic, const Journal& journal, NodeId nodes) {
 Json line_rows(const std::vector<Journal::Line>& lines) {
   const std::size_t most = length_that_fits(lines, &Journal::Line::text);
   Json rows = Json::array();
-  for (const auto& [at, node, text] : lines) {
+  for (const auto& [at, node, logged] : lines) {
+    const std::string text = history::readable_line(logged);
     auto& row = rows.emplace_back(Json::array()).get_ref<Json::array_t&>();
     row.reserve(3);
     row.emplace_back(at);
