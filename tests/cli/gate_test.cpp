@@ -85,6 +85,18 @@ TEST_F(Gate, ASuiteNamesTheSubfoldersThatItLeavesOut) {
   EXPECT_THAT(here({"run", "suite/old"}).err, HasSubstr("--recursive"));
 }
 
+TEST_F(Gate, CheckTellsApartFilesOfOneNameInSubfolders) {
+  for (const std::string folder : {"suite/fast", "suite/slow"}) {
+    std::filesystem::create_directories(folder_.path(folder));
+    folder_.write(folder + "/a.toml", "world = 'sim'\ncluster.nodes = 5\nnetwork.latency = '" +
+                                          std::string(folder == "suite/fast" ? "1ms" : "90ms") + "'\n");
+  }
+  EXPECT_EQ(here({"check", "suite", "--recursive", "--update", "--repeat=100"}).exit_code, 0);
+  EXPECT_THAT(text_of(folder_.path("baseline.json")),
+              AllOf(HasSubstr("\"suite/fast/a\""), HasSubstr("\"suite/slow/a\"")));
+  EXPECT_EQ(here({"check", "suite", "--recursive", "--repeat=100"}).exit_code, 0);
+}
+
 TEST_F(Gate, AFaultWithoutANameIsCalledAfterItsKind) {
   const nlohmann::json result = result_of(
       "world = 'sim'\ncluster.nodes = 5\nfault = [{ kind = 'drop', probability = 0.1 }, { kind = 'DROP', "

@@ -70,12 +70,26 @@ std::string command_of(const CheckOptions& options) {
   return command + (options.repeat ? fmt::format(" --repeat {}", *options.repeat) : "");
 }
 
+/// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from the
+/// baseline.
+void tell_namesakes_apart(std::vector<Scenario>& scenarios, const std::string& baseline) {
+  namespace fs = std::filesystem;
+  std::map<std::string, int> uses;
+  for (const Scenario& each : scenarios) ++uses[each.name];
+  const fs::path base = baseline.empty() ? fs::current_path() : fs::absolute(baseline).parent_path();
+  for (Scenario& each : scenarios)
+    if (uses.at(each.name) > 1)
+      each.name = (fs::proximate(fs::absolute(each.file).parent_path(), base) / each.name).lexically_normal();
+}
+
 std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
                                 const CheckOptions& options) {
   std::vector<Comparison> all;
   std::vector<Problem> problems;
   std::map<std::string, std::string> files;
-  for (Scenario& scenario : load(paths, overrides)) {
+  std::vector<Scenario> scenarios = load(paths, overrides);
+  if (options.is_recursive) tell_namesakes_apart(scenarios, options.baseline);
+  for (Scenario& scenario : scenarios) {
     const bool simulated = runner::world_named(scenario.world).deterministic;
     questions::Keys keys = scenario.files.empty()
                                ? scenario::keys_of(*scenario.written)
@@ -214,8 +228,9 @@ void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::v
   live.world = "live";
   for (Comparison& work : all) {
     const auto found = baseline.find(work.scenario.name);
-    if (found != baseline.end() && found->second.world == "live" && work.scenario.world == "sim")
-      work = work_of({work.scenario.file}, live, options).front();
+    if (found == baseline.end() || found->second.world != "live" || work.scenario.world != "sim") continue;
+    work = work_of({work.scenario.file}, live, options).front();
+    work.scenario.name = found->first;
   }
 }
 
