@@ -111,7 +111,8 @@ void World::observe(const history::Record& record) {
     events_.add({.at = belief->at,
                  .kind = belief->is_alive ? Kind::believes_alive : Kind::believes_dead,
                  .from = belief->node,
-                 .to = belief->about});
+                 .to = belief->about,
+.is_outdated = belief->is_outdated});
   if (change != nullptr) note(*change);
   const auto* write = std::get_if<history::Operation>(&record);
   if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open ||

@@ -154,6 +154,7 @@ class Narration {
     if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMostWrites)) return like;
     if (is_belief(event)) {
       like.from = event.from;
+      like.type = event.is_outdated ? "outdated" : "";
       like.period = static_cast<std::size_t>(std::max<Tick>(event.at, 0) / kMillisecond);
       return like;
     }

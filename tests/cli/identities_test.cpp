@@ -54,6 +54,24 @@ TEST_F(Identities, AnEarlierLifeThatStaysAliveFailsAndTheReportHasNoToken) {
               AllOf(HasSubstr("\"started own_key=k1"), Not(HasSubstr("sesame"))));
 }
 
+TEST_F(Identities, APeerThatNeverLearnsOfANewLifeHasDeclaredNobodyDead) {
+  const Ended ended = restarted(described("shuns={first}"));
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("a restarted node stays unknown"), Not(HasSubstr("declared"))));
+}
+
+TEST_F(Identities, ALifeThatOnePeerLogsIsOwedByAll) {
+  const auto by_log = [](const std::string& quirks, const std::string& life_in_gone = "?P<life>") {
+    const std::string text = described(quirks);
+    return text.substr(0, text.find("identity =")) +
+           R"~(members = { jq = '"\(.state) \(.key) \(.where)"', log = '^alive (?P<life>\S+) (\S+)', gone = '^dead ()~" +
+           life_in_gone + R"(\S+) (\S+)' })" + '\n';
+  };
+  EXPECT_EQ(restarted(by_log("")).exit_code, 0);
+  EXPECT_THAT(restarted(by_log("shuns={first}")).out, HasSubstr("a restarted node stays unknown"));
+  EXPECT_THAT(restarted(by_log("", "?:")).err, HasSubstr("in only one of its two patterns"));
+}
+
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
   EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is no filter of jq"));
   EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));

@@ -1,6 +1,6 @@
 """A gossip server with a JSON API and a log in JSON. Each life has a random key, and peers know only the keys.
 
-    json_server.py ADDRESS PEERS [--token=TOKEN] [haunted] [no-api] [views]
+    json_server.py ADDRESS PEERS [--token=TOKEN] [haunted] [no-api] [views] [shuns=ADDRESS]
 """
 import json
 import os
@@ -35,7 +35,7 @@ def look():
     if "views" in QUIRKS and now != alive:
         print(f"view of {len(now)} others: [{', '.join(sorted(heard[key][1] for key in now))}]", flush=True)
     for key in sorted(now ^ alive) if "views" not in QUIRKS else []:
-        log("member", key=key, state="alive" if key in now else "dead")
+        log("member", key=key, state="alive" if key in now else "dead", where=heard[key][1])
     alive.clear()
     alive.update(now)
 
@@ -70,6 +70,8 @@ def main():
             if ready is udp:
                 packet, (address, _) = udp.recvfrom(65536)
                 key, news = json.loads(packet)
+                if f"shuns={ADDRESS}" in QUIRKS:  # This node takes each later life for the first one.
+                    key = next((first for first, (_, other) in heard.items() if other == address), key)
                 heard[key] = time.time(), address
                 for item in news:
                     store(item)

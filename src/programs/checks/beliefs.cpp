@@ -118,6 +118,7 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   const bool was_known = std::exchange(between.is_known, true);
   if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
   has_changed_ = true;
+  between.lacks_new_life = false;
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
     if (!are_partial_ && !nodes_[about].runs && between.declared != kNever &&
@@ -138,6 +139,13 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   if (const Tick step = std::max(nodes_[node].stepped, nodes_[about].stepped);
       now < step + kAfterStep && !death_after_step_)
     death_after_step_ = {node, about, step, now};
+}
+
+void Beliefs::lacks_new_life(NodeId node, NodeId about, Tick now) {
+  Pair& between = pair(node, about);
+  between.is_alive = false;
+  between.is_known = between.lacks_new_life = has_changed_ = true;
+  if (has_begun_ && !are_partial_) between.declared = now;
 }
 
 void Beliefs::believes_itself(NodeId node, bool is_alive, Tick now) {

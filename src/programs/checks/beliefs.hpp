@@ -72,6 +72,9 @@ class Beliefs {
   // ---- What nodes believe.
 
   void believes(NodeId node, NodeId about, bool is_alive, Tick now);
+
+  /// The node believes an earlier life of the other alive, and does not know the new one. That is no death.
+  void lacks_new_life(NodeId node, NodeId about, Tick now);
   void believes_itself(NodeId node, bool is_alive, Tick now);
 
   /// Call this when all changes of an instant are told.
@@ -130,6 +133,7 @@ class Beliefs {
     Tick healed = kLongAgo;
     Tick passed = kLongAgo;
     bool is_known = true;
+    bool lacks_new_life = false;  // In this case `declared` tells since when.
     std::vector<Tick> returns = {};  // when it took the dead node for alive again
   };
 

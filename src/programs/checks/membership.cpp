@@ -40,7 +40,8 @@ class Membership final : public Check {
         message != nullptr && message->what == history::Message::What::delivered)
       beliefs_.passed(message->from, message->to, message->at);
     if (const auto* belief = std::get_if<history::Belief>(&record))
-      beliefs_.believes(belief->node, belief->about, belief->is_alive, belief->at);
+      belief->is_outdated ? beliefs_.lacks_new_life(belief->node, belief->about, belief->at)
+                          : beliefs_.believes(belief->node, belief->about, belief->is_alive, belief->at);
     if (const auto* own = std::get_if<history::SelfBelief>(&record))
       beliefs_.believes_itself(own->node, own->is_alive, own->at);
     if (const auto* ghost = std::get_if<history::Ghost>(&record)) {

@@ -92,6 +92,7 @@ struct Belief {
   NodeId node;
   NodeId about;
   bool is_alive;
+  bool is_outdated = false;  ///< It has declared nobody dead, but knows only an earlier life of the other.
 };
 
 /// A node that usually lists itself among its members no longer does, or does again.

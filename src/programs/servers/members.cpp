@@ -52,8 +52,24 @@ void Members::see(const Matches& matches) {
 bool Members::is_about_an_earlier_life(const Matches& matches, NodeId about) {
   if (matches.life.empty()) return false;
   std::vector<std::string>& lives = lives_[{matches.node, about}];
-  if (!matches.is_gone && std::ranges::count(lives, matches.life) == 0) lives.push_back(matches.life);
+  if (!matches.is_gone && std::ranges::count(lives, matches.life) == 0) {
+    lives.push_back(matches.life);
+    note_life(about, matches.life);
+  }
   return !lives.empty() && lives.back() != matches.life && std::ranges::count(lives, matches.life) > 0;
+}
+
+/// A life that first shows after a restart is newer than each life that showed before that restart.
+void Members::note_life(NodeId about, const std::string& life) {
+  if (!starts_before_.emplace(std::pair(about, life), starts_[about]).second) return;
+  for (const auto& [pair, lives] : lives_)
+    if (pair.second == about && !lives.empty() && starts_before_.at({about, lives.back()}) < starts_[about])
+      note_outdated(pair.first, about);
+}
+
+void Members::note_outdated(NodeId node, NodeId about) {
+  if (node != about && history_.believes_alive(node, about))
+    history_.add(history::Belief{cluster_.run_time(), node, about, false, true});
 }
 
 void Members::believe(NodeId node, NodeId about, bool is_alive) {
@@ -96,10 +112,8 @@ void Members::identified(NodeId node) {
       has_found_ = true;
       names_[{other, node}] = identity;
       believe(other, node, true);
-    } else if (const auto name = names_.find({other, node}); name != names_.end() &&
-                                                             identities.is_earlier(name->second) &&
-                                                             history_.believes_alive(other, node)) {
-      believe(other, node, false);
+    } else if (const auto name = names_.find({other, node}); name != names_.end() && identities.is_earlier(name->second)) {
+      note_outdated(other, node);
     }
     look_for_ghosts(other);
   }
@@ -118,6 +132,7 @@ void Members::see_itself(const Matches& matches, bool is_named) {
 }
 
 void Members::started(NodeId node) {
+  ++starts_[node];
   for (const auto& [pair, name] : names_)
     if (pair.second == node && history_.believes_alive(pair.first, node) &&
         !node_named(name, watcher_.ask(pair.first).names, cluster_))

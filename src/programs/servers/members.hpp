@@ -50,6 +50,8 @@ class Members {
   std::vector<bool> apart() const;
   void see(const Matches& matches);
   bool is_about_an_earlier_life(const Matches& matches, NodeId about);
+  void note_life(NodeId about, const std::string& life);
+  void note_outdated(NodeId node, NodeId about);
   void believe(NodeId node, NodeId about, bool is_alive);
   void note_listed(const Matches& matches);
   void look_for_ghosts(NodeId node);
@@ -65,6 +67,8 @@ class Members {
   std::map<NodeId, Self> selves_;
   std::map<std::pair<NodeId, NodeId>, std::vector<std::string>>
       lives_;  // One node has seen these lives of another.
+  std::map<NodeId, std::size_t> starts_;
+  std::map<std::pair<NodeId, std::string>, std::size_t> starts_before_;  // A node had started so often when this life first showed.
 
   // These are kept only if nodes have identities.
   std::map<NodeId, std::set<std::string>> listed_;  // Each node believes these texts alive.
