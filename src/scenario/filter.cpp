@@ -189,8 +189,10 @@ class BorrowedFilter {
 }  // namespace
 
 std::string mistake_in_filter(const std::string& filter) {
-  return filter.find('\0') == std::string::npos ? BorrowedFilter(filter)->mistake()
-                                                : "it has the character U+0000";
+  if (filter.find('\0') != std::string::npos) return "it has the character U+0000";
+  if (with_exact_integers(filter) != filter)
+    return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a string";
+  return BorrowedFilter(filter)->mistake();
 }
 
 Filtered filtered(const std::string& filter, std::string_view text) {

@@ -61,6 +61,7 @@ class SecretFinder {
         R"re(^["']?(?:[ \t]*[=:][ \t]*|[ \t]+)["']?(?i:(?:bearer|basic) +)?(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"',;]+)))re");
     static const Pattern is_assigned(R"(^["']?[ \t]*[=:])");
     static const Pattern in_url(R"(://[^\s/:@]*:([^\s/@]+)@)");
+    static const Pattern after_user(R"((?:^|\s)(?:-u|--[\w-]*user)[= ]["']?([^\s:"'/]+):([^\s"']+))");
     for (const std::string_view word : name.all_in(text)) {
       if (!suggests_a_secret(word)) continue;
       const std::string_view before(text.begin(), word.begin());
@@ -71,6 +72,8 @@ class SecretFinder {
         add(value.first_in(is_in_query ? after.substr(0, after.find('&')) : after));
     }
     for (const std::string_view password : in_url.all_in(text)) add(password);
+    for (const std::vector<std::string_view>& parts : after_user.groups_in(text))
+      if (parts[0] != parts[1]) add(parts[1]);  // "redis:redis" is a user and its group.
   }
 
   void add_ask(const Ask& ask, const Values& values) {

@@ -75,6 +75,7 @@ TEST_F(Identities, ALifeThatOnePeerLogsIsOwedByAll) {
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
   EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is no filter of jq"));
   EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
+  EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err, HasSubstr("Put that in quotes"));
 }
 
 TEST_F(Identities, InitDraftsRequestsForAnApi) {

@@ -13,6 +13,11 @@ TEST(Secrets, AreTheValuesOfNamesThatSuggestOne) {
       ::testing::UnorderedElementsAre("/Ab+c9Zz==", "a&b-1234", "hunter22", "sesame"));
 }
 
+TEST(Secrets, IncludeThePasswordAfterAUser) {
+  EXPECT_THAT(secrets_in("curl -u me:hunter22 --proxy-user='you:sesame' --user redis:redis"),
+              ::testing::UnorderedElementsAre("hunter22", "sesame"));
+}
+
 TEST(Secrets, AreMaskedAlsoIfWrappedOrCutButNotInsideOfAWord) {
   EXPECT_EQ(without_secrets("a 0123456789\n  abcdefgh, b 0123456789abcd…, kill pthread_kill",
                             {"0123456789abcdefgh", "kill"}),
