@@ -136,7 +136,9 @@ Drafted text_for_program(const InitOptions& options) {
     return {questions::toml_of(written, probed->subject), ""};
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
-    return draft_description(command, server.ports, file);
+    Drafted drafted = draft_description(command, server.ports, file);
+    if (!options.subject.set.empty()) drafted.remarks += "--set does not change a draft; write those keys into the file\n";
+    return drafted;
   }
 }
 
