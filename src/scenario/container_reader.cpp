@@ -146,6 +146,7 @@ std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& pro
   fields.read(keys.stop_grace, container.stop_grace);
   fields.read(keys.init, container.has_init);
   fields.read(keys.job, container.is_job);
+  fields.read(keys.first_run, container.needs_first_run);
   fields.read(keys.address, container.address);
   read_entries(fields, keys.env, literal_text(), [&](const std::string& name, const std::string& value) {
     container.environment.push_back(name + '=' + value);

@@ -122,6 +122,28 @@ TEST_F(Images, ALayerWritesNothingOutsideOfTheCache) {
             std::vector<std::filesystem::path>{folder_.path("real/old")});
 }
 
+TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANotice) {
+  make_image();
+  write_compose("", "",
+                "  web:\n    image: box.tar\n    command: httpd -f\n    networks: [other]\n    volumes: ['./a:/a', './a/b:/b']\n"
+                "    depends_on: { n1: { condition: service_healthy } }\n");
+  EXPECT_THAT(run_with("").err, AllOf(HasSubstr("n1 and web share no network"), HasSubstr("a/b/ lies in "),
+                                      HasSubstr("n1 has no healthcheck")));
+}
+
+TEST_F(Images, AMissingProgramIsNamedWithItsService) {
+  make_image();
+  write_compose("", "", "  web:\n    image: box.tar\n    entrypoint: nosuch\n");
+  EXPECT_THAT(run("compose.yaml").err, AllOf(HasSubstr("node 2 is web"), HasSubstr("the container runs is missing")));
+}
+
+TEST_F(Images, ADescriptionThatKnowsItsJobsStillGetsTheFirstRun) {
+  make_image();
+  write_compose("exec sleep 1000");
+  EXPECT_THAT(run_with("services.n1.container.job = false\nservices.n2.container.job = false\n").err,
+              HasSubstr("sent each other no packet"));
+}
+
 TEST_F(Images, WhatCannotRunIsRefusedByName) {
   write_compose("");
   EXPECT_THAT(run("compose.yaml").err, HasSubstr("box.tar cannot be used: there is no such file"));

@@ -51,6 +51,19 @@ void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
     service.table_at("invariants").set_missing(std::string(scenario::kHealthcheck), invariant.value);
 }
 
+void tell_of_missing_healthchecks(scenario::Table& tree, const scenario::Scenario& read) {
+  for (const NodeId node : nodes_with_images(read))
+    for (const auto& [name, dependency] : container_of(read, node).dependencies)
+      for (const NodeId other : nodes_with_images(read)) {
+        if (dependency != scenario::Dependency::healthy || !scenario::selects(read.programs.names.at(name), other)) continue;
+        scenario::Table service = table_of_node(tree, read, other);
+        const scenario::Member* const check = service.table_at("invariants").find(scenario::kHealthcheck);
+        if (check == nullptr || check->node.as<bool>() != nullptr)
+          tell_once(printable(fmt::format("{}: {} has no healthcheck, so Docker would not start a service that waits "
+                                "until it is healthy. Hearsay waits until it is ready", read.file, name)));
+      }
+}
+
 /// Returns 0 if it has none.
 std::uint16_t lasting_port_of(const measure::Programs::Service& service) {
   for (const std::set<std::uint16_t>* ports : {&service.tcp, &service.udp})
@@ -65,12 +78,12 @@ std::string name_of_service(const scenario::Scenario& read, NodeId node) {
   return group != nullptr && !group->name.empty() ? group->name : scenario::name_of_node(node);
 }
 
-/// Says which node is which service, and what the first run has shown of it.
+/// Says which node is which service, and what the first run has shown of it. `services` is empty if that run failed.
 void tell_of_services(const scenario::Scenario& read, const Services& services) {
   std::vector<std::string> all;
   for (const NodeId node : nodes_with_images(read))
     all.push_back(fmt::format("node {} is {}{}", node, name_of_service(read, node),
-                              services.at(node).has_finished ? " (a job, since it exits with 0)"
+                              services.empty() ? "" : services[node].has_finished ? " (a job, since it exits with 0)"
                               : !services[node].is_addressed ? " (no other node talks to it by itself)"
                                                              : ""));
   if (read.programs.groups_differ)
@@ -120,9 +133,12 @@ void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read)
     const std::vector<std::string> settings = {
         "clients.quiet=1s", "run.length=" + length,
         "nodes.hangs_after=" + format_duration(read.programs.hangs_after)};
-    return outcome_of_one_run(runner::load_text(without_faults(bare), read.file, settings))
-        .programs.value()
-        .traffic.services;
+    try {
+      return outcome_of_one_run(runner::load_text(without_faults(bare), read.file, settings)).programs.value().traffic.services;
+    } catch (const CannotRun&) {
+      tell_of_services(read, {});
+      throw;
+    }
   };
   const auto may_still_end = [](const measure::Programs::Service& each) {
     return !each.has_finished && !each.has_crashed && each.tcp.empty() && each.udp.empty();
@@ -134,6 +150,7 @@ void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read)
     scenario::Table& service = table_of_node(tree, read, node);
     const bool is_job = container_of(read, node).is_job.value_or(services.at(node).has_finished);
     service.table_at("container").set_missing("job", is_job);
+    service.table_at("container").set("first_run", false);
     if (is_job) note_job(service);
     if (const std::uint16_t port = lasting_port_of(services[node]);
         port != 0 && tree.table_at("nodes").find("port") == nullptr)
@@ -157,7 +174,7 @@ void complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   host::be_guarded();
   const std::vector<NodeId> nodes = nodes_with_images(read);
   const bool is_complete =
-      std::ranges::all_of(nodes, [&](NodeId node) { return container_of(read, node).is_job.has_value(); });
+      std::ranges::none_of(nodes, [&](NodeId node) { return container_of(read, node).needs_first_run; });
   for (const NodeId node : nodes) {
     const images::Image& image = images::image_named(container_of(read, node).image);
     scenario::Table& service = table_of_node(tree, read, node);
@@ -166,6 +183,7 @@ void complete_images(scenario::Table& tree, const scenario::Scenario& read) {
     if (!is_complete) add_healthcheck_of(image, service);
   }
   if (is_complete) return;
+  tell_of_missing_healthchecks(tree, read);
   if (const scenario::Server& all = read.programs.server.value(); !all.one_host)
     tree.table_at("nodes").set_missing("subnet", scenario::node_of("172.18.0.0/16").value);
   static std::map<std::string, scenario::Table> completed;

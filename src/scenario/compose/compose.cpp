@@ -213,9 +213,33 @@ class Translation {
     return group;
   }
 
+  /// Returns a sentence on the first two services that share no network. It is empty if there are none.
+  std::string note_on_networks() const {
+    const auto networks_of = [](const Service& service) {
+      std::vector<std::string> all;
+      for (const Yaml& network : entries_of((*service.yaml)["networks"])) all.push_back(network.key);
+      return all.empty() ? std::vector<std::string>{"default"} : all;
+    };
+    for (const Service& one : services_)
+      for (const Service& other : services_)
+        if (const std::vector<std::string> own = networks_of(one); std::ranges::find_first_of(own, networks_of(other)) == own.end())
+          return fmt::format("{} and {} share no network, but they reach each other in Hearsay", one.yaml->key, other.yaml->key);
+    return "";
+  }
+
+  /// Returns a sentence on the first mounted folder that lies in another one. It is empty if there is none.
+  std::string note_on_folders() const {
+    for (const auto& [outer, outer_users] : users_)
+      if (const auto inner = users_.upper_bound(outer); outer.ends_with('/') && inner != users_.end() && inner->first.starts_with(outer))
+        return fmt::format("the mounted folder {} lies in {}. Each is a copy of its own, so neither shows what is written to the other", inner->first, outer);
+    return "";
+  }
+
   std::vector<std::string> notes() const {
     std::vector<std::string> all;
     const std::string& file = project_["services"].where.file;
+    for (const std::string& note : {note_on_networks(), note_on_folders()})
+      if (!note.empty()) all.push_back(fmt::format("{}: {}", file, note));
     if (std::filesystem::path other = file;
         std::filesystem::exists(other.replace_extension(".override" + other.extension().string())))
       all.push_back(
