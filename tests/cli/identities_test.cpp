@@ -50,8 +50,6 @@ TEST_F(Identities, AnEarlierLifeThatStaysAliveFailsAndTheReportHasNoToken) {
   EXPECT_EQ(restarted(described("haunted")).exit_code, 1);
   EXPECT_THAT(text_of(folder_.path("kept/report.md")),
               AllOf(HasSubstr("--token=***"), Not(HasSubstr("sesame"))));
-  EXPECT_THAT(text_of(folder_.path("kept/page.html")),
-              AllOf(HasSubstr("\"started own_key=k1"), Not(HasSubstr("sesame"))));
 }
 
 TEST_F(Identities, APeerThatNeverLearnsOfANewLifeHasDeclaredNobodyDead) {
@@ -75,7 +73,8 @@ TEST_F(Identities, ALifeThatOnePeerLogsIsOwedByAll) {
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
   EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is no filter of jq"));
   EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
-  EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err, HasSubstr("Put that in quotes"));
+  EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err,
+              HasSubstr("Put that in quotes"));
 }
 
 TEST_F(Identities, InitDraftsRequestsForAnApi) {

@@ -280,6 +280,12 @@ Json traffic_with(const std::string& scenario, measure::Journal journal) {
   return Json::parse(traffic_of(shown.scenario, shown.outcome, Recorder(nobody, 5)).dump());
 }
 
+TEST(Traffic, HasALineOfJsonWithoutItsTime) {
+  const Json traffic =
+      traffic_with("cluster.nodes = 2\n", {.lines = {{7, 1, R"({"ts":4,"msg":"peer down","host":"b"})"}}});
+  EXPECT_EQ(traffic["lines"], Json::parse(R"([[7, 1, "peer down host=b"]])"));
+}
+
 TEST(Traffic, HasEachMessageWithAnyBytes) {
   using End = measure::Journal::Message::End;
   const Json traffic =
