@@ -55,6 +55,113 @@ TEST_F(AsItIs, NodesOnOneHostTakeStandardInputAndFeelFaults) {
 }
 
 TEST_F(AsItIs, AWriteThatNobodyReadsIsNotAcknowledged) {
+  EXPECT_THAT(refusal_of("publish.versions = 1\n" +
+                         course("deaf", "write = { stdin = \"say {version}\\n\" }\nread = { log = 'word' }")),
+              HasSubstr("did not read its standard input within 5s"));
+}
+
+TEST_F(AsItIs, ALogMayHavePromptsAndLackWhatANodeWasGivenItself) {
+  const std::string asks = "write = { stdin = \"say {version}\\n\" }\nread = { log = 'heard (\\d+)'";
+  const Ended strict =
+      command("run", "publish = { versions = 4, deadline = '2s' }\n" + course("prompts", asks + " }"),
+              {"--repeat", "1"});
+  EXPECT_EQ(strict.exit_code, 1) << strict.err;
+  EXPECT_THAT(strict.out, HasSubstr("add own = false"));
+  EXPECT_EQ(
+      result_of(course("prompts", asks + ", own = false }"), {"--repeat", "1"})["versions"]["committed"], 10);
+}
+
+TEST_F(AsItIs, TheContactOfAllStartsFirst) {
+  for (const char* seed : {"1", "2", "3"}) {
+    command("run", course("", view() + "env.CONTACT = '{first}'\nlogs = 'logs'"),
+            {"--repeat", "1", "--seed", seed});
+    const auto start_of = [&](const std::string& name) {
+      return std::stod(text_of(folder_.path("logs/" + name + ".log")));
+    };
+    EXPECT_LT(start_of("n0") + 0.4, std::min({start_of("n1"), start_of("n2"), start_of("n3")})) << seed;
+  }
+}
+
+TEST_F(AsItIs, PartialViewsMustOnlyConnectTheLiving) {
+  const std::string partial = view(", view = 'partial'");
+  const std::string one_dies = fault("end", "kill", "nodes = 1\nat = '2s'");
+  EXPECT_THAT(refusal_of(course("ring", view())), HasSubstr("did not form"));
+  EXPECT_EQ(command("run", course("ring", partial + one_dies), {"--repeat", "1"}).exit_code, 0);
+  EXPECT_THAT(command("run", course("ring clings", partial + one_dies), {"--repeat", "1"}).out,
+              HasSubstr("never seen dead"));
+  EXPECT_THAT(command("run", course("ring", partial + fault("end", "kill", "nodes = [1, 3]\nat = '2s'")),
+                      {"--repeat", "1"})
+                  .out,
+              HasSubstr("the views fall apart"));
+}
+
+TEST_F(AsItIs, ARequestHasHeadersAndAPartOfJson) {
+  const std::string read =
+      R"(read = { http = "GET /locked", headers = { Key = "of {address}" }, match = '^v(\d+)$', every = "100ms", json = )";
+  EXPECT_EQ(result_of(server("", read + "'/all/items' }"), {"--repeat", "1"})["versions"]["committed"], 10);
+  EXPECT_THAT(refusal_of("publish.versions = 1\n" + server("", read + "'/items' }")),
+              HasSubstr("has anything at \"/items\""));
+}
+
+TEST_F(AsItIs, AnErrorNamesItsCauseFirst) {
+  EXPECT_THAT(refusal_of(course("raw", view())), ContainsRegex("machines lack: raw sockets.*exited"));
+  EXPECT_THAT(refusal_of(course("locks", view())), ContainsRegex("nodes . and . both use /.*/node.pid"));
+  EXPECT_THAT(refusal_of(course("tls", view())),
+              HasSubstr("not valid on 2026-01-01, which the clocks of the nodes show. \"date\""));
+  EXPECT_THAT(refusal_of(course("7001", view(), false)), HasSubstr("one_host = true"));
+}
+
+TEST_F(AsItIs, EachNodeMayStartInItsFolderAtADate) {
+  const Ended ended = command(
+      "run", course("locks", view() + "dir = '{dir}'\ndate = 2031-05-17\nlogs = 'logs'"), {"--repeat", "1"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_THAT(text_of(folder_.path("logs/n2.log")), HasSubstr("today is 2031-05-17"));
+}
+
+TEST_F(AsItIs, TheFolderOfANodeIsTheSameInARepeat) {
+  const std::string says_folder =
+      "write = { send = \"SAY {version} {dir}\\n\" }\nread = { log = '^(\\d+) /' }\nlogs = 'logs'\n";
+  const auto log = [&] {
+    command("run", "publish = { versions = 6, deadline = '1s' }\n" + server("", says_folder),
+            {"--repeat", "1"});
+    return text_of(folder_.path("logs/n0.log")) + text_of(folder_.path("logs/n1.log"));
+  };
+  const std::string first = log();
+  EXPECT_THAT(first, HasSubstr("/hearsay-"));
+  EXPECT_EQ(log(), first);
+}
+
+TEST_F(AsItIs, PatternsAndKeptLogsHaveNoColoursUnlessAPatternAsksForThem) {
+  const std::string scenario = "run.length = '2s'\n" + server("colours", "logs = 'logs'\n");
+  EXPECT_EQ(command("run", scenario + kMembers, {"--repeat", "1"}).exit_code, 0);
+  EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr("  127.0.1.2 is alive\n"));
+  const Ended ended = command(
+      "run", scenario + R"(members = { log = '32m([\d.]+)\x1b.*alive', gone = 'dead' })", {"--repeat", "1"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+}
+
+TEST_F(AsItIs, ARepeatSaysIfTheEnvironmentDiffers) {
+  const std::string scenario = course("", view());
+  hearsay({"run", folder_.write("it.toml", scenario), "--repeat", "1", "--keep", folder_.path("kept")},
+          {.environment = {"SECRET=one"}});
+  const std::string file = folder_.write("kept/scenario.toml", scenario);
+  EXPECT_THAT(text_of(folder_.path("kept/environment.digest")), ::testing::MatchesRegex("[0-9a-f]{16}\n"));
+  EXPECT_THAT(hearsay({"run", file, "--repeat", "1"}, {.environment = {"SECRET=one"}}).err,
+              Not(HasSubstr("environment")));
+  EXPECT_THAT(hearsay({"run", file, "--repeat", "1"}, {.environment = {"SECRET=two"}}).err,
+              HasSubstr("environment variables differ"));
+}
+
+TEST_F(AsItIs, InitWritesWhatItSees) {
+  const auto today = [] { return fmt::format("\ndate = {:%F}", fmt::gmtime(std::time(nullptr))); };
+  const std::string before = today();
+  const std::string text = hearsay({"init", "--node", std::string(kCourse) + "7000 7001 7002", "-"}).out;
+  EXPECT_THAT(text, AllOf(HasSubstr("course.py {port} {peers( ):{port}}\""), HasSubstr("\none_host = true"),
+                          HasSubstr("three nodes talked"), HasSubstr("\n# write = { stdin = "),
+                          HasSubstr("did not work: no read showed any version"),
+                          HasSubstr("\nmembers = { log = 'view: "),
+                          ::testing::AnyOf(HasSubstr(before), HasSubstr(today())), HasSubstr("#   view: [")));
+  EXPECT_EQ(command("run", text, {"--repeat", "1"}).exit_code, 0) << "the draft works as it is";
   EXPECT_THAT(hearsay({"init", "--node",
                        "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/server.py {address} {peers}", "-"})
                   .out,
