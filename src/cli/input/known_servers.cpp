@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/images.hpp"
+#include "cli/input/services.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_file.hpp"
 #include "runner/load.hpp"
