@@ -112,7 +112,7 @@ void World::observe(const history::Record& record) {
                  .kind = belief->is_alive ? Kind::believes_alive : Kind::believes_dead,
                  .from = belief->node,
                  .to = belief->about,
-.is_outdated = belief->is_outdated});
+                 .is_outdated = belief->is_outdated});
   if (change != nullptr) note(*change);
   const auto* write = std::get_if<history::Operation>(&record);
   if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open ||

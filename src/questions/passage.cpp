@@ -66,7 +66,8 @@ std::string Wording::sentence(const Passage& passage) const {
   if (event.kind == Event::Kind::up)
     return fmt::format("node {} is {}", event.to, scenario_.programs.server ? "ready" : "up again");
   if (event.is_outdated)
-    return fmt::format("node {} knows only an earlier life of {}", event.from, nodes_in_words(passage.receivers));
+    return fmt::format("node {} knows only an earlier life of {}", event.from,
+                       nodes_in_words(passage.receivers));
   if (is_belief(event))
     return fmt::format("node {} believes {} {}", event.from, nodes_in_words(passage.receivers),
                        event.kind == Event::Kind::believes_alive ? "alive" : "dead");

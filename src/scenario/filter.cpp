@@ -191,7 +191,8 @@ class BorrowedFilter {
 std::string mistake_in_filter(const std::string& filter) {
   if (filter.find('\0') != std::string::npos) return "it has the character U+0000";
   if (with_exact_integers(filter) != filter)
-    return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a string";
+    return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a "
+           "string";
   return BorrowedFilter(filter)->mistake();
 }
 

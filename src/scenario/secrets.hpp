@@ -11,7 +11,8 @@
 namespace hearsay::scenario {
 
 /// Returns the values of headers, variables, values, options and settings whose names suggest a secret, and
-/// the passwords in URLs and after --user. It also looks at the variables that nodes inherit. Longer ones come first.
+/// the passwords in URLs and after --user. It also looks at the variables that nodes inherit. Longer ones
+/// come first.
 std::vector<std::string> secrets_of(const Scenario& scenario);
 
 /// Returns those that a command has.

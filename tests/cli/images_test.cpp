@@ -125,7 +125,8 @@ TEST_F(Images, ALayerWritesNothingOutsideOfTheCache) {
 TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANotice) {
   make_image();
   write_compose("", "",
-                "  web:\n    image: box.tar\n    command: httpd -f\n    networks: [other]\n    volumes: ['./a:/a', './a/b:/b']\n"
+                "  web:\n    image: box.tar\n    command: httpd -f\n    networks: [other]\n    volumes: "
+                "['./a:/a', './a/b:/b']\n"
                 "    depends_on: { n1: { condition: service_healthy } }\n");
   EXPECT_THAT(run_with("").err, AllOf(HasSubstr("n1 and web share no network"), HasSubstr("a/b/ lies in "),
                                       HasSubstr("n1 has no healthcheck")));
@@ -134,7 +135,8 @@ TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANotice) {
 TEST_F(Images, AMissingProgramIsNamedWithItsService) {
   make_image();
   write_compose("", "", "  web:\n    image: box.tar\n    entrypoint: nosuch\n");
-  EXPECT_THAT(run("compose.yaml").err, AllOf(HasSubstr("node 2 is web"), HasSubstr("the container runs is missing")));
+  EXPECT_THAT(run("compose.yaml").err,
+              AllOf(HasSubstr("node 2 is web"), HasSubstr("the container runs is missing")));
 }
 
 TEST_F(Images, ADescriptionThatKnowsItsJobsStillGetsTheFirstRun) {

@@ -70,8 +70,8 @@ std::string command_of(const CheckOptions& options) {
   return command + (options.repeat ? fmt::format(" --repeat {}", *options.repeat) : "");
 }
 
-/// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from the
-/// baseline.
+/// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from
+/// the baseline.
 void tell_namesakes_apart(std::vector<Scenario>& scenarios, const std::string& baseline) {
   namespace fs = std::filesystem;
   std::map<std::string, int> uses;

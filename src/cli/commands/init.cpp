@@ -137,7 +137,8 @@ Drafted text_for_program(const InitOptions& options) {
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
     Drafted drafted = draft_description(command, server.ports, file);
-    if (!options.subject.set.empty()) drafted.remarks += "--set does not change a draft; write those keys into the file\n";
+    if (!options.subject.set.empty())
+      drafted.remarks += "--set does not change a draft; write those keys into the file\n";
     return drafted;
   }
 }

@@ -55,12 +55,16 @@ void tell_of_missing_healthchecks(scenario::Table& tree, const scenario::Scenari
   for (const NodeId node : nodes_with_images(read))
     for (const auto& [name, dependency] : container_of(read, node).dependencies)
       for (const NodeId other : nodes_with_images(read)) {
-        if (dependency != scenario::Dependency::healthy || !scenario::selects(read.programs.names.at(name), other)) continue;
+        if (dependency != scenario::Dependency::healthy ||
+            !scenario::selects(read.programs.names.at(name), other))
+          continue;
         scenario::Table service = table_of_node(tree, read, other);
         const scenario::Member* const check = service.table_at("invariants").find(scenario::kHealthcheck);
         if (check == nullptr || check->node.as<bool>() != nullptr)
-          tell_once(printable(fmt::format("{}: {} has no healthcheck, so Docker would not start a service that waits "
-                                "until it is healthy. Hearsay waits until it is ready", read.file, name)));
+          tell_once(printable(
+              fmt::format("{}: {} has no healthcheck, so Docker would not start a service that waits "
+                          "until it is healthy. Hearsay waits until it is ready",
+                          read.file, name)));
       }
 }
 
@@ -78,12 +82,14 @@ std::string name_of_service(const scenario::Scenario& read, NodeId node) {
   return group != nullptr && !group->name.empty() ? group->name : scenario::name_of_node(node);
 }
 
-/// Says which node is which service, and what the first run has shown of it. `services` is empty if that run failed.
+/// Says which node is which service, and what the first run has shown of it. `services` is empty if that run
+/// failed.
 void tell_of_services(const scenario::Scenario& read, const Services& services) {
   std::vector<std::string> all;
   for (const NodeId node : nodes_with_images(read))
     all.push_back(fmt::format("node {} is {}{}", node, name_of_service(read, node),
-                              services.empty() ? "" : services[node].has_finished ? " (a job, since it exits with 0)"
+                              services.empty()               ? ""
+                              : services[node].has_finished  ? " (a job, since it exits with 0)"
                               : !services[node].is_addressed ? " (no other node talks to it by itself)"
                                                              : ""));
   if (read.programs.groups_differ)
@@ -134,7 +140,9 @@ void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read)
         "clients.quiet=1s", "run.length=" + length,
         "nodes.hangs_after=" + format_duration(read.programs.hangs_after)};
     try {
-      return outcome_of_one_run(runner::load_text(without_faults(bare), read.file, settings)).programs.value().traffic.services;
+      return outcome_of_one_run(runner::load_text(without_faults(bare), read.file, settings))
+          .programs.value()
+          .traffic.services;
     } catch (const CannotRun&) {
       tell_of_services(read, {});
       throw;

@@ -273,8 +273,10 @@ Drafted draft_description(const std::string& command, const drafting::Listening&
           ? tried_requests(draft.programs, draft.seen, port_of(draft), why_not, false)
           : guessed_requests(draft.seen, port_of(draft));
   const bool is_silent = draft.seen.end.empty() && draft.nodes_in_process == 0 && !draft.seen.talks;
-  return {text_of(draft, requests, alone, file),
-          (is_silent ? "three nodes sent each other nothing, so the command may not name their peers\n" : "") + requests.remarks};
+  return {
+      text_of(draft, requests, alone, file),
+      (is_silent ? "three nodes sent each other nothing, so the command may not name their peers\n" : "") +
+          requests.remarks};
 }
 
 }  // namespace hearsay::cli

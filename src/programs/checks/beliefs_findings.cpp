@@ -99,7 +99,8 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   if (std::optional<measure::Finding> unknown = stranger(about, node, outages, end))
     return *std::move(unknown);
   const Pair& between = pair(node, about);
-  if (!between.lacks_new_life && between.declared != kNever && between.declared > std::max(end - kGrace, calm_since))
+  if (!between.lacks_new_life && between.declared != kNever &&
+      between.declared > std::max(end - kGrace, calm_since))
     return {.text = fmt::format("a live node is declared dead: node {} declared node {} dead at {}, when no "
                                 "fault had acted for {}{}",
                                 node, about, shown_time(between.declared),
@@ -111,13 +112,14 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   const Tick since = std::max({declared, between.healed, nodes_[about].back, nodes_[node].back});
   const bool talks = between.passed > since + (end - since) / 2;
   const bool is_young = end - since < kGrace;
-  std::string text = !talks     ? "the cluster never merges: "
+  std::string text = !talks                   ? "the cluster never merges: "
                      : between.lacks_new_life ? "a restarted node stays unknown: "
-                     : is_young ? "a live node is still believed dead: "
-                                : "a live node is believed dead, and stays so: ";
+                     : is_young               ? "a live node is still believed dead: "
+                                              : "a live node is believed dead, and stays so: ";
   if (between.lacks_new_life)
-    text += fmt::format("at {} node {} still does not know the new life of node {}{}", shown_time(end), node, about,
-                        nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
+    text +=
+        fmt::format("at {} node {} still does not know the new life of node {}{}", shown_time(end), node,
+                    about, nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
   else if (between.declared != kNever)
     text += fmt::format("node {} declared node {} dead at {}, and still believes that at {}{}", node, about,
                         shown_time(declared), shown_time(end), others);

@@ -81,7 +81,10 @@ std::optional<fs::path> file_named(const std::string& name) {
 Source file_source(const fs::path& file) {
   struct stat is = {};
   if (stat(file.c_str(), &is) != 0 || !S_ISREG(is.st_mode))
-    return {.why_not = S_ISDIR(is.st_mode) ? "it is a folder; pack it with tar, since Hearsay reads only archives" : "there is no such file", .is_file = true};
+    return {.why_not = S_ISDIR(is.st_mode)
+                           ? "it is a folder; pack it with tar, since Hearsay reads only archives"
+                           : "there is no such file",
+            .is_file = true};
   return {
       fmt::format("{}-{}-{}-{}.{}", is.st_dev, is.st_ino, is.st_size, is.st_ctim.tv_sec, is.st_ctim.tv_nsec),
       [file](const fs::path& scratch) { return packed_in_archive(file, scratch); }};

@@ -129,11 +129,13 @@ std::string ServerClient::outside() const {
 
 void ServerClient::refuse_start(const history::NodeChange& crash) const {
   const bool is_missing = crash.ending && crash.ending->could_not_start();
-  const std::string what = cluster_.server(crash.node).container ? "a program that the container runs is missing, or cannot be executed: " : "\"command\" in [nodes] cannot be started: ";
-  throw CannotRun(fmt::format(
-      "{}node {} {} before {}{}{}", is_missing ? what : "",
-      crash.node, crash.ending ? crash.ending->words : "",
-      crash.was_up ? "the cluster had formed" : "it was ready", outside(), cluster_.log(crash.node).tail()));
+  const std::string what = cluster_.server(crash.node).container
+                               ? "a program that the container runs is missing, or cannot be executed: "
+                               : "\"command\" in [nodes] cannot be started: ";
+  throw CannotRun(fmt::format("{}node {} {} before {}{}{}", is_missing ? what : "", crash.node,
+                              crash.ending ? crash.ending->words : "",
+                              crash.was_up ? "the cluster had formed" : "it was ready", outside(),
+                              cluster_.log(crash.node).tail()));
 }
 
 Tick ServerClient::forms() const {

@@ -112,7 +112,8 @@ void Members::identified(NodeId node) {
       has_found_ = true;
       names_[{other, node}] = identity;
       believe(other, node, true);
-    } else if (const auto name = names_.find({other, node}); name != names_.end() && identities.is_earlier(name->second)) {
+    } else if (const auto name = names_.find({other, node});
+               name != names_.end() && identities.is_earlier(name->second)) {
       note_outdated(other, node);
     }
     look_for_ghosts(other);

@@ -68,7 +68,8 @@ class Members {
   std::map<std::pair<NodeId, NodeId>, std::vector<std::string>>
       lives_;  // One node has seen these lives of another.
   std::map<NodeId, std::size_t> starts_;
-  std::map<std::pair<NodeId, std::string>, std::size_t> starts_before_;  // A node had started so often when this life first showed.
+  std::map<std::pair<NodeId, std::string>, std::size_t>
+      starts_before_;  // A node had started so often when this life first showed.
 
   // These are kept only if nodes have identities.
   std::map<NodeId, std::set<std::string>> listed_;  // Each node believes these texts alive.

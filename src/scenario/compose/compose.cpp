@@ -63,8 +63,7 @@ class Translation {
         .set_text("subnet", subnet(), where)
         .set_text("start_within", "5m", where);
     Table tree;
-    tree.set("cluster", Table().set("nodes", std::int64_t{nodes_}, where), where)
-        .set("nodes", nodes, where);
+    tree.set("cluster", Table().set("nodes", std::int64_t{nodes_}, where), where).set("nodes", nodes, where);
     return {tree, notes()};
   }
 
@@ -206,7 +205,8 @@ class Translation {
     Table group = group_of_service(yaml, project_);
     group.set("container", container, yaml.where)
         .set_text("hostname", hostname_for(service), yaml["hostname"] ? yaml["hostname"].where : yaml.where)
-        .set_text("nodes", fmt::format("{}..{}", service.first, service.first + service.count - 1), yaml.where);
+        .set_text("nodes", fmt::format("{}..{}", service.first, service.first + service.count - 1),
+                  yaml.where);
     if (const Member* const change = changes_.find(yaml.key);
         change != nullptr && change->node.as<Table>() != nullptr)
       merge_nodes(group, Table(*change->node.as<Table>()));
@@ -222,16 +222,22 @@ class Translation {
     };
     for (const Service& one : services_)
       for (const Service& other : services_)
-        if (const std::vector<std::string> own = networks_of(one); std::ranges::find_first_of(own, networks_of(other)) == own.end())
-          return fmt::format("{} and {} share no network, but they reach each other in Hearsay", one.yaml->key, other.yaml->key);
+        if (const std::vector<std::string> own = networks_of(one);
+            std::ranges::find_first_of(own, networks_of(other)) == own.end())
+          return fmt::format("{} and {} share no network, but they reach each other in Hearsay",
+                             one.yaml->key, other.yaml->key);
     return "";
   }
 
   /// Returns a sentence on the first mounted folder that lies in another one. It is empty if there is none.
   std::string note_on_folders() const {
     for (const auto& [outer, outer_users] : users_)
-      if (const auto inner = users_.upper_bound(outer); outer.ends_with('/') && inner != users_.end() && inner->first.starts_with(outer))
-        return fmt::format("the mounted folder {} lies in {}. Each is a copy of its own, so neither shows what is written to the other", inner->first, outer);
+      if (const auto inner = users_.upper_bound(outer);
+          outer.ends_with('/') && inner != users_.end() && inner->first.starts_with(outer))
+        return fmt::format(
+            "the mounted folder {} lies in {}. Each is a copy of its own, so neither shows what is written "
+            "to the other",
+            inner->first, outer);
     return "";
   }
 

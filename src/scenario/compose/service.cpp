@@ -83,8 +83,8 @@ std::string restart_policy_of(const Yaml& service) {
                                                     : "always";
 }
 
-/// Quotes a word without backslashes, so that it also runs in an image that has no shell. Two quotes after each
-/// brace keep it from beginning a placeholder.
+/// Quotes a word without backslashes, so that it also runs in an image that has no shell. Two quotes after
+/// each brace keep it from beginning a placeholder.
 std::string literal_word(const std::string& word) {
   static const Pattern plain(R"(^[\w/.:=@,+-]+$)");
   if (plain.is_in(word)) return word;
@@ -166,7 +166,8 @@ Table container_of_service(const Yaml& service, const Project& project) {
   for (const auto& [theirs, ours] : {std::pair("entrypoint", "entrypoint"), {"command", "args"}})
     if (const Yaml& value = service[theirs]) {
       Array words;
-      for (const std::string& word : arguments_in(value)) words.push_back({value.where, Text{word, value.where}});
+      for (const std::string& word : arguments_in(value))
+        words.push_back({value.where, Text{word, value.where}});
       container.set(ours, std::move(words), value.where);
     }
   for (const auto& [theirs, ours] : {std::pair("user", "user"),

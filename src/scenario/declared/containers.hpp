@@ -45,7 +45,9 @@ struct ContainerKeys : KeysOfTable {
                            {"it works once and exits with 0; the cluster has formed only after that",
                             "true if it exits with 0 in a run without faults"});
   TypedKey<bool> first_run = add("first_run", yes_or_no(),
-      {"a first run without faults finds ports, jobs, healthchecks and known servers; a saved scenario has all that already", "true"});
+                                 {"a first run without faults finds ports, jobs, healthchecks and known "
+                                  "servers; a saved scenario has all that already",
+                                  "true"});
   TypedKey<std::uint32_t> address = add("address", fixed_address(), {"its fixed address", "none"});
   DeclaredKey depends_on =
       add("depends_on", R"(a table of "started", "healthy" or "completed", such as { seed = "healthy" })",
