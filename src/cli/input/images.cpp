@@ -60,7 +60,9 @@ void tell_of_missing_healthchecks(scenario::Table& tree, const scenario::Scenari
           continue;
         scenario::Table service = table_of_node(tree, read, other);
         const scenario::Member* const check = service.table_at("invariants").find(scenario::kHealthcheck);
-        if (check == nullptr || check->node.as<bool>() != nullptr)
+        const bool is_written = scenario::server_of(read.programs, other)
+                                    .invariants.contains(std::string(scenario::kHealthcheck));
+        if (!is_written && (check == nullptr || check->node.as<bool>() != nullptr))
           tell_once(printable(
               fmt::format("{}: {} has no healthcheck, so Docker would not start a service that waits "
                           "until it is healthy. Hearsay waits until it is ready",
