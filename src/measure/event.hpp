@@ -52,7 +52,7 @@ struct Event {
   std::string type = {};  ///< send: the "type" that a user's program gave the message. Else words for people
   bool is_of_machine = false;  ///< send: the program was down, and its machine refused or closed a connection
   bool is_packet = false;      ///< send: between servers
-  bool is_outdated = false;    ///< believes_dead: `from` only does not know the new life of `to`
+  bool is_outdated = false;    ///< With believes_dead, `from` knows only an earlier life of `to`.
   Connection connection = {};  ///< of such a packet
 
   friend auto operator<=>(const Event&, const Event&) = default;

@@ -43,7 +43,7 @@ struct Container {
   std::string stop_signal = {};
   Duration stop_grace = 10 * kSecond;
   bool has_init = false;
-  bool needs_first_run = true;      ///< Hearsay has still to see its ports, its healthcheck and its program.
+  bool needs_first_run = true;      ///< A first run must still find its ports and its program.
   std::optional<bool> is_job = {};  ///< If this is not known, it may exit with 0, and nobody waits for that.
   std::optional<std::uint32_t> address = {};
   std::vector<Mount> mounts = {};

@@ -39,7 +39,7 @@ struct Table {
   void put(Member member);
   void erase(std::string_view key);
 
-  /// These set a key. Errors about it name the place `where`.
+  /// Each sets a key. An error about that key names the place `where`.
   Table& set(std::string key, NodeValue value, const Location& where = {});
   Table& set_text(std::string key, std::string text, const Location& where = {});
 

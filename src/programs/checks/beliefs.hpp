@@ -133,7 +133,7 @@ class Beliefs {
     Tick healed = kLongAgo;
     Tick passed = kLongAgo;
     bool is_known = true;
-    bool lacks_new_life = false;     // In this case `declared` tells since when.
+    bool lacks_new_life = false;     // If so, `declared` is the time at which that began.
     std::vector<Tick> returns = {};  // when it took the dead node for alive again
   };
 
