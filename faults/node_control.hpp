@@ -35,6 +35,7 @@ struct Takedown {
   Duration grace = 0;
   static constexpr Duration kUsualGrace = 30 * kSecond;  ///< A container has a default of its own.
   bool comes_back = true;
+  bool syncs_first = false;  ///< A loss of power then takes no data.
 };
 
 /// What a fault may do to nodes. The code that runs the nodes carries it out. A pause, a slowness or a skew

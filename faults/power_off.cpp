@@ -44,11 +44,7 @@ Kind power_off() {
           .drawings = drawings_of_power_off(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
-          .without_excuse =
-              [](scenario::Fault rule) {
-                rule.kind = "kill";
-                return keeping_the_node(std::move(rule));
-              },
+          .without_excuse = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::How::power_off; },
           .why_not_elsewhere = "the nodes of a model have no machine; use kind = \"kill\"",
           .instruction = "Cut the power of {nodes}",

@@ -11,6 +11,9 @@
 namespace hearsay::faults {
 namespace {
 
+/// No scenario file can have this state.
+constexpr const char* kSynced = "synced";
+
 bool says(const scenario::Fault& rule, std::string_view key, std::string_view word) {
   return rule.has(key) && rule.is(key, word);
 }
@@ -61,7 +64,8 @@ Takedown takedown_of(const scenario::Fault& rule, Takedown::How how) {
           .is_busy = says(rule, "moment", "busy"),
           .moves = says(rule, "address", "new"),
           .grace = rule.has("grace") ? rule.get<Duration>("grace") : 0,
-          .comes_back = rule.has(kRestart)};
+          .comes_back = rule.has(kRestart),
+          .syncs_first = says(rule, "state", kSynced)};
 }
 
 std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how) {
@@ -69,7 +73,7 @@ std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how
 }
 
 scenario::Fault keeping_the_node(scenario::Fault rule) {
-  rule.parameters["state"] = "keep";
+  rule.parameters["state"] = kSynced;
   rule.parameters["address"] = "same";
   return rule;
 }

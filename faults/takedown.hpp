@@ -45,7 +45,7 @@ std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how
 /// The parameters that these kinds share. The first of `states` is the default.
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own);
 
-/// The same takedown, after which a node has its folder and its address.
+/// The same takedown, after which a node has its address, and all its files.
 scenario::Fault keeping_the_node(scenario::Fault rule);
 
 /// For Drawing::fits. A Maelstrom program need not survive a restart, unless the user says so.

@@ -319,13 +319,14 @@ void Cluster::collect_coverage() {
   collect_counters(folder_.path(), programs_.coverage);
 }
 
-std::string Cluster::power_off(NodeId node) {
+std::string Cluster::power_off(NodeId node, bool syncs_first) {
   Machine& machine = of(node);
   if (machine.stack) machine.stack->set_power(false);
   kill(node, false);
   if (machine.stack) machine.stack->forget_connections();
-  if (machine.disk) machine.disk->pass_time(now());
-  return machine.disk ? machine.disk->lose_power() : "";
+  if (!machine.disk || syncs_first) return "";
+  machine.disk->pass_time(now());
+  return machine.disk->lose_power();
 }
 
 std::string Cluster::doubt_of_disk(NodeId node) const {

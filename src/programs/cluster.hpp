@@ -181,7 +181,7 @@ class Cluster {
 
   /// Ends the program without a word. The machine is silent until it starts again, and its folder loses what
   /// was not synced. Returns what that was.
-  std::string power_off(NodeId node);
+  std::string power_off(NodeId node, bool syncs_first);
 
   /// Why that may have taken less than a real loss of power. Empty: there is no such reason.
   std::string doubt_of_disk(NodeId node) const;

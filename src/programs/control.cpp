@@ -259,7 +259,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
     change.is_overdue = !has_exited && history_.lives().of(node).is_leaving && !departure.is_hindered;
     change.words = !has_exited && !is_between_lives ? "is killed after the grace" : "has left";
   } else {
-    const std::string lost = cluster_.power_off(node);
+    const std::string lost = cluster_.power_off(node, way.syncs_first);
     change.way = NodeChange::Way::power_off;
     change.lost = way.wipe ? "" : lost;
     change.words = "loses power" + (change.lost.empty() ? "" : ", and with it " + lost);
