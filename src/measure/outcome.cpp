@@ -99,6 +99,8 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   merge(into->maelstrom, next->maelstrom);
   for (const auto& [message, has_held] : next->sometimes) into->sometimes[message] |= has_held;
   into->unjudged.merge(next->unjudged);
+  for (const auto& [bound, why] : next->bounds)
+    if (std::string& own = into->bounds.try_emplace(bound, why).first->second; why.empty()) own.clear();
   into->figures.resize(run);
   into->figures.push_back(next->figures.empty() ? Tallies() : std::move(next->figures.front()));
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);

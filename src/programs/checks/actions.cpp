@@ -66,7 +66,7 @@ class Actions final : public Check {
                                action->overlaps ? "beside another action" : "while no fault acted",
                                is_late ? "did not succeed" : "its effect did not show",
                                format_duration(ask.within), action->why),
-           .flaw = {action->overlaps ? "late-overlap" : "late-action",
+           .flaw = {action->overlaps ? kLateOverlap : "late-action",
                     "an action should succeed, and take effect, in the time that \"within\" allows"},
            .node = action->node,
            .at = action->at,
@@ -77,7 +77,7 @@ class Actions final : public Check {
            .mark = mark});
   }
 
-  void finish(measure::Programs& found) const override { bounds_.report(kFigure, context_.scenario, found); }
+  void finish(measure::Programs& found) const override { bounds_.report(kFigure, found); }
 
  private:
   static constexpr std::string_view kFigure = kWarns ? kSlowActions : kLateActions;

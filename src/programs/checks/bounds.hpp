@@ -22,9 +22,8 @@ class JudgedBounds {
   /// The last reason stays, unless the bound is judged at some other time.
   void miss(const std::string& bound, const std::string& why);
 
-  /// The figure is not judged if none of its bounds was. If an expectation on it would hide that some were
-  /// not, this adds a warning for each. A search lists them in its summary instead.
-  void report(std::string_view figure, const scenario::Scenario& scenario, measure::Programs& found) const;
+  /// The figure is not judged if none of its bounds was.
+  void report(std::string_view figure, measure::Programs& found) const;
 
  private:
   std::map<std::string, std::string> why_not_;

@@ -34,6 +34,8 @@ inline constexpr std::string_view kForgotten = "forgotten";
 inline constexpr std::string_view kOrphans = "orphans";
 inline constexpr std::string_view kWarning;  ///< no figure
 
+inline constexpr const char* kLateOverlap = "late-overlap";
+
 inline const measure::Flaw kNotKept = {"not-kept",
                                        "a node should keep and serve every version that it receives"};
 inline const measure::Flaw kNotRecovered = {"not-recovered",

@@ -157,6 +157,11 @@ class Always final : public Check {
     if (!must_always_hold<kWarns>(ask)) return;
     excepted_.erase({name, inquiry->node});
     if (inquiry->is_excepted && inquiry->holds == false) {
+      if (inquiry->follows_other_action && silent_[{name, inquiry->node}].empty())
+        note_doubt(context_.found, name,
+                   fmt::format("node {} broke it at {}, after an action that \"except\" does not name. An "
+                               "earlier step had suspended it",
+                               inquiry->node, shown_time(inquiry->at)));
       if (kWarns && ask.within == 0)
         excepted_[{name, inquiry->node}] = finding_of(*inquiry, ask, "in the end");
       silent_[{name, inquiry->node}] =
@@ -192,16 +197,27 @@ class Always final : public Check {
       if (context_.history.is_up(key.second)) found.add(kFigure, std::move(finding));
     }
     for (const auto& [key, why] : silent_)
-      if (!why.empty() && context_.history.is_up(key.second)) found.cannot_judge(kFigure, why);
+      if (!why.empty() && context_.history.is_up(key.second)) {
+        found.cannot_judge(kFigure, why);
+        if (kWarns && !excepted_.contains(key)) note_doubt(found, key.first, why);
+      }
   }
 
   void finish(measure::Programs& found) const override {
-    for (const auto& [name, why] : unjudged_) found.cannot_judge(kFigure, why);
+    for (const auto& [name, why] : unjudged_) {
+      found.cannot_judge(kFigure, why);
+      if (kWarns) note_doubt(found, name, why);
+    }
   }
 
  private:
   static constexpr std::size_t kMost = 1'000;
   static constexpr std::string_view kFigure = kWarns ? kLapses : kBreaches;
+
+  /// Names a gap that no expectation shows.
+  static void note_doubt(measure::Programs& found, std::string_view name, const std::string& why) {
+    found.bounds.try_emplace("the invariant " + quote(name), why);
+  }
 
   Context context_;
   std::map<std::string_view, std::string> unjudged_;                   // why, by name

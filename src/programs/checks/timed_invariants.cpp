@@ -32,6 +32,8 @@ class TimedInvariants final : public Check {
 
   void observe(const history::Record& record) override {
     if (const auto* inquiry = std::get_if<history::Inquiry>(&record)) take(*inquiry);
+    if (const auto* change = history::going_down(record))
+      has_new_death_ |= !change->comes_back && !change->is_restarted;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       end_wait();
     if (history::enters(record, history::Phase::end)) end_wait();
@@ -43,11 +45,9 @@ class TimedInvariants final : public Check {
   }
 
   void finish(measure::Programs& found) const override {
-    bounds_.report(kFigure, context_.scenario, found);
+    bounds_.report(kFigure, found);
     if (!why_unsure_.empty()) found.cannot_judge(kFigure, why_unsure_);
-    for (const auto& [asked, finding] : silences_)
-      found.cannot_judge(kFigure, fmt::format("node {} gave no answer to the invariant {}", asked.second,
-                                              quote(asked.first)));
+    for (const auto& [asked, finding] : silences_) found.cannot_judge(kFigure, why_silent(asked));
   }
 
  private:
@@ -65,9 +65,10 @@ class TimedInvariants final : public Check {
     return history_.is_up(asked.second) && decided_.at(asked) < start();
   }
 
-  /// Without "members", only the invariant shows that a node has noticed a death.
+  /// A death may break the invariant some time after the members have agreed on it. Without "members", only
+  /// the invariant shows that a node has noticed a death.
   bool may_break_later(const Asked& asked) const {
-    return history_.is_any_down() && !scenario::has_members(context_.scenario) &&
+    return history_.is_any_down() && (has_new_death_ || !scenario::has_members(context_.scenario)) &&
            !(broken_.contains(asked) && broken_.at(asked) >= start());
   }
 
@@ -98,8 +99,14 @@ class TimedInvariants final : public Check {
       silences_.emplace(own->first, std::move(finding));
   }
 
-  /// Notes which bounds the wait of a round, or the last one, has judged.
+  static std::string why_silent(const Asked& asked) {
+    return fmt::format("node {} gave no answer to the invariant {}", asked.second, quote(asked.first));
+  }
+
+  /// Notes which bounds the wait of a round, or the last one, has judged on all nodes that are up.
   void end_wait() {
+    std::set<std::string> judged;
+    std::map<std::string, std::string> misses;
     for (const auto& [asked, at] : decided_) {
       const std::string bound = bound_of_invariant(asked.first);
       if (start() == kNever || !history_.is_up(asked.second)) {
@@ -107,11 +114,17 @@ class TimedInvariants final : public Check {
       } else if (is_open(asked)) {
         why_unsure_ =
             fmt::format("the quiet time was over before the bound of the invariant {}", quote(asked.first));
-        bounds_.miss(bound, why_unsure_);
-      } else if (why_unsure_.empty() && silences_.empty()) {
-        bounds_.judge(bound);
+        misses[bound] = why_unsure_;
+      } else if (silences_.contains(asked)) {
+        misses[bound] = why_silent(asked);
+      } else {
+        judged.insert(bound);
       }
     }
+    for (const std::string& bound : judged)
+      if (!misses.contains(bound)) bounds_.judge(bound);
+    for (const auto& [bound, why] : misses) bounds_.miss(bound, why);
+    has_new_death_ = false;
   }
 
   Context context_;
@@ -122,6 +135,7 @@ class TimedInvariants final : public Check {
   Findings silences_;
   JudgedBounds bounds_;
   std::string why_unsure_;
+  bool has_new_death_ = false;  // A node has died for good in this round.
 };
 
 template <bool kWarns>

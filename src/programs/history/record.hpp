@@ -130,7 +130,8 @@ struct Inquiry {
   std::string_view answer = {};
   std::string_view failure = {};  ///< of the request
   Tick asked = at;
-  bool is_excepted = false;  ///< The cluster is not yet right after a step that "except" names.
+  bool is_excepted = false;           ///< The cluster is not yet right after a step that "except" names.
+  bool follows_other_action = false;  ///< Since that step, a node was told an action that it does not name.
 };
 
 /// A fault that waited for a line of a log, or for roles, opens at this time.
@@ -154,6 +155,7 @@ struct Calm {
   std::uint64_t packets = 0;  ///< in the busiest window of a minute at rest
   Duration spread = kNever;   ///< the longest time from a write until a node showed it
   std::vector<measure::Usage> usage = {};
+  bool loses_writes = false;  ///< Some node never showed some write. `spread` covers the others.
   bool is_connected = false;  ///< Packets connect all members in each half of that minute.
 };
 
@@ -167,13 +169,15 @@ struct OpenFaults {
 struct Arrival {
   NodeId node;
   Version version;
+  Tick at = 0;
 };
 
 /// Clients now repeat the last writes, until these nodes show those of each other.
 struct ArrivalWait {
   Tick at;
   std::set<NodeId> nodes;
-  Duration length;  ///< They do not give up sooner.
+  Duration length;       ///< They do not give up sooner.
+  bool insists = false;  ///< It follows a wait that left misses. Clients make the most writes that they may.
 };
 
 /// Each pair has a writer, and a node that shows none of its last writes.

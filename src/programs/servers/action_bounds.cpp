@@ -19,14 +19,18 @@ ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::
       faults_(faults),
       is_right_(std::move(is_right)) {}
 
-/// One step may tell an action to several nodes, or again and again. That is no overlap.
+/// One step may tell an action to several nodes at once. That is no overlap. Its repetitions count as other
+/// steps only if the action has "calm".
 void ActionBounds::observe(const history::Record& record) {
   if (!history_.has_begun()) return;
   const auto* const change = std::get_if<history::NodeChange>(&record);
-  if (change != nullptr && change->what == history::NodeChange::What::asked)
-    for (auto& [number, timed] : timed_) timed.overlaps |= timed.by != change->by;
-  else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record))
+  if (change != nullptr && change->what == history::NodeChange::What::asked) {
+    for (auto& [number, timed] : timed_)
+      timed.overlaps |= timed.by != change->by || (timed.ask->calm && timed.asked < change->at);
+    if (change->at > told_) told_before_ = std::exchange(told_, change->at);
+  } else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record)) {
     give_up("a fault acted meanwhile");
+  }
   if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling) {
     round_began_ = now();
     give_up("the quiet time was over before its bound");
@@ -50,8 +54,8 @@ void ActionBounds::watch_the_calm() {
 std::string ActionBounds::why_not_judged(const scenario::Ask& ask) const {
   const history::Disturbances& steps = history_.disturbances();
   const Duration calm = ask.calm.value_or(scenario::kCalmBeforeAction);
-  const Tick last =
-      std::max(round_began_, steps.last_change([this](Fate step) { return step != faults_.acting(); }));
+  const Tick last = std::max({round_began_, ask.calm ? told_before_ : kEver,
+                              steps.last_change([this](Fate step) { return step != faults_.acting(); })});
   if (ask.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
   if (last == kEver) return "";
   if (steps.has_open_window() || (ask.calm && steps.calm_since() == kNever) || last > now() - calm)
@@ -103,9 +107,11 @@ void ActionBounds::work() {
     if (now() > timed.deadline()) {
       end(number, timed.has_succeeded ? Verdict::without_effect : Verdict::late, timed.why);
     } else if (timed.next_look <= now()) {
-      timed.next_look = kNever;
+      // A request may wait for the effect, or be stuck. So it stays open, and another one follows it.
+      const Duration left = timed.deadline() - now();
+      timed.next_look = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
       requests_.tell("effect", *timed.ask->effect, timed.node, timed.details,
-                     std::min(Requests::kTimeout, timed.ask->within),
+                     std::max(left, std::min(Requests::kTimeout, timed.ask->within)),
                      [this, own = number](const std::string& failure) { take_answer(own, failure); });
     }
   }

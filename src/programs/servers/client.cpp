@@ -104,6 +104,12 @@ Tick ServerClient::next() const {
   return next == kNever ? kNever : next - cluster_.began();
 }
 
+void ServerClient::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
+  for (Invariant& invariant : invariants_)
+    invariant.note_action(cluster_.server(node).actions.find(action)->second.calm);
+  operator_.act(node, action, target);
+}
+
 std::uint64_t ServerClient::work() {
   operator_.repeat_joins();
   bounds_.work();

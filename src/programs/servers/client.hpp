@@ -51,9 +51,7 @@ class ServerClient final : public workload::Client {
   void invoke(const history::Operation& operation) override { versions_.value().write(operation); }
   std::uint64_t work() override;
   bool ask_to_leave(NodeId node) override { return operator_.ask_to_leave(node); }
-  void act(NodeId node, const std::string& action, std::optional<NodeId> target) override {
-    operator_.act(node, action, target);
-  }
+  void act(NodeId node, const std::string& action, std::optional<NodeId> target) override;
   void ask_for(const std::string& role) override { roles_.ask(role); }
   const Holders* holders(const std::string& role) const override { return roles_.holders(role); }
   bool misses_a_node() const override { return members_ && !members_->mute().empty(); }

@@ -67,20 +67,41 @@ void Invariant::work() {
       watcher_.stir(node, 0);
 }
 
-bool Invariant::is_excepted(NodeId node) const {
-  return history_.disturbances().last_change([&](Fate step) { return excepted_[node].contains(step); }) >
-         right_again_;
+Tick Invariant::last_excepted_step(NodeId node) const {
+  return history_.disturbances().last_change([&](Fate step) { return excepted_[node].contains(step); });
 }
 
-/// An exception ends as an excuse does: the cluster has been right for a stretch of time. Without "members",
-/// nothing shows that a node has noticed a death.
+bool Invariant::is_excepted(NodeId node) const { return last_excepted_step(node) > right_again_; }
+
+/// Without "members", nothing shows that a node has noticed a death.
+bool Invariant::looks_right(NodeId node) const {
+  return (!history_.is_any_down() || cluster_.server(node).members) &&
+         !history_.disturbances().is_acting([&](Fate step) { return excepted_[node].contains(step); }) &&
+         is_right_();
+}
+
+Duration Invariant::right_for(NodeId node) const {
+  return cluster_.run_time() - std::max(wrong_at_, last_excepted_step(node));
+}
+
+/// An exception ends as an excuse does: the cluster has been right for a stretch of time.
 void Invariant::follow_exception(NodeId node, bool holds) {
-  const auto is_named = [&](Fate step) { return excepted_[node].contains(step); };
-  const history::Disturbances& steps = history_.disturbances();
-  const Tick now = cluster_.run_time();
-  const bool hides_a_death = history_.is_any_down() && !cluster_.server(node).members;
-  if (!holds || hides_a_death || steps.is_acting(is_named) || !is_right_()) wrong_at_ = now;
-  if (now >= std::max(wrong_at_, steps.last_change(is_named)) + history::Excuses::kToEnd) right_again_ = now;
+  if (!holds || !looks_right(node)) wrong_at_ = cluster_.run_time();
+  if (right_for(node) >= history::Excuses::kToEnd) right_again_ = cluster_.run_time();
+}
+
+/// An action with "calm" says by itself how long the cluster must have been right.
+void Invariant::note_action(std::optional<Duration> calm) {
+  acted_ = cluster_.run_time();
+  std::vector<NodeId> suspended;
+  for (NodeId node = 0; node < excepted_.size(); ++node)
+    if (is_excepted(node)) suspended.push_back(node);
+  const auto is_calm = [&](NodeId node) {
+    return right_for(node) > 0 && right_for(node) >= calm.value_or(kNever) && looks_right(node);
+  };
+  if (suspended.empty() || !std::ranges::all_of(suspended, is_calm)) return;
+  right_again_ = cluster_.run_time();
+  for (const NodeId node : suspended) watcher_.stir(node, 0);
 }
 
 /// A command may exit with 1 only because its node does not answer.
@@ -106,7 +127,8 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
                        .answer = text,
                        .failure = answer.failure,
                        .asked = asked - cluster_.began(),
-                       .is_excepted = is_excepted(node)});
+                       .is_excepted = is_excepted(node),
+                       .follows_other_action = is_excepted(node) && acted_ > last_excepted_step(node)});
   if (is_excepted(node)) follow_exception(node, answer.is == Is::yes);
 }
 

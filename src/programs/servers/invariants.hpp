@@ -4,6 +4,7 @@
 // excuse may end. One with `within` is also asked from the moment at which that bound runs out.
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -29,10 +30,16 @@ class Invariant {
   /// The node is paused now, or goes on.
   void note_pause(NodeId node) { paused_[node] = cluster_.now(); }
 
+  /// A node is told an action now. That may end an exception.
+  void note_action(std::optional<Duration> calm);
+
  private:
   bool can_answer(NodeId node) const;
   Tick deadline(NodeId node) const;
+  Tick last_excepted_step(NodeId node) const;
   bool is_excepted(NodeId node) const;
+  bool looks_right(NodeId node) const;
+  Duration right_for(NodeId node) const;
   void follow_exception(NodeId node, bool holds);
   bool wants(NodeId node) const;
   void take(NodeId node, Tick asked, const Requests::Answer& answer);
@@ -47,6 +54,7 @@ class Invariant {
   std::vector<std::set<Fate>> excepted_;  // "except" names these steps for each node.
   Tick wrong_at_ = 0;                     // An answer last came while the cluster was not right.
   Tick right_again_ = kEver;              // The last exception ended at this time.
+  Tick acted_ = kEver;                    // A node was last told an action at this time.
   Watcher watcher_;
 };
 

@@ -55,6 +55,10 @@ bool is_too_short(const Row& row, const TestResult& result) {
 
 /// Returns why a test of actions has judged none of their bounds. The text is empty if it has judged one.
 std::string why_no_bound(const Row& row, const TestResult& result) {
+  const auto is_late_overlap = [](const measure::Finding& each) {
+    return each.flaw.kind == checks::kLateOverlap;
+  };
+  if (std::ranges::any_of(result.found().findings, is_late_overlap)) return "";
   const std::map<std::string, std::string>& bounds = result.found().bounds;
   std::string why;
   for (const search::Step& step : row.test.steps) {
@@ -376,7 +380,10 @@ record::Test FixedRows::judge_held(Row row, const Waited& waited) {
                                : lacks_traffic ? "nothing to break: nodes sent each other " + row.if_idle
                                                : "no node noticed the fault: it hit no message"};
   }
-  if (is_late || result.loses_versions()) tester_.note_pass(row, result);
+  const bool has_wrong_keys =
+      result.found().count_of(checks::kDiverged) + result.found().count_of(checks::kUndone) > 0;
+  if (is_late || result.loses_versions() || has_wrong_keys) tester_.note_pass(row, result);
+  if (has_wrong_keys && !result.loses_versions()) return {TestEnd::flawed};
   const std::string text = (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark;
   if (result.loses_versions()) {
     tester_.warn(signature_of_loss(result), row, text, true);

@@ -157,10 +157,11 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
 
 std::string why_untested(const verdict::Judgement& judgement) {
   constexpr std::string_view kNot = "not judged: ";
-  for (const verdict::Judged& judged : judgement.expectations)
-    if (judged.verdict == verdict::Verdict::inconclusive &&
-        (judged.severity == scenario::Severity::fail || judgement.reasons.empty()))
-      return judged.why.substr(judged.why.starts_with(kNot) ? kNot.size() : 0);
+  for (const bool must_fail : {true, !judgement.reasons.empty()})
+    for (const verdict::Judged& judged : judgement.expectations)
+      if (judged.verdict == verdict::Verdict::inconclusive &&
+          (judged.severity == scenario::Severity::fail || !must_fail))
+        return judged.why.substr(judged.why.starts_with(kNot) ? kNot.size() : 0);
   return judgement.reasons.empty() ? "" : judgement.reasons.front();
 }
 

@@ -101,8 +101,11 @@ Json maelstrom_object(const measure::MaelstromFigures& figures) {
 Json programs_object(const measure::Programs& programs, const scenario::Scenario& scenario) {
   const std::string_view read = scenario::form_of_read(scenario);
   const Json figures = all_figures(programs, scenario);
+  std::map<std::string, std::string> bounds = programs.bounds;
+  std::erase_if(bounds, [](const auto& each) { return each.second.empty(); });
   return {{"figures", figures},
           {"not_judged", programs.unjudged},
+          {"bounds_not_judged", bounds},
           {"findings", all_findings(programs)},
           {"gone", released_list(programs, {"gone"})},
           {"missing", released_list(programs, {"missing"})},

@@ -283,7 +283,7 @@ std::string first_crash(const Outcome& outcome) {
   return failures.empty() ? "" : end_of_log(failures.front());
 }
 
-/// The first warning of each kind.
+/// Returns the first warning of each kind, and then each bound that no run has judged.
 std::string warnings(const Outcome& outcome, const TextStyle& style) {
   if (!outcome.programs) return "";
   std::string text;
@@ -294,6 +294,10 @@ std::string warnings(const Outcome& outcome, const TextStyle& style) {
         outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";
     text += fmt::format("  !  {}\n", wrapped(seed + printable(warning.text), 5, style.width));
   }
+  for (const auto& [bound, why] : outcome.programs->bounds)
+    if (!why.empty())
+      text += fmt::format("  –  {}\n",
+                          wrapped(printable(fmt::format("not judged: {}: {}", bound, why)), 5, style.width));
   return text.empty() ? "" : '\n' + text;
 }
 
