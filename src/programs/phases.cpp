@@ -73,12 +73,16 @@ class Phases : private Stepper {
     for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait})
       if (goes_on()) (this->*phase)();
 
-    history::Calm calm = {.has_writes = false, .spread = world_.settles() == kNever ? kNever : 0};
+    history::Calm calm = {.has_writes = false, .spread = 0, .loses_writes = world_.settles() == kNever};
     const history::Holdings& holdings = world_.history().holdings();
+    bool has_spread = false;
     for (Slot slot = 0; slot < holdings.versions(); ++slot)
       for (NodeId node = 0; node < holdings.nodes(); ++node)
-        if (const Tick seen = holdings.trail(slot, node).seen; seen != kNever)
+        if (const Tick seen = holdings.trail(slot, node).seen; seen != kNever) {
           calm.spread = std::max(calm.spread, seen - holdings.write(slot).asked);
+          has_spread |= node != holdings.write(slot).node;
+        }
+    if (calm.loses_writes && !has_spread) calm.spread = kNever;
     calm.is_connected = true;
     for (const Tick end = now() + kMinute; goes_on() && now() < end;) {
       const std::uint64_t before = world_.ledger().messages().sent;
@@ -327,20 +331,24 @@ class Phases : private Stepper {
   void rest() {
     constexpr Duration kMost = 5 * kMinute;
     if (haste_.ends_once_settled || has_ended_early_ || scenario_.faults.empty() || has_new_failure()) return;
-    NodeId up = 0;
-    for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
-      up += world_.history().is_up(node) ? 1U : 0U;
     for (const bool has_writes : {false, true}) {
-      const std::optional<history::Calm> calm =
-          goes_on() && world_.checks().are_in_doubt()
-              ? second_runs_.calm(std::max<NodeId>(up, 1), has_writes, now())
-              : std::nullopt;
+      const std::optional<history::Calm> calm = goes_on() && world_.checks().are_in_doubt()
+                                                    ? second_runs_.calm(nodes_up(), has_writes, now())
+                                                    : std::nullopt;
       if (!calm) return;
       world_.history().add(*calm);
       world_.history().add(history::PhaseChange{now(), history::Phase::rest});
       step_until(now() + (has_writes ? kMost : 2 * history::Calm::kWindow),
                  [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
     }
+  }
+
+  /// Returns the size of a cluster without faults that can serve as a yardstick.
+  NodeId nodes_up() {
+    NodeId up = 0;
+    for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
+      up += world_.history().is_up(node) ? 1U : 0U;
+    return std::max<NodeId>(up, 1);
   }
 
   bool has_new_failure() {
@@ -364,8 +372,12 @@ class Phases : private Stepper {
   Duration patience_with(const measure::Flaw& flaw) {
     const Duration full =
         std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline);
-    if (!haste_.ends_at_failure) return full;
-    return std::min(full, observer_.recall({measure::Lesson::Of::failure, flaw.kind}).value_or(full));
+    return std::min(full, lesson_on(flaw).value_or(full));
+  }
+
+  std::optional<Duration> lesson_on(const measure::Flaw& flaw) {
+    return haste_.ends_at_failure ? observer_.recall({measure::Lesson::Of::failure, flaw.kind})
+                                  : std::nullopt;
   }
 
   void write_again() {
@@ -373,11 +385,24 @@ class Phases : private Stepper {
     run_phases({&Phases::write_once, &Phases::await_writers});
     if (!scenario_.programs.server || (has_new_failure() && haste_.wanted != checks::kNeverDelivers.kind))
       return;
+    const history::Arrivals& arrivals = world_.history().arrivals();
     const Duration wait = patience_with(checks::kNeverDelivers);
     await_arrivals(wait);
-    if (!goes_on() || scenario_.faults.empty() || world_.history().arrivals().misses().empty()) return;
-    if (std::optional<history::Misses> calm = second_runs_.misses(wait))
-      world_.history().add(history::CalmMisses{*std::move(calm)});
+    if (goes_on() && has_suspect_misses(wait) && !lesson_on(checks::kNeverDelivers))
+      await_arrivals(2 * wait, true);
+    if (!goes_on() || scenario_.faults.empty() || !arrivals.long_delay()) return;
+    if (const std::optional<history::Calm> calm = second_runs_.calm(nodes_up(), true, now()))
+      world_.history().add(*calm);
+  }
+
+  /// Whether some last writes have not arrived, though they do without faults. A slow or lossy protocol may
+  /// just have had bad luck so far.
+  bool has_suspect_misses(Duration wait) {
+    const history::Misses& misses = world_.history().arrivals().misses();
+    if (misses.empty() || scenario_.faults.empty()) return !misses.empty();
+    const std::optional<history::Misses> calm = second_runs_.misses(wait);
+    if (calm) world_.history().add(history::CalmMisses{*calm});
+    return calm && !std::ranges::includes(*calm, misses);
   }
 
   void write_once() {
@@ -397,16 +422,20 @@ class Phases : private Stepper {
                [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
   }
 
-  /// Lets clients write until each node has shown a new write of each other one. This wait has a budget of
-  /// its own.
-  void await_arrivals(Duration wait) {
+  /// Lets clients write until each node has shown a new write of each other one. A node may send its news
+  /// only once writes have stopped, so the first wait ends without writes. Each wait has a budget of its own.
+  void await_arrivals(Duration wait, bool insists = false) {
     if (!goes_on()) return;
     history::History& history = world_.history();
-    extra_budget_ += scenario_.clients.budget.value_or(0);
-    history.add(
-        history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait});
-    step_until(kNever, [&, until = now() + wait] {
-      return history.arrivals().misses().empty() ? 0 : world_.last_writes().needs_more() ? kNever : until;
+    extra_budget_ += (insists ? 8 : 2) * scenario_.clients.budget.value_or(0);
+    history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}),
+                                     wait, insists});
+    Tick until = now() + wait;
+    step_until(kNever, [&] {
+      if (history.arrivals().misses().empty()) return Tick{0};
+      if (!world_.last_writes().needs_more()) return until;
+      until = std::max(until, now() + (insists ? 0 : wait / 2));
+      return kNever;
     });
   }
 

@@ -21,20 +21,28 @@ void cut_until_20s(Written& run) {
   run.add(history::OpenFaults{20 * kSecond, {}});
 }
 
+void take_new_write(Written& run, NodeId node, Version version) {
+  for (const auto result : {history::Operation::Result::open, history::Operation::Result::ok})
+    run.add(history::Operation{.function = history::Operation::Function::write,
+                               .node = node,
+                               .purpose = history::Purpose::after,
+                               .version = version,
+                               .result = result});
+}
+
 /// Node 0 takes so many last writes. Node 1 shows the one with the number `first_shown`, and node 2 shows
-/// none.
-measure::Programs after_new_writes(Version writes, Version first_shown, const history::Misses& calm = {}) {
+/// none. A write of node 1 reaches both others, unless node 2 is deaf.
+measure::Programs after_new_writes(Version writes, Version first_shown, const history::Misses& calm = {},
+                                   bool is_deaf = false) {
   Written run(with_a_cut());
   run.conclude();
   run.add(history::ArrivalWait{kMinute, {0, 1, 2}, kMinute});
-  for (Version version = 1; version <= writes; ++version)
-    for (const auto result : {history::Operation::Result::open, history::Operation::Result::ok})
-      run.add(history::Operation{.function = history::Operation::Function::write,
-                                 .node = 0,
-                                 .purpose = history::Purpose::after,
-                                 .version = version,
-                                 .result = result});
+  for (Version version = 1; version <= writes; ++version) take_new_write(run, 0, version);
   run.add(history::Arrival{1, first_shown});
+  if (!is_deaf) {
+    take_new_write(run, 1, writes + 1);
+    for (const NodeId reader : {0U, 2U}) run.add(history::Arrival{reader, writes + 1});
+  }
   run.add(history::CalmMisses{calm});
   return run.finish();
 }
@@ -56,8 +64,16 @@ TEST(NewWrites, NeedNotArriveWhereTheyDoNotWithoutFaults) {
       << "the two have swapped roles";
 }
 
+TEST(NewWrites, AreNotJudgedIfANodeIsDeafEvenWithoutFaults) {
+  EXPECT_FALSE(after_new_writes(20, 1, {{0, 2}}, true).tally_of(kUndelivered));
+}
+
+TEST(NewWrites, AreNotJudgedIfOnlyANodeThatIsGoneMissedThemWithoutFaults) {
+  EXPECT_FALSE(after_new_writes(20, 1, {{3, 0}}).tally_of(kUndelivered));
+}
+
 /// Node 1 drops a version in a partition, and has it again a minute after that.
-measure::Programs after_a_gap(Duration of_members, Duration of_news) {
+measure::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_writes = false) {
   Written run(with_a_cut());
   run.read_all(2 * kSecond, {run.write(kSecond, 0)});
   cut_until_20s(run);
@@ -65,7 +81,7 @@ measure::Programs after_a_gap(Duration of_members, Duration of_news) {
   run.add(history::Belief{20 * kSecond + of_members, 1, 0, true});
   run.read(80 * kSecond, 1, {0});
   run.conclude(2 * kMinute);
-  run.add(history::Calm{.has_writes = true, .spread = of_news});
+  run.add(history::Calm{.has_writes = true, .spread = of_news, .loses_writes = loses_writes});
   return run.finish();
 }
 
@@ -75,6 +91,19 @@ TEST(DataRecovery, IsHeldAgainstTheMembersAndTheSpeedOfNews) {
   EXPECT_EQ(signature_of(slow.findings_of("slow_data").at(0)), "slow-recovery");
   EXPECT_EQ(after_a_gap(40 * kSecond, kSecond).tally_of("slow_data").value().sum, 0);
   EXPECT_EQ(after_a_gap(2 * kSecond, 30 * kSecond).tally_of("slow_data").value().sum, 0);
+  EXPECT_EQ(after_a_gap(2 * kSecond, kSecond, true).count_of("slow_data"), 1U);
+}
+
+TEST(DataRecovery, IsNotJudgedIfAVersionStaysGone) {
+  for (const bool had_it : {false, true}) {
+    Written run(with_a_cut());
+    const Slot version = run.write(kSecond, 0);
+    for (const NodeId node : {0U, 2U}) run.read(2 * kSecond, node, {version});
+    if (had_it) run.read(2 * kSecond, 1, {version});
+    cut_until_20s(run);
+    run.read(20 * kSecond, 1, {});
+    EXPECT_EQ(run.end().tally_of("slow_data").has_value(), !had_it);
+  }
 }
 
 TEST(DataRecovery, ADeletedValueMustNotBeBackForAWhile) {

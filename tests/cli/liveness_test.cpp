@@ -63,10 +63,40 @@ TEST_F(Liveness, BestEffortMayLoseWritesWithoutFaults) {
             0);
 }
 
+TEST_F(Liveness, AServerMaySendItsNewsOnlyWhenWritesStop) {
+  EXPECT_THAT(run(server("gathers", kFromLog + expect("undelivered == 0"))).out,
+              HasSubstr("✓ undelivered == 0"));
+}
+
+TEST_F(Liveness, NewWritesThatArriveLateWarn) {
+  const auto with = [&](const std::string& seconds) {
+    return command("run",
+                   server("once naps", "env.REPAIR = '" + seconds + "'\n" + kFromLog + cut() + kBestEffort),
+                   {"--repeat", "1", "--set", "clients.quiet=60s", "--set", "publish.versions=2"})
+        .out;
+  };
+  EXPECT_THAT(with("200"), HasSubstr("new writes arrive slowly"));
+  EXPECT_THAT(with("10"), Not(HasSubstr("new writes")));
+}
+
+TEST_F(Liveness, ADeadRelayExcusesNewWritesAlsoBesideAnExpectation) {
+  const Ended ended = run(server("star", kFromLog + fault("death", "kill", "nodes = 0\nat = '5s'") +
+                                             kBestEffort + expect("undelivered == 0")));
+  EXPECT_THAT(ended.out, HasSubstr("while node 0 is down for good, new writes do not arrive"));
+  EXPECT_NE(ended.exit_code, 1);
+}
+
 TEST_F(Liveness, ASplitShowsWithoutMembers) {
   EXPECT_THAT(run(server("shuns", serving("every = '5s'") + cut())).out,
               HasSubstr("the cluster stays split"));
   EXPECT_EQ(run(server("", serving("every = '5s'") + cut() + expect("islands == 0"))).exit_code, 0);
+}
+
+TEST_F(Liveness, ALastPacketAfterTheFaultsHidesNoSplit) {
+  EXPECT_THAT(run(server("shuns resents",
+                         serving("every = '5s'") + fault("nap", "pause", "nodes = 0\nat = '1s'\nfor = '5s'")))
+                  .out,
+              HasSubstr("the cluster stays split"));
 }
 
 TEST_F(Liveness, AnInvariantMustHoldAgainInTime) {
@@ -83,6 +113,27 @@ TEST_F(Liveness, AnInvariantMustHoldAgainInTime) {
   EXPECT_THAT(warned.out, HasSubstr("must hold within 2s"));
 }
 
+TEST_F(Liveness, ARoundAfterADeathWaitsForTheBound) {
+  const std::string steps = fault("death", "kill", "nodes = 2\nat = '1s'") +
+                            fault("settle", "settle", "at = '2s'") +
+                            fault("nap", "pause", "nodes = 1\nat = '4s'\nfor = '1s'");
+  const Ended ended = command(
+      "run", server("hesitates", "env.REPAIR = '20'\n" + serving("within = '18s'") + kMembers + steps),
+      {"--repeat", "1", "--set", "clients.quiet=60s"});
+  EXPECT_THAT(ended.out, HasSubstr("at 19s, though it must hold within 18s"));
+}
+
+TEST_F(Liveness, ALostFileDoesNotExcuseWhatTheSilenceHasCaused) {
+  const auto after = [&](const std::string& kind) {
+    return run(server("holds",
+                      kMembers +
+                          fault("down", kind, "nodes = 2\nat = '2s'\nrestart_after = '5s'\nstate = 'keep'")))
+        .out;
+  };
+  EXPECT_THAT(after("power-off"), HasSubstr("✗ mistaken == 0"));
+  EXPECT_THAT(after("kill"), HasSubstr("✓ mistaken == 0"));
+}
+
 TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
   const auto with = [&](const std::string& seconds, const std::string& steps) {
     return run(server("", "env.REPAIR = '" + seconds + "'\n" +
@@ -92,6 +143,46 @@ TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
   EXPECT_EQ(with("5", "").exit_code, 0);
   EXPECT_THAT(with("5", told("50s")).out, HasSubstr("✗ breaches == 0"));
   EXPECT_THAT(with("1000", "").out, HasSubstr("✗ broken == 0"));
+}
+
+TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
+  const auto with = [&](const std::string& keys) {
+    return run(server("", kMembers + serving("always = true, except = ['partition']") + repair(keys) + cut() +
+                              told("15s")))
+        .out;
+  };
+  EXPECT_THAT(with("within = '5s', calm = '3s'"), HasSubstr("✗ breaches == 0"));
+  EXPECT_THAT(with("within = '5s'"), HasSubstr("not judged: the invariant \"serving\": node 0 broke it at"));
+}
+
+TEST_F(Liveness, EachBoundThatWasNotJudgedIsNamed) {
+  const std::string scenario =
+      server("", kMembers + repair("within = '1s', severity = 'warn'") + cut() + told("7s"));
+  EXPECT_THAT(run(scenario).out, HasSubstr("not judged: the time of the action \"repair\""));
+  EXPECT_TRUE(result_of(scenario, {"--repeat", "2"})["programs"]["bounds_not_judged"].contains(
+      "the time of the action \"repair\""));
+}
+
+TEST_F(Liveness, TheRequestForAnEffectMayWaitForIt) {
+  const auto with = [&](const std::string& within) {
+    return run(server("",
+                      "actions.repair = { send = 'STATUS', effect = { send = 'SLEEP 8', match = '^ok' }, "
+                      "within = '" +
+                          within + "' }\n" + told("1s")))
+        .out;
+  };
+  EXPECT_THAT(with("10s"), HasSubstr("✓ late_actions"));
+  EXPECT_THAT(with("7s"), HasSubstr("✗ late_actions"));
+}
+
+TEST_F(Liveness, AStepThatRepeatsAnActionKeepsToItsCalm) {
+  const auto with = [&](const std::string& within, const std::string& at, const std::string& every) {
+    return run(server("", kMembers + repair("calm = '3s', within = '" + within + "'") + told(at) +
+                              "limit = 2\nevery = '" + every + "'\n"));
+  };
+  EXPECT_EQ(with("1s", "1s", "2.5s").exit_code, 2);
+  EXPECT_EQ(with("1s", "1s", "4s").exit_code, 1);
+  EXPECT_THAT(with("2.9s", "5s", "1s").out, HasSubstr("beside another action"));
 }
 
 TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {

@@ -11,6 +11,8 @@ import sys
 import time
 
 address, peers, quirks = sys.argv[1], [peer for peer in sys.argv[2].split(",") if peer], sys.argv[3:]
+if "star" in quirks and not address.endswith(".1"):
+    peers = peers[:1]
 timeout = float(os.environ.get("TIMEOUT", 3))
 versions, heard, alive, subscribers, buffer = set(), {}, set(), [], []
 
@@ -33,6 +35,10 @@ def stop(*_):
 
 
 def tell(told):
+    if "gathers" in quirks and time.monotonic() < written + 6:
+        told = []
+    if "naps" in quirks and has_seen_a_death and time.monotonic() < max(repairs):
+        told = []
     if "mutes" in quirks and has_seen_a_death or "fumbles" in quirks and os.urandom(1)[0] % 2:
         told = []
     for peer in [] if "shares" in quirks or "shy" in quirks and time.monotonic() < born + 3 else peers:
@@ -66,6 +72,8 @@ def refuses(version):
 
 
 def write(version):
+    global written
+    written = time.monotonic()
     while "floods" in quirks:
         udp.sendto(bytes(1400), (peers[0], 8000))
     while "eats" in quirks:
@@ -123,7 +131,11 @@ def answer(client, text):
     elif words[0] == "REPAIR":
         repairs.append(max(time.monotonic(), *repairs) + float(words[1]))
     elif words[0] == "STATUS":
-        client.send(b"ok\n" if time.monotonic() >= max(repairs) else b"repairing\n")
+        left = max(repairs) - time.monotonic()
+        client.send(b"ok\n" if left <= 0 or "hesitates" in quirks and left > 10 else b"repairing\n")
+    elif words[0] == "SLEEP":
+        time.sleep(float(words[1]))
+        client.send(b"ok\n")
     elif words[0] == "MEMBERS":
         client.send("".join(f"{peer}:8000 alive\n" for peer in sorted(alive)).encode())
     return True
@@ -133,7 +145,10 @@ signal.signal(signal.SIGTERM, stop)
 udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 udp.bind((address, 8000))
 listener = socket.create_server((address, 8000))
-clients = []
+clients, links = [], {}
+if "holds" in quirks:
+    with open(os.environ["NODE_DIR"] + "/pid", "w") as file:
+        print(os.getpid(), file=file)
 if "phones" in quirks:
     socket.socket().connect_ex(("127.0.0.1", 443))
 if os.path.exists(os.environ["NODE_DIR"] + "/last"):
@@ -143,6 +158,7 @@ if "stale" in quirks:
     learn(7)
 born = due = time.monotonic()
 has_seen_a_death = False
+written = born - 60
 repairs = [0]  # Each ends at this time.
 while True:
     for ready in select.select([udp, listener] + clients, [], [], max(due - time.monotonic(), 0))[0]:
@@ -152,6 +168,10 @@ while True:
                 continue
             if "open" in quirks and peer not in peers:
                 peers.append(peer)
+            if "holds" in quirks and peer not in alive:  # It takes a peer back only if the old connection has ended.
+                if peer in links and not select.select([links[peer]], [], [], 0)[0]:
+                    continue
+                links[peer] = socket.create_connection((peer, 8000))
             if peer not in alive and not ("resents" in quirks and peer in heard):
                 alive.add(peer)
                 log(f"{peer} is alive")

@@ -1,5 +1,6 @@
-// Data recovers in time. This measures how long data stays wrong after the faults. It warns of two things
-// that the last read no longer shows: a version that was gone for long, and a deleted one that was back.
+// Data recovers in time. This measures how long data stays wrong after the faults. It warns of what the last
+// read does not show: a version that was gone for long, a deleted one that was back, and new writes that are
+// slow.
 
 #include <fmt/format.h>
 
@@ -24,7 +25,7 @@ class DataRecovery final : public Check {
 
   void observe(const history::Record& record) override {
     if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
-      spread_ = calm->spread;
+      calm_ = Yardstick{calm->spread, calm->loses_writes};
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       longest_ = longest_recovery();
@@ -45,19 +46,49 @@ class DataRecovery final : public Check {
       return each.figure == kGone || each.figure == kMissing || each.figure == kOrphans ||
              each.figure == kDiverged || each.figure == kUndone;
     });
+    if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
+      found.cannot_judge(kSlowData, "some data is still wrong in the end");
     found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
   }
 
-  bool is_in_doubt() const override { return gone_ && !spread_; }
+  bool is_in_doubt() const override { return gone_ && !calm_; }
 
   /// A program that spreads news slowly may also repair slowly.
   void finish(measure::Programs& found) const override {
     if (!has_whole_reads_) found.cannot_judge(kSlowData, R"(this needs a fault, and a "read" with "every")");
     if (came_back_) found.add(kSlowData, *came_back_);
-    if (gone_ && spread_ && *spread_ <= longest_gap_ / 3) found.add(kSlowData, *gone_);
+    if (gone_ && calm_ && calm_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
+    if (const auto& delay = history_.arrivals().long_delay();
+        delay && calm_ && !calm_->loses_writes && calm_->spread <= (delay->until - delay->from - kMinute) / 3)
+      found.add(kSlowData, finding_of(*delay, calm_->spread));
   }
 
  private:
+  struct Yardstick {
+    Duration spread;
+    bool loses_writes;
+  };
+
+  static measure::Finding finding_of(const history::Arrivals::Delay& delay, Duration spread) {
+    return {
+        .text = fmt::format("new writes arrive slowly: node {} acknowledged them from {}, while no fault "
+                            "acted, and node {} showed none until {}. Without faults, they take at most {}",
+                            delay.writer, shown_time(delay.from), delay.reader, shown_time(delay.until),
+                            shown_time(spread)),
+        .flaw = {"slow-writes", "a node should send new writes as fast as it did before the faults"},
+        .node = delay.writer,
+        .at = delay.until,
+        .scope = {{measure::Symptom::lack}, {{kInitiator}}, delay.from, delay.until}};
+  }
+
+  /// A version that a node has never had is a lost message, and no slow recovery.
+  bool is_lasting_relapse(const measure::Finding& finding) const {
+    if (finding.figure == kMissing && finding.version > 0 && finding.node < history_.nodes())
+      return holdings_.trail(static_cast<Slot>(finding.version - 1), finding.node).seen != kNever;
+    return finding.figure == kGone || finding.figure == kOrphans || finding.figure == kDiverged ||
+           finding.figure == kUndone;
+  }
+
   Tick calm_since() const { return history_.disturbances().calm_since(); }
 
   /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
@@ -177,18 +208,17 @@ class DataRecovery final : public Check {
   std::optional<measure::Finding> came_back_;
   std::optional<measure::Finding> gone_;
   Duration longest_gap_ = 0;
-  std::optional<Duration> spread_;  // News takes so long without faults.
+  std::optional<Yardstick> calm_;
 };
 
 }  // namespace
 
 Kind data_recovery() {
   constexpr std::string_view kNone = "this needs a server with versions, and faults";
-  Figure slow =
-      wished(kSlowData,
-             "1 for a version that was gone far longer than the members needed, and 1 for a deleted "
-             "one that was back for a while",
-             "Node {node} is wrong about version {version} for a while", kNone);
+  Figure slow = wished(kSlowData,
+                       "1 for a version that was gone far longer than the members needed, 1 for a deleted "
+                       "one that was back for a while, and 1 for new writes that arrive slowly",
+                       "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;
   return {.name = "data recovery",
           .figures = {{.name = kDataRecovery,

@@ -137,8 +137,9 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
   for (Finding& finding : found.findings) {
     // Whoever writes an expectation on the writers means it also beside a dead node.
     const scenario::Expectation* const expectation = expectation_on(finding.figure, scenario);
-    const bool is_written =
-        expectation != nullptr && expectation->source == scenario::Expectation::Source::written;
+    const bool is_written = expectation != nullptr &&
+                            expectation->source == scenario::Expectation::Source::written &&
+                            finding.figure != kUndelivered;
     std::vector<Excuse> valid;
     std::ranges::copy_if(excuses, std::back_inserter(valid), [&](const Excuse& each) {
       return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);

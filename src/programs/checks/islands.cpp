@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 
 #include "base/shown.hpp"
 #include "programs/checks/beliefs.hpp"
@@ -19,10 +20,11 @@ class Islands final : public Check {
   explicit Islands(const Context& context) : context_(context), history_(context.history) {}
 
   void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && !calm->has_writes)
-      is_silent_at_rest_ = !calm->is_connected;
+    if (const auto* calm = std::get_if<history::Calm>(&record)) is_silent_at_rest_ |= !calm->is_connected;
     if (history::enters(record, history::Phase::end)) {
-      since_ = std::max(history_.phase().calm_since, history_.phase().at - kLastStretch);
+      // Packets right after the faults may be the last ones, so only the later half of that time counts.
+      since_ = std::max(std::midpoint(history_.phase().calm_since, history_.phase().at),
+                        history_.phase().at - kLastStretch);
       look(history_.phase().at);
     }
     if (const auto* step = std::get_if<history::Step>(&record);

@@ -24,6 +24,7 @@ class NewWrites final : public Check {
 
   void observe(const history::Record& record) override {
     if (const auto* calm = std::get_if<history::CalmMisses>(&record)) calm_ = calm->misses;
+    if (const auto* wait = std::get_if<history::ArrivalWait>(&record)) began_ = std::min(began_, wait->at);
     if (const auto* step = std::get_if<history::Step>(&record)) now_ = step->at;
   }
 
@@ -39,6 +40,15 @@ class NewWrites final : public Check {
         found.cannot_judge(kUndelivered, "this run was not held against one without faults");
       else if (is_wrong(writer, reader))
         readers[writer].push_back(reader);
+      else if (calm_ && !calm_->contains({writer, reader}) &&
+               arrivals_.misses().size() > calm_misses_in_wait())
+        found.cannot_judge(kUndelivered, fmt::format("new writes of node {} do not reach node {}, but one of "
+                                                     "them may have taken the role of a node that is gone",
+                                                     writer, reader));
+      else if (calm_ && calm_->contains({writer, reader}) && is_cut_off(writer, reader))
+        found.cannot_judge(
+            kUndelivered,
+            fmt::format("even without faults, new writes of node {} do not reach node {}", writer, reader));
     for (const auto& [writer, its_readers] : readers)
       found.add(kUndelivered, finding_of(writer, its_readers));
     note_gaps(found);
@@ -51,9 +61,21 @@ class NewWrites final : public Check {
     return false;
   }
 
+  /// Counts the misses without faults among the nodes that this run awaits.
+  std::size_t calm_misses_in_wait() const {
+    const std::set<NodeId>& nodes = arrivals_.wait().value().nodes;
+    return static_cast<std::size_t>(std::ranges::count_if(calm_.value(), [&](const auto& each) {
+      return nodes.contains(each.first) && nodes.contains(each.second);
+    }));
+  }
+
+  bool is_cut_off(NodeId writer, NodeId reader) const {
+    return arrivals_.reached(writer).empty() || !shows_any(reader);
+  }
+
   /// A program may keep some writes from some nodes by design, and faults may swap the roles of those nodes.
   bool is_wrong(NodeId writer, NodeId reader) const {
-    if (!calm_) return arrivals_.reached(writer).empty() || !shows_any(reader);
+    if (!calm_) return is_cut_off(writer, reader);
     return !calm_->contains({writer, reader}) && arrivals_.misses().size() > calm_->size();
   }
 
@@ -69,18 +91,17 @@ class NewWrites final : public Check {
 
   /// Any node may have had to pass the writes on, so the excuse of any node applies.
   measure::Finding finding_of(NodeId writer, const std::vector<NodeId>& readers) const {
-    const Tick began = arrivals_.wait().value().at;
     measure::Finding finding = {
         .text = fmt::format(
             "new writes do not arrive: node {} acknowledged {} from {} to {}, while no fault acted, "
             "and {} showed none of them{}",
-            writer, shown_count(arrivals_.taken(writer), "write"), shown_time(began), shown_time(now_),
+            writer, shown_count(arrivals_.taken(writer), "write"), shown_time(began_), shown_time(now_),
             nodes_in_words(readers), calm_ ? ". Without faults, they arrive" : ""),
         .flaw = kNeverDelivers,
         .node = writer,
-        .scope = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began, now_}};
+        .scope = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_}};
     if (history_.is_any_down() &&
-        !history_.islands_since(began).empty())  // The dead node may have been a relay.
+        !history_.islands_since(began_).empty())  // The dead node may have been a relay.
       finding.scope.symptoms.push_back(measure::Symptom::refusal);
     // If lost versions fail, or are known, a node that lacks them has this failure already.
     finding.part_of = {kMissing, readers.front()};
@@ -126,6 +147,7 @@ class NewWrites final : public Check {
   const history::History& history_;
   const history::Arrivals& arrivals_;
   std::optional<history::Misses> calm_;
+  Tick began_ = kNever;
   Tick now_ = 0;
 };
 

@@ -24,7 +24,7 @@ class Progress final : public Check {
 
   void observe(const history::Record& record) override {
     if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
-      spread_ = calm->spread;
+      spread_ = calm->loses_writes ? kNever : calm->spread;
     const auto* change = std::get_if<history::NodeChange>(&record);
     if (change != nullptr && change->what == history::NodeChange::What::paused)
       paused_[change->node] = {change->node, change->at, holdings_.versions()};

@@ -12,12 +12,7 @@ void Arrivals::observe(const Record& record) {
     wait_ = *wait;
     for (const NodeId writer : wait->nodes) add_misses_of(writer);
   }
-  if (const auto* arrival = std::get_if<Arrival>(&record)) {
-    const Write& write = writes_.at(arrival->version);
-    if (write.writer != arrival->node && writers_[write.writer].reached.insert(arrival->node).second)
-      most_lost_ = std::max(most_lost_, write.earlier);
-    misses_.erase({write.writer, arrival->node});
-  }
+  if (const auto* arrival = std::get_if<Arrival>(&record)) take(*arrival);
   if (const NodeChange* const end = going_down(record); end != nullptr && wait_) {
     wait_->nodes.erase(end->node);
     std::erase_if(misses_,
@@ -31,8 +26,19 @@ void Arrivals::take(const Operation& write) {
     ++writer.sent;
     writes_.emplace(write.version, Write{write.node, writer.taken});
   } else if (write.result == Operation::Result::ok && ++writer.taken == 1) {
+    writer.first_taken = write.completed;
     add_misses_of(write.node);
   }
+}
+
+void Arrivals::take(const Arrival& arrival) {
+  const Write& write = writes_.at(arrival.version);
+  Writer& writer = writers_[write.writer];
+  if (write.writer != arrival.node && writer.reached.insert(arrival.node).second)
+    most_lost_ = std::max(most_lost_, write.earlier);
+  if (misses_.erase({write.writer, arrival.node}) > 0 &&
+      arrival.at - writer.first_taken >= (long_delay_ ? long_delay_->until - long_delay_->from : kMinute))
+    long_delay_ = {write.writer, arrival.node, writer.first_taken, arrival.at};
 }
 
 void Arrivals::add_misses_of(NodeId writer) {
@@ -51,6 +57,8 @@ bool Arrivals::misses_at(NodeId reader) const {
   return std::ranges::any_of(misses_, [reader](const auto& each) { return each.second == reader; });
 }
 
-std::uint32_t Arrivals::enough() const { return std::min(kLeastWrites + 5 * most_lost_, 10 * kLeastWrites); }
+std::uint32_t Arrivals::enough() const {
+  return wait_ && wait_->insists ? kMostWrites : std::min(kLeastWrites + 5 * most_lost_, kMostWrites);
+}
 
 }  // namespace hearsay::history

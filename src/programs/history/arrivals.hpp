@@ -15,6 +15,7 @@ namespace hearsay::history {
 class Arrivals {
  public:
   static constexpr std::uint32_t kLeastWrites = 20;
+  static constexpr std::uint32_t kMostWrites = 200;
 
   /// `duties` must outlive this object.
   Arrivals(NodeId nodes, const std::vector<scenario::Duties>& duties) : duties_(duties), writers_(nodes) {}
@@ -40,8 +41,20 @@ class Arrivals {
   /// needed, the more it takes.
   std::uint32_t enough() const;
 
+  /// A reader showed none of the last writes of a writer in this time, and then showed one.
+  struct Delay {
+    NodeId writer;
+    NodeId reader;
+    Tick from;
+    Tick until;
+  };
+
+  /// Returns the longest delay among the nodes of the wait, if that is a minute or more.
+  const std::optional<Delay>& long_delay() const { return long_delay_; }
+
  private:
   struct Writer {
+    Tick first_taken = kNever;
     std::uint32_t sent = 0;
     std::uint32_t taken = 0;
     std::set<NodeId> reached = {};
@@ -53,6 +66,7 @@ class Arrivals {
   };
 
   void take(const Operation& write);
+  void take(const Arrival& arrival);
   void add_misses_of(NodeId writer);
 
   const std::vector<scenario::Duties>& duties_;
@@ -60,6 +74,7 @@ class Arrivals {
   std::map<Version, Write> writes_;
   std::optional<ArrivalWait> wait_;
   Misses misses_;
+  std::optional<Delay> long_delay_;
   std::uint32_t most_lost_ = 0;  // Some pair has lost so many writes before one arrived.
 };
 

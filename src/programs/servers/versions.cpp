@@ -162,7 +162,8 @@ void Versions::see(const Matches& matches) {
       note_stray(matches.node, key.empty() ? shortened(text)
                                            : fmt::format("{} under the key {}", shortened(text), shown(key)));
   }
-  for (const Version version : last_writes) history_.add(history::Arrival{matches.node, version});
+  for (const Version version : last_writes)
+    history_.add(history::Arrival{matches.node, version, cluster_.run_time()});
   has_read_ |= !sample.versions.empty();
   if (matches.is_whole) {
     sample.asked = matches.asked - cluster_.began();

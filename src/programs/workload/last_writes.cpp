@@ -29,22 +29,19 @@ std::uint32_t LastWrites::key_of(NodeId node) const {
   return scenario::is_map(scenario_) ? 1 + node % scenario_.publish.keys : 0;
 }
 
-/// Nodes that share a key would overwrite each other, so they take turns.
+/// Nodes that share a key would overwrite each other, so they take turns. A node may refuse some of its
+/// writes, so it gets up to twice as many.
 bool LastWrites::repeats(NodeId node) const {
   const history::Arrivals& arrivals = history_.arrivals();
-  return arrivals.misses_from(node) && (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
-                                          return other < node && key_of(other) == key_of(node) &&
-                                                 arrivals.misses_from(other);
-                                        }));
+  return arrivals.misses_from(node) && arrivals.taken(node) <= arrivals.enough() &&
+         arrivals.sent(node) <= 2 * arrivals.enough() &&
+         (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
+            return other < node && key_of(other) == key_of(node) && arrivals.misses_from(other);
+          }));
 }
 
-/// A node may refuse some of its writes, so it gets up to twice as many.
 bool LastWrites::needs_more() const {
-  const history::Arrivals& arrivals = history_.arrivals();
-  return std::ranges::any_of(asked_, [&](NodeId node) {
-    return repeats(node) && arrivals.taken(node) <= arrivals.enough() &&
-           arrivals.sent(node) <= 2 * arrivals.enough();
-  });
+  return std::ranges::any_of(asked_, [this](NodeId node) { return repeats(node); });
 }
 
 Tick LastWrites::due(NodeId node) const {
@@ -90,8 +87,10 @@ void LastWrites::observe(const history::Record& record) {
   Node& own = nodes_[write->node];
   if (own.open != write->number) return;
   const std::optional<history::ArrivalWait>& wait = history_.arrivals().wait();
-  const Duration longest =
-      wait ? std::max(kSecond, wait->length / history::Arrivals::kLeastWrites) : kClientWaits;
+  const Duration longest = !wait ? kClientWaits
+                           : wait->insists
+                               ? wait->length / history::Arrivals::kMostWrites
+                               : std::max(kSecond, wait->length / history::Arrivals::kLeastWrites);
   own.open = 0;
   own.due = write->completed + std::min<Duration>(++own.tries * kSecond, longest);
 }

@@ -13,7 +13,7 @@
 namespace hearsay::workload {
 
 /// Each node that has a client gets one write after the other, until it takes one. During an ArrivalWait, it
-/// gets more until each other node has shown one of them.
+/// gets more until each other node has shown one of them, or until it has had enough to tell.
 class LastWrites final : public history::Observer {
  public:
   /// Both must outlive it.
