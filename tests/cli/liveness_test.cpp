@@ -146,13 +146,19 @@ TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
 }
 
 TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
-  const auto with = [&](const std::string& keys) {
-    return run(server("", kMembers + serving("always = true, except = ['partition']") + repair(keys) + cut() +
-                              told("15s")))
+  const auto with = [&](const std::string& seconds, const std::string& keys, const std::string& steps = "") {
+    return run(server("", "env.REPAIR = '" + seconds + "'\n" + kMembers +
+                              serving("always = true, except = ['partition']") + repair(keys) + cut() +
+                              told("20s") + steps))
         .out;
   };
-  EXPECT_THAT(with("within = '5s', calm = '3s'"), HasSubstr("✗ breaches == 0"));
-  EXPECT_THAT(with("within = '5s'"), HasSubstr("not judged: the invariant \"serving\": node 0 broke it at"));
+  const std::string calm = "within = '5s', calm = '3s'";
+  const std::string doubt = "not judged: the invariant \"serving\": node 0 broke it at";
+  EXPECT_THAT(with("5", calm), HasSubstr("✗ breaches == 0"));
+  EXPECT_THAT(with("5", "within = '5s'"), HasSubstr(doubt));
+  EXPECT_THAT(with("0", calm), HasSubstr(doubt)) << "the partition may still break it";
+  EXPECT_THAT(with("5", calm, fault("again", "partition", "between = [0, '*']\nat = '20s'\nfor = '5s'")),
+              HasSubstr("✓ breaches == 0"));
 }
 
 TEST_F(Liveness, EachBoundThatWasNotJudgedIsNamed) {

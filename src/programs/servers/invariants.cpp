@@ -86,21 +86,24 @@ Duration Invariant::right_for(NodeId node) const {
 
 /// An exception ends as an excuse does: the cluster has been right for a stretch of time.
 void Invariant::follow_exception(NodeId node, bool holds) {
+  if (!holds) broken_at_ = cluster_.run_time();
   if (!holds || !looks_right(node)) wrong_at_ = cluster_.run_time();
-  if (right_for(node) >= history::Excuses::kToEnd) right_again_ = cluster_.run_time();
+  if (right_for(node) >= history::Excuses::kToEnd) right_again_ = cluster_.run_time() - 1;
 }
 
-/// An action with "calm" says by itself how long the cluster must have been right.
+/// An action with "calm" says by itself how long the cluster must have been right. But a step may break the
+/// invariant late, so the invariant must have broken since the step.
 void Invariant::note_action(std::optional<Duration> calm) {
   acted_ = cluster_.run_time();
   std::vector<NodeId> suspended;
   for (NodeId node = 0; node < excepted_.size(); ++node)
     if (is_excepted(node)) suspended.push_back(node);
   const auto is_calm = [&](NodeId node) {
-    return right_for(node) > 0 && right_for(node) >= calm.value_or(kNever) && looks_right(node);
+    return broken_at_ >= last_excepted_step(node) && right_for(node) > 0 &&
+           right_for(node) >= calm.value_or(kNever) && looks_right(node);
   };
   if (suspended.empty() || !std::ranges::all_of(suspended, is_calm)) return;
-  right_again_ = cluster_.run_time();
+  right_again_ = cluster_.run_time() - 1;
   for (const NodeId node : suspended) watcher_.stir(node, 0);
 }
 

@@ -53,7 +53,8 @@ class Invariant {
   std::vector<Tick> deadlines_;           // Each node was last asked for this deadline.
   std::vector<std::set<Fate>> excepted_;  // "except" names these steps for each node.
   Tick wrong_at_ = 0;                     // An answer last came while the cluster was not right.
-  Tick right_again_ = kEver;              // The last exception ended at this time.
+  Tick broken_at_ = kEver;                // An answer last broke the suspended invariant at this time.
+  Tick right_again_ = kEver;              // The steps up to this time no longer suspend the invariant.
   Tick acted_ = kEver;                    // A node was last told an action at this time.
   Watcher watcher_;
 };
