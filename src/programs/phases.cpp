@@ -60,10 +60,12 @@ class Phases : private Stepper {
   }
 
   /// In place of `run`: which last writes do not arrive.
-  std::optional<history::Misses> measure_misses(Duration wait) {
+  std::optional<history::CalmMisses> measure_misses(Duration wait) {
     run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::write_once});
     await_arrivals(wait);
-    return goes_on() ? std::optional(world_.history().arrivals().misses()) : std::nullopt;
+    if (!goes_on()) return {};
+    const history::Arrivals& arrivals = world_.history().arrivals();
+    return history::CalmMisses{arrivals.misses(), arrivals.longest_delay().length()};
   }
 
   /// In place of `run`, for a scenario without faults.
@@ -385,14 +387,11 @@ class Phases : private Stepper {
     run_phases({&Phases::write_once, &Phases::await_writers});
     if (!scenario_.programs.server || (has_new_failure() && haste_.wanted != checks::kNeverDelivers.kind))
       return;
-    const history::Arrivals& arrivals = world_.history().arrivals();
     const Duration wait = patience_with(checks::kNeverDelivers);
     await_arrivals(wait);
     if (goes_on() && has_suspect_misses(wait) && !lesson_on(checks::kNeverDelivers))
       await_arrivals(2 * wait, true);
-    if (!goes_on() || scenario_.faults.empty() || !arrivals.long_delay()) return;
-    if (const std::optional<history::Calm> calm = second_runs_.calm(nodes_up(), true, now()))
-      world_.history().add(*calm);
+    if (goes_on() && !scenario_.faults.empty()) compare_delay(wait);
   }
 
   /// Whether some last writes have not arrived, though they do without faults. A slow or lossy protocol may
@@ -400,9 +399,24 @@ class Phases : private Stepper {
   bool has_suspect_misses(Duration wait) {
     const history::Misses& misses = world_.history().arrivals().misses();
     if (misses.empty() || scenario_.faults.empty()) return !misses.empty();
-    const std::optional<history::Misses> calm = second_runs_.misses(wait);
-    if (calm) world_.history().add(history::CalmMisses{*calm});
-    return calm && !std::ranges::includes(*calm, misses);
+    measure_calm_misses(wait);
+    return calm_misses_ && !std::ranges::includes(calm_misses_->misses, misses);
+  }
+
+  /// Gets the yardsticks for last writes that were slow. All runs share the first one, so it comes first.
+  void compare_delay(Duration wait) {
+    const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
+    if (!delay.is_long_beside(0)) return;
+    const std::optional<history::Calm> calm = second_runs_.calm(nodes_up(), true, now());
+    if (!calm) return;
+    world_.history().add(*calm);
+    if (!calm->loses_writes && delay.is_long_beside(calm->spread)) measure_calm_misses(wait);
+  }
+
+  void measure_calm_misses(Duration wait) {
+    if (calm_misses_) return;
+    calm_misses_ = second_runs_.misses(wait);
+    if (calm_misses_) world_.history().add(*calm_misses_);
   }
 
   void write_once() {
@@ -452,6 +466,7 @@ class Phases : private Stepper {
   std::uint64_t work_before_round_ = 0;
   bool has_ended_early_ = false;
   Usages usages_;
+  std::optional<history::CalmMisses> calm_misses_;
 };
 
 }  // namespace
@@ -466,8 +481,8 @@ std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, en
   return Phases(scenario, observer, &unused, kNever).measure_calm();
 }
 
-std::optional<history::Misses> measure_misses(const scenario::Scenario& scenario, engine::Observer& observer,
-                                              Duration wait) {
+std::optional<history::CalmMisses> measure_misses(const scenario::Scenario& scenario,
+                                                  engine::Observer& observer, Duration wait) {
   Transcript unused;
   return Phases(scenario, observer, &unused, kNever).measure_misses(wait);
 }

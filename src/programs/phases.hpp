@@ -36,8 +36,8 @@ std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, en
 
 /// Returns which last writes of servers do not arrive within `wait`. It returns nothing if the run is broken
 /// off.
-std::optional<history::Misses> measure_misses(const scenario::Scenario& scenario, engine::Observer& observer,
-                                              Duration wait);
+std::optional<history::CalmMisses> measure_misses(const scenario::Scenario& scenario,
+                                                  engine::Observer& observer, Duration wait);
 
 /// How many nodes take a write.
 NodeId count_writers(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);

@@ -126,7 +126,7 @@ NodeId SecondRuns::writers() {
   return once<NodeId>(calm, count).value_or(0);
 }
 
-std::optional<history::Misses> SecondRuns::misses(Duration wait) try {
+std::optional<history::CalmMisses> SecondRuns::misses(Duration wait) try {
   Scenario calm = without_faults(scenario_);
   calm.run.length = length_with_faults(scenario_);
   return measure_misses(calm, unseen_, wait);

@@ -35,7 +35,7 @@ class SecondRuns {
 
   /// Returns which last writes do not arrive even without faults. It returns nothing if that run has no
   /// result.
-  std::optional<history::Misses> misses(Duration wait);
+  std::optional<history::CalmMisses> misses(Duration wait);
 
   /// Why clients see nothing even without faults; empty: they see something.
   std::string why_blind();

@@ -27,6 +27,7 @@ void take_new_write(Written& run, NodeId node, Version version) {
                                .node = node,
                                .purpose = history::Purpose::after,
                                .version = version,
+                               .completed = 0,
                                .result = result});
 }
 
@@ -51,6 +52,32 @@ TEST(NewWrites, AMissCountsOnlyAfterManyWrites) {
   EXPECT_THAT(after_new_writes(20, 1).findings_of(kUndelivered).at(0).text,
               ::testing::HasSubstr("node 2 showed none"));
   EXPECT_FALSE(after_new_writes(19, 1).tally_of(kUndelivered));
+}
+
+TEST(NewWrites, ANodeThatRefusesTheWritesOfTheSecondWaitIsStillJudged) {
+  Written run(with_a_cut());
+  run.conclude();
+  run.add(history::ArrivalWait{kMinute, {0, 1}, kMinute});
+  for (Version version = 1; version <= 20; ++version) take_new_write(run, 0, version);
+  run.add(history::CalmMisses{});
+  run.add(history::ArrivalWait{2 * kMinute, {0, 1}, kMinute, true});
+  EXPECT_EQ(run.finish().count_of(kUndelivered), 1U);
+}
+
+TEST(NewWrites, AreSlowOnlyBesideBothYardsticks) {
+  const auto warnings = [](Duration spread, Duration delay) {
+    Written run(with_a_cut());
+    run.conclude();
+    run.add(history::ArrivalWait{0, {0, 1}, kMinute});
+    take_new_write(run, 0, 1);
+    run.add(history::Arrival{1, 1, 2 * kMinute});
+    run.add(history::Calm{.has_writes = true, .spread = spread});
+    run.add(history::CalmMisses{{}, delay});
+    return run.finish().count_of("slow_data");
+  };
+  EXPECT_EQ(warnings(kSecond, kSecond), 1U);
+  EXPECT_EQ(warnings(kMinute, kSecond), 0U);
+  EXPECT_EQ(warnings(kSecond, kMinute), 0U);
 }
 
 TEST(NewWrites, AProtocolThatLosesMuchNeedsMoreOfThem) {

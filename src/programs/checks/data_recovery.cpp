@@ -26,6 +26,8 @@ class DataRecovery final : public Check {
   void observe(const history::Record& record) override {
     if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
       calm_ = Yardstick{calm->spread, calm->loses_writes};
+    if (const auto* calm = std::get_if<history::CalmMisses>(&record); calm != nullptr && calm->misses.empty())
+      calm_delay_ = calm->longest_delay;
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       longest_ = longest_recovery();
@@ -58,9 +60,11 @@ class DataRecovery final : public Check {
     if (!has_whole_reads_) found.cannot_judge(kSlowData, R"(this needs a fault, and a "read" with "every")");
     if (came_back_) found.add(kSlowData, *came_back_);
     if (gone_ && calm_ && calm_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
-    if (const auto& delay = history_.arrivals().long_delay();
-        delay && calm_ && !calm_->loses_writes && calm_->spread <= (delay->until - delay->from - kMinute) / 3)
-      found.add(kSlowData, finding_of(*delay, calm_->spread));
+    if (!calm_ || calm_->loses_writes) return;
+    const Duration usual = std::max(calm_->spread, calm_delay_);
+    if (const history::Arrivals::Delay& delay = history_.arrivals().longest_delay();
+        delay.is_long_beside(usual))
+      found.add(kSlowData, finding_of(delay, usual));
   }
 
  private:
@@ -209,6 +213,7 @@ class DataRecovery final : public Check {
   std::optional<measure::Finding> gone_;
   Duration longest_gap_ = 0;
   std::optional<Yardstick> calm_;
+  Duration calm_delay_ = kNever;  // The last writes take so long without faults.
 };
 
 }  // namespace

@@ -86,7 +86,7 @@ class NewWrites final : public Check {
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
         found.cannot_judge(kUndelivered, fmt::format("node {} has an excuse or another finding", node));
     }
-    if (!has_arrivals) found.cannot_judge(kUndelivered, "no node had to show a new write of another one");
+    if (!has_arrivals) found.cannot_judge(kUndelivered, "no node showed a new write of another one");
   }
 
   /// Any node may have had to pass the writes on, so the excuse of any node applies.

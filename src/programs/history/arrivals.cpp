@@ -37,8 +37,8 @@ void Arrivals::take(const Arrival& arrival) {
   if (write.writer != arrival.node && writer.reached.insert(arrival.node).second)
     most_lost_ = std::max(most_lost_, write.earlier);
   if (misses_.erase({write.writer, arrival.node}) > 0 &&
-      arrival.at - writer.first_taken >= (long_delay_ ? long_delay_->until - long_delay_->from : kMinute))
-    long_delay_ = {write.writer, arrival.node, writer.first_taken, arrival.at};
+      arrival.at - writer.first_taken > longest_delay_.length())
+    longest_delay_ = {write.writer, arrival.node, writer.first_taken, arrival.at};
 }
 
 void Arrivals::add_misses_of(NodeId writer) {
@@ -57,8 +57,6 @@ bool Arrivals::misses_at(NodeId reader) const {
   return std::ranges::any_of(misses_, [reader](const auto& each) { return each.second == reader; });
 }
 
-std::uint32_t Arrivals::enough() const {
-  return wait_ && wait_->insists ? kMostWrites : std::min(kLeastWrites + 5 * most_lost_, kMostWrites);
-}
+std::uint32_t Arrivals::enough() const { return std::min(kLeastWrites + 5 * most_lost_, kMostWrites); }
 
 }  // namespace hearsay::history

@@ -41,16 +41,24 @@ class Arrivals {
   /// needed, the more it takes.
   std::uint32_t enough() const;
 
+  /// Returns how many writes clients make before they give up.
+  std::uint32_t wanted() const { return wait_ && wait_->insists ? kMostWrites : enough(); }
+
   /// A reader showed none of the last writes of a writer in this time, and then showed one.
   struct Delay {
-    NodeId writer;
-    NodeId reader;
-    Tick from;
-    Tick until;
+    NodeId writer = 0;
+    NodeId reader = 0;
+    Tick from = 0;
+    Tick until = 0;
+
+    Duration length() const { return until - from; }
+    bool is_long_beside(Duration usual) const {
+      return length() >= kMinute && usual <= (length() - kMinute) / 3;
+    }
   };
 
-  /// Returns the longest delay among the nodes of the wait, if that is a minute or more.
-  const std::optional<Delay>& long_delay() const { return long_delay_; }
+  /// Returns the longest delay among the nodes of the wait.
+  const Delay& longest_delay() const { return longest_delay_; }
 
  private:
   struct Writer {
@@ -74,7 +82,7 @@ class Arrivals {
   std::map<Version, Write> writes_;
   std::optional<ArrivalWait> wait_;
   Misses misses_;
-  std::optional<Delay> long_delay_;
+  Delay longest_delay_;
   std::uint32_t most_lost_ = 0;  // Some pair has lost so many writes before one arrived.
 };
 

@@ -33,8 +33,8 @@ std::uint32_t LastWrites::key_of(NodeId node) const {
 /// writes, so it gets up to twice as many.
 bool LastWrites::repeats(NodeId node) const {
   const history::Arrivals& arrivals = history_.arrivals();
-  return arrivals.misses_from(node) && arrivals.taken(node) <= arrivals.enough() &&
-         arrivals.sent(node) <= 2 * arrivals.enough() &&
+  return arrivals.misses_from(node) && arrivals.taken(node) <= arrivals.wanted() &&
+         arrivals.sent(node) <= 2 * arrivals.wanted() &&
          (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
             return other < node && key_of(other) == key_of(node) && arrivals.misses_from(other);
           }));
