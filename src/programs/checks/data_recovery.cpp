@@ -25,7 +25,7 @@ class DataRecovery final : public Check {
 
   void observe(const history::Record& record) override {
     if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
-      calm_ = Yardstick{calm->spread, calm->loses_writes};
+      calm_ = *calm;
     if (const auto* calm = std::get_if<history::CalmMisses>(&record); calm != nullptr && calm->misses.empty())
       calm_delay_ = calm->longest_delay;
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
@@ -68,11 +68,6 @@ class DataRecovery final : public Check {
   }
 
  private:
-  struct Yardstick {
-    Duration spread;
-    bool loses_writes;
-  };
-
   static measure::Finding finding_of(const history::Arrivals::Delay& delay, Duration spread) {
     return {
         .text = fmt::format("new writes arrive slowly: node {} acknowledged them from {}, while no fault "
@@ -212,7 +207,7 @@ class DataRecovery final : public Check {
   std::optional<measure::Finding> came_back_;
   std::optional<measure::Finding> gone_;
   Duration longest_gap_ = 0;
-  std::optional<Yardstick> calm_;
+  std::optional<history::Calm> calm_;
   Duration calm_delay_ = kNever;  // The last writes take so long without faults.
 };
 
