@@ -1,0 +1,134 @@
+#include "programs/after_the_read.hpp"
+
+#include <algorithm>
+
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/new_writes.hpp"
+
+namespace hearsay::programs {
+
+/// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
+/// worth a run with the same writes, and of the same age.
+void AfterTheRead::rest() {
+  constexpr Duration kMost = 5 * kMinute;
+  if (haste_.ends_once_settled || has_ended_early_ || scenario_.faults.empty() || has_new_failure()) return;
+  for (const bool has_writes : {false, true}) {
+    const std::optional<history::Calm> calm = goes_on() && world_.checks().are_in_doubt()
+                                                  ? second_runs_.calm(nodes_up(), has_writes, now())
+                                                  : std::nullopt;
+    if (!calm) return;
+    world_.history().add(*calm);
+    world_.history().add(history::PhaseChange{now(), history::Phase::rest});
+    step_until(now() + (has_writes ? kMost : 2 * history::Calm::kWindow),
+               [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
+  }
+}
+
+/// Returns the size of a cluster without faults that can serve as a yardstick.
+NodeId AfterTheRead::nodes_up() {
+  NodeId up = 0;
+  for (NodeId node = 0; node < scenario_.cluster.nodes; ++node) up += world_.history().is_up(node) ? 1U : 0U;
+  return std::max<NodeId>(up, 1);
+}
+
+bool AfterTheRead::has_new_failure() {
+  return checks::judge(scenario_, world_.found().findings, world_.history().excuses().all())
+      .has_new_failure();
+}
+
+/// A short ending has the last writes, too, unless the run wants another failure. Without faults, only an
+/// expectation asks for them.
+bool AfterTheRead::needs_last_writes() {
+  if (!scenario::has_last_writes(scenario_)) return false;
+  if (scenario_.faults.empty())
+    return scenario_.programs.server && expectation_on(checks::kUndelivered, scenario_) != nullptr;
+  if (!has_ended_early_) return true;
+  return world_.found().waits.is_short && (haste_.wanted.empty() || haste_.wanted == checks::kReadOnly.kind ||
+                                           haste_.wanted == checks::kNeverDelivers.kind);
+}
+
+/// Returns how long the last writes may show this flaw. A search waits less for one that it has seen.
+Duration AfterTheRead::patience_with(const measure::Flaw& flaw) {
+  const Duration full =
+      std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline);
+  return std::min(full, lesson_on(flaw).value_or(full));
+}
+
+std::optional<Duration> AfterTheRead::lesson_on(const measure::Flaw& flaw) {
+  return haste_.ends_at_failure ? observer_.recall({measure::Lesson::Of::failure, flaw.kind}) : std::nullopt;
+}
+
+void AfterTheRead::write_again() {
+  if (!needs_last_writes()) return;
+  write_once();
+  if (goes_on()) await_writers();
+  if (!scenario_.programs.server || (has_new_failure() && haste_.wanted != checks::kNeverDelivers.kind))
+    return;
+  const Duration wait = patience_with(checks::kNeverDelivers);
+  await_arrivals(wait);
+  if (goes_on() && has_suspect_misses(wait) && !lesson_on(checks::kNeverDelivers))
+    await_arrivals(2 * wait, true);
+  if (goes_on() && !scenario_.faults.empty()) compare_delay(wait);
+}
+
+/// Whether some last writes have not arrived, though they do without faults. A slow or lossy protocol may
+/// just have had bad luck so far.
+bool AfterTheRead::has_suspect_misses(Duration wait) {
+  const history::Misses& misses = world_.history().arrivals().misses();
+  if (misses.empty() || scenario_.faults.empty()) return !misses.empty();
+  measure_calm_misses(wait);
+  return calm_misses_ && !std::ranges::includes(calm_misses_->misses, misses);
+}
+
+/// Measures how long writes take without faults, if the last writes were slow. The first measurement is
+/// cheap, since all runs share it.
+void AfterTheRead::compare_delay(Duration wait) {
+  const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
+  if (!delay.is_long_beside(0)) return;
+  const std::optional<history::Calm> calm = second_runs_.calm(nodes_up(), true, now());
+  if (!calm) return;
+  world_.history().add(*calm);
+  if (!calm->loses_writes && delay.is_long_beside(calm->spread)) measure_calm_misses(wait);
+}
+
+void AfterTheRead::measure_calm_misses(Duration wait) {
+  if (calm_misses_) return;
+  calm_misses_ = second_runs_.misses(wait);
+  if (calm_misses_) world_.history().add(*calm_misses_);
+}
+
+void AfterTheRead::write_once() {
+  world_.history().add(history::PhaseChange{now(), history::Phase::after});
+  step_until(kNever, [this] { return world_.last_writes().tries() > 0 ? 0 : kNever; });
+}
+
+/// Some programs take writes only at a leader. So if a node refuses, a run without faults shows how many
+/// must take them.
+void AfterTheRead::await_writers() {
+  const workload::LastWrites& writes = world_.last_writes();
+  if (writes.takers() >= writes.nodes() || scenario_.faults.empty()) return;
+  const NodeId writers = second_runs_.writers();
+  world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
+  step_until(now() + patience_with(checks::kReadOnly),
+             [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
+}
+
+/// Lets clients write until each node has shown a new write of each other one. A node may send its news
+/// only once writes have stopped, so the first wait ends without writes. Each wait has a budget of its own.
+void AfterTheRead::await_arrivals(Duration wait, bool insists) {
+  if (!goes_on()) return;
+  history::History& history = world_.history();
+  extra_budget_ += (insists ? 8 : 2) * scenario_.clients.budget.value_or(0);
+  history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait,
+                                   insists});
+  Tick until = now() + wait;
+  step_until(kNever, [&] {
+    if (history.arrivals().misses().empty()) return Tick{0};
+    if (!world_.last_writes().needs_more()) return until;
+    until = std::max(until, now() + (insists ? 0 : wait / 2));
+    return kNever;
+  });
+}
+
+}  // namespace hearsay::programs
