@@ -214,7 +214,7 @@ class Always final : public Check {
   static constexpr std::size_t kMost = 1'000;
   static constexpr std::string_view kFigure = kWarns ? kLapses : kBreaches;
 
-  /// Names a gap that no expectation shows.
+  /// Tells the user that the invariant was not judged, since no expectation shows that.
   static void note_doubt(measure::Programs& found, std::string_view name, const std::string& why) {
     found.bounds.try_emplace("the invariant " + quote(name), why);
   }

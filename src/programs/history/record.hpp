@@ -186,7 +186,7 @@ using Misses = std::set<std::pair<NodeId, NodeId>>;
 /// The same seed has these misses without faults.
 struct CalmMisses {
   Misses misses;
-  Duration longest_delay = 0;  ///< of the last writes that did arrive
+  Duration longest_delay = 0;  ///< The last writes that did arrive took at most so long.
 };
 
 struct NodeChange {
