@@ -25,7 +25,7 @@ room(verdict   IN judging  FOLDER src/results/verdict   USES base scenario measu
 room(baseline  IN judging  FOLDER src/results/baseline  USES base scenario measure verdict OWNS ${json})
 room(store     IN judging  FOLDER src/results/store     USES base measure OWNS PkgConfig::SQLITE)
 room(record    IN judging  FOLDER src/results/record    USES base verdict OWNS ${json})
-room(report    IN writing  FOLDER src/results/report    USES base scenario measure checks verdict record OWNS ${json} pugixml::pugixml)
+room(report    IN writing  FOLDER src/results/report    USES base scenario measure faults checks verdict record OWNS ${json} pugixml::pugixml)
 room(page      IN writing  FOLDER src/results/page      USES base scenario measure faults engine report OWNS ${json} ZLIB::ZLIB)
 room(live      IN calls    FOLDER src/models/live       USES engine control page OWNS PkgConfig::EVENT CURL::libcurl)
 room(host      IN calls    FOLDER src/programs/host     USES base OWNS Threads::Threads PkgConfig::DW ${LDNS})

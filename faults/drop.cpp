@@ -92,8 +92,8 @@ Kind drop() {
                     .is_uniform = true},
           .drawings = drawings_of_drop(),
           .target = Target::losses,
-          .instruction = "Drop {probability} of the messages",
-          .narration = "the network drops {probability} of the messages",
+          .instruction = "Drop {probability} of the {dropped}",
+          .narration = "the network drops {probability} of the {dropped}",
           .on_messages = new_fault<Drop>};
 }
 

@@ -161,8 +161,8 @@ struct Kind {
                                            const scenario::Scenario& scenario) = nullptr;
   /// Why it does not work in the worlds that its declaration lacks; may be empty.
   std::string_view why_not_elsewhere = {};
-  /// What a rule does, as an instruction for a report. {name} stands for a parameter. Empty: the summary
-  /// does.
+  /// What a rule does, as an instruction for a report. {name} stands for a parameter, or for a word of
+  /// `Wording::in`. Empty: the summary does.
   std::string_view instruction = {};
   /// The same as a sentence of a story; {is} stands for "is" or "are". Empty: the story tells what becomes of
   /// the nodes.

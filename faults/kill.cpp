@@ -55,7 +55,7 @@ Kind kill() {
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
           .without_excuse = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
-          .instruction = "Kill {nodes} with SIGKILL",
+          .instruction = "Kill {nodes}{signal}",
           .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::kill); }};
 }
 

@@ -34,11 +34,13 @@ class Selection {
   /// The nodes that are selected in this opening, ascending.
   std::vector<NodeId> nodes(std::uint64_t opening);
 
+  /// The number of nodes that a random selector with this count or share draws.
+  std::uint32_t size(std::uint32_t count, double share) const;
+
  private:
   void resolve(std::uint64_t opening);
   void draw(const Key& key, std::uint32_t count);
   bool draw(const Key& key, std::uint32_t count, double doubt);
-  std::uint32_t size(std::uint32_t count, double share) const;
 
   scenario::Selector selector_;
   Key key_;

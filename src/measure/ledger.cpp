@@ -296,7 +296,10 @@ void Ledger::settle(Slot slot, Tick at) {
   record.required = required_nodes();
   record.holding = record.required - entry.lacking;
   if (required_ == Required::every_node && up_ < nodes_)
-    for (NodeId node = 0; node < nodes_; ++node) record.down += !is_up(node) && entry.lacked_by(node) ? 1 : 0;
+    for (NodeId node = 0; node < nodes_; ++node)
+      if (!is_up(node) && entry.lacked_by(node)) {
+        if (++record.down <= VersionRecord::kMostDownNodes) record.down_nodes.push_back(node);
+      }
   if (record.end == End::lost) explain(entry);
   entry.misses.clear();
   entry.settled = true;

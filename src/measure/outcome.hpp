@@ -67,6 +67,10 @@ struct VersionRecord {
   bool unsure = false;     ///< even if it is lost, it may have committed
   std::uint32_t sure = std::numeric_limits<std::uint32_t>::max();  ///< how many nodes surely hold it
 
+  /// The first few of the nodes that `down` counts. Stores do not keep them.
+  std::vector<NodeId> down_nodes = {};
+  static constexpr std::size_t kMostDownNodes = 6;
+
   /// Whether a late machine or a foreign client may have changed which nodes the version reached.
   bool in_doubt() const { return unsure || latest == kNever; }
 

@@ -76,6 +76,9 @@ class Transport : public history::Observer {
   /// if its nodes are not watched.
   virtual Tick last_arrival() const { return 0; }
 
+  /// The number of HTTP requests that nodes have sent each other since time 0.
+  virtual std::uint64_t requests() const { return 0; }
+
   /// Who floods whom, if more is on its way than any machine could carry for long.
   virtual std::optional<measure::Finding> flood() const = 0;
 

@@ -8,6 +8,7 @@
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"
 #include "faults/restarts.hpp"
+#include "measure/loss.hpp"
 #include "programs/checker.hpp"
 #include "programs/checks/excusing.hpp"
 #include "programs/checks/flaws.hpp"
@@ -179,7 +180,17 @@ void World::note_windows() {
     history_.add(history::OpenFaults{now(), open});
 }
 
+void World::count_exposed_traffic() {
+  const std::optional<Sent> before = std::exchange(sent_before_round_, {});
+  if (!before) return;
+  found_.measure(measure::kExposedMessages)
+      .add(static_cast<std::int64_t>(ledger_.messages().sent - before->messages));
+  found_.measure(measure::kExposedRequests)
+      .add(static_cast<std::int64_t>(transport_->requests() - before->requests));
+}
+
 void World::heal() {
+  count_exposed_traffic();
   generator_.stop();
   note_done();
   control_.end();
@@ -211,6 +222,7 @@ void World::add_windows() {
 }
 
 void World::end_round() {
+  count_exposed_traffic();
   round_ended_ = now();
   std::erase_if(ahead_, [this](const scenario::Fault& fault) { return fault.window.at <= now(); });
   generator_.pause();
@@ -224,6 +236,7 @@ void World::give_up_round() {
 }
 
 Duration World::begin_round() {
+  sent_before_round_ = {ledger_.messages().sent, transport_->requests()};
   const Duration pause = now() - round_ended_;
   for (scenario::Fault& fault : ahead_) fault.window.at += pause;
   deadline_ += pause;
@@ -261,6 +274,7 @@ void World::ask_checker(bool& interrupted) try {
 
 measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_since) {
   const Tick end = history_.has_begun() ? now() : 0;
+  count_exposed_traffic();
   has_waited_ = history_.phase().phase >= Phase::read;
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{.at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_)});

@@ -117,6 +117,7 @@ class World final : private Cluster::Listener, private history::Observer {
   void note_cuts();
   void note_windows();
   void note_done();
+  void count_exposed_traffic();
   void replace_faults(const std::vector<scenario::Fault>& faults);
   void add_windows();
   void open_cued();
@@ -173,6 +174,11 @@ class World final : private Cluster::Listener, private history::Observer {
   std::vector<scenario::Fault> ahead_ =
       scenario_.faults;  // of this round and of later ones, with their times in the run
   Tick round_ended_ = 0;
+  struct Sent {
+    std::uint64_t messages;
+    std::uint64_t requests;
+  };
+  std::optional<Sent> sent_before_round_ = Sent{0, 0};  // It is empty during a recovery period.
   Tick deadline_ = scenario::last_deadline(scenario_);
   Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
   bool is_in_stretch_ = false;

@@ -70,6 +70,7 @@ struct Tried {
   std::uint64_t runs;
   std::uint64_t never_entered;
   std::uint64_t messages;
+  measure::Losses losses;
 
   Tried& operator+=(const Tried& more) {
     demand.rate += more.demand.rate;
@@ -78,6 +79,7 @@ struct Tried {
     runs += more.runs;
     never_entered += more.never_entered;
     messages += more.messages;
+    measure::add(losses, more.losses);
     return *this;
   }
 
@@ -136,6 +138,7 @@ class LimitSearch {
       const verdict::CommitRate& rate = tried.demand.rate;
       all.push_back({variants_[row].settings.front().value, tried.runs, rate.versions(), rate.committed(),
                      verdict_at(row), tried.never_entered, is_sure(row)});
+      all.back().losses = tried.losses;
     }
     return all;
   }
@@ -377,7 +380,8 @@ class LimitSearch {
     are_coupled_ |= outcome->unit == measure::Unit::run;
     share_fate_ |= std::ranges::any_of(outcome->faults, &measure::Evidence::shared);
     const Tried more = {verdict::demand(condition_, *outcome), runs,
-                        measure::summarize(*outcome).never_entered, outcome->messages.sent};
+                        measure::summarize(*outcome).never_entered, outcome->messages.sent,
+                        measure::losses_of(*outcome, scenario.programs.server.has_value())};
     if (before == tried_.end())
       tried_.emplace(row, more);
     else
@@ -431,12 +435,11 @@ std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::ve
   }
 }
 
-/// `"wifi"`, or `"wifi", which itself drops 20%`.
-std::string shown(const scenario::Fault& fault) {
-  const bool drops = fault.drops_uniformly() && fault.has("probability");
-  return quote(fault.name) +
-         (drops ? fmt::format(", which itself drops {}", rounded_share(fault.get<double>("probability")))
-                : "");
+void explain_loss(const std::vector<Variant>& rows, report::Limit& limit) {
+  measure::Losses total;
+  for (const report::LimitRow& row : limit.rows) measure::add(total, row.losses);
+  limit.varies_loss = report::is_loss_key(limit.key, rows.front().scenario);
+  limit.loss = report::loss_legend({&rows.front().scenario, &rows.back().scenario}, {limit.key}, total);
 }
 
 }  // namespace
@@ -452,14 +455,16 @@ report::Limit search_limit(runner::Runner& runner, const std::string& key, const
                          .key = key,
                          .until = options.until};
   for (const scenario::Fault& fault : scenario.faults)
-    if (!key.starts_with("fault." + fault.name + ".")) limit.beside.push_back(shown(fault));
+    if (!key.starts_with("fault." + fault.name + ".")) limit.beside.push_back(quote(fault.name));
   if (!condition_of(options.until, scenario).is_rate()) {
     search_runs(runner, rows, options, listener, limit);
+    explain_loss(rows, limit);
     return limit;
   }
   LimitSearch search(runner, listener, rows, options, kNear);
   limit.interrupted = !search.run();
   limit.rows = search.rows();
+  explain_loss(rows, limit);
   limit.coupled = search.ignores_coupling();
   if (!limit.interrupted)
     limit.unchecked = verdict::unchecked(rows[search.holds_at().value_or(0)].scenario).text();

@@ -89,6 +89,7 @@ class SearchOfRuns {
     };
     runs_ += runs;
     tried.runs += runs;
+    measure::add(tried.losses, measure::losses_of(*outcome, scenario.programs.server.has_value()));
     tried.held += count(verdict::Verdict::pass);
     const checks::Figure* figure = scenario.expectations.front().condition.figure;
     const auto per =

@@ -185,6 +185,11 @@ struct Fault : Parameters {
 
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 
+  /// Whether the ledger may count messages as dropped by it.
+  bool may_drop() const {
+    return effect == Effect::drops || effect == Effect::separates || effect == Effect::resets;
+  }
+
   /// Whether it drops each message with its "probability", or delays each by its "delay", and does no more.
   bool drops_uniformly() const { return effect == Effect::drops && is_uniform; }
   bool delays_uniformly() const { return effect == Effect::delays && is_uniform; }

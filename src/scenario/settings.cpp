@@ -64,7 +64,7 @@ Table& fault_named(Table& tree, std::string_view name) {
 
 /// Whether a setting must add a fault called loss, because there is none yet.
 bool adds_loss(const Table& tree, const std::vector<std::string_view>& path) {
-  if (path != std::vector<std::string_view>{"fault", "loss", "probability"}) return false;
+  if (path.size() != 3 || path[0] != "fault" || path[1] != "loss") return false;
   const Member* faults = tree.find("fault");
   const Array* array = faults != nullptr ? faults->node.as<Array>() : nullptr;
   return faults == nullptr ||

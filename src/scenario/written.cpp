@@ -92,6 +92,8 @@ std::string file_of(const Table& tree, bool keeps_lines) {
 }  // namespace
 
 std::string toml_lines(const Table& table) { return lines_of(table, false); }
+std::string toml_value(const Node& node) { return written(node, false); }
+
 std::string to_toml(const Table& tree) { return file_of(tree, false); }
 std::string to_readable_toml(const Table& tree) { return file_of(tree, true); }
 

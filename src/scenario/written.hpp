@@ -17,6 +17,9 @@ std::string to_readable_toml(const Table& tree);
 /// The keys of one table, a line for each.
 std::string toml_lines(const Table& table);
 
+/// One value, on one line.
+std::string toml_value(const Node& node);
+
 /// A string as TOML has it, in double quotes.
 std::string toml_string(std::string_view text);
 

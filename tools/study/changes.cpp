@@ -9,9 +9,12 @@
 
 #include "base/random.hpp"
 #include "cli/print.hpp"
+#include "questions/compare.hpp"
+#include "questions/standing.hpp"
 #include "results/verdict/beta.hpp"
 #include "results/verdict/change.hpp"
 #include "results/verdict/comparing.hpp"
+#include "results/verdict/verdict.hpp"
 #include "runner/at_once.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
@@ -147,6 +150,36 @@ bool errs_no_more(std::uint32_t checks) {
   return rarity >= kSurprise;
 }
 
+/// Compares rows that differ only in their seeds, and adds runs as `compare` does for servers.
+bool errs_no_more_with_looks(std::uint32_t comparisons) {
+  constexpr double kError = 100 * verdict::kFalseAlarm;
+  const scenario::Scenario scenario = runner::load_text(kSmall, "small.toml", {});
+  std::vector<char> alarms(comparisons);
+  std::vector<char> extended(comparisons);
+  runner::for_each_at_once(comparisons, 1, [&](std::size_t number) {
+    std::vector<questions::Variant> rows(3, {{}, scenario});
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      rows[i].scenario.seed = 1 + (number * rows.size() + i) * questions::kLooks.back();
+    runner::LocalRunner local(1);
+    report::Comparison comparison = {.rows = {}, .looks = questions::kLooks.size()};
+    for (const runner::Runs& row : questions::run_until_decided(local, rows, {.error = kError}))
+      comparison.rows.push_back(
+          {.result = {scenario, row.outcome.value(), verdict::judge(scenario, row.outcome.value())}});
+    questions::set_against(comparison, 0, kError);
+    const auto is_worse = [](const report::Row& row) {
+      return row.standing && row.standing->is == report::Standing::Is::worse;
+    };
+    alarms[number] = std::ranges::any_of(comparison.rows, is_worse) ? 1 : 0;
+    extended[number] = comparison.rows.front().result.outcome.runs > questions::kLooks.front() ? 1 : 0;
+  });
+  const auto count = static_cast<std::uint64_t>(std::ranges::count(alarms, 1));
+  cli::print(
+      fmt::format("nothing changed, and runs are added: {} of {} comparisons find something, {:g} may; {} "
+                  "took a second look\n",
+                  count, comparisons, kError * comparisons, std::ranges::count(extended, 1)));
+  return verdict::binomial_at_least(count, comparisons, kError) >= kSurprise;
+}
+
 /// The bytes of a run, as a multiple of the usual ones, for a random number between 0 and 1.
 struct Tail {
   const char* name;
@@ -214,6 +247,7 @@ bool finds_what_is_worse(std::uint32_t runs) {
 
 bool run_changes(const Changes& study) {
   bool errs_seldom = errs_no_more(study.checks);
+  errs_seldom &= errs_no_more_with_looks(study.checks);
   for (const Tail& tail : kTails) errs_seldom &= errs_no_more_with(tail, study.checks);
   return finds_what_is_worse(study.runs) && errs_seldom;
 }

@@ -19,6 +19,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/folders.hpp"
 #include "cli/input/known_servers.hpp"
+#include "cli/input/notices.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/variants.hpp"
@@ -246,7 +247,7 @@ void tell_missing(const Baseline& baseline, const std::vector<Comparison>& all, 
 
 int check(const CheckOptions& options) {
   std::vector<Comparison> all = work_of(options.suite(), options.overrides, options);
-  for (const Comparison& work : all) tell_old_keys(work.scenario);
+  for (const Comparison& work : all) tell_notices(work.scenario);
   std::vector<std::string> files;
   for (const Comparison& work : all)
     files.insert(files.end(), work.scenario.files.begin(), work.scenario.files.end());

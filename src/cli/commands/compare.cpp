@@ -10,13 +10,16 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/shown.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
 #include "models/theory/commit_chance.hpp"
 #include "questions/changes.hpp"
+#include "questions/compare.hpp"
 #include "results/report/comparison.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
@@ -63,58 +66,106 @@ std::string command_to_show(const Variant& variant, const std::vector<std::strin
   return program_name() + " run " + shell_file(variant.scenario.file) + alone.options(true) + " --repeat 1";
 }
 
-/// How many runs each row gets by default: as many as take some seconds in all. In real time, one.
+/// Whether runs are added until the rows are decided. Simulations are cheap, and use their whole budget at
+/// once.
+bool adds_runs(const std::vector<Variant>& variants, const CompareOptions& options) {
+  return !options.repeat && std::ranges::any_of(variants, [](const Variant& each) {
+    return !runner::world_named(each.scenario.world).deterministic;
+  });
+}
+
+/// How many runs each simulated row gets by default: as many as take some seconds in all.
 std::uint32_t runs_for(runner::Runner& runner, const scenario::Scenario& scenario, std::size_t rows,
                        bool quiet) {
   constexpr std::uint64_t kMessages = 20'000'000;
   constexpr std::uint64_t kMostOfARow = 1'000;
-  const runner::WorldKind& world = runner::world_named(scenario.world);
-  if (!world.deterministic) return 1;
   const auto once = runner::run_merged(runner, scenario, 1, progress_line(quiet), "a first run");
   if (!once) return 1;
   const std::uint64_t messages = std::max<std::uint64_t>(once->messages.sent, 1);
   return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(kMessages / (messages * rows), 1, kMostOfARow));
 }
 
-/// Measures the rows one after the other. After an error or an interruption, the others are left out.
-int measure_rows(const std::vector<Variant>& variants, std::size_t reference, const CompareOptions& options) {
-  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
+/// After an error or an interruption, the remaining runs are left out.
+std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std::size_t reference,
+                                       const CompareOptions& options) {
+  runner::Listener& listener = progress_line(options.quiet);
+  runner::LocalRunner local(options.jobs, listener);
+  const auto goes_on = [&](std::uint32_t made, std::uint32_t next) {
+    if (!options.quiet)
+      options.rows.outputs.say_line(
+          fmt::format("undecided after {} runs of each row; going on to {}", made, next));
+  };
+  if (adds_runs(variants, options))
+    return questions::run_until_decided(local, variants, {.reference = reference, .goes_on = goes_on},
+                                        listener);
+
   const std::uint32_t runs =
       options.repeat ? *options.repeat
                      : runs_for(local, variants[reference].scenario, variants.size(), options.quiet);
-  report::Comparison comparison = {.rows = {}, .by_scenario = by_scenario(variants)};
-  int exit_code = runner::interrupted() ? kInterrupted : kPass;
-  for (Variant variant : variants) {
-    const std::vector<std::string> added =
-        options.rows.gate ? questions::watch_traffic(variant.scenario) : std::vector<std::string>();
-    const auto leave_out = [&](const std::string& why) {
-      comparison.missing.push_back({variant.scenario, command_of(options), why});
-    };
-    if (exit_code != kPass) {
-      leave_out("");
-      continue;
-    }
+  std::vector<runner::Runs> all(variants.size());
+  for (std::size_t i = 0; i < all.size() && !runner::interrupted(); ++i) {
     try {
-      const std::string row = fmt::format(
-          "row {} of {}", comparison.rows.size() + comparison.missing.size() + 1, variants.size());
-      if (auto outcome =
-              runner::run_merged(local, variant.scenario, runs, progress_line(options.quiet), row)) {
-        comparison.rows.push_back(row_of(variant, *std::move(outcome),
-                                         theory::commit_chance(variant.scenario), command_of(options)));
-        comparison.rows.back().show = command_to_show(variant, added, options);
-      } else {
-        leave_out("");
+      all[i].outcome = runner::run_merged(local, variants[i].scenario, runs, listener,
+                                          fmt::format("row {} of {}", i + 1, all.size()));
+    } catch (...) {
+      all[i].thrown = std::current_exception();
+      break;
+    }
+  }
+  return all;
+}
+
+int measure_rows(std::vector<Variant> variants, std::size_t reference, const CompareOptions& options) {
+  std::vector<std::vector<std::string>> added(variants.size());
+  for (std::size_t i = 0; options.rows.gate && i < variants.size(); ++i)
+    added[i] = questions::watch_traffic(variants[i].scenario);
+  std::vector<runner::Runs> all = run_variants(variants, reference, options);
+
+  report::Comparison comparison = {.rows = {},
+                                   .by_scenario = by_scenario(variants),
+                                   .looks = adds_runs(variants, options) ? questions::kLooks.size() : 1};
+  std::optional<std::size_t> reference_row;
+  int exit_code = kPass;
+  for (std::size_t i = 0; i < variants.size(); ++i) {
+    const Variant& variant = variants[i];
+    auto& [outcome, exception] = all[i];
+    try {
+      if (exception) std::rethrow_exception(exception);
+      if (!outcome) {
+        comparison.missing.push_back({variant.scenario, command_of(options)});
+        continue;
       }
+      comparison.rows.push_back(
+          row_of(variant, *std::move(outcome), theory::commit_chance(variant.scenario), command_of(options)));
+      comparison.rows.back().show = command_to_show(variant, added[i], options);
+      if (i == reference) reference_row = comparison.rows.size() - 1;
     } catch (...) {
       const Failure thrown = failure();
       complain(fmt::format("{}: {}\n", variant.scenario.file, thrown.why));
-      leave_out(thrown.why);
+      comparison.missing.push_back({variant.scenario, command_of(options), thrown.why});
       exit_code = thrown.exit_code;
     }
-    if (runner::interrupted()) exit_code = kInterrupted;
   }
-  const auto measured = reference < comparison.rows.size() ? std::optional(reference) : std::nullopt;
-  return worse(exit_code, conclude(std::move(comparison), measured, options.rows));
+  if (runner::interrupted()) exit_code = kInterrupted;
+  if (!options.repeat && exit_code == kPass && !comparison.rows.empty())
+    options.rows.outputs.say_line(shown_count(comparison.rows.front().result.outcome.runs, "run") +
+                                  " of each row");
+  return worse(exit_code, conclude(std::move(comparison), reference_row, options.rows));
+}
+
+/// Says how much work the command may do.
+void announce_work(const std::vector<Variant>& variants, const CompareOptions& options) {
+  if (adds_runs(variants, options))
+    return options.rows.outputs.say_line(fmt::format(
+        "adding runs until the rows are decided: {} to {} of each row, within a budget of {} runs{}",
+        questions::kLooks.front(), questions::kLooks.back(), questions::kMostComparedRuns,
+        variants.front().scenario.programs.server
+            ? ""
+            : fmt::format(", and of {} for runs in real time", format_duration(questions::kMostRealTime))));
+  std::vector<const scenario::Scenario*> scenarios;
+  scenarios.reserve(variants.size());
+  for (const Variant& variant : variants) scenarios.push_back(&variant.scenario);
+  options.rows.outputs.say(runner::real_time_notice(scenarios, options.repeat.value_or(1)));
 }
 
 void check(const std::vector<Variant>& variants, const CompareOptions& options) {
@@ -141,13 +192,10 @@ int compare(const CompareOptions& options) {
   const std::vector<Variant> all = variants(options.paths, options.overrides, options.grid.rows());
   check(all, options);
   const std::size_t reference = reference_of(all, options.rows.reference);
-  for (const Variant& variant : all) tell_old_keys(variant.scenario);
+  for (const Variant& variant : all) tell_notices(variant.scenario);
   runner::catch_interrupts();
   options.rows.outputs.say_line(in_force(all, options));
-  std::vector<const scenario::Scenario*> scenarios;
-  scenarios.reserve(all.size());
-  for (const Variant& variant : all) scenarios.push_back(&variant.scenario);
-  options.rows.outputs.say(runner::real_time_notice(scenarios, options.repeat.value_or(1)));
+  announce_work(all, options);
   if (options.dry_run) {
     for (const Variant& variant : all)
       runner::check_that_it_fits(variant.scenario, options.repeat.value_or(1));

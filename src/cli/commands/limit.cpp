@@ -12,6 +12,7 @@
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/notices.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
@@ -85,7 +86,7 @@ int search(const LimitOptions& options) {
   if (rows.size() != axis.values.size()) throw InputError(options.path + ": limit takes one scenario");
   options.outputs.check(rows.front().scenario.files);
   questions::validate_search(rows, options.search);
-  tell_old_keys(rows.front().scenario);
+  tell_notices(rows.front().scenario);
   runner::catch_interrupts();
   options.outputs.say_line(fmt::format("{}: seed {}, {}, {} from {} to {}", options.path,
                                        rows.front().scenario.seed, scenario::what_runs(rows.front().scenario),

@@ -13,6 +13,7 @@
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/output/recorded.hpp"
@@ -72,7 +73,7 @@ scenario::Stop stop_of(const std::string& text) {
 int run(const RunOptions& options) {
   const std::vector<scenario::Scenario> scenarios = load(options.suite(), options.overrides);
   check(scenarios, options);
-  for (const scenario::Scenario& scenario : scenarios) tell_old_keys(scenario);
+  for (const scenario::Scenario& scenario : scenarios) tell_notices(scenario);
   if (options.dry_run || options.old.plan) {
     for (const scenario::Scenario& scenario : scenarios) {
       options.outputs.say_line(options_in_force(scenario, options));

@@ -20,6 +20,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
+#include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
@@ -270,7 +271,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
   if (options.shards.shard && !options.rows.judging().empty())
     throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
   std::vector<Variant> rows = read_rows(options);
-  tell_old_keys(rows.front().scenario);
+  tell_notices(rows.front().scenario);
   const std::size_t reference = reference_of(rows, options.rows.reference);
   const store::Plan plan = plan_of(options, program, rows);
   if (options.dry_run) {

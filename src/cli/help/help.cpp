@@ -41,7 +41,7 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"keep hearsay-failure server.toml", "How does a bug stay fixed?"},
     {"compare my.toml --loss 0..70%:10%", "What does more loss do?"},
     {"compare my.toml --vary gossip.fanout=2,3", "Which fanout is better?"},
-    {"compare serf --loss 0,20%,40% --repeat 20", "And to a known server?"},
+    {"compare serf --loss 0,20%,40%", "And to a known server?"},
     {"compare old.toml new.toml --gate", "Is the new one worse?"},
     {"limit my.toml", "How much loss is too much?"},
     {"limit my.toml --vary gossip.fanout=1..9", "Which fanout is enough?"},

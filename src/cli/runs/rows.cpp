@@ -11,9 +11,8 @@
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
-#include "cli/runs/standing.hpp"
+#include "questions/standing.hpp"
 #include "results/report/test_suite.hpp"
-#include "results/verdict/doubt.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -56,25 +55,6 @@ int gate(const report::Comparison& comparison) {
   for (const report::Row& row : comparison.rows)
     exit_code = worse(exit_code, exit_code_of(report::verdict_on(row)));
   return exit_code;
-}
-
-/// Why it is not known yet for every row whether it is worse than the reference. Empty if it is known.
-std::string not_sure_yet(const report::Comparison& comparison) {
-  std::uint64_t runs = 0;
-  for (const report::Row& row : comparison.rows) {
-    if (!row.standing || row.standing->is == report::Standing::Is::worse) continue;
-    const std::vector<verdict::Change>& changes = row.standing->changes;
-    const double all = static_cast<double>((comparison.rows.size() - 1) * changes.size());
-    const std::uint64_t least = verdict::least_runs(verdict::kFalseAlarm / all);
-    if (row.result.outcome.runs < least) runs = std::max(runs, least);
-    for (const verdict::Change& change : changes) {
-      if (change.unsure && change.runs == 0)
-        return verdict::why_unsure(row.result.scenario, row.result.outcome);
-      if (change.unsure) runs = std::max(runs, change.runs);
-    }
-  }
-  return runs == 0 ? ""
-                   : fmt::format("too few runs to tell better from worse: give --repeat {} or more", runs);
 }
 
 }  // namespace
@@ -139,12 +119,15 @@ report::Row row_of(const Variant& variant, measure::Outcome outcome, std::option
 }
 
 int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options) {
-  if (reference) set_against(comparison.rows, *reference);
+  if (reference) questions::set_against(comparison, *reference);
   if (comparison.missing.empty() && options.outputs.any())
-    mark_winner(comparison.rows);  // only files show it
+    questions::mark_winner(comparison);  // only files show it
+  const questions::Undecided open = questions::find_undecided(comparison);
+  comparison.advice =
+      open.runs == 0
+          ? open.obstacle
+          : fmt::format("too few runs to tell better from worse: give --repeat {} or more", open.runs);
   options.outputs.say(report::to_text(comparison, options.outputs.style()));
-  const std::string unsure = not_sure_yet(comparison);
-  if (!unsure.empty()) options.outputs.say(unsure + "\n");
   const auto text = [&](std::size_t format) {
     return report::comparison_formats()[format].write(comparison);
   };
@@ -153,7 +136,7 @@ int conclude(report::Comparison comparison, std::optional<std::size_t> reference
   for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
   options.outputs.say(report::commands_for_worst_runs(comparison));
   options.outputs.say(annotations_of(report::test_suites(comparison)));
-  return worse(exit_code, worse(gate(comparison), unsure.empty() ? kPass : kInconclusive));
+  return worse(exit_code, worse(gate(comparison), open.may_be_worse ? kInconclusive : kPass));
 }
 
 }  // namespace hearsay::cli

@@ -79,6 +79,8 @@ class Packets final : public Transport {
     wires_.set_slow(node, by, is_slow, cluster_.now());
   }
 
+  std::uint64_t requests() const override { return wires_.requests(); }
+
   std::optional<measure::Finding> flood() const override {
     constexpr std::uint64_t kMostMebibytes = 512;
     if (wires_.packets_under_way() > host::net::Stack::kMostLeaving)

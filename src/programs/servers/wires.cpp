@@ -155,6 +155,7 @@ void Wires::address(Content what, const Link& link, Series series, Tick now) {
 
 /// A request that goes on is not counted, since its packets are.
 Streams::Verdict Wires::judge_request(const Packet& packet, const Link& link, Tick now) {
+  ++requests_;
   address(0, link, Series::requests, now);
   batch_.carry({Traffic::Unit::request, packet.from.port, packet.to.port, link.from});
   batch_.weigh(0);

@@ -89,6 +89,9 @@ class Wires {
   }
   std::uint64_t bytes_under_way() const { return bytes_under_way_; }
 
+  /// The number of HTTP requests since time 0, including the dropped ones.
+  std::uint64_t requests() const { return requests_; }
+
  private:
   using Packet = host::net::Packet;
   using Way = std::pair<host::net::Address, host::net::Address>;  // from, to
@@ -148,6 +151,7 @@ class Wires {
   std::vector<std::uint64_t> sent_by_;
   std::vector<bool> is_addressed_;
   std::uint64_t bytes_under_way_ = 0;
+  std::uint64_t requests_ = 0;
   Batch batch_;
   Digest digest_;
 };

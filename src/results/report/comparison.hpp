@@ -9,6 +9,7 @@
 
 #include "base/setting.hpp"
 #include "measure/method.hpp"
+#include "results/report/loss_words.hpp"
 #include "results/report/report.hpp"
 #include "results/verdict/change.hpp"
 
@@ -41,7 +42,13 @@ struct Comparison {
   std::vector<Row> rows;
   bool by_scenario = false;           ///< the rows come from several files
   std::vector<Missing> missing = {};  ///< rows that could not be measured
+  /// How often the command might have judged the rows and stopped. These looks share the chance of a false
+  /// alarm.
+  std::size_t looks = 1;
+  std::string advice = {};  ///< What would decide the undecided rows. It is empty if there is no need.
 };
+
+LossLegend loss_legend(const Comparison& comparison);
 
 /// The limits of the difference between the commit rates of a row and the reference. The row must have a
 /// standing, and versions. If the pairs of runs give no limits, they come from the limits of the two rates.
@@ -64,7 +71,8 @@ std::string to_json(const Comparison& comparison);
 /// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
 /// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,
 /// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. Then the
-/// figures of checks that some row has, such as detection_ms (inf: never).
+/// figures of checks that some row has, such as detection_ms (inf: never). Then message_loss, packet_loss,
+/// request_loss and dropping_faults.
 std::string to_csv(const Comparison& comparison);
 
 /// A table as GitHub and GitLab show it.

@@ -186,12 +186,26 @@ std::string scenario_of(const Comparison& comparison, const Row& row) {
   return has_namesake ? row.result.scenario.file : row.result.scenario.name;
 }
 
-std::vector<Table::Column> columns(const Comparison& comparison) {
+LossLegend loss_legend(const Comparison& comparison) {
+  std::vector<const scenario::Scenario*> scenarios;
+  std::vector<std::string> keys;
+  measure::Losses total;
+  for (const Row& row : comparison.rows) {
+    scenarios.push_back(&row.result.scenario);
+    measure::add(total, losses_of(row.result));
+  }
+  if (!comparison.rows.empty())
+    for (const Setting& setting : comparison.rows.front().settings) keys.push_back(setting.key);
+  return loss_legend(scenarios, keys, total);
+}
+
+std::vector<Table::Column> columns(const Comparison& comparison, const LossLegend& loss) {
   std::vector<Table::Column> all;
   if (comparison.by_scenario) all.push_back({"scenario", Align::left});
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings)
       all.push_back({short_key(setting.key), Align::right});
+  for (const LossName& unit : loss.units) all.push_back({std::string(unit.header), Align::right});
   // A narrow table keeps each column that has decided a row.
   const auto rank = [&](std::string_view subject, int usual) {
     const auto decides = [subject](const Row& row) { return row.standing && row.standing->in == subject; };
@@ -203,7 +217,7 @@ std::vector<Table::Column> columns(const Comparison& comparison) {
                            {"interval", Align::right, 7},
                            {"never entered", Align::right, any_never_entered(comparison) ? 0 : 9},
                            {"theory", Align::right, 6},
-                           {"p50", Align::right, rank("commit_latency.p50", 4)},
+                           {"p50", Align::right},
                            {"p90", Align::right, rank("commit_latency.p90", 8)},
                            {"p99", Align::right, rank("commit_latency.p99", 1)},
                            {"coverage", Align::right, rank("coverage", 8)},
@@ -215,10 +229,11 @@ std::vector<Table::Column> columns(const Comparison& comparison) {
   return all;
 }
 
-std::vector<std::string> cells(const Comparison& comparison, const Row& row) {
+std::vector<std::string> cells(const Comparison& comparison, const LossLegend& loss, const Row& row) {
   std::vector<std::string> all;
   if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
   for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
+  for (const LossName& unit : loss.units) all.push_back(loss_cell(losses_of(row.result), unit));
   if (has_versions(comparison)) std::ranges::move(cells_of_versions(row), std::back_inserter(all));
   for (const checks::Figure* figure : figures_in(comparison)) all.push_back(figure_cell(*figure, row));
   all.push_back(remark(row));

@@ -26,8 +26,8 @@ std::optional<double> number_of(const std::string& value);
 std::string scenario_of(const Comparison& comparison, const Row& row);
 
 /// One column a cell.
-std::vector<Table::Column> columns(const Comparison& comparison);
-std::vector<std::string> cells(const Comparison& comparison, const Row& row);
+std::vector<Table::Column> columns(const Comparison& comparison, const LossLegend& loss);
+std::vector<std::string> cells(const Comparison& comparison, const LossLegend& loss, const Row& row);
 
 /// Explains the columns that need it, one sentence per line.
 std::string legend(bool intervals = true);

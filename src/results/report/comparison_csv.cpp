@@ -33,6 +33,8 @@ std::vector<std::string> header(const Comparison& comparison) {
                              "difference_high", "p_value", "adjusted_p_value", "standing", "winner"});
   for (const checks::Figure* figure : figures_in(comparison))
     names.push_back(std::string(figure->name) + (figure->unit == checks::Figure::Unit::time ? "_ms" : ""));
+  for (const LossName& unit : kLossNames) names.emplace_back(unit.key);
+  names.emplace_back("dropping_faults");
   return names;
 }
 
@@ -77,6 +79,8 @@ std::vector<std::string> values(const Comparison& comparison,
   add_standing(comparison, row, all);
   all.emplace_back(row.winner ? "yes" : "no");
   for (const checks::Figure* figure : figures) all.push_back(figure_field(*figure, row));
+  for (const LossName& unit : kLossNames) all.push_back(or_empty(loss_rate(losses_of(row.result), unit)));
+  all.push_back(fmt::format("{}", fmt::join(dropping_faults(row.result), "; ")));
   return all;
 }
 

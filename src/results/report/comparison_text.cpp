@@ -6,6 +6,7 @@
 
 #include "results/report/comparison.hpp"
 #include "results/report/comparison_cells.hpp"
+#include "results/report/markdown.hpp"
 #include "results/report/table.hpp"
 #include "results/verdict/rates.hpp"
 #include "results/verdict/unchecked.hpp"
@@ -48,20 +49,9 @@ std::string in_colour(const Row& row, const std::string& text, const TextStyle& 
                   text, style);
 }
 
-/// A line that says how many runs would show a difference, if the rows have fewer.
-std::string too_few_runs(const Comparison& comparison) {
-  const Result& first = comparison.rows.front().result;
-  if (first.outcome.interrupted) return "";
-  const std::size_t tests = verdict::count_changes(verdict::figures_of(first.scenario, first.outcome)) *
-                            std::max<std::size_t>(comparison.rows.size() - 1, 1);
-  const std::uint64_t least = verdict::least_runs(verdict::kFalseAlarm / static_cast<double>(tests));
-  return first.outcome.runs >= least
-             ? ""
-             : fmt::format("So few runs show no sure difference; give --repeat {} or more.\n", least);
-}
-
-std::string with_plot(const Comparison& comparison, const TextStyle& style, std::size_t steps) {
-  std::vector<Table::Column> all = columns(comparison);
+std::string with_plot(const Comparison& comparison, const LossLegend& loss, const TextStyle& style,
+                      std::size_t steps) {
+  std::vector<Table::Column> all = columns(comparison, loss);
   const bool any_bad = std::ranges::any_of(
       comparison.rows, [](const Row& row) { return good_runs(row.result) < row.result.outcome.runs; });
   if (any_bad) all.insert(all.end() - 1, {"good runs", Align::right});
@@ -70,7 +60,7 @@ std::string with_plot(const Comparison& comparison, const TextStyle& style, std:
                                figures_in(comparison).empty() ? 3 : 7});
   Table table(all);
   for (const Row& row : comparison.rows) {
-    std::vector<std::string> line = cells(comparison, row);
+    std::vector<std::string> line = cells(comparison, loss, row);
     line.back() = in_colour(row, line.back(), style);
     if (any_bad)
       line.insert(line.end() - 1, fmt::format("{}/{}", good_runs(row.result), row.result.outcome.runs));
@@ -78,35 +68,43 @@ std::string with_plot(const Comparison& comparison, const TextStyle& style, std:
     table.add(std::move(line));
   }
   const std::string text = table.text("", style.width);
-  return text + "\n" +
+  std::string on_loss;
+  for (const std::string& sentence : loss.sentences()) on_loss += wrapped(sentence, 0, style.width) + '\n';
+  return text + "\n" + on_loss +
          (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
          legend(text.find("  interval") != std::string::npos) +
          (!figures_in(comparison).empty()
               ? legend_of_servers() +
                     "Their times are the longest of all runs. Packets, bytes and connections are the\nmean "
-                    "of a run under load; other counts are the sum of all runs.\n" +
-                    too_few_runs(comparison)
+                    "of a run under load; other counts are the sum of all runs.\n"
               : "");
 }
 
 }  // namespace
 
 std::string to_text(const Comparison& comparison, const TextStyle& style) {
-  const std::string text = with_plot(comparison, style, kPlotSteps);
+  const LossLegend loss = loss_legend(comparison);
+  const std::string text = with_plot(comparison, loss, style, kPlotSteps);
   const bool plot_fits = text.find("●") != std::string::npos;
   verdict::Unchecked unchecked;
   for (const Row& row : comparison.rows) unchecked.add(row.result.scenario);
   std::string note = unchecked.reasons.empty() ? "" : wrapped(unchecked.text(), 0, style.width) + '\n';
   if (const std::string lag = note_on_lag(comparison); !lag.empty())
     note += wrapped(lag, 0, style.width) + '\n';
-  return (plot_fits ? text : with_plot(comparison, style, kPlotSteps / 2)) + note;
+  if (!comparison.advice.empty()) note += comparison.advice + '\n';
+  return (plot_fits ? text : with_plot(comparison, loss, style, kPlotSteps / 2)) + note;
 }
 
 std::string to_markdown(const Comparison& comparison) {
-  Table table(columns(comparison));
-  for (const Row& row : comparison.rows) table.add(cells(comparison, row));
-  const std::string lag = note_on_lag(comparison);
-  return table.markdown() + '\n' + legend() + (lag.empty() ? "" : '\n' + lag + '\n');
+  const LossLegend loss = loss_legend(comparison);
+  Table table(columns(comparison, loss));
+  for (const Row& row : comparison.rows) table.add(cells(comparison, loss, row));
+  std::vector<std::string> notes = loss.sentences();
+  notes.insert(notes.end(), {note_on_lag(comparison), comparison.advice});
+  std::string text = table.markdown() + '\n' + legend();
+  for (const std::string& note : notes)
+    if (!note.empty()) text += '\n' + markdown_text(note) + '\n';
+  return text;
 }
 
 }  // namespace hearsay::report

@@ -9,6 +9,7 @@
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "faults/wording.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/result_tables.hpp"
 
@@ -71,6 +72,19 @@ Table faults_of(const measure::Outcome& outcome) {
                percent_or_dash(hit_rate(fault)), interval_of(fault), percent_or_dash(fault.chance),
                remark(fault, outcome.runs)});
   }
+  return table;
+}
+
+std::string description_of(const Evidence& fault, const Result& result) {
+  const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
+  if (rule == result.scenario.faults.end()) return "";
+  return faults::description_of(*rule, result.scenario, result.outcome.runs == 1);
+}
+
+Table descriptions_of(const Result& result) {
+  Table table({{"fault", Align::left}, {"what it does", Align::left}});
+  for (const Evidence& fault : result.outcome.faults)
+    table.add({printable(fault.name), printable(description_of(fault, result))});
   return table;
 }
 

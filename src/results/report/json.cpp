@@ -1,8 +1,10 @@
 #include <nlohmann/json.hpp>
 
 #include "results/report/figures.hpp"
+#include "results/report/loss_words.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_object.hpp"
+#include "results/report/result_tables.hpp"
 #include "results/verdict/rates.hpp"
 #include "results/verdict/unchecked.hpp"
 
@@ -87,6 +89,13 @@ Json fault_object(const measure::Evidence& fault) {
   return object;
 }
 
+Json fault_objects(const Result& result) {
+  Json all = array_of(result.outcome.faults, fault_object);
+  for (std::size_t i = 0; i < all.size(); ++i)
+    all[i]["description"] = description_of(result.outcome.faults[i], result);
+  return all;
+}
+
 Json expectation_object(const verdict::Judged& judged) {
   Json shown = {{"that", judged.that},
                 {"observed", or_null(judged.observed)},
@@ -149,6 +158,18 @@ Json lost_version_objects(const Outcome& outcome) {
 
 }  // namespace
 
+Json losses_object(const measure::Losses& losses) {
+  Json all;
+  for (const LossName& name : kLossNames) {
+    Json& object = all[std::string(name.key)];
+    if (const auto found = losses.find(name.unit); found != losses.end())
+      object = {{"rate", or_null(found->second.rate())},
+                {"dropped", found->second.dropped},
+                {"sent", or_null(found->second.sent)}};
+  }
+  return all;
+}
+
 Json result_object(const Result& result) {
   const Outcome& outcome = result.outcome;
   const Summary summary = measure::summarize(outcome);
@@ -168,7 +189,9 @@ Json result_object(const Result& result) {
           {"commit_latency_ms", commit_latency_object(summary)},
           {"coverage", summary.latencies.empty() ? Json() : Json(summary.coverage)},
           {"messages", messages_object(outcome.messages, summary)},
-          {"faults", array_of(outcome.faults, fault_object)},
+          {"measured_loss", losses_object(losses_of(result))},
+          {"dropping_faults", dropping_faults(result)},
+          {"faults", fault_objects(result)},
           {"expectations", array_of(result.judgement.expectations, expectation_object)},
           {"verdict", verdict::to_string(result.judgement.verdict)},
           {"trace_digest", outcome.trace_digest ? Json(to_string(*outcome.trace_digest)) : Json()},

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "results/report/loss_words.hpp"
 #include "results/report/report.hpp"
 #include "results/verdict/stretches.hpp"
 #include "results/verdict/verdict.hpp"
@@ -27,6 +28,8 @@ struct LimitRow {
   // Only if the condition is about single runs:
   std::uint64_t held = 0;  ///< in how many of them
   Duration watched = 0;    ///< how long faults could act in all of them
+
+  measure::Losses losses = {};
 };
 
 /// The same search with a greater fanout.
@@ -51,6 +54,8 @@ struct Limit {
   bool coupled = false;        ///< versions share messages, but the search counted them as independent
   std::string unchecked = {};  ///< why the answer of a model may not hold for the real program
   bool of_runs = false;        ///< the condition is about single runs: it holds at a value if it held in each
+  bool varies_loss = false;    ///< `key` is the probability of a fault that drops.
+  LossLegend loss = {};
 };
 
 verdict::Stretches stretches(const std::vector<LimitRow>& rows);
@@ -77,7 +82,8 @@ std::string to_text(const Limit& limit, const TextStyle& style);
 /// fails (null: there is no single breaking point; at is the same as holds), steady, interrupted,
 /// next_fanout, and "places", the rows, with value, runs, versions, committed, verdict and sure
 /// (false: the verdict is only likely). For a condition on single runs, confidence is null, and rows have
-/// held and watched_ms.
+/// held and watched_ms. Each row has its measured_loss, and other_dropping_faults names the faults that do
+/// not vary.
 std::string to_json(const Limit& limit);
 
 /// A format that `hearsay limit --NAME FILE` writes.

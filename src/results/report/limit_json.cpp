@@ -19,6 +19,7 @@ Json limit_rows(const Limit& limit) {
                    {"never_entered", row.never_entered},
                    {"verdict", verdict::to_string(row.verdict)},
                    {"sure", row.sure},
+                   {"measured_loss", losses_object(row.losses)},
                    {"held", limit.of_runs ? Json(row.held) : Json()},
                    {"watched_ms", limit.of_runs ? Json(milliseconds(row.watched)) : Json()}});
   return all;
@@ -51,6 +52,7 @@ std::string to_json(const Limit& limit) {
                     {"steady", stretches(limit.rows).all.size() <= 2},
                     {"next_fanout", next(limit)},
                     {"interrupted", limit.interrupted},
+                    {"other_dropping_faults", limit.loss.other_faults},
                     {"places", limit_rows(limit)}});
 }
 

@@ -30,11 +30,39 @@ std::string rate(const LimitRow& row) {
   return rounded_share(share);
 }
 
+/// " (measured: 57.5% of messages)". Empty if the value of the row already tells its loss.
+std::string measured_beside(const Limit& limit, const LimitRow& row) {
+  const double set = number_of(row.value).value_or(0);
+  const auto is_as_set = [&](const LossName& name) {
+    return name.unit != measure::LossUnit::requests &&
+           std::abs(loss_rate(row.losses, name).value_or(set) - set) <= std::min(0.01, set / 10);
+  };
+  const std::string measured = loss_in_words(row.losses, limit.loss.units);
+  if (!limit.varies_loss || measured.empty() || std::ranges::all_of(limit.loss.units, is_as_set)) return "";
+  return fmt::format(" (measured: {})", measured);
+}
+
+/// Returns the columns of the value and of the measured loss, followed by `others`.
+std::vector<Table::Column> limit_columns(const Limit& limit, const std::vector<Table::Column>& others) {
+  std::vector<Table::Column> all = {{short_key(limit.key), Align::right}};
+  for (const LossName& unit : limit.loss.units) all.push_back({std::string(unit.header), Align::right});
+  all.insert(all.end(), others.begin(), others.end());
+  return all;
+}
+
+std::vector<std::string> limit_cells(const Limit& limit, const LimitRow& row,
+                                     const std::vector<std::string>& others) {
+  std::vector<std::string> all = {row.value};
+  for (const LossName& unit : limit.loss.units) all.push_back(loss_cell(row.losses, unit));
+  all.insert(all.end(), others.begin(), others.end());
+  return all;
+}
+
 /// "up to a loss of 41%", "from 3s to 5s", "from 7s on". The key is named only the first time.
 std::string where(const Limit& limit, const std::vector<LimitRow>& rows, const verdict::Stretch& stretch,
                   bool first_time) {
   const auto value = [&](std::size_t i, bool with_key) {
-    return with_key ? named(limit.key, rows[i].value) : rows[i].value;
+    return (with_key ? named(limit.key, rows[i].value) : rows[i].value) + measured_beside(limit, rows[i]);
   };
   if (stretch.first == 0) return "up to " + value(stretch.last, first_time);
   const std::string from = value(stretch.first, first_time);
@@ -50,7 +78,8 @@ std::string course(const Limit& limit, const std::vector<LimitRow>& rows) {
   const verdict::Stretch& first = all.front();
   if (first.first == 0 && first.last + 1 == rows.size())
     return fmt::format("{} at every value that was tried, from {} to {}", finding(first.verdict),
-                       rows.front().value, rows.back().value);
+                       rows.front().value + measured_beside(limit, rows.front()),
+                       rows.back().value + measured_beside(limit, rows.back()));
   std::string text;
   for (const verdict::Stretch& stretch : all) {
     if (!text.empty()) text += &stretch == &all.back() ? ", and " : ", ";
@@ -83,14 +112,12 @@ std::string remarks_on_runs(const Limit& limit) {
 }
 
 std::string table_of_runs(const Limit& limit, const TextStyle& style) {
-  Table table({{short_key(limit.key), Align::right},
-               {"runs", Align::right},
-               {"held in", Align::right},
-               {"time", Align::right},
-               {"", Align::left}});
+  Table table(limit_columns(
+      limit, {{"runs", Align::right}, {"held in", Align::right}, {"time", Align::right}, {"", Align::left}}));
   for (const LimitRow& row : limit.rows)
-    table.add({row.value, fmt::to_string(row.runs), fmt::to_string(row.held), rounded_duration(row.watched),
-               coloured(row.verdict, std::string(finding(row.verdict)), style)});
+    table.add(limit_cells(limit, row,
+                          {fmt::to_string(row.runs), fmt::to_string(row.held), rounded_duration(row.watched),
+                           coloured(row.verdict, std::string(finding(row.verdict)), style)}));
   return table.text("", style.width);
 }
 
@@ -167,27 +194,27 @@ std::string to_text(const Limit& limit, const TextStyle& style) {
   const auto paragraph = [&](std::string_view text) {
     return text.empty() ? "" : wrapped(text, 0, style.width) + "\n";
   };
-  if (limit.of_runs) return table_of_runs(limit, style) + "\n" + paragraph(answer(limit));
+  std::string on_loss;
+  for (const std::string& sentence : limit.loss.sentences()) on_loss += paragraph(sentence);
+  if (limit.of_runs) return table_of_runs(limit, style) + on_loss + "\n" + paragraph(answer(limit));
   const bool all_entered =
       std::ranges::all_of(limit.rows, [](const LimitRow& row) { return row.never_entered == 0; });
-  std::vector<Table::Column> columns = {{short_key(limit.key), Align::right},
-                                        {"runs", Align::right},
-                                        {"committed", Align::right, 1},
-                                        {"rate", Align::right}};
+  std::vector<Table::Column> columns = {
+      {"runs", Align::right}, {"committed", Align::right, 1}, {"rate", Align::right}};
   if (!all_entered) columns.push_back({"never entered", Align::right});
   columns.push_back({"", Align::left});
-  Table table(std::move(columns));
+  Table table(limit_columns(limit, columns));
   for (const LimitRow& row : limit.rows) {
-    std::vector<std::string> cells = {row.value, fmt::to_string(row.runs),
+    std::vector<std::string> cells = {fmt::to_string(row.runs),
                                       fmt::format("{}/{}", row.committed, row.versions), rate(row)};
     if (!all_entered) cells.push_back(fmt::to_string(row.never_entered));
     cells.push_back(coloured(row.verdict, in_table(row), style));
-    table.add(std::move(cells));
+    table.add(limit_cells(limit, row, cells));
   }
   constexpr std::string_view kCaution =
       "Versions share messages here, so these verdicts are less sure than those of `hearsay run`: leave a "
       "margin.";
-  return table.text("", style.width) + (limit.coupled ? paragraph(kCaution) : "") + "\n" +
+  return table.text("", style.width) + on_loss + (limit.coupled ? paragraph(kCaution) : "") + "\n" +
          paragraph(answer(limit)) + paragraph(next_answer(limit)) + paragraph(limit.unchecked);
 }
 

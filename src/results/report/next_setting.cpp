@@ -47,11 +47,11 @@ double messages_of(const Row& row) { return measure::summarize(row.result.outcom
 struct Step {
   double points = 0;  ///< how much higher the commit rate is, in points; 0 if that is not sure
   double messages = 1;
-  std::string where = {};
+  const Row* from = nullptr;
 };
 
-Step step_of(const Row& from, const Row& to, const std::string& along) {
-  Step step = {.messages = messages_of(to) / messages_of(from), .where = value_of(from, along)};
+Step step_of(const Row& from, const Row& to) {
+  Step step = {.messages = messages_of(to) / messages_of(from), .from = &from};
   const verdict::CommitRate before(from.result.outcome);
   const verdict::CommitRate after(to.result.outcome);
   if (before.value() && after.value() && after.interval().low > before.interval().high)
@@ -69,7 +69,7 @@ std::string sentence(const std::string& what, const Step& step, const std::strin
 
 }  // namespace
 
-std::string next_setting(const Comparison& comparison, const std::string& along) {
+std::string next_setting(const Comparison& comparison, const std::string& along, const Labels& labels) {
   const auto marked = std::ranges::find_if(comparison.rows, &Row::reference);
   const Row& reference = marked == comparison.rows.end() ? comparison.rows.front() : *marked;
   for (const Setting& now : reference.settings) {
@@ -79,11 +79,13 @@ std::string next_setting(const Comparison& comparison, const std::string& along)
     for (const Row& row : comparison.rows) {
       const Row* const other = row_with(comparison, row, {now.key, *next});
       if (value_of(row, now.key) != now.value || other == nullptr) continue;
-      const Step step = step_of(row, *other, along);
+      const Step step = step_of(row, *other);
       if (!best || step.points > best->points) best = step;
     }
     if (!best) continue;
-    const std::string place = along == now.key ? "" : " at " + named(along, best->where);
+    const std::string place =
+        along == now.key ? ""
+                         : " at " + labels.place(value_of(*best->from, along), losses_of(best->from->result));
     return sentence(fmt::format("{} {}", now.key.substr(kOfProtocol.size()), *next), *best, place);
   }
   return "";

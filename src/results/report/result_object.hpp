@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "measure/loss.hpp"
 #include "results/report/report.hpp"
 
 namespace hearsay::report {
@@ -25,5 +26,8 @@ std::string json_text(const nlohmann::ordered_json& json);
 
 /// The key "programs" of a result.
 nlohmann::ordered_json programs_object(const measure::Programs& programs, const scenario::Scenario& scenario);
+
+/// Has a key for each unit of loss. It is null if the nodes have no such traffic.
+nlohmann::ordered_json losses_object(const measure::Losses& losses);
 
 }  // namespace hearsay::report

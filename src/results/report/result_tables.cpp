@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -26,13 +28,32 @@ std::string reach(const Outcome& outcome, const VersionRecord& version) {
   return fmt::format("reached {} of {} nodes", version.holding, version.required);
 }
 
+bool missed_only_down_nodes(const Outcome& outcome, const VersionRecord& version) {
+  return version.end == measure::End::lost && version.down > 0 &&
+         version.down == version.required - version.holding && !wiped_out(outcome, version);
+}
+
+/// "node 2", "nodes 1 and 2", or "9 nodes (1, 2, 3, 4, 5, 6, …)".
+std::string down_nodes_of(const VersionRecord& version) {
+  if (version.down_nodes.size() == version.down) return nodes_in_words(version.down_nodes);
+  return shown_count(version.down, "node") +
+         (version.down_nodes.empty() ? "" : fmt::format(" ({}, …)", fmt::join(version.down_nodes, ", ")));
+}
+
+/// "version 8", "23 versions (8 to 30)", or "46 versions" if they do not follow each other in one run.
+std::string versions_in_words(const Outcome& outcome, const std::vector<const VersionRecord*>& all) {
+  const Version first = all.front()->version;
+  const Version last = all.back()->version;
+  if (outcome.runs > 1 || last - first + 1 != std::ssize(all)) return shown_count(all.size(), "version");
+  return first == last ? fmt::format("version {}", first)
+                       : fmt::format("{} versions ({} to {})", all.size(), first, last);
+}
+
 std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
   if (wiped_out(outcome, version)) return "";
   std::string text;
-  const std::uint32_t lacking = version.required - version.holding;
-  if (version.down > 0 && version.down == lacking)
-    return lacking == 1 ? "; the other is down" : "; the others are down";
-  if (version.down > 0) text += fmt::format("; {} of the others down", version.down);
+  if (version.down > 0)
+    text += fmt::format("; {} {} down", down_nodes_of(version), version.down == 1 ? "was" : "were");
   for (const measure::Taken& taken : version.taken) {
     text += fmt::format("; {} dropped {} to the others", quote(outcome.faults.at(taken.fault).name),
                         shown_count(taken.messages, "message"));
@@ -72,15 +93,38 @@ Table expectations_of(const verdict::Judgement& judgement, const TextStyle& styl
   return table;
 }
 
-std::vector<std::string> lost_versions(const Outcome& outcome) {
+std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
+  constexpr std::size_t kMostGroups = 5;
+  std::map<std::pair<std::uint32_t, std::vector<NodeId>>, std::vector<const VersionRecord*>> groups;
+  for (const VersionRecord& version : outcome.versions)
+    if (missed_only_down_nodes(outcome, version))
+      groups[{version.down, version.down_nodes}].push_back(&version);
   std::vector<std::string> sentences;
+  std::size_t untold = 0;
+  for (const auto& [nodes, all] : groups) {
+    if (sentences.size() == kMostGroups)
+      untold += all.size();
+    else
+      sentences.push_back(fmt::format("{} missed only {}, which {} down", versions_in_words(outcome, all),
+                                      down_nodes_of(*all.front()), nodes.first == 1 ? "was" : "were"));
+  }
+  if (untold > 0)
+    sentences.push_back(shown_count(untold, "more version") + " missed only nodes that were down");
+  if (!groups.empty())
+    sentences.emplace_back("to ignore nodes that are down, set cluster.commit = \"alive\"");
+  return sentences;
+}
+
+std::vector<std::string> lost_versions(const Outcome& outcome) {
+  std::vector<std::string> sentences = lost_to_down_nodes(outcome);
+  std::size_t all_lost = 0;
   std::size_t lost = 0;
   std::size_t perhaps_late = 0;
-  bool down = false;
   for (const VersionRecord& version : outcome.versions) {
     if (version.end != measure::End::lost) continue;
     if (version.unsure || version.earliest != kNever) ++perhaps_late;
-    down = down || (version.down > 0 && !wiped_out(outcome, version));
+    ++all_lost;
+    if (missed_only_down_nodes(outcome, version)) continue;
     if (++lost <= kMostLostShown) sentences.push_back(lost_version(outcome, version));
   }
   if (lost > kMostLostShown)
@@ -88,8 +132,7 @@ std::vector<std::string> lost_versions(const Outcome& outcome) {
   if (outcome.lag && !outcome.programs && perhaps_late > 0)
     sentences.push_back(fmt::format(
         "{} of the lost versions may have committed on a faster machine; --world sim is never late",
-        perhaps_late == lost ? "all" : std::to_string(perhaps_late)));
-  if (down) sentences.emplace_back("nodes that are down must have a version, too, unless commit = \"alive\"");
+        perhaps_late == all_lost ? "all" : std::to_string(perhaps_late)));
   return sentences;
 }
 

@@ -15,6 +15,7 @@
 #include "results/report/check.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/next_setting.hpp"
+#include "results/report/slide_labels.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/rates.hpp"
 
@@ -39,12 +40,12 @@ class Axis {
   bool is_numeric() const { return numeric_; }
 
   /// At most ten values, evenly chosen.
-  std::vector<Slide::Tick> ticks() const {
+  std::vector<Slide::Tick> ticks(const Labels& labels) const {
     constexpr std::size_t kMost = 10;
     std::vector<Slide::Tick> ticks;
     const std::size_t step = (values_.size() + kMost - 1) / kMost;
     for (std::size_t i = 0; i < values_.size(); i += step)
-      ticks.push_back({position(values_[i]), values_[i]});
+      ticks.push_back({position(values_[i]), labels.tick(values_[i])});
     return ticks;
   }
 
@@ -67,22 +68,48 @@ std::string value_in(const Comparison& comparison, const Row& row, const std::st
   return found == row.settings.end() ? scenario_of(comparison, row) : found->value;
 }
 
+using LabelsByKey = std::map<std::string, Labels>;
+
+/// Returns the labels of each key that varies, and of the empty key.
+LabelsByKey labels_of(const Comparison& comparison, const LossLegend& loss) {
+  LabelsByKey all = {{"", Labels("", {})}};
+  for (const Row& row : comparison.rows) {
+    const auto sets_loss = [&](const Setting& each) { return is_loss_key(each.key, row.result.scenario); };
+    const bool has_one_loss = std::ranges::count_if(row.settings, sets_loss) == 1;
+    for (const Setting& each : row.settings)
+      all.try_emplace(each.key, each.key,
+                      has_one_loss && sets_loss(each) ? loss.units : std::vector<LossName>())
+          .first->second.add(each.value, losses_of(row.result));
+  }
+  return all;
+}
+
 /// The name of the row's line: the settings that differ from other rows at the same position on the axis.
-std::string line_of(const Comparison& comparison, const Row& row, const std::string& key) {
+/// With `labels`, a loss also shows what was measured.
+std::string line_of(const Comparison& comparison, const Row& row, const std::string& key,
+                    const LabelsByKey* labels = nullptr) {
   std::string name = comparison.by_scenario && !key.empty() ? scenario_of(comparison, row) : "";
   for (const Setting& setting : row.settings)
     if (setting.key != key)
-      name += fmt::format("{}{} {}", name.empty() ? "" : ", ", short_key(setting.key), setting.value);
+      name += fmt::format("{}{} {}", name.empty() ? "" : ", ", short_key(setting.key),
+                          labels == nullptr ? setting.value : labels->at(setting.key).tick(setting.value));
   return name;
 }
 
-std::string axis_name(const std::string& key) {
-  return key == "fault.loss.probability" ? "messages dropped" : key.empty() ? "scenario" : short_key(key);
+/// Says how much all faults dropped, and which faults those are.
+std::string footnote_of(const LossLegend& loss, const std::vector<measure::Losses>& rows) {
+  if (loss.units.empty()) return "";
+  std::string text;
+  for (const LossName& unit : loss.units)
+    if (std::ranges::any_of(rows, [&](const auto& row) { return loss_rate(row, unit).has_value(); }))
+      text += fmt::format("Faults dropped {} of the {}. ", loss_range(rows, unit), unit.plural);
+  return text + fmt::format("{}", fmt::join(loss.notes, " "));
 }
 
 /// "93% of versions reach all nodes at a loss of 0%; 42% do at 60%": the rates at both ends of the first
 /// line. If the values are words, the best and the worst rate.
 std::string ends_of(const Slide& slide, const std::string& key, const std::vector<std::string>& values,
+                    const std::vector<measure::Losses>& losses, const Labels& labels,
                     const std::string& what) {
   const auto& points = slide.lines.front().points;
   std::size_t one = 0;
@@ -94,9 +121,9 @@ std::string ends_of(const Slide& slide, const std::string& key, const std::vecto
   }
   std::string text = fmt::format("{} of versions {}", rounded_share(points[one].rate), what);
   if (points.size() == 1) return text;
-  const std::string first = key.empty() ? "in " + values[one] : "at " + named(key, values[one]);
-  return text + fmt::format(" {}; {} do {} {}", first, rounded_share(points[other].rate),
-                            key.empty() ? "in" : "at", values[other]);
+  return text + fmt::format(" {0} {1}; {2} do {0} {3}", key.empty() ? "in" : "at",
+                            labels.place(values[one], losses[one]), rounded_share(points[other].rate),
+                            labels.brief(values[other], losses[other]));
 }
 
 /// The knee of a curve: the point that lies farthest from the straight line between its ends. Nothing if that
@@ -119,7 +146,8 @@ std::optional<std::size_t> knee_of(const std::vector<Slide::Point>& points, Heig
 
 /// Where the rate bends, if its ends surely differ by a point or more. Else where the median latency does, if
 /// its ends differ by half. `values` belong to the points, and must be numbers.
-std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::vector<std::string>& values) {
+std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::vector<std::string>& values,
+                                   const Labels& labels) {
   std::ranges::sort(points, {}, &Slide::Point::x);
   const Slide::Point& first = points.front();
   const Slide::Point& last = points.back();
@@ -136,7 +164,7 @@ std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::
     knee = knee_of(points, median);
   if (!knee) return {};
   const double x = points[*knee].x;
-  const std::string value = printable(*std::ranges::find(values, std::optional(x), number_of));
+  const std::string value = printable(labels.tick(*std::ranges::find(values, std::optional(x), number_of)));
   if (!rate_changes) return Slide::Tick{x, "the latency bends at " + value};
   if (points[*knee].rate < std::max(first.rate, last.rate) - kPoint)
     return Slide::Tick{x, "the rate bends at " + value};
@@ -154,7 +182,7 @@ std::string subject_of(const Comparison& comparison) {
 }
 
 /// The changes for which a row is worse than the reference.
-std::vector<verdict::Change> losses_of(const Row& row) {
+std::vector<verdict::Change> regressions_of(const Row& row) {
   std::vector<verdict::Change> all = row.standing ? row.standing->changes : std::vector<verdict::Change>();
   std::erase_if(all, [](const verdict::Change& each) {
     return !each.worse || each.of == verdict::Change::Of::expectation ||
@@ -182,7 +210,7 @@ std::vector<const checks::Figure*> figures_to_plot(const Comparison& comparison)
   });
   std::ranges::stable_sort(all, {}, [&](const checks::Figure* figure) {
     const auto is_worse = [figure](const Row& row) {
-      return std::ranges::count(losses_of(row), figure->name, &verdict::Change::subject) > 0;
+      return std::ranges::count(regressions_of(row), figure->name, &verdict::Change::subject) > 0;
     };
     return std::pair(figure->rank > 0 && std::ranges::none_of(comparison.rows, is_worse), figure->rank);
   });
@@ -192,23 +220,24 @@ std::vector<const checks::Figure*> figures_to_plot(const Comparison& comparison)
 
 /// Makes the last row that is worse the headline, preferably one of the first line. Returns whether there is
 /// one.
-bool tell_worse_row(const Comparison& comparison, const std::string& key, Slide& slide) {
+bool tell_worse_row(const Comparison& comparison, const std::string& key, const LabelsByKey& labels,
+                    Slide& slide) {
   const Row* worse = nullptr;
   const auto is_first = [&](const Row& row) {
     return line_of(comparison, row, key) == line_of(comparison, comparison.rows.front(), key);
   };
   for (const Row& row : comparison.rows)
-    if (!losses_of(row).empty() && (worse == nullptr || is_first(row) || !is_first(*worse))) worse = &row;
+    if (!regressions_of(row).empty() && (worse == nullptr || is_first(row) || !is_first(*worse))) worse = &row;
   if (worse == nullptr) return false;
   std::vector<std::string> losses;
-  for (const verdict::Change& each : losses_of(*worse))
+  for (const verdict::Change& each : regressions_of(*worse))
     losses.push_back(fmt::format("{} from {} to {}", name(each), shown_value(each, each.before),
                                  shown_value(each, each.now)));
   const std::string value = value_in(comparison, *worse, key);
-  slide.headline =
-      fmt::format("Worse {}: {}", key.empty() ? "in " + value : "at " + named(key, value), losses.front());
+  slide.headline = fmt::format("Worse {} {}: {}", key.empty() ? "in" : "at",
+                               labels.at(key).place(value, losses_of(worse->result)), losses.front());
   if (slide.lines.size() > 1)
-    slide.below = "The headline is about " + line_of(comparison, *worse, key) + ". ";
+    slide.below = "The headline is about " + line_of(comparison, *worse, key, &labels) + ". ";
   losses.resize(std::min<std::size_t>(losses.size(), 5));
   if (losses.size() > 1)
     slide.below += fmt::format("Also: {}. ", fmt::join(losses.begin() + 1, losses.end(), "; "));
@@ -260,38 +289,49 @@ Slide slide_of(const Comparison& comparison) {
   }
   slide.has_rate = has_versions(comparison);
 
+  const LossLegend loss = loss_legend(comparison);
+  const LabelsByKey labels = labels_of(comparison, loss);
   std::vector<std::string> of_first;
+  std::vector<measure::Losses> losses_of_first;
+  std::vector<measure::Losses> all_losses;
+  std::map<std::string, std::ptrdiff_t> lines;
   for (const Row& row : comparison.rows) {
     const verdict::CommitRate rate(row.result.outcome);
     if (!rate.value() && slide.has_rate) continue;
-    const std::string name = line_of(comparison, row, key);
-    auto line = std::ranges::find(slide.lines, name, &Slide::Line::name);
-    if (line == slide.lines.end()) line = slide.lines.insert(line, {name});
+    const auto [place, is_new] = lines.try_emplace(line_of(comparison, row, key), std::ssize(slide.lines));
+    if (is_new) slide.lines.push_back({line_of(comparison, row, key, &labels)});
+    const auto line = slide.lines.begin() + place->second;
     const measure::Summary summary = measure::summarize(row.result.outcome);
     line->points.push_back({axis.position(value_in(comparison, row, key)), rate.value().value_or(0),
                             rate.interval(), latency(summary, 0.5), latency(summary, 0.99)});
     for (const checks::Figure* figure : figures) line->points.back().figures.push_back(plotted(*figure, row));
-    if (line == slide.lines.begin()) of_first.push_back(value_in(comparison, row, key));
+    all_losses.push_back(losses_of(row.result));
+    if (line != slide.lines.begin()) continue;
+    of_first.push_back(value_in(comparison, row, key));
+    losses_of_first.push_back(all_losses.back());
   }
-  slide.axis = axis_name(key);
-  slide.ticks = axis.ticks();
+  slide.axis = labels.at(key).axis();
+  slide.ticks = axis.ticks(labels.at(key));
+  slide.footnote = footnote_of(loss, all_losses);
   if (slide.lines.empty()) {
     slide.headline = "Nothing was measured";
     return slide;
   }
   if (slide.lines.size() == 1) slide.lines.front().name.clear();
   slide.scenario = subject_of(comparison);
-  if (axis.is_numeric() && figures.empty()) slide.bend = bend_of(slide.lines.front().points, of_first);
-  if (figures.empty() || !tell_worse_row(comparison, key, slide)) {
+  if (axis.is_numeric() && figures.empty())
+    slide.bend = bend_of(slide.lines.front().points, of_first, labels.at(key));
+  if (figures.empty() || !tell_worse_row(comparison, key, labels, slide)) {
     const bool all = comparison.rows.front().result.scenario.cluster.commit == scenario::CommitRule::all;
-    slide.headline = slide.has_rate ? ends_of(slide, key, of_first,
+    slide.headline = slide.has_rate ? ends_of(slide, key, of_first, losses_of_first, labels.at(key),
                                               all ? "reach all nodes" : "reach all nodes that are up")
                                     : "No row is surely worse than the reference";
     if (slide.has_rate && !slide.lines.front().name.empty())
       slide.below = "The headline is about " + slide.lines.front().name + ". ";
   }
   if (slide.has_rate)
-    slide.below += next_setting(comparison, key) + "Bars: 95 % confidence intervals of the true rate.";
+    slide.below +=
+        next_setting(comparison, key, labels.at(key)) + "Bars: 95 % confidence intervals of the true rate.";
   if (std::ranges::any_of(comparison.rows,
                           [](const Row& row) { return verdict::has_lagged(row.result.outcome); }))
     slide.below.insert(0, "The machine lagged, so latencies may be too long. ");
@@ -299,14 +339,21 @@ Slide slide_of(const Comparison& comparison) {
 }
 
 Slide slide_of(const Limit& limit) {
-  Slide slide{
-      .headline = {}, .below = answer(limit) + " " + next_answer(limit), .axis = axis_name(limit.key)};
-  if (limit.of_runs) slide.measures = "runs in which it holds";
+  Labels labels(limit.key, limit.varies_loss ? limit.loss.units : std::vector<LossName>());
   std::vector<std::string> values;
-  values.reserve(limit.rows.size());
-  for (const LimitRow& row : limit.rows) values.push_back(row.value);
+  std::vector<measure::Losses> losses;
+  for (const LimitRow& row : limit.rows) {
+    values.push_back(row.value);
+    losses.push_back(row.losses);
+    labels.add(row.value, row.losses);
+  }
   const Axis axis(values);
-  slide.ticks = axis.ticks();
+  Slide slide{.headline = {},
+              .below = answer(limit) + " " + next_answer(limit),
+              .axis = labels.axis(),
+              .ticks = axis.ticks(labels),
+              .footnote = footnote_of(limit.loss, losses)};
+  if (limit.of_runs) slide.measures = "runs in which it holds";
   slide.lines.push_back({"", points_of(limit.rows, axis)});
   if (limit.next) {
     slide.lines.front().name = fmt::format("fanout {}", limit.next->fanout - 1);
@@ -318,10 +365,11 @@ Slide slide_of(const Limit& limit) {
     return slide;
   }
   const bool up_to = limit.rows.front().verdict == verdict::Verdict::pass;
-  slide.headline = fmt::format("{} {} {}", in_words(limit.until), up_to ? "up to" : "from",
-                               named(limit.key, breaks->holds));
+  slide.headline = fmt::format(
+      "{} {} {}", in_words(limit.until), up_to ? "up to" : "from",
+      labels.place(breaks->holds, std::ranges::find(limit.rows, breaks->holds, &LimitRow::value)->losses));
   if (!up_to) slide.headline += " on";
-  slide.breaking = {axis.position(breaks->holds), axis.position(breaks->fails), breaks->holds};
+  slide.breaking = {axis.position(breaks->holds), axis.position(breaks->fails), labels.tick(breaks->holds)};
   return slide;
 }
 

@@ -55,12 +55,13 @@ struct Slide {
   std::optional<Tick> bend = {};   ///< where the first line bends, and a text that says so
   std::vector<Panel> panels = {};  ///< at most four
   bool has_rate = true;            ///< else it has only panels
+  std::string footnote = {};       ///< It says what was dropped, and by which faults.
 };
 
 Slide slide_of(const Comparison& comparison);
 Slide slide_of(const Limit& limit);
 
-/// An SVG of 1600 by 900. It is light or dark, as the viewer's system is.
+/// An SVG of 1600 by 900, or higher for a long footnote. It is light or dark, as the viewer's system is.
 std::string to_svg(const Slide& slide);
 
 /// An HTML page with only that picture.

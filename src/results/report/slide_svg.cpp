@@ -24,6 +24,7 @@ constexpr double kBottom = 770;
 constexpr double kRateBottom = 490;  // if the latency stands below the rate
 constexpr double kLatencyTop = 570;
 constexpr double kApart = 100;  // least distance of texts on the axis
+constexpr double kLetter = 13;  // the usual width of a letter there
 
 constexpr std::string_view kStyle = R"(<style>
   svg { --ground: #f7f8fa; --text: #151922; --quiet: #59616f; --grid: #dce0e7; --line: #2c40b8; --other: #7f8897; background: var(--ground); }
@@ -141,7 +142,8 @@ std::string ticks_of(const Slide& slide, const Scale& scale) {
   double last = 0;
   for (const Slide::Tick& tick : slide.ticks) {
     const double x = scale(tick.x);
-    if (x < last + kApart) continue;
+    if (x < last + std::max(kApart, last == 0 ? 0 : kLetter * static_cast<double>(tick.text.size())))
+      continue;
     svg += text_at(x, kBottom + 38, "middle", tick.text);
     last = x;
   }
@@ -290,9 +292,12 @@ std::string to_svg(const Slide& slide) {
   const bool has_panels = !slide.panels.empty();
   const Scale scale(slide, kLeft, has_panels ? kMiddle : kRight,
                     slide.lines.size() > 1 && !has_panels ? 260 : 40);
-  std::string svg =
-      "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 1600 900\" role=\"img\" "
-      "font-family=\"Inter, system-ui, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif\">\n";
+  double end = kBottom + (has_panels && slide.lines.size() > 1 ? 146 : 112);
+  const std::string footnote = paragraph("footnote", end, 28, 118, slide.footnote);
+  std::string svg = fmt::format(
+      "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 1600 {}\" role=\"img\" "
+      "font-family=\"Inter, system-ui, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif\">\n",
+      footnote.empty() ? 900 : end - 10);
   svg += fmt::format("<title>{}</title>\n<desc>{}</desc>\n", markup(slide.headline), markup(slide.below));
   svg += kStyle;
   double y = 76;
@@ -300,7 +305,7 @@ std::string to_svg(const Slide& slide) {
   y -= 4;
   svg += paragraph("below", y, 30, 108, slide.below);
   svg += text_at(kLeft, kBottom + 78, "start", slide.scenario) +
-         text_at(kRight, kBottom + 78, "end", slide.axis);
+         text_at(kRight, kBottom + 78, "end", slide.axis) + footnote;
   for (std::size_t number = 0; number < slide.panels.size(); ++number) svg += panel_of(slide, number);
   svg += has_panels ? legend_of(slide) : names_of(slide, scale);
   if (!slide.has_rate) return svg + "</svg>\n";

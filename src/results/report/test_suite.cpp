@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "results/report/loss_words.hpp"
 #include "results/report/result_tables.hpp"
 
 namespace hearsay::report {
@@ -40,6 +41,11 @@ std::vector<std::pair<std::string, std::string>> properties(const Result& result
       {"verdict", std::string(verdict::to_string(result.judgement.verdict))},
   };
   if (result.command.empty()) all.erase(all.begin() + 1);
+  if (const std::vector<std::string> faults = dropping_faults(result); !faults.empty())
+    all.emplace_back("dropping_faults", fmt::format("{}", fmt::join(faults, ", ")));
+  for (const LossName& name : kLossNames)
+    if (const std::optional<double> rate = loss_rate(losses_of(result), name))
+      all.emplace_back(name.key, fmt::to_string(*rate));
   return all;
 }
 

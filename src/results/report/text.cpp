@@ -15,6 +15,7 @@
 #include "programs/checks/kinds.hpp"
 #include "programs/history/json_log.hpp"
 #include "results/report/figures.hpp"
+#include "results/report/loss_words.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
 #include "results/verdict/rates.hpp"
@@ -231,6 +232,9 @@ std::string figures(const Result& result, const TextStyle& style) {
   if (outcome.programs) add_checks(*outcome.programs, result.scenario, table);
   table.add({"messages", balance(outcome.messages)});
   table.add({"", further_messages(result, summary)});
+  const measure::Losses losses = losses_of(result);
+  if (const std::string loss = loss_in_words(losses, loss_legend({}, {}, losses).units); !loss.empty())
+    table.add({"total loss", loss + (outcome.programs ? ", outside of recovery periods" : "")});
   if (outcome.served) table.add({"staleness", staleness(*outcome.served)});
   if (outcome.programs && outcome.programs->maelstrom.operations > 0)
     table.add({"Maelstrom", as_maelstrom(*outcome.programs, outcome.runs)});
@@ -250,7 +254,8 @@ bool spares_initiator(const scenario::Fault& fault) {
 
 std::string faults(const Result& result, const TextStyle& style) {
   if (result.outcome.faults.empty()) return "";
-  std::string text = '\n' + faults_of(result.outcome).text("  ", style.width);
+  std::string text = '\n' + descriptions_of(result).text("  ", style.width) + '\n' +
+                     faults_of(result.outcome).text("  ", style.width);
   const bool has_initiator = result.scenario.programs.command.empty() && result.scenario.publish.entries == 0;
   const auto spared = std::ranges::find_if(result.scenario.faults, spares_initiator);
   if (has_initiator && spared != result.scenario.faults.end())
@@ -263,11 +268,10 @@ std::string faults(const Result& result, const TextStyle& style) {
   return text;
 }
 
-/// Lists lost versions. Not for programs: there the expectations say it.
+/// Lists lost versions. For programs, the expectations already tell those that a running node lacks.
 std::string lost(const Outcome& outcome, const TextStyle& style) {
-  if (outcome.programs) return "";
   std::string text;
-  for (const std::string& sentence : lost_versions(outcome))
+  for (const std::string& sentence : outcome.programs ? lost_to_down_nodes(outcome) : lost_versions(outcome))
     text += fmt::format("{}  {}\n", text.empty() ? "\n" : "", wrapped(sentence, 4, style.width));
   return text;
 }

@@ -171,6 +171,21 @@ void look_at_added_runs(const Condition& condition, std::span<const Fact> added,
   if (binomial_at_least(fails, added.size(), kSeldom) <= kError) judged.verdict = Verdict::fail;
 }
 
+/// A bound on `lost` may hold although the result has more lost versions. This says why they do not count.
+std::string other_lost_versions(const Condition& condition, const Outcome& outcome,
+                                const std::string& during) {
+  const std::uint64_t lost = measure::summarize(outcome).lost;
+  if (condition.holds(static_cast<double>(lost))) return "";
+  const std::string total =
+      fmt::format("; {} {} lost in all, but ", shown_count(lost, "version"), lost == 1 ? "was" : "were");
+  if (!during.empty())
+    return total + fmt::format("only those that a run published during {} count", quote(during));
+  if (outcome.added == 0) return total + "the bound is for each run alone";
+  return total +
+         fmt::format("only the first run must meet this bound. To apply it to each run, give --repeat {}",
+                     outcome.runs);
+}
+
 /// The figure of a run, or of one phase of it. Nothing if the condition wants few messages and no node
 /// learned anything.
 std::optional<double> observed(const Scenario& scenario, const Expectation& expectation,
@@ -294,6 +309,8 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
   if (asked > 1) judged.why += fmt::format(", the worst of {} runs", asked);
   if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
   look_at_added_runs(condition, std::span(runs).subspan(asked), judged);
+  if (condition.metric == Metric::lost && judged.verdict == Verdict::pass)
+    judged.why += other_lost_versions(condition, outcome, judged.during);
   if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
   judged.verdict = Verdict::inconclusive;
   judged.why += " so far";

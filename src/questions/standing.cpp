@@ -1,12 +1,14 @@
-#include "cli/runs/standing.hpp"
+#include "questions/standing.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 
 #include "questions/changes.hpp"
 #include "results/verdict/comparable.hpp"
+#include "results/verdict/doubt.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::questions {
 namespace {
 
 /// The subject of the first change for the worse; empty: there is none.
@@ -27,11 +29,11 @@ std::vector<verdict::Change> changes_between(const report::Row& one, const repor
     const report::Row& older = one.method < other.method ? one : other;
     const scenario::Scenario& scenario = older.result.scenario;
     const bool loses = measure::summarize(older.result.outcome).lost > 0;
-    verdict::keep_comparable(before, {older.method, !scenario.programs.command.empty(),
-                                      questions::kills_nodes(questions::rules_of(scenario)), loses});
+    verdict::keep_comparable(
+        before, {older.method, !scenario.programs.command.empty(), kills_nodes(rules_of(scenario)), loses});
   }
-  return questions::changes_since(before, questions::rules_of(one.result.scenario), other.result,
-                                  error / static_cast<double>(verdict::count_changes(before)));
+  return changes_since(before, rules_of(one.result.scenario), other.result,
+                       error / static_cast<double>(verdict::count_changes(before)));
 }
 
 /// The subject of the first change for the better: it would be worse in the other direction. Fewer
@@ -44,9 +46,12 @@ std::string better_in(const report::Row& one, const report::Row& other, double e
   return worse_in(changes);
 }
 
-/// How a row stands against `reference`. `rows`: how many rows the command has.
-report::Standing standing_of(const report::Row& row, const report::Row& reference, std::size_t rows) {
-  const double error = verdict::kFalseAlarm / static_cast<double>(rows - 1);
+/// The chance of a false alarm for one row at one look.
+double error_of_row(const report::Comparison& comparison, double error = verdict::kFalseAlarm) {
+  return error / static_cast<double>((comparison.rows.size() - 1) * comparison.looks);
+}
+
+report::Standing standing_of(const report::Row& row, const report::Row& reference, double error) {
   report::Standing standing = {changes_between(reference, row, error)};
   const std::string worse = worse_in(standing.changes);
   const bool is_no_worse = std::ranges::none_of(standing.changes, may_be_worse);
@@ -61,19 +66,22 @@ bool is_interrupted(const report::Row& row) { return row.result.outcome.interrup
 
 }  // namespace
 
-void set_against(std::vector<report::Row>& rows, std::size_t reference) {
+void set_against(report::Comparison& comparison, std::size_t reference, double error) {
+  std::vector<report::Row>& rows = comparison.rows;
   rows[reference].reference = true;
   for (report::Row& row : rows)
     if (!row.reference && !is_interrupted(rows[reference]) && !is_interrupted(row))
-      row.standing = standing_of(row, rows[reference], rows.size());
+      row.standing = standing_of(row, rows[reference], error_of_row(comparison, error));
 }
 
 // A winner beats each row before it, and no row after it beats the winner. So one pass finds the only
 // candidate.
-void mark_winner(std::vector<report::Row>& rows) {
+void mark_winner(report::Comparison& comparison) {
+  std::vector<report::Row>& rows = comparison.rows;
   if (rows.size() < 2 || std::ranges::any_of(rows, is_interrupted)) return;
   const auto beats = [&](const report::Row& one, const report::Row& other) {
-    return &one == &other || standing_of(one, other, rows.size()).is == report::Standing::Is::better;
+    return &one == &other ||
+           standing_of(one, other, error_of_row(comparison)).is == report::Standing::Is::better;
   };
   report::Row* best = &rows.front();
   for (report::Row& row : rows)
@@ -81,4 +89,34 @@ void mark_winner(std::vector<report::Row>& rows) {
   best->winner = std::ranges::all_of(rows, [&](const report::Row& row) { return beats(*best, row); });
 }
 
-}  // namespace hearsay::cli
+Undecided find_undecided(const report::Comparison& comparison) {
+  constexpr double kHint = 0.01;  // A row seems to differ if one of its changes is significant at this level.
+  const auto reference = std::ranges::find_if(comparison.rows, &report::Row::reference);
+  Undecided open;
+  for (const report::Row& row : comparison.rows) {
+    if (!row.standing || row.standing->is == report::Standing::Is::worse) continue;
+    const auto tests = static_cast<double>(std::max<std::size_t>(row.standing->changes.size(), 1));
+    const double error = error_of_row(comparison) / tests;
+    const std::uint32_t made = row.result.outcome.runs;
+    std::uint64_t needed = made < verdict::least_runs(error) ? verdict::least_runs(error) : 0;
+    for (const verdict::Change& change : row.standing->changes) {
+      if (change.unsure && change.runs == 0)
+        open.obstacle = verdict::why_unsure(row.result.scenario, row.result.outcome);
+      if (change.unsure) needed = std::max(needed, change.runs);
+    }
+    open.may_be_worse |= needed > 0 || !open.obstacle.empty();
+
+    // The logarithm of the significance grows in proportion to the number of runs.
+    const auto seems_to_differ = [&] {
+      return !worse_in(changes_between(*reference, row, kHint * tests)).empty() ||
+             !better_in(*reference, row, kHint * tests).empty();
+    };
+    if (needed == 0 && comparison.looks > 1 && row.standing->is == report::Standing::Is::alike &&
+        seems_to_differ())
+      needed = static_cast<std::uint64_t>(std::ceil(made * std::log(error) / std::log(kHint)));
+    open.runs = std::max(open.runs, needed);
+  }
+  return open;
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,77 @@
+#include "cli/input/notices.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <string>
+
+#include "base/text.hpp"
+#include "cli/input/old_options.hpp"
+#include "cli/print.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+/// Whether each pair also reads as a list of nodes, and no two of these lists share a node.
+bool looks_like_sides(const std::vector<scenario::Sides>& pairs) {
+  std::vector<scenario::NodeRange> all;
+  for (const scenario::Sides& pair : pairs)
+    for (const scenario::Selector* side : {&pair.a, &pair.b}) {
+      if (side->ranges.empty()) return false;
+      all.insert(all.end(), side->ranges.begin(), side->ranges.end());
+    }
+  std::ranges::sort(all, {}, &scenario::NodeRange::first);
+  const auto overlap = [](const auto& one, const auto& next) { return next.first <= one.last; };
+  return pairs.size() > 1 && std::ranges::adjacent_find(all, overlap) == all.end();
+}
+
+std::string notice_on_pairs(const scenario::Fault& fault) {
+  if (fault.effect != scenario::Effect::separates ||
+      !looks_like_sides(fault.get<std::vector<scenario::Sides>>("between")))
+    return "";
+  const auto& pairs = *fault.written.find("between")->node.as<scenario::Array>();
+  std::vector<std::string> cuts;
+  for (const scenario::Node& pair : pairs) {
+    const auto is_list = [](const scenario::Node& side) { return side.as<scenario::Array>() != nullptr; };
+    if (std::ranges::any_of(*pair.as<scenario::Array>(), is_list)) return "";
+    for (const scenario::Node* earlier = pairs.data(); earlier != &pair; ++earlier)
+      cuts.push_back(fmt::format("[{}, {}]", scenario::toml_value(*earlier), scenario::toml_value(pair)));
+  }
+  constexpr std::size_t kMostCuts = 6;
+  return fmt::format(
+      "\"between\" in fault {} is a list of {} pairs, so it cuts only the links within each pair{}",
+      quote(fault.name), pairs.size(),
+      cuts.size() > kMostCuts ? ""
+                              : fmt::format(". To split the cluster into these sides, write between = [{}]",
+                                            fmt::join(cuts, ", ")));
+}
+
+std::string notice_on_world(const scenario::Scenario& scenario) {
+  const scenario::Member* world = scenario.written->find("world");
+  const auto* text = world == nullptr ? nullptr : world->node.as<scenario::Text>();
+  if (text == nullptr || text->text != "live" || scenario.programs.command.empty() ||
+      scenario.programs.time == "real")
+    return "";
+  return fmt::format(
+      "the world \"live\" is only for the built-in nodes. {}",
+      scenario.programs.server
+          ? "Servers always run in virtual time, on a simulated network"
+          : "To run a program in real time and not in virtual time, add --set nodes.time=real");
+}
+
+}  // namespace
+
+void tell_notices(const scenario::Scenario& scenario) {
+  static std::set<std::string> told;
+  const auto tell_once = [&](const std::string& notice) {
+    const std::string line = fmt::format("{}: notice: {}\n", printable(scenario.file), printable(notice));
+    if (!notice.empty() && told.insert(line).second) complain(line);
+  };
+  tell_old_keys(scenario);
+  tell_once(notice_on_world(scenario));
+  for (const scenario::Fault& fault : scenario.faults) tell_once(notice_on_pairs(fault));
+}
+
+}  // namespace hearsay::cli

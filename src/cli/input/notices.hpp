@@ -1,0 +1,11 @@
+#pragma once
+
+#include "scenario/scenario.hpp"
+
+namespace hearsay::cli {
+
+/// Tells on stderr what is valid in a scenario, but probably does not do what its author expects. Each notice
+/// comes once in a command.
+void tell_notices(const scenario::Scenario& scenario);
+
+}  // namespace hearsay::cli

@@ -1,0 +1,29 @@
+#pragma once
+
+// How the rows of `compare`, `sweep` and `report` stand against each other.
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "results/report/comparison.hpp"
+
+namespace hearsay::questions {
+
+/// Marks the reference, and gives every other row its standing, unless one of the two was interrupted. If no
+/// row differs, some row is worse at some look with a probability of at most `error`.
+void set_against(report::Comparison& comparison, std::size_t reference, double error = verdict::kFalseAlarm);
+
+/// Marks the row that is better than every other row, if there is one.
+void mark_winner(report::Comparison& comparison);
+
+/// What the standings of a comparison leave open.
+struct Undecided {
+  bool may_be_worse = false;  ///< Some row is too doubtful to pass a gate.
+  std::uint64_t runs = 0;  ///< About so many runs would decide each row that seems to differ. 0: none does.
+  std::string obstacle = {};  ///< Why no number of runs would decide some row.
+};
+
+Undecided find_undecided(const report::Comparison& comparison);
+
+}  // namespace hearsay::questions

@@ -1,0 +1,130 @@
+#include "results/report/loss_words.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "faults/wording.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using scenario::Fault;
+
+std::string key_of_probability(const Fault& fault) { return fmt::format("fault.{}.probability", fault.name); }
+
+bool is_turned_off(const Fault& fault) {
+  return fault.has("probability") && fault.get<double>("probability") == 0;
+}
+
+void add_once(std::vector<std::string>& all, std::string text) {
+  if (std::ranges::count(all, text) == 0) all.push_back(std::move(text));
+}
+
+/// Adds what there is to say about the dropping faults of one row.
+void add_dropping_faults(const scenario::Scenario& scenario, const std::vector<std::string>& keys,
+                         bool drops_requests, LossLegend& legend) {
+  const bool adds_loss = std::ranges::count(keys, "fault.loss.probability") > 0;
+  for (const Fault& fault : scenario.faults) {
+    if (!fault.may_drop() || is_turned_off(fault)) continue;
+    const bool drops_responses = fault.has("what") && !fault.is("what", "request");
+    if (drops_responses)
+      add_once(
+          legend.notes,
+          fmt::format("The fault {} drops responses. They do not count as loss, since their messages arrive.",
+                      quote(fault.name)));
+    if (drops_requests && fault.drops_uniformly() && !drops_responses && fault.protocol != "tcp" &&
+        fault.protocol != "udp") {
+      add_once(legend.notes,
+               fmt::format("The fault {} drops whole HTTP requests, which TCP does not retransmit.",
+                           quote(fault.name)));
+      add_once(legend.advice, fmt::format("To drop only TCP packets instead, add --set {}",
+                                          shell_word(fmt::format("fault.{}.protocol=tcp", fault.name))));
+    }
+    const auto is_own = [&](const std::string& key) { return key.starts_with("fault." + fault.name + '.'); };
+    if (std::ranges::any_of(keys, is_own)) continue;
+    add_once(legend.other_faults, fault.name);
+    add_once(legend.notes, fmt::format("The measured loss includes the fault {}. {}", quote(fault.name),
+                                       printable(faults::description_of(fault, scenario, false))));
+    if (adds_loss && fault.has("probability"))
+      add_once(legend.advice,
+               fmt::format("To vary {} instead of adding a loss to it, use --vary {} without --loss.",
+                           quote(fault.name), shell_word(key_of_probability(fault) + "=0..60%:20%")));
+  }
+}
+
+}  // namespace
+
+measure::Losses losses_of(const Result& result) {
+  return measure::losses_of(result.outcome, result.scenario.programs.server.has_value());
+}
+
+std::optional<double> loss_rate(const measure::Losses& losses, const LossName& name) {
+  const auto found = losses.find(name.unit);
+  return found == losses.end() ? std::nullopt : found->second.rate();
+}
+
+std::string loss_cell(const measure::Losses& losses, const LossName& name) {
+  const std::optional<double> rate = loss_rate(losses, name);
+  if (!rate) return "-";
+  const bool is_near_an_end = *rate < 0.01 || *rate > 0.99;
+  return is_near_an_end ? rounded_share(*rate) : fmt::format("{:.1f}%", 100 * *rate);
+}
+
+std::string loss_in_words(const measure::Losses& losses, const std::vector<LossName>& units) {
+  std::vector<std::string> parts;
+  for (const LossName& name : units)
+    if (loss_rate(losses, name))
+      parts.push_back(fmt::format("{} of {}", loss_cell(losses, name), name.plural));
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+std::vector<std::string> dropping_faults(const Result& result) {
+  return loss_legend({&result.scenario}, {}, {}).other_faults;
+}
+
+bool is_loss_key(const std::string& key, const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario.faults, [&](const Fault& fault) {
+    return fault.may_drop() && key == key_of_probability(fault);
+  });
+}
+
+std::vector<std::string> LossLegend::sentences() const {
+  std::vector<std::string> all;
+  if (units.empty()) return all;
+  for (const LossName& name : units)
+    all.push_back(
+        fmt::format("The {} is measured: the share of {} that faults dropped.", name.header, name.plural));
+  all.insert(all.end(), notes.begin(), notes.end());
+  all.insert(all.end(), advice.begin(), advice.end());
+  return all;
+}
+
+LossLegend loss_legend(const std::vector<const scenario::Scenario*>& scenarios,
+                       const std::vector<std::string>& keys, const measure::Losses& total) {
+  constexpr std::size_t kMostNotes = 6;
+  const auto drops = [&](measure::LossUnit unit) {
+    return total.contains(unit) && total.at(unit).dropped > 0;
+  };
+  const bool varies_loss = !scenarios.empty() && std::ranges::any_of(keys, [&](const std::string& key) {
+    return is_loss_key(key, *scenarios.front());
+  });
+  const bool drops_any = std::ranges::any_of(kLossNames, drops, &LossName::unit);
+  LossLegend legend;
+  for (const LossName& name : kLossNames)
+    if (drops_any ? drops(name.unit) : varies_loss && total.contains(name.unit)) legend.units.push_back(name);
+  for (const scenario::Scenario* scenario : scenarios)
+    add_dropping_faults(*scenario, keys, drops(measure::LossUnit::requests), legend);
+  if (legend.notes.size() > kMostNotes) {
+    legend.notes.resize(kMostNotes - 1);
+    legend.notes.push_back(
+        fmt::format("All these faults drop: {}.",
+                    listed({legend.other_faults.begin(), legend.other_faults.end()}, "and")));
+  }
+  if (std::ranges::any_of(total, [](const auto& each) { return !each.second.sent; }))
+    legend.notes.emplace_back("The loss is unknown in rows that an earlier release has stored.");
+  return legend;
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,59 @@
+#pragma once
+
+// Shows the measured loss. All formats of `run`, `compare`, `sweep`, `report` and `limit` share these words.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "measure/loss.hpp"
+#include "results/report/report.hpp"
+
+namespace hearsay::report {
+
+/// The names of a unit of loss.
+struct LossName {
+  measure::LossUnit unit;
+  std::string_view key;     ///< in JSON, CSV and JUnit
+  std::string_view header;  ///< in tables
+  std::string_view plural;  ///< in sentences
+};
+
+inline constexpr LossName kLossNames[] = {
+    {measure::LossUnit::messages, "message_loss", "message loss", "messages"},
+    {measure::LossUnit::packets, "packet_loss", "packet loss", "packets"},
+    {measure::LossUnit::requests, "request_loss", "request loss", "HTTP requests"}};
+
+measure::Losses losses_of(const Result& result);
+
+/// Returns nothing if the rate in this unit is unknown.
+std::optional<double> loss_rate(const measure::Losses& losses, const LossName& name);
+
+/// "44.1%", or "-" for an unknown rate.
+std::string loss_cell(const measure::Losses& losses, const LossName& name);
+
+/// "44.1% of messages", "8% of packets and 20% of HTTP requests". Empty if no rate is known.
+std::string loss_in_words(const measure::Losses& losses, const std::vector<LossName>& units);
+
+/// The names of the faults that can drop traffic, unless they are turned off.
+std::vector<std::string> dropping_faults(const Result& result);
+
+/// Whether `key` sets the probability of a fault that drops traffic.
+bool is_loss_key(const std::string& key, const scenario::Scenario& scenario);
+
+/// What a reader needs to understand the loss in a table or a chart.
+struct LossLegend {
+  std::vector<LossName> units = {};            ///< The units to show. Empty: loss plays no part.
+  std::vector<std::string> other_faults = {};  ///< The dropping faults that do not vary, by name.
+  std::vector<std::string> notes = {};         ///< Sentences on what was dropped, and by which faults.
+  std::vector<std::string> advice = {};        ///< Sentences with options that vary another loss.
+
+  /// All notes and advice, after a sentence that explains the columns.
+  std::vector<std::string> sentences() const;
+};
+
+/// `scenarios` are those of the rows, `keys` vary between them, and `total` is the loss of all rows together.
+LossLegend loss_legend(const std::vector<const scenario::Scenario*>& scenarios,
+                       const std::vector<std::string>& keys, const measure::Losses& total);
+
+}  // namespace hearsay::report

@@ -1,0 +1,55 @@
+#include "results/report/slide_labels.hpp"
+
+#include <algorithm>
+
+#include "results/report/comparison_cells.hpp"
+
+namespace hearsay::report {
+
+/// If the loss of some row is unknown, all labels fall back to the values as they were set.
+void Labels::add(const std::string& value, const measure::Losses& losses) {
+  if (loss_in_words(losses, units_).empty()) units_.clear();
+  rows_[value].push_back(losses);
+}
+
+std::string Labels::axis() const {
+  if (units_.empty()) return key_.empty() ? "scenario" : short_key(key_);
+  std::string text;
+  for (const LossName& unit : units_)
+    text.append(text.empty() ? "measured loss of " : " / ").append(unit.plural);
+  return text;
+}
+
+std::string Labels::tick(const std::string& value) const {
+  std::string text;
+  for (const LossName& unit : units_) text += (text.empty() ? "" : " / ") + loss_range(rows_.at(value), unit);
+  return text.empty() ? value : text;
+}
+
+std::string Labels::place(const std::string& value, const measure::Losses& losses) const {
+  if (key_.empty()) return value;
+  return units_.empty() ? named(key_, value) : "a loss of " + loss_in_words(losses, units_);
+}
+
+std::string Labels::brief(const std::string& value, const measure::Losses& losses) const {
+  std::string text;
+  for (const LossName& unit : units_)
+    if (loss_rate(losses, unit)) text += (text.empty() ? "" : " and ") + loss_cell(losses, unit);
+  return text.empty() ? value : text;
+}
+
+std::string loss_range(const std::vector<measure::Losses>& rows, const LossName& unit) {
+  constexpr double kPoint = 0.01;
+  std::map<double, const measure::Losses*> by_rate;
+  measure::Losses total;
+  for (const measure::Losses& row : rows)
+    if (const std::optional<double> rate = loss_rate(row, unit)) {
+      by_rate[*rate] = &row;
+      measure::add(total, row);
+    }
+  if (by_rate.empty() || by_rate.rbegin()->first - by_rate.begin()->first < kPoint)
+    return loss_cell(total, unit);
+  return loss_cell(*by_rate.begin()->second, unit) + ".." + loss_cell(*by_rate.rbegin()->second, unit);
+}
+
+}  // namespace hearsay::report

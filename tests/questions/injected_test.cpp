@@ -1,0 +1,120 @@
+// A result says how each fault was understood, and how much all faults have dropped.
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <rapidcheck/gtest.h>
+
+#include <nlohmann/json.hpp>
+
+#include "faults/wording.hpp"
+#include "results/report/comparison.hpp"
+#include "results/report/slide.hpp"
+#include "results/verdict/verdict.hpp"
+#include "runner/load.hpp"
+#include "runner/local.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using ::testing::HasSubstr;
+
+scenario::Scenario six_nodes_with(const std::string& faults, const std::vector<std::string>& settings = {}) {
+  return runner::load_text(
+      "world = 'sim'\ncluster.nodes = 6\ngossip.interval = '10ms'\npublish = { versions = 10, interval = "
+      "'1s' }\n"
+      "fault = [" +
+          faults + "]\n",
+      "it.toml", settings);
+}
+
+Result simulated(const scenario::Scenario& scenario, measure::EventSink* events = nullptr) {
+  runner::LocalRunner local(1);
+  const measure::Outcome outcome = runner::run_once(local, scenario, events);
+  return {scenario, outcome, verdict::judge(scenario, outcome)};
+}
+
+TEST(Injected, EachFaultIsToldAsItWasUnderstood) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"kind = 'drop', probability = 0.3", "During the whole run: drop 30% of the messages."},
+      {"kind = 'drop', probability = 1, from = 'initiator', to = '0..4', at = '1s..2s', for = '3s'",
+       "At 1s..2s: drop 100% of the messages from the initiator to nodes 0..4 for 3s."},
+      {"kind = 'kill', nodes = 2, at = '1s'", "At 1s: kill node 2, permanently."},
+      {"kind = 'kill', nodes = { share = '50%' }, at = '1s', restart_after = '2s'",
+       "At 1s: kill 3 random nodes. Start again after 2s, with an empty state."},
+      {"kind = 'partition', between = [[0, 1], [2, 3]], at = '1s'",
+       "From 1s to the end: cut the network between node 0 and node 1, and between node 2 and node 3. These "
+       "links alone do not split the cluster."},
+      {"kind = 'partition', between = [0, '*']",
+       "During the whole run: cut the network between node 0 on one side and nodes 1..5 with the initiator "
+       "on the other."}};
+  for (const auto& [fault, words] : cases) {
+    const scenario::Scenario scenario = six_nodes_with("{ " + fault + " }");
+    EXPECT_EQ(faults::description_of(scenario.faults.front(), scenario, false), words);
+  }
+}
+
+TEST(Injected, ARandomVictimIsNamedInTheFaultAndInTheVersionsThatMissedIt) {
+  const Result result = simulated(six_nodes_with("{ kind = 'kill', nodes = { count = 1 }, at = '3500ms' }"));
+  const NodeId victim = result.outcome.versions.back().down_nodes.at(0);
+  const std::string text = to_text(result, {.width = 200});
+  EXPECT_THAT(text, HasSubstr(fmt::format("kill node {},", victim)));
+  EXPECT_THAT(text, HasSubstr(fmt::format("7 versions (4 to 10) missed only node {},", victim)));
+}
+
+TEST(Injected, ABoundOnLostVersionsThatHoldsSaysWhyOthersDoNotCount) {
+  const Result result = simulated(six_nodes_with(
+      "{ kind = 'delay', delay = '1ms', for = '3s' }, { kind = 'kill', nodes = 1, at = '8500ms' }",
+      {"expect=[{ that = 'lost == 0', during = 'delay' }]"}));
+  EXPECT_EQ(result.judgement.verdict, verdict::Verdict::pass);
+  EXPECT_THAT(result.judgement.expectations.at(0).why, HasSubstr("2 versions were lost in all, but only"));
+}
+
+struct SendCounter final : measure::EventSink {
+  void happened(const measure::Event& event) override {
+    if (event.kind == measure::Event::Kind::send) ++(event.fate == kGoesOn ? passed : dropped);
+  }
+  void reached(Tick /*now*/) override {}
+
+  std::uint64_t passed = 0;
+  std::uint64_t dropped = 0;
+};
+
+RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
+  const auto number = [](int least, int most) {
+    return *rc::gen::resize(100, rc::gen::inRange(least, most + 1));
+  };
+  const std::string kinds[] = {fmt::format("kind = 'drop', probability = '{}%'", number(1, 50)),
+                               fmt::format("kind = 'drop', probability = 1, to = {}", number(0, 5)),
+                               "kind = 'partition', between = [0, '*']",
+                               "kind = 'reset', probability = '20%'",
+                               "kind = 'duplicate', probability = '50%'"};
+  std::string faults = "{ name = 'radio', kind = 'drop', probability = '10%' }";
+  for (int count = number(0, 2); count > 0; --count) {
+    faults += ", { " + kinds[number(0, 4)];
+    faults += fmt::format(", at = '{}s', for = '4s' }}", number(0, 5));
+  }
+  const Setting loss = {"fault.loss.probability", fmt::format("{}%", number(0, 70))};
+  SendCounter sends;
+  const Result result = simulated(
+      six_nodes_with(faults, {loss.key + '=' + loss.value, fmt::format("seed={}", number(1, 999))}), &sends);
+  RC_ASSERT(sends.dropped == result.outcome.messages.dropped);
+  const double rate = static_cast<double>(sends.dropped) / static_cast<double>(sends.dropped + sends.passed);
+
+  const Comparison comparison = {.rows = {{.settings = {loss}, .result = result}}};
+  RC_ASSERT(
+      nlohmann::json::parse(to_json(comparison))[0]["measured_loss"]["message_loss"]["rate"].get<double>() ==
+      rate);
+  RC_ASSERT(to_csv(comparison).find(fmt::format(",{},,,radio", rate)) != std::string::npos);
+  RC_ASSERT(to_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=
+            std::string::npos);
+  const std::string shown = fmt::format("{:.1f}%", 100 * rate);
+  RC_ASSERT(slide_of(comparison).ticks.at(0).text == shown);
+  for (const std::string& text : {to_text(comparison, {}), to_markdown(comparison),
+                                  to_svg(slide_of(comparison)), to_text(result, {})}) {
+    RC_ASSERT(text.find(shown) != std::string::npos);
+    RC_ASSERT(text.find("radio") != std::string::npos);
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::report
