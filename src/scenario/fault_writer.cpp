@@ -35,7 +35,7 @@ Node node_of_ids(const Selector& selector) {
   return parts.size() == 1 ? parts.front() : Node{{}, std::move(parts)};
 }
 
-/// The reader takes an array that has only arrays for a list of pairs.
+/// Two lists of nodes stay inside a list of pairs, since [[0, 1], [2, 3]] alone means two pairs.
 Node node_of_sides(const std::vector<Sides>& all) {
   Array pairs;
   for (const Sides& sides : all) pairs.push_back({{}, Array{node_of(sides.a), node_of(sides.b)}});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "scenario/types.hpp"
 
@@ -44,6 +45,13 @@ std::string overlap(const Sides& sides) {
   return "";
 }
 
+bool is_pair(const Node& array) { return array.as<Array>()->size() == 2; }
+
+/// Whether these arrays are the nodes of two sides. Two arrays of two elements each are two pairs.
+bool are_two_lists(const Array& arrays) {
+  return arrays.size() == 2 && !std::ranges::all_of(arrays, is_pair);
+}
+
 /// Reads two sides, or several pairs of sides.
 class SidesReader {
  public:
@@ -52,7 +60,7 @@ class SidesReader {
   SidesRead read(const Node& node) const {
     const auto* array = node.as<Array>();
     if (array == nullptr) return refuse(mismatch(kTwoSides, node));
-    if (node.is_array_of<Array>()) return pairs(*array);
+    if (node.is_array_of<Array>() && !are_two_lists(*array)) return pairs(*array);
     if (array->size() != 2)
       return refuse(fmt::format("must be {}, not {} selectors", kTwoSides, array->size()));
     std::vector<Sides> one(1);
@@ -68,9 +76,12 @@ class SidesReader {
       return refuse(fmt::format("has {} pairs; at most {} are possible", array.size(), kMostPairs));
     std::vector<Sides> all(array.size());
     for (std::size_t i = 0; i < all.size(); ++i) {
-      const Array& two = *array[i].as<Array>();
-      const std::string why =
-          two.size() == 2 ? pair(two, all[i]) : fmt::format("has {} elements, not two", two.size());
+      if (!is_pair(array[i]))
+        return refuse(
+            fmt::format("has {}, and list {} is not a pair: write two sides, as in [[0, 1, 2], [3, 4]], or "
+                        "pairs of sides, as in [[\"0..2\", \"*\"], [3, 4]]",
+                        shown_count(array.size(), "list"), i + 1));
+      const std::string why = pair(*array[i].as<Array>(), all[i]);
       if (!why.empty()) return refuse(fmt::format("has a wrong pair {}: it {}", i + 1, why));
     }
     return {std::move(all)};

@@ -83,7 +83,16 @@ TEST(Sides, AreTwoSelectors) {
   EXPECT_EQ(sides("[{ count = 2 }, '*']"), (std::vector<Sides>{{{Selector::Kind::count, {}, 2}, {}}}));
 }
 
+TEST(Sides, MayBeTwoListsOfNodes) {
+  EXPECT_EQ(sides("[[0, 1, 2], [3, 4, 5]]"), sides("['0..2', '3..5']"));
+  EXPECT_EQ(sides("[[0], [1, 2]]"), sides("[0, '1..2']"));
+  EXPECT_EQ(sides("[[0, 1], [2]]"), sides("['0..1', 2]"));
+  EXPECT_EQ(sides("[[0], [1]]"), sides("[0, 1]"));
+}
+
 TEST(Sides, MayBeSeveralPairs) {
+  EXPECT_EQ(sides("[[0, 1], [2, 3]]"),
+            (std::vector<Sides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 2}}), ids({{3, 3}})}}));
   EXPECT_EQ(sides("[[0, 1], ['2..4', '5..9']]"),
             (std::vector<Sides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 4}}), ids({{5, 9}})}}));
   EXPECT_EQ(sides("[[[0, 1], [2, 3]]]"), (std::vector<Sides>{{ids({{0, 1}}), ids({{2, 3}})}}));
@@ -96,7 +105,10 @@ TEST(Sides, AreRefusedWhereTheyAreNotTwo) {
            {"'*'", allowed + "\"*\""},
            {"[]", allowed + "0 selectors"},
            {"[1, 2, 3]", allowed + "3 selectors"},
-           {"[[1, 2], [3]]", "has a wrong pair 2: it has 1 elements, not two"},
+           {"[[1, 2], [3], [4]]",
+            "has 3 lists, and list 2 is not a pair: write two sides, as in [[0, 1, 2], [3, 4]], or pairs of "
+            "sides, as in [[\"0..2\", \"*\"], [3, 4]]"},
+           {"[[0, 1, 2], [2, 3]]", "has node 2 on both sides"},
            {"['0..4', '4..9']", "has node 4 on both sides"},
            {"['3..5', [0, 4]]", "has node 4 on both sides"},
            {"[[1, 2], [0, '0..2']]", "has a wrong pair 2: it has node 0 on both sides"},

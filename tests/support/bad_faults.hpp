@@ -79,8 +79,15 @@ inline std::vector<std::string> bad_values(ParameterType type) {
               "'nowhere'",
               "'initiator'"};
     case ParameterType::sides:
-      return {"'*'",          "1", "[]", "[0]", "[0, 1, 2]", "[0, 10]", "['0..5', '5..9']", "['*', 1]",
-              "[[0, 1], [2]]"};
+      return {"'*'",
+              "1",
+              "[]",
+              "[0]",
+              "[0, 1, 2]",
+              "[0, 10]",
+              "['0..5', '5..9']",
+              "['*', 1]",
+              "[[0, 1], [2], [3]]"};
     case ParameterType::step:
       return {"5", "'--1s'", "'-1001h'", "'-'", "[]", "'1s..2s'"};
     case ParameterType::name:
