@@ -85,18 +85,14 @@ struct Tried {
 
   Verdict verdict(double error = kError) const {
     const verdict::Goal& goal = demand.goal;
-    if (demand.at_worst.shows_at_least(goal.bound, error))
-      return goal.at_least ? Verdict::pass : Verdict::fail;
+    if (goal.is_shown_high(demand.at_worst, error)) return goal.at_least ? Verdict::pass : Verdict::fail;
     if (demand.at_best.shows_below(goal.bound, error)) return goal.at_least ? Verdict::fail : Verdict::pass;
     return Verdict::inconclusive;
   }
 
   /// The likelier verdict, even if it is not sure.
   Verdict likelier_verdict() const {
-    const verdict::CommitRate& rate = demand.rate;
-    const bool is_high =
-        static_cast<double>(rate.committed()) >= demand.goal.bound * static_cast<double>(rate.versions());
-    return is_high == demand.goal.at_least ? Verdict::pass : Verdict::fail;
+    return demand.goal.looks_high(demand.rate) == demand.goal.at_least ? Verdict::pass : Verdict::fail;
   }
 };
 

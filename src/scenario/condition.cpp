@@ -177,21 +177,20 @@ void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::st
 struct Sign {
   std::string_view text;
   Comparison comparison;
-  bool of_rates;
 };
 
 // The longer ones first, since ">=" starts with ">".
-constexpr std::array<Sign, 5> kSigns = {{{">=", Comparison::at_least, true},
-                                         {"<=", Comparison::at_most, true},
-                                         {"==", Comparison::equal, false},
-                                         {">", Comparison::above, false},
-                                         {"<", Comparison::below, false}}};
+constexpr std::array<Sign, 5> kSigns = {{{">=", Comparison::at_least},
+                                         {"<=", Comparison::at_most},
+                                         {"==", Comparison::equal},
+                                         {">", Comparison::above},
+                                         {"<", Comparison::below}}};
 
 Comparison read_comparison(Cursor& cursor, bool of_rate) {
   for (const Sign& sign : kSigns) {
-    if ((sign.of_rates || !of_rate) && cursor.take(sign.text)) return sign.comparison;
+    if ((sign.comparison != Comparison::equal || !of_rate) && cursor.take(sign.text)) return sign.comparison;
   }
-  cursor.expected(of_rate ? ">= or <=" : "a comparison (>=, <=, >, <, ==)");
+  cursor.expected(of_rate ? "a comparison (>=, <=, >, <)" : "a comparison (>=, <=, >, <, ==)");
 }
 
 std::optional<double> parse_plain_number(std::string_view text) {
@@ -229,9 +228,9 @@ BoundKind bound_kind(const Condition& condition) {
 
 /// Refuses a rate of exactly 100 % or 0 %: no number of runs can prove it.
 void refuse_certainty(const Cursor& cursor, const Condition& condition, double bound) {
-  if (condition.comparison == Comparison::at_most && bound == 0)
+  if (condition.is_upper_bound() && bound == 0)
     cursor.fail("no number of versions can show a rate of 0%; write a rate above that, such as 1%");
-  if (condition.comparison != Comparison::at_least || bound < 1) return;
+  if (!condition.is_lower_bound() || bound < 1) return;
   cursor.fail(fmt::format("no number of versions can show a rate of 100%; write \"{}\"",
                           condition.within ? "commit_latency.max <= " + format_duration(*condition.within)
                                            : std::string("lost == 0")));
@@ -242,6 +241,8 @@ double read_bound(Cursor& cursor, const Condition& condition) {
   const std::optional<double> bound = kind.parse(cursor.until(""));
   if (!bound) cursor.expected(kind.allowed);
   if (condition.metric == Metric::commit_rate) refuse_certainty(cursor, condition, *bound);
+  if (condition.quantile > 0 && condition.comparison == Comparison::below && *bound == 0)
+    cursor.expected("a duration above 0s");
   return *bound;
 }
 

@@ -58,12 +58,18 @@ struct Condition {
   /// Whether it is judged statistically, as a rate. All other conditions are judged as observed.
   bool is_rate() const { return metric == Metric::commit_rate || quantile > 0; }
 
+  /// Whether the comparison is > or >=, and whether it is < or <=.
+  bool is_lower_bound() const {
+    return comparison == Comparison::at_least || comparison == Comparison::above;
+  }
+  bool is_upper_bound() const { return comparison == Comparison::at_most || comparison == Comparison::below; }
+
   /// Whether this value of the figure meets the bound.
   bool holds(double observed) const;
 };
 
 /// Reads the text of an expectation. `where` is the place of its first character. Throws an InputError that
-/// has the place of the wrong character, and says what is allowed there. Rates take only >= and <=. `faults`
+/// has the place of the wrong character, and says what is allowed there. Rates do not take ==. `faults`
 /// are the names allowed in fault.NAME, and `figures` those of the checks.
 Condition parse_condition(std::string_view text, const Location& where,
                           const std::vector<std::string>& faults,

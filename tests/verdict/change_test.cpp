@@ -387,5 +387,18 @@ TEST(Differences, SoManyPairsAreTheLeastThatShowAnything) {
   }
 }
 
+TEST(StrictBounds, DidNotHoldInABaselineThatOnlyReachesThem) {
+  const auto has_held = [](const std::string& that) {
+    const scenario::Scenario scenario = expecting({that});
+    return held(figures_of(scenario, runs()), scenario, 0);
+  };
+  EXPECT_TRUE(has_held("commit_latency.p50 <= 1400ms"));
+  EXPECT_FALSE(has_held("commit_latency.p50 < 1400ms"));
+  EXPECT_TRUE(has_held("commit_latency.p50 < 1401ms"));
+  EXPECT_TRUE(has_held("commit_rate(within = 1400ms) >= 50%"));
+  EXPECT_FALSE(has_held("commit_rate(within = 1400ms) > 50%"));
+  EXPECT_TRUE(has_held("commit_rate(within = 1400ms) > 49%"));
+}
+
 }  // namespace
 }  // namespace hearsay::verdict

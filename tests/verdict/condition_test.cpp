@@ -108,7 +108,7 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
   const std::string durations = "expected a duration such as 8s (units us, ms, s, m, h)";
   const std::string quantiles = "expected min, max or a quantile from p50 to p99.9 (above p0, below p100)";
   const std::string signs = "expected a comparison (>=, <=, >, <, ==)";
-  const std::string rate_signs = "expected >= or <=";
+  const std::string rate_signs = "expected a comparison (>=, <=, >, <)";
   const std::vector<Wrong> table = {
       {"",
        R"(x.toml:31:9: expected a metric: "commit_rate", "commit_latency", "lost", "coverage", "messages", )"
@@ -127,9 +127,11 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
       {"  lots == 0", R"(x.toml:31:11: unknown metric "lots"; did you mean "lost"?)"},
       {"commit_rate", "x.toml:31:20: " + rate_signs + " after \"commit_rate\""},
       {"commit_rate 99%", "x.toml:31:21: " + rate_signs + " after \"commit_rate\""},
-      {"commit_rate > 99%", "x.toml:31:21: " + rate_signs + " after \"commit_rate\""},
+      {"commit_rate > 100%",
+       "x.toml:31:23: no number of versions can show a rate of 100%; write \"lost == 0\""},
       {"commit_rate == 99%", "x.toml:31:21: " + rate_signs + " after \"commit_rate\""},
-      {"commit_latency.p99 < 8s", "x.toml:31:28: " + rate_signs + " after \"commit_latency.p99\""},
+      {"commit_latency.p99 < 0s",
+       "x.toml:31:30: expected a duration above 0s after \"commit_latency.p99 <\""},
       {"lost = 0", "x.toml:31:14: " + signs + " after \"lost\""},
       {"commit_rate >= 101%", "x.toml:31:24: " + shares + " after \"commit_rate >=\""},
       {"commit_rate >=", "x.toml:31:23: " + shares + " after \"commit_rate >=\""},

@@ -16,12 +16,12 @@ void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
   expectation.severity = scenario::Severity::fail;
   if (!condition.is_rate()) return all.push_back(expectation);
   const bool is_quantile = condition.quantile > 0;
-  if (condition.comparison != (is_quantile ? verdict::Comparison::at_most : verdict::Comparison::at_least))
-    return;
+  if (is_quantile != condition.is_upper_bound()) return;
   all.push_back(scenario::expectation_that("lost == 0"));
   if (!is_quantile && !condition.within) return;
   all.push_back(scenario::expectation_that(
-      "commit_latency.max <= " +
+      (condition.comparison == verdict::Comparison::below ? "commit_latency.max < "
+                                                          : "commit_latency.max <= ") +
       format_duration(condition.within.value_or(static_cast<Duration>(condition.bound)))));
   all.back().during = expectation.during;
 }

@@ -23,14 +23,13 @@ namespace {
 
 using Row = Figures::Row;
 
-/// The times T of `commit_latency.pNN <= T` and `commit_rate(within = T) >= …`.
+/// The times within which expectations demand commits, as in `commit_latency.pNN <= …`.
 std::vector<Duration> judged_bounds(const scenario::Scenario& scenario) {
   std::vector<Duration> bounds;
   for (const scenario::Expectation& expectation : scenario.expectations) {
     const Condition& condition = expectation.condition;
-    if (condition.quantile > 0 && condition.comparison == Comparison::at_most)
-      bounds.push_back(static_cast<Duration>(condition.bound));
-    if (condition.within && condition.comparison == Comparison::at_least) bounds.push_back(*condition.within);
+    if (condition.quantile == 0 && !condition.within) continue;
+    if (const Goal goal = goal_of(condition); goal.at_least) bounds.push_back(goal.within);
   }
   return bounds;
 }
@@ -238,7 +237,8 @@ bool held(const Figures& before, const scenario::Scenario& scenario, std::size_t
   const Row& row = within == before.within.end() ? before.committed : within->second;
   const double share =
       std::accumulate(row.begin(), row.end(), 0.0) / static_cast<double>(before.versions * row.size());
-  return goal.at_least ? share >= goal.bound : share <= goal.bound;
+  if (condition.quantile == 0) return condition.holds(share);
+  return (share >= goal.bound) == goal.at_least;
 }
 
 }  // namespace hearsay::verdict

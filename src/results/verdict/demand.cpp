@@ -22,7 +22,7 @@ Verdict judge(const CommitRate& rate, const Goal& goal, double wrong_fail) {
   const double bound = goal.bound;
   const double if_above = at_least ? kWrongPass : wrong_fail;
   const double if_below = at_least ? wrong_fail : kWrongPass;
-  if (rate.shows_at_least(bound, if_above)) return at_least ? Verdict::pass : Verdict::fail;
+  if (goal.is_shown_high(rate, if_above)) return at_least ? Verdict::pass : Verdict::fail;
   if (rate.shows_below(bound, if_below)) return at_least ? Verdict::fail : Verdict::pass;
   return Verdict::inconclusive;
 }
@@ -58,12 +58,27 @@ std::string how_to_decide(const Demand& demand, double wrong_fail, const measure
 
 }  // namespace
 
+bool Goal::is_shown_high(const CommitRate& rate, double error) const {
+  return rate.shows_at_least(bound, error) && (!excludes_bound || looks_high(rate));
+}
+
+bool Goal::looks_high(const CommitRate& rate) const {
+  const double share = rate.value().value_or(bound);
+  return excludes_bound ? share > bound : share >= bound;
+}
+
 Goal goal_of(const Condition& condition) {
-  const bool at_least = condition.comparison == Comparison::at_least;
-  if (condition.quantile == 0) return {condition.within.value_or(kNever - 1), at_least, condition.bound};
-  // pNN <= T: at least NN % commit within T. pNN >= T: at most NN % commit in less than T.
+  if (condition.quantile == 0)
+    return {.within = condition.within.value_or(kNever - 1),
+            .at_least = condition.is_lower_bound(),
+            .bound = condition.bound,
+            .excludes_bound = condition.comparison == Comparison::above};
+  // pNN <= T: at least NN % commit within T; pNN > T is its opposite.
+  // pNN < T: at least NN % commit in less than T; pNN >= T is its opposite.
+  const bool less_than =
+      condition.comparison == Comparison::below || condition.comparison == Comparison::at_least;
   const auto span = static_cast<Duration>(condition.bound);
-  return {at_least ? span - 1 : span, !at_least, condition.quantile, at_least};
+  return {less_than ? span - 1 : span, condition.is_upper_bound(), condition.quantile, less_than};
 }
 
 Demand demand(const Condition& condition, const measure::Outcome& outcome) {

@@ -19,7 +19,15 @@ struct Goal {
   Duration within = kNever - 1;
   bool at_least = true;  ///< the rate must be at least `bound`; else at most
   double bound = 0;
-  bool less_than = false;  ///< explanations say "in less than" `within` + 1 us
+  bool less_than = false;       ///< explanations say "in less than" `within` + 1 us
+  bool excludes_bound = false;  ///< the rate must be above `bound`
+
+  /// Whether `rate` shows that the true rate is on the high side of `bound`. A yes is wrong with probability
+  /// at most `error`.
+  bool is_shown_high(const CommitRate& rate, double error) const;
+
+  /// Whether the observed rate is on that side.
+  bool looks_high(const CommitRate& rate) const;
 };
 
 /// `condition` must be on a rate.

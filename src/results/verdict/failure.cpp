@@ -17,8 +17,7 @@ namespace {
 
 bool is_about_loss(const Condition& condition) {
   if (condition.figure != nullptr) return condition.figure->is_loss;
-  const bool wants_few =
-      condition.comparison != Comparison::at_least && condition.comparison != Comparison::above;
+  const bool wants_few = !condition.is_lower_bound();
   return condition.metric == Metric::lost
              ? wants_few
              : condition.metric == Metric::commit_rate && !condition.within && !wants_few;

@@ -191,9 +191,7 @@ std::string other_lost_versions(const Condition& condition, const Outcome& outco
 std::optional<double> observed(const Scenario& scenario, const Expectation& expectation,
                                const Outcome& outcome) {
   const Condition& condition = expectation.condition;
-  const bool wants_few =
-      condition.comparison == Comparison::at_most || condition.comparison == Comparison::below;
-  if (condition.metric == Metric::messages && wants_few && scenario.publish.versions > 0 &&
+  if (condition.metric == Metric::messages && condition.is_upper_bound() && scenario.publish.versions > 0 &&
       !anything_learned(outcome))
     return {};
   if (expectation.during.empty()) return observed_fact(condition, outcome, measure::summarize(outcome));
