@@ -20,4 +20,8 @@ Duration rounded_span(Duration span) {
 
 std::string rounded_duration(Duration span) { return format_duration(rounded_span(span)); }
 
+std::string rounded_beside(Duration bound, Duration span) {
+  return (rounded_span(span) <=> bound) == (span <=> bound) ? rounded_duration(span) : format_duration(span);
+}
+
 }  // namespace hearsay

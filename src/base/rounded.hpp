@@ -17,4 +17,7 @@ Duration rounded_span(Duration span);
 /// The same for a span, which is not negative: "120us", "353ms", "2s", "3.11s", "1235s".
 std::string rounded_duration(Duration span);
 
+/// The same, but with all digits if the rounded span would reach, leave or cross `bound`.
+std::string rounded_beside(Duration bound, Duration span);
+
 }  // namespace hearsay

@@ -103,7 +103,7 @@ TEST(Judge, SaysWhatWasSeenAndHowMuchMoreItTakes) {
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome_of(299, 0)).why, "299 of 299 versions committed: 100%");
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome_of(16, 4)).why, "16 of 20 versions committed: 80%");
   EXPECT_EQ(judge_one("commit_latency.p99 <= 8s", outcome_of(100, 0)).why,
-            "100 of 100 versions committed within 8s: 100%; needs about 2 more runs: --repeat 3");
+            "it is 1s; 100 of 100 versions committed within 8s: 100%; needs about 2 more runs: --repeat 3");
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome_of(99, 1)).why,
             "99 of 100 versions committed: 99%; too close to 99% to tell");
   Outcome outcome = outcome_of(0, 20);
@@ -347,6 +347,17 @@ TEST(Verdict, Names) {
   EXPECT_EQ(to_string(Verdict::pass), "pass");
   EXPECT_EQ(to_string(Verdict::fail), "fail");
   EXPECT_EQ(to_string(Verdict::inconclusive), "inconclusive");
+}
+
+TEST(Judge, ABoundOnAQuantileShowsThatQuantile) {
+  using ::testing::StartsWith;
+  Outcome outcome = outcome_of(90, 1);
+  outcome.versions.insert(outcome.versions.end(), 9, committed_after(2'000'400));
+  EXPECT_THAT(judge_one("commit_latency.p50 < 5s", outcome).why, StartsWith("it is 1s; "));
+  EXPECT_THAT(judge_one("commit_latency.p95 < 5ms", outcome).why, StartsWith("it is 2s; "));
+  EXPECT_THAT(judge_one("commit_latency.p95 <= 2s", outcome).why, StartsWith("it is 2.0004s; "));
+  EXPECT_THAT(judge_one("commit_latency.p99.9 < 5s", outcome).why, StartsWith("it is infinite"));
+  EXPECT_EQ(judge_one("commit_latency.p95 < 5s", outcome_of(0, 0)).why, "no version has settled");
 }
 
 }  // namespace

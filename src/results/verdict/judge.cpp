@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/rounded.hpp"
 #include "base/shown.hpp"
 #include "base/units.hpp"
 #include "results/verdict/demand.hpp"
@@ -23,14 +24,19 @@ void judge_rate(const Scenario& scenario, const Condition& condition, const Outc
                 double wrong_fail, Judged& judged) {
   const Demand demanded = demand(condition, outcome);
   if (condition.quantile > 0) {
-    if (const auto latency = measure::latency(measure::summarize(outcome), condition.quantile))
+    if (const auto latency = measure::latency(measure::summarize(outcome), condition.quantile)) {
       judged.observed = milliseconds(*latency);
+      judged.why =
+          fmt::format("it is {}; ", rounded_beside(static_cast<Duration>(condition.bound), *latency));
+    } else if (demanded.rate.versions() > 0) {
+      judged.why = "it is infinite, since too many versions were lost; ";
+    }
   } else {
     judged.observed = demanded.rate.value();
     judged.interval = demanded.rate.interval();
   }
   judged.verdict = judge(demanded, wrong_fail);
-  judged.why = explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
+  judged.why += explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
 }
 
 Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome, std::size_t rates) {

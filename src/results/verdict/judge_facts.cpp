@@ -41,16 +41,11 @@ std::string_view why_infinite(const Condition& condition) {
   return condition.metric == Metric::staleness ? "nodes served old values to the end" : "a version was lost";
 }
 
-/// Keeps all digits if the rounded time would reach or cross the bound.
-std::string time_beside(double bound, Duration time) {
-  const auto side = [bound](Duration span) { return static_cast<double>(span) <=> bound; };
-  return side(rounded_span(time)) == side(time) ? rounded_duration(time) : format_duration(time);
-}
-
 std::string in_words(const Condition& condition, double observed) {
   if (std::isinf(observed) && condition.figure != nullptr) return "infinite";
   if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition));
-  if (condition.is_time()) return time_beside(condition.bound, static_cast<Duration>(observed));
+  if (condition.is_time())
+    return rounded_beside(static_cast<Duration>(condition.bound), static_cast<Duration>(observed));
   if (condition.is_share()) return rounded_share(observed);
   return fmt::format("{:.15g}", observed);
 }
