@@ -46,10 +46,10 @@ class Cursor {
   }
 
   /// Throws an error that says what is allowed here.
-  [[noreturn]] void expected(std::string_view allowed) {
+  [[noreturn]] void expected(std::string_view allowed, std::string_view advice = "") {
     const std::string_view before = trimmed(text_.substr(0, at_));
     skip_space();
-    fail(fmt::format("expected {}{}", allowed, before.empty() ? "" : " after " + quote(before)));
+    fail(fmt::format("expected {}{}{}", allowed, before.empty() ? "" : " after " + quote(before), advice));
   }
 
  private:
@@ -96,7 +96,7 @@ constexpr std::array<std::string_view, 3> kFieldsOfStaleness = {"p50", "p99", "m
 /// Reads one of the `allowed` names and returns it. Errors call it a `kind`.
 std::string_view take_name(Cursor& cursor, std::span<const std::string_view> allowed, std::string_view kind) {
   const Names known(allowed.begin(), allowed.end());
-  const std::string_view word = cursor.until(". \t\r\n(<>=");
+  const std::string_view word = cursor.until(". \t\r\n(<>=:{");
   if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, listed(known, "or")));
   if (std::ranges::count(known, word) == 0)
     cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), hint_for(word, known)));
@@ -115,7 +115,8 @@ void read_latency_field(Cursor& cursor, Condition& condition) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   const std::optional<double> quantile = parse_quantile(word);
   if (!quantile && word != "min" && word != "max") {
-    cursor.expected("min, max or a quantile from p50 to p99.9 (above p0, below p100)");
+    cursor.expected("min, max or a quantile from p50 to p99.9 (above p0, below p100)",
+                    advice_for(word, {"p50"}));
   }
   condition.quantile = quantile.value_or(0);
   condition.field = word;
@@ -149,9 +150,9 @@ void read_within(Cursor& cursor, Condition& condition) {
 /// Throws for a word such as "latency": the metric that it stands for also needs a field.
 void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
-  if (word.find('.') != std::string_view::npos) return;
-  const auto meant =
-      std::ranges::find(metrics, word_meant(word, names_of(metrics, &MetricName::name)), &MetricName::name);
+  const Names known = names_of(metrics, &MetricName::name);
+  if (word.find('.') != std::string_view::npos || !advice_for(word, known).empty()) return;
+  const auto meant = std::ranges::find(metrics, word_meant(word, known), &MetricName::name);
   if (meant != metrics.end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
 }

@@ -62,7 +62,9 @@ class FaultReader {
       read_window(lasts);
       for (const std::string_view end : {"for", "until"})
         if (!lasts)
-          refuse_key(end, (is_momentary ? quote(kind->momentary_with) : fault_.kind) + " acts at one moment",
+          refuse_key(end,
+                     (is_momentary ? quote(kind->momentary_with) : fault_.kind) + " acts at one moment" +
+                         advice_for(end, fields_.known()),
                      "\"at\" and \"every\"");
       read_when();
       read_limit();

@@ -48,10 +48,12 @@ void Fields::refuse(const Member& member, const std::string& why, const std::str
 void Fields::finish() const {
   std::vector<std::string_view> meant;
   for (const Member& member : table_.members) {
-    if (accepts_others_ || is_known(member.key) || std::ranges::count(ignored_, member.key) > 0) continue;
+    if (is_known(member.key) || std::ranges::count(ignored_, member.key) > 0) continue;
     if (problems_.size() > kMostProblems) return;
+    const std::string_view name = own_name(member.key, known_);
+    if (accepts_others_ && std::ranges::count(missing_, name, &Missing::key) == 0) continue;
     meant.push_back(word_meant(member.key, known_));
-    const std::string_view path = elsewhere(member.key, label_);
+    const std::string_view path = name.empty() ? elsewhere(member.key, label_) : "";
     problems_.push_back(
         {member.where,
          fmt::format(

@@ -58,7 +58,8 @@ class Fields {
   /// Does not report this key as unknown. Errors do not suggest it.
   void ignore(std::string_view key) { ignored_.push_back(key); }
 
-  /// From now on, does not report unknown keys: nobody knows which keys this table takes.
+  /// From now on, reports an unknown key only if it stands for a missing one: nobody knows which keys this
+  /// table takes.
   void accept_others() { accepts_others_ = true; }
 
   /// Reports every unknown key, and every required key that is missing, unless one of the unknown keys looks

@@ -9,31 +9,120 @@
 namespace hearsay::scenario {
 namespace {
 
+/// Words that people use, and what to write here. Spaces separate the words of a list.
 struct Meant {
   std::string_view said;
-  std::string_view name;
+  std::string_view names;        // the row applies where all of these are allowed; the first is meant
+  std::string_view advice = {};  // if the name alone would not help
+
+  std::string_view name() const { return names.substr(0, names.find(' ')); }
 };
 
-/// What people call faults and metrics, and what they are called here.
-constexpr std::array<Meant, 24> kOtherNames = {{{"loss", "drop"},          {"lose", "drop"},
-                                                {"latency", "delay"},      {"latency", "commit_latency"},
-                                                {"jitter", "delay"},       {"rate", "commit_rate"},
-                                                {"loss", "lost"},          {"split", "partition"},
-                                                {"crash", "kill"},         {"restart", "kill"},
-                                                {"freeze", "pause"},       {"copy", "duplicate"},
-                                                {"bandwidth", "throttle"}, {"clock", "skew"},
-                                                {"rate", "probability"},   {"chance", "probability"},
-                                                {"start", "at"},           {"stop", "until"},
-                                                {"end", "until"},          {"duration", "for"},
-                                                {"groups", "between"},     {"leave", "stop"},
-                                                {"sigterm", "stop"},       {"remove", "action"}}};
+/// Natural guesses, and the words of Toxiproxy, Chaos Mesh and k6, in lower case. The first row that applies
+/// wins.
+constexpr auto kOtherNames = std::to_array<Meant>({
+    // Kinds of faults.
+    {"loss lose packet_loss packet-loss", "drop"},
+    {"timeout blackhole", "drop", R"(to let nothing through, write kind = "drop", probability = "100%")"},
+    {"netem networkchaos", "drop", R"(write one fault for each effect, such as "drop" and "delay")"},
+    {"slicer slow_close", "delay drop", R"(no fault does this; the nearest is "delay")"},
+    {"limit_data", "reset", R"(no fault does this; the nearest is "reset")"},
+    {"reset_peer abort", "reset"},
+    {"split", "partition"},
+    {"crash restart down pod-kill pod-failure container-kill podchaos", "kill"},
+    {"freeze", "pause"},
+    {"copy", "duplicate"},
+    {"bandwidth rate", "throttle", R"(write kind = "throttle", bytes = "10000/s")"},
+    {"clock timechaos", "skew"},
+    {"stress stresschaos", "slow"},
+    {"dnschaos", "dns"},
+    {"leave sigterm", "stop"},
+    {"remove", "action"},
+    // What a fault does.
+    {"type action toxic", "kind"},
+    {"attributes spec", "kind", R"(write its keys in the fault itself, beside "kind")"},
+    {"jitter", "delay kind", R"(write a range, such as delay = "80ms..120ms")"},
+    {"latency jitter", "delay"},
+    {"latency", "mean"},
+    {"latency jitter delay", "to from kind", R"(add another fault with kind = "delay")"},
+    {"rate chance toxicity percent percentage loss duplicate corrupt reorder", "probability"},
+    {"probability chance toxicity percent percentage reorder", "correlation delay",
+     R"(to delay only some messages, write kind = "reorder", probability = "20%")"},
+    {"probability toxicity", "direction between",
+     R"(to lose only some messages, use the kind "drop" with "from" and "to")"},
+    {"correlation", "what probability", R"(for losses in a row, write kind = "burst", burst_length = 3)"},
+    {"bandwidth", "bytes queue"},
+    {"buffer", "queue"},
+    {"gap", "behind kind"},
+    {"graceperiod", "grace"},
+    {"graceperiod", "moment", R"(to let nodes shut down, use the kind "stop" with "grace")"},
+    {"timeoffset offset", "step"},
+    {"patterns", "names kind"},
+    // Whom it hits.
+    {"groups sides nodes node selector target targets mode value", "between"},
+    {"stream", "direction between", R"(write direction = "one-way")"},
+    {"to from upstream downstream", "one-way"},
+    {"mode value toxicity", "nodes kind", "to pick nodes at random, write nodes = { count = 1 }"},
+    {"mode value toxicity", "from kind", "to pick senders at random, write from = { count = 1 }"},
+    {"selector target targets pods", "nodes kind"},
+    {"target targets destination", "to kind"},
+    {"nodes node pods selector between direction stream upstream downstream", "from to kind",
+     R"(name the senders in "from", or the receivers in "to")"},
+    {"nodes selector source", "from kind"},
+    // When it acts.
+    {"start", "at"},
+    {"stop end", "until"},
+    {"duration timeout", "for"},
+    {"for until duration timeout downtime restart", "restart_after",
+     R"(to bring the nodes back, write restart_after = "3s")"},
+    {"interval period schedule scheduler cron", "every kind"},
+    // Tables, and their keys.
+    {"toxic toxics chaos networkchaos podchaos spec", "fault expect", "write a [[fault]] for each fault"},
+    {"threshold thresholds checks assert", "expect fault",
+     R"(write an [[expect]] for each bound, with that = "commit_latency.p95 < 200ms")"},
+    {"duration iterations", "publish expect", R"(set "versions" and "interval" in [publish])"},
+    {"duration", "length", R"(set "versions" and "interval" in [publish], or "length" for servers)"},
+    {"delay jitter", "latency", R"(write a time or a range, such as latency = "80ms..120ms")"},
+    {"loss drop", "latency", R"(write a [[fault]] with kind = "drop")"},
+    {"bandwidth rate", "latency", R"(write a [[fault]] with kind = "throttle")"},
+    {"iterations", "repeat"},
+    {"threshold thresholds condition metric", "that"},
+    // Metrics, and their fields.
+    {"latency", "commit_latency"},
+    {"p p50 p90 p95 p99 http_req_duration iteration_duration", "commit_latency",
+     R"(write a bound such as "commit_latency.p95 < 200ms")"},
+    {"med median", "commit_latency", R"(the median is "commit_latency.p50")"},
+    {"avg mean average", "commit_latency", R"(there is no mean; the median is "commit_latency.p50")"},
+    {"min max", "commit_latency", R"(write "commit_latency.min" or "commit_latency.max")"},
+    {"rate checks http_req_failed error_rate", "commit_rate",
+     R"(bound the successes, as in "commit_rate > 99%")"},
+    {"count http_reqs", "messages commit_rate", R"(the number of messages is "messages.sent")"},
+    {"loss", "lost"},
+    {"p", "p50", R"(write a quantile without parentheses, such as "p99")"},
+    {"med median", "p50", R"(the median is "p50")"},
+    {"avg mean average", "p50", R"(there is no mean; the median is "p50")"},
+    {"count", "sent"},
+});
 
-/// The candidate that `written` is another name for. Else `written`.
-std::string_view own_name(std::string_view written, const std::vector<std::string_view>& candidates) {
+std::vector<std::string_view> words_in_list(std::string_view list) {
+  std::vector<std::string_view> words;
+  while (!list.empty()) {
+    words.push_back(list.substr(0, list.find(' ')));
+    list.remove_prefix(std::min(list.size(), words.back().size() + 1));
+  }
+  return words;
+}
+
+/// The row that applies. Null if none does, or if `written` is itself a candidate.
+const Meant* row_for(std::string_view written, const std::vector<std::string_view>& candidates) {
   const std::string word = lower_case(written);
-  for (const auto& [said, name] : kOtherNames)
-    if (word == said && std::ranges::find(candidates, name) != candidates.end()) return name;
-  return written;
+  const auto is_allowed = [&](std::string_view name) { return std::ranges::count(candidates, name) > 0; };
+  if (is_allowed(word)) return nullptr;
+  for (const Meant& row : kOtherNames)
+    if (std::ranges::count(words_in_list(row.said), word) > 0 &&
+        std::ranges::all_of(words_in_list(row.names), is_allowed))
+      return &row;
+  return nullptr;
 }
 
 }  // namespace
@@ -46,12 +135,25 @@ std::string_view full_key(std::string_view key) {
   return "";
 }
 
+std::string_view own_name(std::string_view written, const std::vector<std::string_view>& candidates) {
+  const Meant* row = row_for(written, candidates);
+  return row != nullptr ? row->name() : "";
+}
+
+std::string advice_for(std::string_view written, const std::vector<std::string_view>& candidates) {
+  const Meant* row = row_for(written, candidates);
+  return row != nullptr && !row->advice.empty() ? "; " + std::string(row->advice) : "";
+}
+
 std::string_view word_meant(std::string_view written, const std::vector<std::string_view>& candidates) {
-  return nearest(own_name(written, candidates), candidates);
+  const std::string_view name = own_name(written, candidates);
+  return name.empty() ? nearest(written, candidates) : name;
 }
 
 std::string hint_for(std::string_view written, const std::vector<std::string_view>& candidates) {
-  return suggestion(own_name(written, candidates), candidates);
+  const Meant* row = row_for(written, candidates);
+  if (row == nullptr) return suggestion(written, candidates);
+  return row->advice.empty() ? suggestion(row->name(), candidates) : advice_for(written, candidates);
 }
 
 }  // namespace hearsay::scenario

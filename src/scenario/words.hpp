@@ -22,10 +22,16 @@ std::vector<std::string_view> names_of(const All& all, NameOf name_of) {
 /// other keys.
 std::string_view full_key(std::string_view key);
 
-/// Like `nearest`, but also knows other names for faults, keys and metrics: "loss" means "drop".
+/// The candidate that `written` is another name for: "drop" for "loss". Empty if there is none.
+std::string_view own_name(std::string_view written, const std::vector<std::string_view>& candidates);
+
+/// What to write in place of such a name, as the end of an error. Empty if the candidate alone says it.
+std::string advice_for(std::string_view written, const std::vector<std::string_view>& candidates);
+
+/// Like `nearest`, with these other names.
 std::string_view word_meant(std::string_view written, const std::vector<std::string_view>& candidates);
 
-/// Like `suggestion`, with these other names.
+/// Like `suggestion`, with these other names and their advice.
 std::string hint_for(std::string_view written, const std::vector<std::string_view>& candidates);
 
 }  // namespace hearsay::scenario

@@ -110,7 +110,9 @@ TEST(BadFault, SaysWhatIsWrongWithWindowsAndSelectors) {
             "6:6: \"at\" in fault \"wifi\" is after the last deadline, 40s: the fault would never start"},
            {with(kDrop, "to = 'initiator'"),
             "6:6: \"to\" in fault \"wifi\" cannot be \"initiator\": the initiator receives no messages"},
-           {with(kKill, "for = '1s'"), "6:1: fault \"wifi\" cannot have \"for\": kill acts at one moment"},
+           {with(kKill, "for = '1s'"),
+            "6:1: fault \"wifi\" cannot have \"for\": kill acts at one moment; to bring the nodes back, "
+            "write restart_after = \"3s\""},
            {with(kKill, "from = 1"),
             "6:1: fault \"wifi\" cannot have \"from\": kill acts on nodes, not on messages"},
            {with(kKill, "to = '*'"),

@@ -33,7 +33,8 @@ TEST(Until, IsRefusedWhereItCannotBe) {
       bad(kDropX + "at = '5s'\nuntil = '8s'\nevery = '2s'"),
       "t.toml:8:9: \"every\" in fault \"x\" must be at least the length of the first window, 3s, not 2s");
   EXPECT_EQ(bad(kKillX + "until = '5s'"),
-            "t.toml:6:1: fault \"x\" cannot have \"until\": kill acts at one moment");
+            "t.toml:6:1: fault \"x\" cannot have \"until\": kill acts at one moment; to bring the nodes "
+            "back, write restart_after = \"3s\"");
   for (const char* refused : {"5", "'0s'", "'-1s'", "[]", "'1001h'"})
     EXPECT_NE(bad(kDropX + "until = " + refused), "") << refused;
 }

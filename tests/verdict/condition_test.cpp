@@ -146,7 +146,7 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
        "x.toml:31:24: expected a field, as in \"commit_latency.p99\", after \"commit_latency\""},
       {"commit_latency.p0 <= 8s", "x.toml:31:24: " + quantiles + " after \"commit_latency.\""},
       {"commit_latency.p100 <= 8s", "x.toml:31:24: " + quantiles + " after \"commit_latency.\""},
-      {"commit_latency.mean <= 8s", "x.toml:31:24: " + quantiles + " after \"commit_latency.\""},
+      {"commit_latency.mode <= 8s", "x.toml:31:24: " + quantiles + " after \"commit_latency.\""},
       {"commit_latency.max <= 8", "x.toml:31:31: " + durations + " after \"commit_latency.max <=\""},
       {"lost <= 1.5", "x.toml:31:17: expected a whole number such as 10 after \"lost <=\""},
       {"lost <= -1", "x.toml:31:17: expected a whole number such as 10 after \"lost <=\""},
