@@ -43,7 +43,7 @@ class Control : public ::testing::Test {
 TEST_F(Control, PublishesAtOnce) {
   EXPECT_EQ(Json::parse(ask("POST", "/publish").body)["version"], 1);
   up_.wait_for("Committed version 1 → count = 6\n");
-  EXPECT_EQ(status()["versions"], Json::parse(R"({"published": 1, "committed": 1})"));
+  EXPECT_EQ(status()["versions"], Json::parse(R"({"published": 1, "committed": 1, "lost": 0})"));
 }
 
 TEST_F(Control, AFaultThatIsPostedActsAtOnceAndEndsWhenItIsDeleted) {

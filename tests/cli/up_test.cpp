@@ -117,6 +117,8 @@ TEST(Up, ServesForeignClients) {
   const Ended ended = interrupt(up);
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.err, HasSubstr("0 versions published, 0 committed"));
+  EXPECT_THAT(ended.err, ::testing::ContainsRegex("Commit latency: min [0-9.]+[um]?s, p50 [0-9.]+[um]?s"));
+  EXPECT_THAT(ended.err, HasSubstr("(1 committed, 0 lost, including versions of outside clients)"));
 }
 
 /// How many nodes it starts.
@@ -210,7 +212,7 @@ TEST(Up, SurvivesMoreConnectionsThanItMayOpen) {
   EXPECT_EQ(status_in_the_end(port), 200);
   const Ended ended = interrupt(up);
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(lines_of(ended.err), SizeIs(2)) << ended.err.substr(0, 1000);
+  EXPECT_THAT(lines_of(ended.err), SizeIs(3)) << ended.err.substr(0, 1000);
 }
 
 /// Without free files, messages would fail, which says nothing about the gossip. So the run ends without a

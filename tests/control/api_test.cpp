@@ -11,6 +11,7 @@
 
 #include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
+#include "measure/ledger.hpp"
 #include "tests/control/fake_cluster.hpp"
 
 namespace hearsay::control {
@@ -172,6 +173,37 @@ TEST_F(ApiTest, TellsItsFiguresToPrometheus) {
   EXPECT_THAT(text, HasSubstr("hearsay_fault_hits_total{fault=\"bad wifi\"} 9\n"));
   EXPECT_THAT(text, HasSubstr("hearsay_nodes{state=\"all\"} 6\n"));
   EXPECT_TRUE(text.ends_with("# EOF\n"));
+}
+
+TEST_F(ApiTest, HasNoLatencyBeforeTheFirstCommit) {
+  EXPECT_EQ(Json::parse(ask("GET", "/status").body)["commit_latency_ms"],
+            Json::parse(R"({"min": null, "p50": null, "p90": null, "p99": null, "max": null})"));
+  EXPECT_THAT(ask("GET", "/metrics").body, HasSubstr("hearsay_commit_latency_seconds_count 0\n"));
+}
+
+TEST_F(ApiTest, TellsTheCommitLatency) {
+  measure::Ledger ledger(1, measure::Required::every_node, 5 * kSecond);
+  ledger.open(1, 0);  // misses its deadline
+  ledger.learned(ledger.open(2, 0), 0, kSecond);
+  ledger.settle(ledger.open(3, 0), kSecond);  // dies out
+  const Slot slow = ledger.open(4, kSecond);
+  cluster_.measured.update(ledger, kSecond);
+  EXPECT_EQ(cluster_.measured.lost(), 1U);
+  ledger.learned(ledger.open(5, kSecond), 0, kSecond + 2'500);
+  ledger.learned(slow, 0, kSecond + 2'501);
+  ledger.open(6, 2 * kSecond);  // is still on its way
+  cluster_.measured.update(ledger, 6 * kSecond);
+
+  const Json status = Json::parse(ask("GET", "/status").body);
+  EXPECT_EQ(status["versions"]["lost"], 2);
+  EXPECT_EQ(status["commit_latency_ms"],
+            Json::parse(R"({"min": 2.5, "p50": 1000, "p90": null, "p99": null, "max": null})"));
+  const std::string text = ask("GET", "/metrics").body;
+  EXPECT_THAT(text, HasSubstr("hearsay_versions_total{state=\"lost\"} 2\n"));
+  for (const std::string line :
+       {R"(bucket{le="0.001"} 0)", R"(bucket{le="0.0025"} 1)", R"(bucket{le="0.5"} 2)",
+        R"(bucket{le="1.0"} 3)", R"(bucket{le="+Inf"} 3)", "sum 1.005001", "count 3"})
+    EXPECT_THAT(text, HasSubstr("hearsay_commit_latency_seconds_" + line + "\n"));
 }
 
 TEST_F(ApiTest, AChangeKeepsTheOtherKeys) {

@@ -22,6 +22,7 @@ class FakeCluster final : public Controlled {
             .committed = 0,
             .messages = {}};
   }
+  const measure::CommitLatencies& latencies() override { return measured; }
   std::vector<measure::Evidence> evidence() override { return seen; }
   void replace_faults(const std::vector<scenario::Fault>& next, Tick) override {
     faults = next;
@@ -42,6 +43,7 @@ class FakeCluster final : public Controlled {
   Tick now = 0;
   std::vector<scenario::Fault> faults;
   std::vector<measure::Evidence> seen;
+  measure::CommitLatencies measured;
   int replaced = 0;
   std::set<NodeId> down;
   std::set<NodeId> paused;

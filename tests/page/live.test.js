@@ -33,6 +33,7 @@ test('a version is published, and nodes learn it', async (t) => {
   await press(page, 'Publish now');
   await says(page, 'h1', /^One version reached every node that is up in \d+ ms$/);
   await says(page, '#moment', /know/);
+  await says(page, '#summary', /^Commit latency since the start: p50 ([\d.]+ m?s), p90 \1, p99 \1\./);
   await press(page, 'Publish now');
   await says(page, 'h1', 'Both versions reached every node that is up');
   assert.deepEqual(await barriers(page), []);

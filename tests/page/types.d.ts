@@ -13,6 +13,7 @@ interface Recording {
   commit: 'all' | 'alive';
   interval_us: number;
   deadline_us: number;
+  commit_latency_us?: Record<string, number | null> | null; // only live; a null quantile falls on a lost version
   duration_us: number;
   gossip: { protocol: string; parameters: Record<string, string | number> } | null;
   tick_us: number;
@@ -69,6 +70,7 @@ type Unshown = [fault: number, counts: number[]][];
 /** What a version carries. Of two writes to one key, the one with the later time, count and version wins. */
 interface Write { time: number; count: number; entries: Record<string, string | null> }
 interface Status {
+  commit_latency_us: Recording['commit_latency_us'];
   now_us: number;
   published: number;
   committed: number;

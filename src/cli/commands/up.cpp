@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
@@ -306,6 +307,20 @@ void open_to_control(live::Cluster& cluster, const UpOptions& options, const std
   printer.keep_in_view(address);
 }
 
+/// `has_outsiders`: outside clients published versions, which the other counts of the summary leave out.
+std::string latency_summary(const measure::CommitLatencies& latencies, bool has_outsiders) {
+  if (latencies.committed() == 0) return "Commit latency: no version was committed\n";
+  std::vector<std::string> quantiles;
+  quantiles.reserve(measure::kLatencyFigures.size());
+  for (const auto& [name, share] : measure::kLatencyFigures) {
+    const std::optional<Duration> time = latencies.at(share);
+    quantiles.push_back(fmt::format("{} {}", name, time ? rounded_duration(*time) : "lost"));
+  }
+  return fmt::format("Commit latency: {} ({} committed, {} lost{})\n", fmt::join(quantiles, ", "),
+                     latencies.committed(), latencies.lost(),
+                     has_outsiders ? ", including versions of outside clients" : "");
+}
+
 void up(const UpOptions& options) {
   control_port(options.control);
   const std::string token = token_of(options);
@@ -328,6 +343,7 @@ void up(const UpOptions& options) {
   const measure::Summary summary = measure::summarize(outcome);
   tell(fmt::format("{} versions published, {} committed, {} messages sent\n", summary.published,
                    summary.committed, outcome.messages.sent));
+  tell(latency_summary(cluster.latencies(), !outcome.foreign.empty()));
 }
 
 }  // namespace

@@ -83,6 +83,31 @@ Json account(const measure::Messages& messages) {
       {"delayed", messages.delayed}, {"rejected", messages.rejected},   {"foreign", messages.foreign}};
 }
 
+Json quantiles_in_ms(const measure::CommitLatencies& latencies) {
+  Json all;
+  for (const auto& [name, share] : measure::kLatencyFigures) {
+    const std::optional<Duration> time = latencies.at(share);
+    all[std::string(name)] = time ? Json(milliseconds(*time)) : Json();
+  }
+  return all;
+}
+
+/// Lost versions have a counter of their own: a single one would make the sum infinite for ever.
+std::string histogram_of(const measure::CommitLatencies& latencies) {
+  constexpr std::string_view kName = "hearsay_commit_latency_seconds";
+  const auto in_seconds = [](Duration time) { return Json(static_cast<double>(time) / kSecond).dump(); };
+  std::string text = fmt::format(
+      "# HELP {0} Time from publishing to commit. hearsay_versions_total counts the lost versions.\n"
+      "# TYPE {0} histogram\n# UNIT {0} seconds\n",
+      kName);
+  for (Duration decade = kMillisecond; decade <= 10 * kSecond; decade *= 10)
+    for (const Duration bound : {decade, decade * 5 / 2, decade * 5})
+      text += fmt::format("{}_bucket{{le=\"{}\"}} {}\n", kName, in_seconds(bound),
+                          latencies.committed_within(bound));
+  return text + fmt::format("{0}_bucket{{le=\"+Inf\"}} {1}\n{0}_sum {2}\n{0}_count {1}\n", kName,
+                            latencies.committed(), in_seconds(latencies.sum()));
+}
+
 /// Whether a kill wipes the node. It does, unless the body says "keep".
 bool wipes(std::string_view body) {
   if (body.empty()) return true;
@@ -175,10 +200,13 @@ Response Api::route(const Request& request) {
 
 Response Api::status() {
   const Status now = cluster_.status();
-  return ok({{"now_ms", milliseconds(now.now)},
-             {"nodes", {{"count", now.nodes}, {"down", now.down}, {"paused", now.paused}}},
-             {"versions", {{"published", now.published}, {"committed", now.committed}}},
-             {"messages", account(now.messages)}});
+  const measure::CommitLatencies& latencies = cluster_.latencies();
+  return ok(
+      {{"now_ms", milliseconds(now.now)},
+       {"nodes", {{"count", now.nodes}, {"down", now.down}, {"paused", now.paused}}},
+       {"versions", {{"published", now.published}, {"committed", now.committed}, {"lost", latencies.lost()}}},
+       {"commit_latency_ms", quantiles_in_ms(latencies)},
+       {"messages", account(now.messages)}});
 }
 
 Response Api::kinds() const {
@@ -206,30 +234,35 @@ Response Api::kinds() const {
 
 Response Api::metrics() {
   const Status now = cluster_.status();
+  const measure::CommitLatencies& latencies = cluster_.latencies();
   std::string text;
-  const auto add = [&text](std::string_view name, std::string_view type, const auto& samples) {
-    text += fmt::format("# TYPE hearsay_{} {}\n", name, type);
+  const auto add = [&text](std::string_view name, std::string_view type, std::string_view help,
+                           const auto& samples) {
+    text += fmt::format("# HELP hearsay_{0} {1}\n# TYPE hearsay_{0} {2}\n", name, help, type);
     for (const auto& [labels, value] : samples)
       text += fmt::format("hearsay_{}{}{} {}\n", name, type == "counter" ? "_total" : "", labels, value);
   };
   using Samples = std::vector<std::pair<std::string, std::uint64_t>>;
-  add("nodes", "gauge",
+  add("nodes", "gauge", "Nodes of the cluster.",
       Samples{{"{state=\"all\"}", now.nodes},
               {"{state=\"down\"}", now.down.size()},
               {"{state=\"paused\"}", now.paused.size()}});
-  add("versions", "counter",
-      Samples{{"{state=\"published\"}", now.published}, {"{state=\"committed\"}", now.committed}});
+  add("versions", "counter", "Versions, including those of outside clients.",
+      Samples{{"{state=\"published\"}", now.published},
+              {"{state=\"committed\"}", now.committed},
+              {"{state=\"lost\"}", latencies.lost()}});
   Samples messages;
   const Json counts = account(now.messages);
   for (const auto& [name, count] : counts.items())
     messages.emplace_back(fmt::format("{{fate=\"{}\"}}", name), count.get<std::uint64_t>());
-  add("messages", "counter", messages);
+  add("messages", "counter", "Messages by outcome.", messages);
   Samples hits;
   for (const measure::Evidence& fault : cluster_.evidence())
     hits.emplace_back(
         fmt::format("{{fault={}}}", Json(fault.name).dump(-1, ' ', false, Json::error_handler_t::replace)),
         fault.hit);
-  add("fault_hits", "counter", hits);
+  add("fault_hits", "counter", "How often each fault hit.", hits);
+  text += histogram_of(latencies);
   return {.body = text + "# EOF\n", .type = "application/openmetrics-text; version=1.0.0; charset=utf-8"};
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "measure/commit_latencies.hpp"
 #include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
@@ -31,6 +32,9 @@ class Controlled {
   virtual ~Controlled() = default;
 
   virtual Status status() = 0;
+
+  /// The latencies of all versions so far.
+  virtual const measure::CommitLatencies& latencies() = 0;
 
   /// What each fault has hit so far, in the order of the rules.
   virtual std::vector<measure::Evidence> evidence() = 0;

@@ -78,7 +78,7 @@ Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer)
 
 std::uint16_t Cluster::open_to_control(const ControlOptions& options) {
   control_ = std::make_unique<Control>(
-      options, scenario_, loop_, engine_, [this] { return now(); }, [this] { follow_changes(); });
+      options, scenario_, loop_, engine_, latencies_, [this] { return now(); }, [this] { follow_changes(); });
   return control_->port();
 }
 
@@ -97,6 +97,7 @@ measure::Outcome Cluster::run() {
   happen(now(), {});
   HEARSAY_CHECK(engine_.ledger().messages().in_flight == engine_.messages_here() + client_.outstanding(),
                 "the messages in flight are not those that the world carries");
+  latencies_.update(engine_.ledger(), engine_.progress().now);
   measure::Outcome outcome = engine_.finish(interrupted_);
   outcome.world = "live";
   outcome.lag = lag_.lag();
@@ -114,6 +115,7 @@ void Cluster::step() {
   if (control_) control_->tell();
   mind_files();
   engine::Progress progress = engine_.progress();
+  if (control_) latencies_.update(engine_.ledger(), progress.now);  // so that no scrape has much to add
   progress.lag = lag_.max();
   observer_.progress(progress);
   interrupted_ = observer_.interrupted();

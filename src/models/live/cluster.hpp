@@ -38,6 +38,9 @@ class Cluster final : private NodeHandler {
   /// The name of the fault that has this number in events.
   std::string fault(Fate fate) const { return engine_.evidence().at(fate - std::size_t{1}).name; }
 
+  /// After `run`: the last state of the latencies that the control interface shows.
+  const measure::CommitLatencies& latencies() const { return latencies_; }
+
   /// How many connections the client opened so far.
   std::uint64_t connections() const { return client_.connections(); }
 
@@ -85,6 +88,7 @@ class Cluster final : private NodeHandler {
   std::int64_t date_second_ = -1;
   char date_[40] = {};
   std::chrono::steady_clock::time_point started_;
+  measure::CommitLatencies latencies_;
   std::unique_ptr<Control> control_;  // null: there is no control interface
 };
 

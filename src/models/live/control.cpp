@@ -11,11 +11,13 @@ constexpr Duration kStatusEvery = 250 * kMillisecond;
 }  // namespace
 
 Control::Control(const ControlOptions& options, const scenario::Scenario& scenario, Loop& loop,
-                 engine::Engine& engine, std::function<Tick()> now, std::function<void()> changed)
+                 engine::Engine& engine, measure::CommitLatencies& latencies, std::function<Tick()> now,
+                 std::function<void()> changed)
     : engine_(engine),
       nodes_(scenario.cluster.nodes),
       now_(std::move(now)),
       changed_(std::move(changed)),
+      latencies_(latencies),
       api_(scenario, options.known, options.token, *this),
       recorder_(options.recorder),
       viewers_([this] { return feed_->recording(state()); }),
@@ -46,7 +48,8 @@ page::Feed::Now Control::state() {
           .down = now.down,
           .paused = now.paused,
           .messages = now.messages,
-          .evidence = evidence()};
+          .evidence = evidence(),
+          .latencies = &latencies()};
 }
 
 control::Status Control::status() {
@@ -63,6 +66,11 @@ control::Status Control::status() {
   status.committed = ledger.commits();
   status.messages = ledger.messages();
   return status;
+}
+
+const measure::CommitLatencies& Control::latencies() {
+  latencies_.update(engine_.ledger(), engine_.progress().now);
+  return latencies_;
 }
 
 std::vector<measure::Evidence> Control::evidence() { return engine_.evidence(); }

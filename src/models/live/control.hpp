@@ -30,10 +30,11 @@ struct ControlOptions {
 
 class Control final : private control::Controlled {
  public:
-  /// Starts to serve. `scenario`, `loop` and `engine` must outlive this; `now` tells the time of the run, and
-  /// `changed` is called when something was done to nodes. Throws CannotRun as a Listener does.
+  /// Starts to serve. `scenario`, `loop`, `engine` and `latencies` must outlive this; `now` tells the time of
+  /// the run, and `changed` is called when something was done to nodes. Throws CannotRun as a Listener does.
   Control(const ControlOptions& options, const scenario::Scenario& scenario, Loop& loop,
-          engine::Engine& engine, std::function<Tick()> now, std::function<void()> changed);
+          engine::Engine& engine, measure::CommitLatencies& latencies, std::function<Tick()> now,
+          std::function<void()> changed);
 
   std::uint16_t port() const { return server_.port(); }
 
@@ -42,6 +43,7 @@ class Control final : private control::Controlled {
 
  private:
   control::Status status() override;
+  const measure::CommitLatencies& latencies() override;
   std::vector<measure::Evidence> evidence() override;
   void replace_faults(const std::vector<scenario::Fault>& faults, Tick since) override;
   bool kill(NodeId node, bool wipe) override;
@@ -57,6 +59,7 @@ class Control final : private control::Controlled {
   std::function<Tick()> now_;
   std::function<void()> changed_;
   std::set<NodeId> paused_;  // by the control interface, not by a fault
+  measure::CommitLatencies& latencies_;
   control::Api api_;
   page::Recorder* recorder_;
   std::optional<page::Feed> feed_;  // if there is a recorder

@@ -9,6 +9,21 @@ namespace hearsay::page {
 
 using measure::VersionRecord;
 
+namespace {
+
+/// Null until a version is committed or lost. A quantile that falls on a lost version is null.
+Json quantiles_in_us(const measure::CommitLatencies* latencies) {
+  Json all;
+  if (latencies == nullptr || latencies->committed() + latencies->lost() == 0) return all;
+  for (const auto& [name, share] : measure::kLatencyFigures) {
+    const std::optional<Duration> time = latencies->at(share);
+    all[std::string(name)] = time ? Json(*time) : Json();
+  }
+  return all;
+}
+
+}  // namespace
+
 Feed::Feed(const scenario::Scenario& scenario, Recorder& recorder, bool controls)
     : scenario_(scenario), recorder_(recorder), controls_(controls) {
   replace_faults(scenario.faults, 0);
@@ -103,6 +118,7 @@ std::string Feed::status(const Now& now) {
       {{"now_us", now.at},
        {"published", now.published},
        {"committed", now.committed},
+       {"commit_latency_us", quantiles_in_us(now.latencies)},
        {"down", now.down},
        {"paused", now.paused},
        {"wiped", std::move(wiped)},
@@ -121,6 +137,7 @@ std::string Feed::recording(const Now& now) const {
     if (wipe.at != kNever) recording["node_events"].push_back({wipe.at, node, "wiped"});
   recording["messages"] = account(now.messages);
   recording["faults"] = fault_objects(faults_, now.evidence, scenario_.seed, scenario_.cluster.nodes, now.at);
+  recording["commit_latency_us"] = quantiles_in_us(now.latencies);
   recording["controls"] = controls_;
   recording["versions"] = Json::array();
   for (const auto& [record, spread] : finished_)

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "measure/commit_latencies.hpp"
 #include "measure/outcome.hpp"
 #include "results/page/recorder.hpp"
 #include "results/page/shown_fault.hpp"
@@ -28,6 +29,7 @@ class Feed {
     std::vector<NodeId> paused = {};
     measure::Messages messages = {};
     std::vector<measure::Evidence> evidence = {};  ///< also of faults that are gone
+    const measure::CommitLatencies* latencies = nullptr;
   };
 
   /// These faults are in force from `now` on.

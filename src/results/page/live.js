@@ -4,7 +4,7 @@ import { byId } from './dom.js';
 import { leastWanted, lifeOfKey } from './keys.js';
 import { stretchOf } from './lanes.js';
 import { addVersion, END, lifeOf, nodesOff, runOf } from './recording.js';
-import { headline } from './sentences.js';
+import { headline, latencySentence } from './sentences.js';
 import { changed, showLife, stage } from './stage.js';
 
 const MOST_LIVES = 200; // older versions are forgotten
@@ -72,6 +72,7 @@ function update(run, status) {
   run.duration_us = status.now_us;
   run.faults = status.faults;
   run.messages = status.messages;
+  run.commit_latency_us = status.commit_latency_us;
   run.open = status.open ? lifeOf(run, status.open) : undefined;
   noteNodes(run, status);
   noteWipes(run, status);
@@ -85,6 +86,7 @@ const stateOf = (run) =>
     [...nodesOff(run, END)],
     run.faults.map((fault) => [fault.name, fault.parameters, fault.windows, fault.in_force]),
     headline(run),
+    latencySentence(run),
     run.node_events.length,
   ]);
 

@@ -137,15 +137,33 @@ export function writesSentence({ lives }) {
   return `Of two values of a key, the later one wins${some}.`;
 }
 
+/** The commit latency of a running cluster, with three digits as in the terminal. @param {Run} run */
+export function latencySentence({ commit_latency_us: quantiles }) {
+  if (!quantiles) return '';
+  const shown = ['p50', 'p90', 'p99'].map((name) => {
+    const us = quantiles[name];
+    if (us === null) return `${name} lost`;
+    const ms = Number(us.toPrecision(3)) / 1000;
+    return `${name} ${ms < 100 ? `${ms} ms` : duration(ms)}`;
+  });
+  return `Commit latency since the start: ${shown.join(', ')}.`;
+}
+
 /** @param {Run} run */
 export function summary(run) {
   const gossip = run.gossip && gossipSentence(run.gossip); // only the user's program knows how it gossips
   const reads =
     run.traffic && 'A version counts for a node from when a read shows it there, up to its deadline.';
   const versions = cutSentence(run) && `${versionsSentence(run)}.`;
-  return [versions, gossip, reads, writesSentence(run), verdictSentence(run), interruptionSentence(run)]
-    .filter(Boolean)
-    .join(' ');
+  const about = [
+    versions,
+    gossip,
+    reads,
+    writesSentence(run),
+    verdictSentence(run),
+    interruptionSentence(run),
+  ];
+  return `${latencySentence(run)}\n${about.filter(Boolean).join(' ')}`.trim();
 }
 
 /** Says what the pictures show at this moment. @param {Run} run @param {Life} life @param {number} moment */

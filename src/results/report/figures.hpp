@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "measure/commit_latencies.hpp"
 #include "measure/outcome.hpp"
 #include "results/verdict/intervals.hpp"
 
@@ -16,13 +17,7 @@ namespace hearsay::report {
 /// The confidence of the interval that is shown around a commit rate.
 inline constexpr double kConfidence = 0.95;
 
-struct LatencyFigure {
-  std::string_view name;
-  double share;  ///< the quantile
-};
-
-inline constexpr std::array<LatencyFigure, 5> kLatencyFigures = {
-    {{"min", 0}, {"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"max", 1}}};
+using measure::kLatencyFigures;
 
 /// The share of eligible messages that a fault hit. Nothing if none was eligible.
 std::optional<double> hit_rate(const measure::Evidence& fault);
