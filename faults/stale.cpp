@@ -56,6 +56,8 @@ Kind stale() {
                 .lasting = true,
                 .ramps = {"probability"},
                 .effect = Effect::copies},
+      .instruction = "Send an older version along with {probability} of the messages",
+      .narration = "an older version comes along with {probability} of the messages",
       .on_messages = new_fault<Stale>};
 }
 

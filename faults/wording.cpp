@@ -156,8 +156,16 @@ std::string Wording::in(std::string text) {
 
   std::vector<std::string> others;
   for (const scenario::Member& each : rule_.written.members)
-    if (!told_.contains(each.key)) others.emplace_back(trimmed(scenario::toml_lines({{each}})));
+    if (!told_.contains(each.key))
+      others.push_back(is_of_type(each.key, ParameterType::rate)
+                           ? each.key + " = " + take(each.key)
+                           : std::string(trimmed(scenario::toml_lines({{each}}))));
   return text + (others.empty() ? "" : fmt::format(" ({})", fmt::join(others, ", ")));
+}
+
+bool Wording::is_of_type(std::string_view key, ParameterType type) const {
+  return std::ranges::any_of(kind_.known.declaration.parameters,
+                             [&](const Parameter& each) { return each.name == key && each.type == type; });
 }
 
 bool Wording::says(std::string_view key, std::string_view word) {
@@ -221,6 +229,7 @@ std::string Wording::take(std::string_view key) {
   if (written == nullptr)
     return std::string(
         std::ranges::find(kind_.known.declaration.parameters, key, &Parameter::name)->fallback);
+  if (is_of_type(key, ParameterType::rate)) return fmt::format("{}/s", rule_.get<double>(key));
   const auto* text = written->node.as<scenario::Text>();
   return text != nullptr && key != "do" ? text->text : scenario::toml_value(written->node);
 }
@@ -229,9 +238,7 @@ std::string Wording::take(std::string_view key) {
 std::string Wording::ramp() {
   told_.emplace("ramp");
   const scenario::Ramp& ramp = rule_.ramp.value();
-  const bool is_share =
-      std::ranges::find(kind_.known.declaration.parameters, ramp.parameter, &Parameter::name)->type ==
-      ParameterType::share;
+  const bool is_share = is_of_type(ramp.parameter, ParameterType::share);
   const auto amount = [is_share](double value) {
     return is_share ? format_share(value) : format_duration(static_cast<Duration>(value));
   };

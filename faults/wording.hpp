@@ -29,6 +29,7 @@ class Wording {
   std::string words_for(const scenario::Selector& selector, std::string_view field) const;
 
  private:
+  bool is_of_type(std::string_view key, ParameterType type) const;
   bool says(std::string_view key, std::string_view word);
   bool can_name(const scenario::Selector& selector) const;
   std::string take(std::string_view key);

@@ -68,9 +68,7 @@ std::string with_plot(const Comparison& comparison, const LossLegend& loss, cons
     table.add(std::move(line));
   }
   const std::string text = table.text("", style.width);
-  std::string on_loss;
-  for (const std::string& sentence : loss.sentences()) on_loss += wrapped(sentence, 0, style.width) + '\n';
-  return text + "\n" + on_loss +
+  return text + "\n" + loss.text(style) +
          (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
          legend(text.find("  interval") != std::string::npos) +
          (!figures_in(comparison).empty()
@@ -84,25 +82,24 @@ std::string with_plot(const Comparison& comparison, const LossLegend& loss, cons
 
 std::string to_text(const Comparison& comparison, const TextStyle& style) {
   const LossLegend loss = loss_legend(comparison);
-  const std::string text = with_plot(comparison, loss, style, kPlotSteps);
-  const bool plot_fits = text.find("●") != std::string::npos;
+  std::string text;
+  for (std::size_t part = 1; part <= 3 && text.find("●") == std::string::npos; ++part)
+    text = with_plot(comparison, loss, style, kPlotSteps / part);
   verdict::Unchecked unchecked;
   for (const Row& row : comparison.rows) unchecked.add(row.result.scenario);
   std::string note = unchecked.reasons.empty() ? "" : wrapped(unchecked.text(), 0, style.width) + '\n';
   if (const std::string lag = note_on_lag(comparison); !lag.empty())
     note += wrapped(lag, 0, style.width) + '\n';
   if (!comparison.advice.empty()) note += comparison.advice + '\n';
-  return (plot_fits ? text : with_plot(comparison, loss, style, kPlotSteps / 2)) + note;
+  return text + note;
 }
 
 std::string to_markdown(const Comparison& comparison) {
   const LossLegend loss = loss_legend(comparison);
   Table table(columns(comparison, loss));
   for (const Row& row : comparison.rows) table.add(cells(comparison, loss, row));
-  std::vector<std::string> notes = loss.sentences();
-  notes.insert(notes.end(), {note_on_lag(comparison), comparison.advice});
-  std::string text = table.markdown() + '\n' + legend();
-  for (const std::string& note : notes)
+  std::string text = table.markdown() + '\n' + legend() + loss.markdown();
+  for (const std::string& note : {note_on_lag(comparison), comparison.advice})
     if (!note.empty()) text += '\n' + markdown_text(note) + '\n';
   return text;
 }

@@ -194,8 +194,7 @@ std::string to_text(const Limit& limit, const TextStyle& style) {
   const auto paragraph = [&](std::string_view text) {
     return text.empty() ? "" : wrapped(text, 0, style.width) + "\n";
   };
-  std::string on_loss;
-  for (const std::string& sentence : limit.loss.sentences()) on_loss += paragraph(sentence);
+  const std::string on_loss = limit.loss.text(style);
   if (limit.of_runs) return table_of_runs(limit, style) + on_loss + "\n" + paragraph(answer(limit));
   const bool all_entered =
       std::ranges::all_of(limit.rows, [](const LimitRow& row) { return row.never_entered == 0; });

@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "faults/wording.hpp"
+#include "results/report/markdown.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -18,8 +19,18 @@ bool is_turned_off(const Fault& fault) {
   return fault.has("probability") && fault.get<double>("probability") == 0;
 }
 
-void add_once(std::vector<std::string>& all, std::string text) {
-  if (std::ranges::count(all, text) == 0) all.push_back(std::move(text));
+template <typename T>
+void add_once(std::vector<T>& all, T item) {
+  if (std::ranges::count(all, item) == 0) all.push_back(std::move(item));
+}
+
+std::vector<std::string> sentences_of(const LossLegend& legend) {
+  std::vector<std::string> all;
+  for (const LossName& name : legend.units)
+    all.push_back(
+        fmt::format("The {} is measured: the share of {} that faults dropped.", name.header, name.plural));
+  all.insert(all.end(), legend.notes.begin(), legend.notes.end());
+  return all;
 }
 
 /// Adds what there is to say about the dropping faults of one row.
@@ -39,8 +50,8 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::vector<s
       add_once(legend.notes,
                fmt::format("The fault {} drops whole HTTP requests, which TCP does not retransmit.",
                            quote(fault.name)));
-      add_once(legend.advice, fmt::format("To drop only TCP packets instead, add --set {}",
-                                          shell_word(fmt::format("fault.{}.protocol=tcp", fault.name))));
+      add_once(legend.advice, {"To drop only TCP packets instead, add:",
+                               "--set " + shell_word(fmt::format("fault.{}.protocol=tcp", fault.name))});
     }
     const auto is_own = [&](const std::string& key) { return key.starts_with("fault." + fault.name + '.'); };
     if (std::ranges::any_of(keys, is_own)) continue;
@@ -48,9 +59,9 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::vector<s
     add_once(legend.notes, fmt::format("The measured loss includes the fault {}. {}", quote(fault.name),
                                        printable(faults::description_of(fault, scenario, false))));
     if (adds_loss && fault.has("probability"))
-      add_once(legend.advice,
-               fmt::format("To vary {} instead of adding a loss to it, use --vary {} without --loss.",
-                           quote(fault.name), shell_word(key_of_probability(fault) + "=0..60%:20%")));
+      add_once(legend.advice, {fmt::format("To vary {} instead of adding a loss to it, replace --loss with:",
+                                           quote(fault.name)),
+                               "--vary " + shell_word(key_of_probability(fault) + "=0..60%:20%")});
   }
 }
 
@@ -90,14 +101,21 @@ bool is_loss_key(const std::string& key, const scenario::Scenario& scenario) {
   });
 }
 
-std::vector<std::string> LossLegend::sentences() const {
-  std::vector<std::string> all;
+std::string LossLegend::text(const TextStyle& style) const {
+  std::string all;
   if (units.empty()) return all;
-  for (const LossName& name : units)
-    all.push_back(
-        fmt::format("The {} is measured: the share of {} that faults dropped.", name.header, name.plural));
-  all.insert(all.end(), notes.begin(), notes.end());
-  all.insert(all.end(), advice.begin(), advice.end());
+  for (const std::string& sentence : sentences_of(*this)) all += wrapped(sentence, 0, style.width) + '\n';
+  for (const auto& [sentence, option] : advice)
+    all += wrapped(sentence, 0, style.width) + "\n  " + printable(option) + '\n';
+  return all;
+}
+
+std::string LossLegend::markdown() const {
+  std::string all;
+  if (units.empty()) return all;
+  for (const std::string& sentence : sentences_of(*this)) all += '\n' + markdown_text(sentence) + '\n';
+  for (const auto& [sentence, option] : advice)
+    all += '\n' + markdown_text(sentence) + "\n\n    " + printable(option) + '\n';
   return all;
 }
 

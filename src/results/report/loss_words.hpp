@@ -8,6 +8,7 @@
 
 #include "measure/loss.hpp"
 #include "results/report/report.hpp"
+#include "results/report/table.hpp"
 
 namespace hearsay::report {
 
@@ -46,10 +47,12 @@ struct LossLegend {
   std::vector<LossName> units = {};            ///< The units to show. Empty: loss plays no part.
   std::vector<std::string> other_faults = {};  ///< The dropping faults that do not vary, by name.
   std::vector<std::string> notes = {};         ///< Sentences on what was dropped, and by which faults.
-  std::vector<std::string> advice = {};        ///< Sentences with options that vary another loss.
+  /// How to vary another loss: a sentence, and the option that it leads to.
+  std::vector<std::pair<std::string, std::string>> advice = {};
 
   /// All notes and advice, after a sentence that explains the columns.
-  std::vector<std::string> sentences() const;
+  std::string text(const TextStyle& style) const;
+  std::string markdown() const;
 };
 
 /// `scenarios` are those of the rows, `keys` vary between them, and `total` is the loss of all rows together.
